@@ -43,6 +43,7 @@ def _list_waiting_loans(_now: datetime) -> QuerySet[Loan]:
 
 
 def _save_reservations_for_undo(work: DepartureContext) -> None:
+    """Note the departing person's reservations, and warn each group on whose behalf one was made."""
     waiting_loans = list(
         _list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk")
     )
@@ -54,6 +55,10 @@ def _save_reservations_for_undo(work: DepartureContext) -> None:
         elif loan.state == State.READY:
             work.add_undo_note([loan.pk, loan.state, []])
 
+    _ask_groups_for_new_borrowers(work, waiting_loans)
+
+
+def _ask_groups_for_new_borrowers(work: DepartureContext, waiting_loans: list[Loan]) -> None:
     one_loan_per_request = {loan.series: loan for loan in waiting_loans}
     for loan in one_loan_per_request.values():
         if group := loan.group:
@@ -82,10 +87,10 @@ def _restore_reservations(work: DepartureUndoContext) -> None:
 
         lock_item(item_id)
         loan = dropped_loan.select_related(*loans.JOINS).get()
-        if not loan.item.is_book:
-            _restore_reserved_date(work, loan)
+        if loan.item.is_book:
+            _restore_queue_position(work, loan, was_ready=state == State.READY, promised_ids=promised_ids)
         else:
-            _restore_queue_position(work, loan, was_ready=state == State.READY, promised=promised_ids)
+            _restore_reserved_date(work, loan)
 
 
 def _reopen_loan(loan: Loan, state: str) -> None:
@@ -117,39 +122,43 @@ def _is_held_copy_free(loan: Loan) -> bool:
     """Return whether the copy once held for a loan is still in stock, and neither lent nor held for another."""
     if Loan.objects.filter(copy=loan.copy_id, state__in=OPEN_STATES).exists():
         return False
-    return Copy.objects.filter(pk=loan.copy_id or 0, state=Copy.State.KEPT).exists()
+    copy_id = loan.copy_id or 0  # no copy has the key 0
+    return Copy.objects.filter(pk=copy_id, state=Copy.State.KEPT).exists()
 
 
-def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
+def _find_last_hold_behind(loan: Loan, promised_ids: list[int]) -> Loan | None:
+    """Return the last loan behind this one in the queue that has been given a copy since `promised_ids` were noted."""
+    holds = Loan.objects.filter(item=loan.item, station=loan.station_id, state=State.READY)
+    holds_behind = holds.exclude(pk__in=promised_ids).filter(asked_at__gte=loan.asked_at)
+    return holds_behind.select_related(*loans.JOINS).order_by("-asked_at", "-pk").first()
+
+
+def _restore_queue_position(
+    work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised_ids: list[int]
+) -> None:
     """Restore a reader's held copy or queue position after the reader was wrongly recorded as having left.
 
     A copy now held for somebody later in the queue goes back to the reader, unless it has been lent. If the reader
-    was only queueing, it goes back only as long as the other reader has not been notified.
+    was only queueing (not `was_ready`), it goes back only as long as the other reader has not been notified.
     """
     today = to_local_date(work.now)
     kept_until = loan.due_on
     item = loan.item
-    if not was_ready and kept_until < today:
+    if not was_ready and kept_until < today:  # the request would have expired anyway
         return
 
-    holds_since = Loan.objects.filter(item=item, station=loan.station_id, state=State.READY).exclude(pk__in=promised)
-    loan_behind = (
-        holds_since.filter(asked_at__gte=loan.asked_at)
-        .select_related(*loans.JOINS)
-        .order_by("-asked_at", "-pk")
-        .first()
-    )
-    is_copy_free = was_ready and _is_held_copy_free(loan)
+    loan_behind = _find_last_hold_behind(loan, promised_ids)
+    has_held_copy = was_ready and _is_held_copy_free(loan)
 
-    if loan_behind and not is_copy_free:
+    if loan_behind and not has_held_copy:
         deliveries = delivery_records.list_delivered_notifications([notices.format_loan_reference(loan_behind)])
         was_notified = deliveries.filter(at__gte=work.since).exists()
         if was_ready or not was_notified:
             loan.copy_id = loan_behind.copy_id
-            is_copy_free = was_ready
+            has_held_copy = was_ready  # a reader who was queueing gets the copy through the queue, below
             _requeue_loan(loan_behind, today + QUEUE_PERIOD, work.now, tell=was_notified)
 
-    if is_copy_free and kept_until >= today:
+    if has_held_copy and kept_until >= today:
         _reopen_loan(loan, State.READY)
     else:
         loan.copy = None
@@ -158,7 +167,8 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
         _reopen_loan(loan, State.ASKED)
 
     assign_free_copies(item, work.now)
-    if was_ready and Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists():
+    has_lost_hold = was_ready and Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists()
+    if has_lost_hold:
         notices.withdraw_loan_notices(loan, work.now)
         notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
         work.add_warning(_("原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。"))

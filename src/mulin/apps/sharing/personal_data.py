@@ -34,10 +34,14 @@ ANONYMIZED_FIELDS = {"person": None, "words": "", "answer": "", "look_out": "", 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for loan in Loan.objects.filter(person=person).select_related("item").order_by("pk"):
         parts = (str(loan.item), str(loan.get_state_display()), loan.words, loan.answer, loan.look_out, loan.look_back)
-        yield PersonalDataRow(loan.asked_at, _("借用"), " ".join(part for part in parts if part), loan.from_path)
+        text = " ".join(part for part in parts if part)
+        yield PersonalDataRow(when=loan.asked_at, what=_("借用"), text=text, where=loan.from_path)
     for turn in Turn.objects.filter(person=person).select_related("item").order_by("pk"):
         yield PersonalDataRow(
-            None, _("借用记录一次（用于确定优先顺序）"), f"{turn.year} {turn.item}", turn.item.place_path
+            when=None,
+            what=_("借用记录一次（用于确定优先顺序）"),
+            text=f"{turn.year} {turn.item}",
+            where=turn.item.place_path,
         )
 
 
@@ -64,12 +68,7 @@ def _list_expired_loans(now: datetime, days: int) -> QuerySet[Loan]:
     return Loan.objects.filter(closed_at__lt=compute_retention_cutoff(now, days), person__isnull=False).order_by("pk")
 
 
-def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
-    """Anonymise finished loans, keeping the counts.
-
-    A loan of a thing in this year leaves a `Turn` row for fair turns; a loan of a book leaves nothing.
-    """
-    this_year = to_local_date(now).year
+def _save_this_years_turns(rows: Sequence[Loan], this_year: int) -> None:
     turns = []
     for loan in rows:
         is_personal_use = loan.state in LENT_STATES and not loan.group_id
@@ -78,6 +77,13 @@ def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
             turns.append(Turn(item_id=loan.item_id, person_id=loan.person_id, year=this_year))
     Turn.objects.bulk_create(turns)
 
+
+def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
+    """Anonymise finished loans, keeping the counts.
+
+    A loan of a thing in this year leaves a `Turn` row for fair turns; a loan of a book leaves nothing.
+    """
+    _save_this_years_turns(rows, to_local_date(now).year)
     anonymized_count = Loan.objects.filter(pk__in=[loan.pk for loan in rows]).update(**ANONYMIZED_FIELDS)
 
     still_named = Loan.objects.filter(series__in={loan.series for loan in rows}, person__isnull=False)
@@ -105,42 +111,41 @@ def register_personal_data() -> None:
         "sharing",
         gettext_lazy("借书借物"),
         lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
+        fates=_list_erasure_outcomes,  # what an erasure would delete or keep
         erase=_erase_personal_data,
         covers=["sharing.Loan", "sharing.Turn"],
         rank=43,
+        # People with an open loan are not erased merely because a retention period has passed.
         busy=lambda: Loan.objects.filter(state__in=OPEN_STATES, person__isnull=False).values("person"),
     )
 
-    moves = ("sharing.Loan.person", "sharing.Turn.person")
     merging.register(
         "sharing",
         merging.MergeRules(
-            moves, settle=drop_merged_duplicate_requests, joined=assign_copies_after_merge, parted=requeue_after_unmerge
+            moves=("sharing.Loan.person", "sharing.Turn.person"),
+            settle=drop_merged_duplicate_requests,
+            joined=assign_copies_after_merge,
+            parted=requeue_after_unmerge,
         ),
     )
 
-    ground = gettext_lazy("借阅信息受法律保护（《公共图书馆法》第四十三条）；自归还之日起算，天数为本地规定")
     retention.register(
         RetentionCategory(
-            "sharing.borrowers",
-            gettext_lazy("借用人信息"),
-            RETENTION_DAYS,
-            ground,
-            _list_expired_loans,
-            _anonymize_loans,
+            name="sharing.borrowers",
+            title=gettext_lazy("借用人信息"),
+            days=RETENTION_DAYS,
+            source=gettext_lazy("借阅信息受法律保护（《公共图书馆法》第四十三条）；自归还之日起算，天数为本地规定"),
+            due=_list_expired_loans,
+            remove=_anonymize_loans,
         )
     )
-
-    ground = gettext_lazy("仅用于确定当年的优先顺序；自年底起算，天数为本地规定")
-    title = gettext_lazy("每年借用工具、车辆和场地的次数")
     retention.register(
         RetentionCategory(
-            "sharing.turns",
-            title,
-            _TURN_RETENTION_DAYS,
-            ground,
-            _list_expired_item_usage_records,
-            retention.delete_rows,
+            name="sharing.turns",
+            title=gettext_lazy("每年借用工具、车辆和场地的次数"),
+            days=_TURN_RETENTION_DAYS,
+            source=gettext_lazy("仅用于确定当年的优先顺序；自年底起算，天数为本地规定"),
+            due=_list_expired_item_usage_records,
+            remove=retention.delete_rows,
         )
     )

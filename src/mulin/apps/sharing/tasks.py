@@ -26,7 +26,7 @@ def _group_loans_by_station(viewer: Viewer, condition: Q) -> QuerySet[Any]:
     return (
         Loan.objects.filter(viewer.build_scope_filter(LEND_PERMISSION, "station__place_path"), condition)
         .values("station")
-        .annotate(Min("pk"))
+        .annotate(Min("pk"))  # an aggregate makes the query group by station
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import datetime
 from operator import attrgetter
 from typing import Any
 
@@ -28,7 +29,18 @@ def _list_correctable_days(loan: Loan) -> list[CorrectableDate]:
     return list_column_dates(loan, out_at=_("借出时间"), **return_label)
 
 
+def _recompute_due_date(loan: Loan, lent_at: datetime, now: datetime) -> None:
+    lent_on = to_local_date(lent_at)
+    last_day = get_lending_terms(loan.item, loan.station, lent_on).compute_last_day(lent_on)
+    due_on = compute_due_date(loan.station, last_day, lent_at)
+    if due_on != loan.due_on:
+        reminders.withdraw_loan_reminder(loan, now)
+        loan.due_on = due_on
+        loan.reminder = Loan.Reminder.NONE
+
+
 def _apply_date_correction(loan: Loan, old_dates: Mapping[str, Any], writer: RegisterWriter) -> None:
+    """Check and save a loan that already has its corrected dates; the dates that depend on `out_at` follow it."""
     lent_at = loan.out_at or writer.now
     returned_at = loan.closed_at or writer.now
     require(lent_at <= returned_at, _("归还时间不能早于借出时间。"))
@@ -49,13 +61,7 @@ def _apply_date_correction(loan: Loan, old_dates: Mapping[str, Any], writer: Reg
 
         # The days of other things were agreed with the borrower, and a renewal has started a new period.
         if loan.item.is_book and not loan.renewals:
-            lent_on = to_local_date(lent_at)
-            last_day = get_lending_terms(loan.item, loan.station, lent_on).compute_last_day(lent_on)
-            due_on = compute_due_date(loan.station, last_day, lent_at)
-            if due_on != loan.due_on:
-                reminders.withdraw_loan_reminder(loan, writer.now)
-                loan.due_on = due_on
-                loan.reminder = Loan.Reminder.NONE
+            _recompute_due_date(loan, lent_at, writer.now)
 
     loan.save()
 

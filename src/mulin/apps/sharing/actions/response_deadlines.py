@@ -1,6 +1,7 @@
 """Deadlines for collecting a held book and for confirming a weekly room booking.
 
-Each period starts when the borrower has been told of it.
+Each period starts when the borrower has been told of it; until then the loan is `untold`. A weekly booking keeps its
+deadline in `confirm_by`; a held book has none there, and keeps it in `due_on`.
 """
 
 from __future__ import annotations
@@ -36,7 +37,10 @@ def _get_notification_kind(loan: Loan) -> str:
 def compute_response_deadline(
     loan: Loan, now: datetime, *, rung: bool = True, open_days: OpenDays | None = None
 ) -> date:
-    """Return the last day to collect or confirm a reservation if the borrower is told now."""
+    """Return the last day to collect or confirm a reservation if the borrower is told now.
+
+    `rung` says that a worker delivers the message, by telephone or at the door, which can give a later day.
+    """
     allowance = COLLECTION_ALLOWANCE if loan.confirm_by is None else CONFIRMATION_ALLOWANCE
     deadline = deadlines.compute_response_deadline(
         allowance, now, rung=rung, place=loan.station.facility, open_days=open_days
@@ -102,12 +106,14 @@ def _index_unnotified_loans() -> dict[str, Loan]:
 
 
 def _store_deadline(loan: Loan, last_day: date, *, untold: bool) -> None:
+    """Set the deadline on this loan object, and store it for all the untold dates of its request."""
     column = "due_on" if loan.confirm_by is None else "confirm_by"
     setattr(loan, column, last_day)
     _list_unnotified_loans().filter(series=loan.series).update(untold=untold, **{column: last_day})
 
 
 def _reword_deadline_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+    """Return by message id the wording with today's deadline, or None if no open station waits for that borrower."""
     loans_by_reference = _index_unnotified_loans()
     open_days = OpenDays()
     wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
@@ -127,16 +133,26 @@ def _start_borrower_response_period(message: Notification, now: datetime) -> Non
         _store_deadline(loan, last_day, untold=False)
 
 
+def _mark_books_at_closed_stations_untold(today: date) -> None:
+    held_books = Loan.objects.filter(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
+    stranded_books = held_books.filter(station__facility__ends_on__lt=today)
+    if stranded_books.exists():
+        stranded_books.update(untold=True)
+
+
+def _can_notify_borrower(loan: Loan, today: date) -> bool:
+    if not loan.person or loan.person.left_on:
+        return False
+    return not is_permanently_closed(loan.station.facility, today)
+
+
 def extend_unnotified_borrower_deadlines(now: datetime, open_days: OpenDays) -> None:
     """Extend the deadlines of borrowers who have not yet been told, and make sure a message is queued.
 
     A book at a station that has been closed is held in the same way.
     """
     today = to_local_date(now)
-    held_books = Loan.objects.filter(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
-    stranded_books = held_books.filter(station__facility__ends_on__lt=today)
-    if stranded_books.exists():
-        stranded_books.update(untold=True)
+    _mark_books_at_closed_stations_untold(today)
 
     loans_by_reference = _index_unnotified_loans()
     kinds_in_use = set(map(_get_notification_kind, loans_by_reference.values()))
@@ -144,10 +160,8 @@ def extend_unnotified_borrower_deadlines(now: datetime, open_days: OpenDays) -> 
 
     for reference, loan in loans_by_reference.items():
         last_day = compute_response_deadline(loan, now, open_days=open_days)
-        is_reachable = (
-            loan.person and not loan.person.left_on and not is_permanently_closed(loan.station.facility, today)
-        )
-        needs_message = is_reachable and (reference, loan.person_id) not in undelivered[_get_notification_kind(loan)]
+        is_queued = (reference, loan.person_id) in undelivered[_get_notification_kind(loan)]
+        needs_message = _can_notify_borrower(loan, today) and not is_queued
         stored_last_day = loan.confirm_by or loan.due_on
         if last_day == stored_last_day and not needs_message:
             continue

@@ -87,7 +87,10 @@ def set_lending_rule(
     everywhere: bool = False,
     key: str = "",
 ) -> None:
-    """Set a station's lending rule from a given day; `everywhere` sets it for the whole sub-district."""
+    """Set a station's lending rule from a given day; `everywhere` sets it for the whole sub-district.
+
+    One may borrow `most` items of the kind at a time, for `days`. A form with the same `key` is applied only once.
+    """
     path = station.place_path
     if everywhere:
         street_code, _slash, _below = path.partition("/")
@@ -103,7 +106,8 @@ def set_lending_rule(
     rule_station = None if everywhere else station
     figures = {"most": most, "days": days, "renewals": renewals, "least_age": least_age}
     with open_lending_register_transaction(path, by=by, now=now) as entries:
-        if idempotency.claim_form_token(key, now=now) is None:
+        is_first_submission = idempotency.claim_form_token(key, now=now) is None
+        if is_first_submission:
             rule = Rule.objects.create(
                 kind=rule_kind,
                 station=rule_station,

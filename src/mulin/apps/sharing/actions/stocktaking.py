@@ -32,6 +32,39 @@ def _is_unknown_barcode(text: str) -> bool:
     return "://" not in text and not scanning.find_card_holder(text) and not scanning.find_box_by_barcode(text)
 
 
+def _record_scan(stocktake: Stocktake, text: str, station: Station, by: Viewer, now: datetime) -> Copy | None:
+    """Record one scan; return the copy if it was thought to be away and has now been taken back."""
+    copies = scanning.find_copies_by_code(text, station)
+    code = codes.normalize_code(text)[: codes.LONGEST]
+    # The copies already seen under this code; an earlier scan that matched no copy gives None.
+    seen_ids = set(stocktake.sightings.filter(barcode=code).values_list("copy", flat=True))
+    if not copies:
+        is_first_scan = not seen_ids
+        if is_first_scan and _is_unknown_barcode(text):
+            Sighting.objects.create(stocktake=stocktake, barcode=code)
+        return None
+
+    seen_ids |= set(stocktake.sightings.filter(copy__in=copies).values_list("copy", flat=True))
+    lent_ids = set(Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).values_list("copy", flat=True))
+    candidates = [copy for copy in copies if copy.pk not in seen_ids]
+    if len(copies) > 1:
+        # Of several copies with one code, those that are lent cannot be the one on the shelf.
+        candidates = [copy for copy in candidates if copy.pk not in lent_ids]
+    if not candidates:
+        return None
+
+    copy = candidates[0]
+    can_return_here = copy.item.is_book or copy.home_id == station.pk
+    was_thought_away = copy.pk in lent_ids or copy.state in ABSENT_STATES
+    returned_copy = None
+    if can_return_here and was_thought_away:
+        returned_copy = return_copy(copy=copy, station=station, by=by, now=now).copy
+
+    stocktake.sightings.filter(barcode=code, copy=None).delete()  # scanned before it was catalogued
+    Sighting.objects.create(stocktake=stocktake, barcode=code, copy=copy)
+    return returned_copy
+
+
 def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer, now: datetime) -> list[Copy]:
     """Record the barcodes scanned on a shelf; the first scan begins a stocktake.
 
@@ -43,31 +76,9 @@ def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer
     with transaction.atomic():
         stocktake = _lock_running_stocktake(station) or Stocktake.objects.create(station=station, begun_at=now)
         for text in scans:
-            copies = scanning.find_copies_by_code(text, station)
-            code = codes.normalize_code(text)[: codes.LONGEST]
-            seen_ids = set(stocktake.sightings.filter(barcode=code).values_list("copy", flat=True))
-            if not copies:
-                if not seen_ids and _is_unknown_barcode(text):
-                    Sighting.objects.create(stocktake=stocktake, barcode=code)
-                continue
-
-            seen_ids |= set(stocktake.sightings.filter(copy__in=copies).values_list("copy", flat=True))
-            lent_ids = set(Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).values_list("copy", flat=True))
-            candidates = [copy for copy in copies if copy.pk not in seen_ids]
-            if len(copies) > 1:
-                # Of several copies with one code, those that are lent cannot be the one on the shelf.
-                candidates = [copy for copy in candidates if copy.pk not in lent_ids]
-            if not candidates:
-                continue
-
-            copy = candidates[0]
-            can_return_here = copy.item.is_book or copy.home_id == station.pk
-            was_thought_away = copy.pk in lent_ids or copy.state in ABSENT_STATES
-            if can_return_here and was_thought_away:
-                returned_copies.append(return_copy(copy=copy, station=station, by=by, now=now).copy)
-
-            stocktake.sightings.filter(barcode=code, copy=None).delete()  # scanned before it was catalogued
-            Sighting.objects.create(stocktake=stocktake, barcode=code, copy=copy)
+            returned_copy = _record_scan(stocktake, text, station, by, now)
+            if returned_copy is not None:
+                returned_copies.append(returned_copy)
 
     return returned_copies
 

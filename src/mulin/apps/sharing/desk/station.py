@@ -89,7 +89,7 @@ def _build_set_lending_rule_action(viewer: Viewer, station: Station, now: dateti
     def build_form(data: Any = None, files: Any = None) -> LendingRuleForm:
         form = LendingRuleForm(data, files, initial={"starts_on": to_local_date(now)})
         if not viewer.can_somewhere("rules.set"):
-            form.set_queryset("everywhere", None)
+            form.set_queryset("everywhere", None)  # removes the field
         return form
 
     def save_lending_rule(form: LendingRuleForm) -> None:
@@ -116,8 +116,9 @@ def _list_lending_rule_history(station: Station) -> list[TimelineItem]:
 
         terms = collapse_whitespace(render_to_string("sharing/terms.html", {"rule": rule}))
         text = f"{terms}\n{rule.source}"
+        author = names.get(rule.set_by, "")
         timeline.append(
-            TimelineItem(rule.starts_on, " · ".join(title_parts), names.get(rule.set_by, ""), text, icon="scale")
+            TimelineItem(rule.starts_on, title=" · ".join(title_parts), who=author, text=text, icon="scale")
         )
     return timeline
 
@@ -191,7 +192,7 @@ def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpRespons
                 return paper.render_missing_copies(stocktake, now)
 
         if what == "slip":
-            reader = find_scanned_reader(request, timedelta(minutes=30))
+            reader = find_scanned_reader(request, within=timedelta(minutes=30))
             if reader is None:
                 raise Refusal(_("操作已超时，请重新扫卡。"))
             reader_loans = gate.filter_visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from datetime import datetime
+from typing import NamedTuple
 
 from django.db.models import Count
 from django.utils.translation import gettext as _
@@ -37,6 +38,17 @@ ENDED_STATES = (Copy.State.LOST, Copy.State.WITHDRAWN, Copy.State.BROKEN)
 _PARTIAL_COUNT = re.compile(r"[\d一两二三四五六七八九十]\s*[本册]|部分|其中")  # 丢失1本
 
 
+_LONGEST_NAME = 120  # of an author or a publisher
+_LONGEST_TITLE = 200
+
+
+class _BarcodeUse(NamedTuple):
+    """The title that has a barcode, and the line of the sheet that last gave it; 0 if no line has yet."""
+
+    title: str
+    line: int = 0
+
+
 class BooksImport:
     """The importer of library books; a repeated import adds only the missing copies.
 
@@ -52,32 +64,36 @@ class BooksImport:
             stations.list_stations() if by.ref == SYSTEM.ref else stations.list_managed_stations(by, today)
         )
         self._stations = list(usable_stations)
-        self._lines: list[NewCopy] = []
-        # By station and barcode: the title, and its line in the sheet (0 if it is already in the catalogue).
-        self._labelled: dict[tuple[int, str], tuple[str, int]] = {}
-        # Catalogued copies that no row has matched yet, by station and item key.
+        self._new_copies: list[NewCopy] = []
+        self._state_changes: list[tuple[Copy, str]] = []
+        self._barcode_uses: dict[tuple[int, str], _BarcodeUse] = {}  # by station and barcode
+        # Catalogued copies that no row has matched yet, by stock key: the station and the item's key.
         self._unmatched = Counter[tuple[int, str]]()
         self._ended = Counter[tuple[int, str, str]]()  # of these, the lost, withdrawn and broken ones, by state
-        self._changing: list[tuple[Copy, str]] = []
+        self._catalogued_keys: set[tuple[int, str]] = set()  # the stock keys before the import
+        self._row_numbers: set[str] = set()  # values of the barcode column that are no barcodes
 
-    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
-        """Validate every row and return the import plan, with all problems found."""
+    def _load_catalogue(self) -> None:
+        """Load the barcodes and the counts of copies with which the rows are compared."""
         copies = Copy.objects.filter(home__in=self._stations)
-        self._lines = []
-        stored_labels = copies.values_list("home", "barcode", "item__title")
-        self._labelled = {(station_id, barcode): (title, 0) for station_id, barcode, title in stored_labels}
+        barcodes = copies.values_list("home", "barcode", "item__title")
+        self._barcode_uses = {(station_id, barcode): _BarcodeUse(title) for station_id, barcode, title in barcodes}
 
         copy_counts = copies.values_list("home", "item__key").annotate(Count("pk"))
         self._unmatched = Counter({(station_id, item_key): count for station_id, item_key, count in copy_counts})
-        ended_counts = (
-            copies.filter(state__in=ENDED_STATES).values_list("home", "item__key", "state").annotate(Count("pk"))
-        )
+        self._catalogued_keys = set(self._unmatched)
+
+        ended_copies = copies.filter(state__in=ENDED_STATES)
+        ended_counts = ended_copies.values_list("home", "item__key", "state").annotate(Count("pk"))
         self._ended = Counter(
             {(station_id, item_key, state): count for station_id, item_key, state, count in ended_counts}
         )
 
-        self._catalogued_keys = set(self._unmatched)
-        self._changing = []
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found; keep the changes for `write`."""
+        self._new_copies = []
+        self._state_changes = []
+        self._load_catalogue()
         self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
 
         plan = validate_import_rows(sheet, BOOKS, mapped, self._plan_book_row_import, progress)
@@ -94,7 +110,10 @@ class BooksImport:
         return [station for station in self._stations if station.place_path == self._community.path]
 
     def _find_row_numbers_in_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
-        """Return barcode values that are only row numbers from 1: too short, or already used by other books."""
+        """Return the barcode column's values that are only row numbers.
+
+        They are if they count 1, 2 and so on, or if they include 1 and the catalogue has other books under them.
+        """
         if "barcode" not in mapped:
             return set()
 
@@ -109,8 +128,8 @@ class BooksImport:
 
         station_ids = {station.pk for station in self._list_community_stations()}
         stored_titles = {
-            code: build_name_key(title)
-            for (station_id, code), (title, _line) in self._labelled.items()
+            code: build_name_key(use.title)
+            for (station_id, code), use in self._barcode_uses.items()
             if code in numbers and station_id in station_ids
         }
         if {"1", "2"} <= numbers or compare_names_by_number(titles_by_number, stored_titles).is_another_list:
@@ -135,15 +154,8 @@ class BooksImport:
         return matches[0]
 
     def _plan_book_row_import(self, row: ImportRow) -> str:
-        details = ItemDetails(
-            title=row.parse_field("title", "", _parse_book_title, row.text("title")),
-            author=row.parse_field("author", "", _clean_text_with_max_length, row.text("author"), 120),
-            publisher=row.parse_field("publisher", "", _clean_text_with_max_length, row.text("publisher"), 120),
-            year=row.parse_field("year", None, codes.parse_publication_year, row.text("year")),
-            isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
-            call_number=row.parse_field("call_number", "", call_numbers.parse_call_number, row.text("call_number")),
-        )
-
+        """Plan a row and return "new", "changed" or "same"; "" if it has errors, which `parse_field` notes on it."""
+        details = _parse_item_details(row)
         barcode_text = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
         barcode = row.parse_field("barcode", "", codes.parse_barcode, barcode_text)
         count = row.parse_field("count", 1, _parse_copy_count, row.text("count"))
@@ -151,20 +163,21 @@ class BooksImport:
         if row.faults or station is None:
             return ""
 
+        ended_state = row.text(ENDED)  # lost, withdrawn or broken; empty for a copy in stock
         if barcode and barcode != details.isbn:  # some lists call the ISBN the barcode
             if count != 1:
                 raise Wrong("count", _("一个条码只能对应一件。登记多件时，请将条码留空。"))
-            new_copy = NewCopy(details, station, barcode, row.text(ENDED) or Copy.State.KEPT)
+            new_copy = NewCopy(details, station, barcode=barcode, state=ended_state or Copy.State.KEPT)
             return self._plan_barcoded_book_import(new_copy, row)
 
-        if row.text(ENDED):
-            return self._plan_lost_or_withdrawn_copies(NewCopy(details, station, state=row.text(ENDED)), count, row)
+        if ended_state:
+            return self._plan_lost_or_withdrawn_copies(NewCopy(details, station, state=ended_state), count, row)
 
         stock_key = (station.pk, details.compute_key(station))
         matched_count = min(count, self._unmatched[stock_key])
         new_count = count - matched_count
         self._unmatched[stock_key] -= matched_count
-        self._lines += [NewCopy(details, station)] * new_count
+        self._new_copies += [NewCopy(details, station)] * new_count
         return "new" if new_count else "same"
 
     def _plan_lost_or_withdrawn_copies(self, new_copy: NewCopy, count: int, row: ImportRow) -> str:
@@ -175,7 +188,7 @@ class BooksImport:
 
         stock_key = (new_copy.station.pk, new_copy.facts.compute_key(new_copy.station))
         if stock_key not in self._catalogued_keys:
-            self._lines += [new_copy] * count
+            self._new_copies += [new_copy] * count
             return "new"
         if self._ended[*stock_key, new_copy.state] < count:
             raise Wrong("barcode", _("该书已登记，无法确定是哪一册，请填写条码。"))
@@ -197,34 +210,46 @@ class BooksImport:
         row.note_change(
             new_copy.facts.title, new_copy.barcode, copy.get_state_display(), Copy.State(new_copy.state).label
         )
-        self._changing.append((copy, new_copy.state))
+        self._state_changes.append((copy, new_copy.state))
         return "changed"
 
     def _plan_barcoded_book_import(self, new_copy: NewCopy, row: ImportRow) -> str:
-        label_key = (new_copy.station.pk, new_copy.barcode)
-        known_title, earlier_line = self._labelled.get(label_key, ("", 0))
+        barcode_key = (new_copy.station.pk, new_copy.barcode)
+        known_title, earlier_line = self._barcode_uses.get(barcode_key, _BarcodeUse(title=""))
         if earlier_line:
             raise Wrong("barcode", _("条码与第 %(line)s 行重复。") % {"line": earlier_line})
         if known_title and build_name_key(known_title) != build_name_key(new_copy.facts.title):
             raise Wrong("barcode", _("该条码已用于《%(title)s》。") % {"title": known_title})
 
-        self._labelled[label_key] = (new_copy.facts.title, row.line)
-        if known_title:
+        self._barcode_uses[barcode_key] = _BarcodeUse(new_copy.facts.title, line=row.line)
+        if known_title:  # the copy is already in the catalogue
             stock_key = (new_copy.station.pk, new_copy.facts.compute_key(new_copy.station))
             self._unmatched[stock_key] = max(0, self._unmatched[stock_key] - 1)
             return self._plan_copy_state_change(new_copy, row) if row.text(ENDED) else "same"
 
-        self._lines.append(new_copy)
+        self._new_copies.append(new_copy)
         return "new"
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated book copies, all or none."""
-        journal.track_changes(Copy, [copy.pk for copy, _state in self._changing])
-        for copy, state in self._changing:
+        journal.track_changes(Copy, [copy.pk for copy, _state in self._state_changes])
+        for copy, state in self._state_changes:
             update_copy_state_and_barcode(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
 
-        items, copies = add_copies_to_catalogue(lines=self._lines, by=self._by, now=self._now, imported=True)
+        items, copies = add_copies_to_catalogue(lines=self._new_copies, by=self._by, now=self._now, imported=True)
         journal.track_created([*items, *copies])
+
+
+def _parse_item_details(row: ImportRow) -> ItemDetails:
+    # `parse_field` takes the field, the value to return after an error, the parser and the parser's arguments.
+    return ItemDetails(
+        title=row.parse_field("title", "", _parse_book_title, row.text("title")),
+        author=row.parse_field("author", "", _clean_text_with_max_length, row.text("author"), _LONGEST_NAME),
+        publisher=row.parse_field("publisher", "", _clean_text_with_max_length, row.text("publisher"), _LONGEST_NAME),
+        year=row.parse_field("year", None, codes.parse_publication_year, row.text("year")),
+        isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
+        call_number=row.parse_field("call_number", "", call_numbers.parse_call_number, row.text("call_number")),
+    )
 
 
 def _clean_text_with_max_length(text: str, max_length: int) -> str:
@@ -232,7 +257,7 @@ def _clean_text_with_max_length(text: str, max_length: int) -> str:
 
 
 def _parse_book_title(text: str) -> str:
-    return codes.normalize_book_title(_clean_text_with_max_length(text, 200))
+    return codes.normalize_book_title(_clean_text_with_max_length(text, _LONGEST_TITLE))
 
 
 def _parse_copy_count(text: str) -> int:

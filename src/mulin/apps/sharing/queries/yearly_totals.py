@@ -53,30 +53,38 @@ def compute_annual_lending_totals(year: int) -> AnnualLendingTotals:
     )
     counts = loans.values_list("from_path", "to_path", "item__kind", "state").annotate(Count("pk"))
 
-    # Keyed by a community's path and a column, a kind of item and a direction, or "" and a loan's state.
-    sums = Counter[tuple[str, str]]()
-    for source, target, kind, state, count in counts:
+    community_sums = Counter[tuple[str, str]]()  # by path and column
+    kind_sums = Counter[tuple[str, str]]()  # by kind of item and direction
+    lost_count = 0
+    for lender_path, borrower_path, kind, state, count in counts:
         if state == Loan.State.MISSED:
-            sums[target, "missed"] += count
+            community_sums[borrower_path, "missed"] += count
             continue
 
-        sums["", state] += count
-        if source == target:
-            sums[source, "own"] += count
+        if state == Loan.State.LOST:
+            lost_count += count
+
+        if lender_path == borrower_path:
+            community_sums[lender_path, "own"] += count
         else:
-            sums[source, "lent"] += count
-            sums[target, "borrowed"] += count
-        if (source in villages) != (target in villages):
-            direction = "to city" if source in villages else "to village"
-            sums[kind, direction] += count
+            community_sums[lender_path, "lent"] += count
+            community_sums[borrower_path, "borrowed"] += count
+
+        if lender_path in villages and borrower_path not in villages:
+            kind_sums[kind, "to city"] += count
+        elif borrower_path in villages and lender_path not in villages:
+            kind_sums[kind, "to village"] += count
 
     columns = ("own", "lent", "borrowed", "missed")
-    by_community = [
-        (place.title, [suppress_small_count(sums[place.path, column]) for column in columns]) for place in places
-    ]
+    by_community = []
+    for place in places:
+        totals = [suppress_small_count(community_sums[place.path, column]) for column in columns]
+        by_community.append((place.title, totals))
+
     directions = ("to village", "to city")
-    by_kind = [
-        (str(item_kind.label), [suppress_small_count(sums[item_kind.value, direction]) for direction in directions])
-        for item_kind in ItemKind
-    ]
-    return AnnualLendingTotals(by_community, by_kind, lost=suppress_small_count(sums["", Loan.State.LOST.value]))
+    by_kind = []
+    for item_kind in ItemKind:
+        totals = [suppress_small_count(kind_sums[item_kind.value, direction]) for direction in directions]
+        by_kind.append((str(item_kind.label), totals))
+
+    return AnnualLendingTotals(homes=by_community, kinds=by_kind, lost=suppress_small_count(lost_count))
