@@ -12,20 +12,27 @@ from mulin.demo.layout import COMMUNITIES
 from mulin.demo.stories import Story
 from mulin.demo.units import OFFICE, PROPERTY_NAMES, SUBDISTRICT_UNITS
 
+# The keys of a step's facts whose values are not checked as running text.
 NOT_PROSE = {"how", "to", "reason", "photo"}
+
+
+def list_texts_of_story(story: Story) -> Iterator[tuple[str, str]]:
+    yield f"{story.key} title", story.title
+    yield f"{story.key} public", story.public
+    for index, voice in enumerate((story.first, *story.also)):
+        yield f"{story.key} voice {index}", voice.words
+
+    for index, step in enumerate(story.steps):
+        for name, value in step.fact.items():
+            is_chinese_prose = name not in NOT_PROSE and not name.endswith("_en")
+            if is_chinese_prose and isinstance(value, str):
+                yield f"{story.key} step {index}", value
 
 
 def list_story_texts(all_stories: list[Story]) -> Iterator[tuple[str, str]]:
     """Yield each Chinese text of the stories and of the everyday voices as (where it stands, text)."""
     for story in all_stories:
-        yield f"{story.key} title", story.title
-        yield f"{story.key} public", story.public
-        for index, voice in enumerate((story.first, *story.also)):
-            yield f"{story.key} voice {index}", voice.words
-        for index, step in enumerate(story.steps):
-            for name, value in step.fact.items():
-                if isinstance(value, str) and name not in NOT_PROSE and not name.endswith("_en"):
-                    yield f"{story.key} step {index}", value
+        yield from list_texts_of_story(story)
 
     for file in ("answered", "waiting"):
         for index, everyday_voice in enumerate(year.load_everyday_voices(file)):
@@ -59,13 +66,19 @@ def test_every_text_has_its_english(all_stories: list[Story]) -> None:
 
 
 def test_stories_name_only_existing_units_and_categories(all_stories: list[Story]) -> None:
-    units = {OFFICE, *(f"street:{key}" for key, *_more in SUBDISTRICT_UNITS)}
-    units |= {f"{plan.code}:committee" for plan in COMMUNITIES} | {f"{code}:property" for code in PROPERTY_NAMES}
-    named_units = {story.ask for story in all_stories}
-    named_units |= {step.text("to") for story in all_stories for step in story.steps if step.do == "assign"}
-    named_units |= {story.first.unit for story in all_stories if story.first.unit}
+    street_units = {f"street:{key}" for key, *_more in SUBDISTRICT_UNITS}
+    committees = {f"{plan.code}:committee" for plan in COMMUNITIES}
+    property_companies = {f"{code}:property" for code in PROPERTY_NAMES}
+    existing_units = {OFFICE} | street_units | committees | property_companies
 
-    assert named_units <= units
+    named_units = set()
+    for story in all_stories:
+        named_units.add(story.ask)
+        named_units.update(step.text("to") for step in story.steps if step.do == "assign")
+        if story.first.unit:
+            named_units.add(story.first.unit)
+
+    assert named_units <= existing_units
     assert {story.category for story in all_stories} <= {category.name for category in DEFAULT_CATEGORIES}
     assert len({story.key for story in all_stories}) == len(all_stories)
 

@@ -29,59 +29,68 @@ def hash_text(text: str) -> str:
 
 
 class MockStreet:
-    """`instead` replaces the answer of an endpoint: by JSON, a status, bytes, or a function of the handler."""
+    """A street's server: a test sets the attributes that its answers are built from, and reads what it was sent."""
 
     def __init__(self, name: str) -> None:
         self.name = name
         self.address = ""
-        self.tokens = list[str]()
-        self.entries = [hash_text(f"{name} {seq}") for seq in range(5)]
-        self.days = {"2026-01-01": "AAAA-AAAA-AAAA", "2026-01-02": "BBBB-BBBB-BBBB"}
+        self.entries = [hash_text(f"{name} {seq}") for seq in range(5)]  # the hashes of its history, oldest first
+        self.days = {"2026-01-01": "AAAA-AAAA-AAAA", "2026-01-02": "BBBB-BBBB-BBBB"}  # each day's code
         self.counts: dict[str, int] = {}  # of the last month asked for
         self.distances: list[dict[str, Any]] = []
-        self.files: list[str] = []
-        self.received: list[str] = []
-        self.status: dict[str, Any] = {}
+        self.files: list[str] = []  # the method cards that it shares
+        self.status: dict[str, Any] = {}  # fields that replace or add to those of its status
+        # By endpoint, what replaces the whole answer: JSON, a status code, bytes, or a function of the handler.
         self.instead: dict[str, Any] = {}
 
-    def answer(self, name: str, query: dict[str, str]) -> Any:
-        if name == "status":
-            nightly_status = {"backups_on": True, "backup": None, "drill": None, "verification": None}
-            identity = {"identity": self.entries[0], "name": self.name, "name_en": "", "version": "0.3.0"}
-            return {"format": 1, "made_at": timezone.now().isoformat(), **identity, **nightly_status, **self.status}
+        self.tokens = list[str]()  # the Authorization header of every request
+        self.received: list[str] = []  # the card files that were offered to it
 
-        if name == "history":
-            hashes_by_seq = dict(enumerate(self.entries, start=1))
-            return {
-                "days": [{"day": day, "code": code} for day, code in self.days.items()],
-                "head": {"seq": len(self.entries), "hash": self.entries[-1]},
-                "entry_hash": hashes_by_seq.get(int(query["entry"])),
-            }
-
-        if name == "figures":
-            last_month = Month(parse_month(query["last"]))
-            months = [month.text for month in Period.ending_this_month(last_month.start, 12).months]
-            return {
-                "months": months,
-                "least": 10,
-                "categories": [],
-                "monthly": [
-                    {"month": months[-1], "category": "shared", **dict.fromkeys(MONTHLY_COUNTS, 0), **self.counts}
-                ],
-                "standing": [{"category": "shared", "running": 3, "late": 1, "week": 0}],
-                "requests": [{"month": month, "heard": 0} for month in months],
-                "waiting": 0,
-            }
-
-        if name == "distances":
+    def answer(self, endpoint: str, query: dict[str, str]) -> Any:
+        if endpoint == "status":
+            return self._build_status()
+        if endpoint == "history":
+            return self._build_history(asked_seq=int(query["entry"]))
+        if endpoint == "figures":
+            return self._build_figures(last_month=Month(parse_month(query["last"])))
+        if endpoint == "distances":
             return {"month": query["month"], "figures": self.distances}
-        if name == "offers":
-            card = json.loads(self.received[-1])["cards"][0]
+        if endpoint == "offers":
+            offered_file = json.loads(self.received[-1])
+            card = offered_file["cards"][0]
             return {"card": card["uuid"], "revision": card["revision"], "state": "waiting"}
 
+        # The remaining endpoint is "methods".
         return {"files": self.files, "offers": []}
 
+    def _build_status(self) -> dict[str, Any]:
+        nightly_status = {"backups_on": True, "backup": None, "drill": None, "verification": None}
+        identity = {"identity": self.entries[0], "name": self.name, "name_en": "", "version": "0.3.0"}
+        return {"format": 1, "made_at": timezone.now().isoformat(), **identity, **nightly_status, **self.status}
+
+    def _build_history(self, asked_seq: int) -> dict[str, Any]:
+        hashes_by_seq = dict(enumerate(self.entries, start=1))
+        return {
+            "days": [{"day": day, "code": code} for day, code in self.days.items()],
+            "head": {"seq": len(self.entries), "hash": self.entries[-1]},
+            "entry_hash": hashes_by_seq.get(asked_seq),
+        }
+
+    def _build_figures(self, last_month: Month) -> dict[str, Any]:
+        months = [month.text for month in Period.ending_this_month(last_month.start, 12).months]
+        last_month_counts = dict.fromkeys(MONTHLY_COUNTS, 0) | self.counts
+        return {
+            "months": months,
+            "least": 10,
+            "categories": [],
+            "monthly": [{"month": months[-1], "category": "shared", **last_month_counts}],
+            "standing": [{"category": "shared", "running": 3, "late": 1, "week": 0}],
+            "requests": [{"month": month, "heard": 0} for month in months],
+            "waiting": 0,
+        }
+
     def add(self) -> Street:
+        """Connect this street to the district and return the district's row for it."""
         return actions.connect_street_server(address=self.address, token=TOKEN, by=SYSTEM, now=timezone.now())
 
 

@@ -71,12 +71,16 @@ def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, 
     assert [row["街道"] for row in download_rows(office)] == ["大街道", "小街道", "合计"]
 
 
-def build_distance(key, version=1, amounts=(), **kept):
-    """Build one indicator as a street sends it; `amounts` are pairs of an amount and how often it occurs."""
-    days = {"first": "2026-01-01", "last": "2026-01-31", "distance": "care", "recounted": None}
+def build_distance(key, version=1, amounts=(), **first_count):
+    """Build one indicator as a street sends it.
+
+    `first_count` is the month's count as first stored ("kept"): `good` cases out of `n`, or the `median` of `n`
+    amounts. `amounts` are pairs of an amount and how often it occurs.
+    """
+    common_fields = {"first": "2026-01-01", "last": "2026-01-31", "distance": "care", "recounted": None}
     amount_counts = [{"amount": amount, "n": count} for amount, count in amounts]
-    kept = {"good": 0, "silent": 0, "median": None, **kept}
-    return {"key": key, "version": version, **days, "kept": kept, "amounts": amount_counts}
+    kept = {"good": 0, "silent": 0, "median": None, **first_count}
+    return {"key": key, "version": version, **common_fields, "kept": kept, "amounts": amount_counts}
 
 
 def test_distances_pool_amounts_and_leave_out_another_version(start, office):
@@ -100,9 +104,9 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
     care = next(section for section in sections if section["title"] == "弱势关爱")
 
     assert [(cell.text, cell.note) for cell in care["total"]] == [
-        ("40%", "20/50 · 重新统计后 60%"),
-        ("—", "无可比数据"),
-        ("2 分钟", "13"),  # the median of all 13 walks
+        ("40%", "20/50 · 重新统计后 60%"),  # helped: 10 + 10 of 50, or 10 + 20 after the second street's recount
+        ("—", "无可比数据"),  # an indicator that no street sent
+        ("2 分钟", "13"),  # walk: the median of all 13 walks
     ]
     assert "丙街道" in care["lacking"]
 
@@ -175,7 +179,11 @@ def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part
     assert Alarm.objects.count() == 0
 
 
-@pytest.mark.parametrize("counts", [{"opened": -1}, {"opened": 1.5}, {"opened": True}, {"opened": "3"}, {"solved": 1}])
+@pytest.mark.parametrize(
+    "counts",
+    [{"opened": -1}, {"opened": 1.5}, {"opened": True}, {"opened": "3"}, {"solved": 1}],
+    ids=["negative", "fraction", "boolean", "text", "solved_but_never_judged"],
+)
 def test_impossible_counts_are_refused_and_the_history_is_still_witnessed(start, office, counts):
     street = start("甲街道")
     street.counts = counts
@@ -282,7 +290,7 @@ def test_hourly_job_polls_every_street_and_page_queries_do_not_grow(start, offic
         polling.queue_hourly_poll(now)
     job = running.run_next_job(timezone.now)
 
-    assert job.told == '{"answered":6,"silent":1}'
+    assert job.told == '{"answered":6,"silent":1}'  # the job's result counters
     assert Job.objects.count() == 1
     assert read_totals(office).opened == 12  # 2 in each of the 6 streets that answered
 

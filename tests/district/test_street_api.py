@@ -89,24 +89,30 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
 
     months = [month.text for month in overview.year.months]
     figures = validation.validate_matter_statistics_response(responses["figures"].json(), months)
-    monthly_names = ("opened", "delivered", "judged", "solved")
-    standing_names = ("running", "late")
-    api_counts = [sum(row[name] for row in figures["monthly"]) for name in (*monthly_names, "due", "on_time")]
-    api_counts += [sum(row[name] for row in figures["standing"]) for name in standing_names]
-    overview_counts = [overview.sum_period(name) for name in monthly_names]
-    overview_counts += [overview.counts[name, TOTAL] for name in ("due", "on-time", *standing_names)]
 
-    # opened, delivered, judged, solved, due, on time, running, late
-    assert api_counts == overview_counts == [3, 1, 1, 1, 3, 1, 2, 2]
+    # The API's counts are spread over rows, by month and category.
+    def sum_rows(table, name):
+        return sum(row[name] for row in figures[table])
+
+    assert sum_rows("monthly", "opened") == overview.sum_period("opened") == 3
+    assert sum_rows("monthly", "delivered") == overview.sum_period("delivered") == 1
+    assert sum_rows("monthly", "judged") == overview.sum_period("judged") == 1
+    assert sum_rows("monthly", "solved") == overview.sum_period("solved") == 1
+    assert sum_rows("monthly", "due") == overview.counts["due", TOTAL] == 3
+    assert sum_rows("monthly", "on_time") == overview.counts["on-time", TOTAL] == 1
+    assert sum_rows("standing", "running") == overview.counts["running", TOTAL] == 2
+    assert sum_rows("standing", "late") == overview.counts["late", TOTAL] == 2
     assert {row["category"]: row["opened"] for row in figures["monthly"] if row["opened"]} == {"green": 1, "shared": 2}
 
     distances = validation.validate_indicators_response(responses["distances"].json(), latest="2999-01")
     assert {row["distance"] for row in distances["figures"]} == {"voice", "care", "culture", "contact"}
 
+    # No answer holds a resident's words, name or phone, or the private matter's title.
     for response in responses.values():
         for private_text in (WORDS, NAME, PHONE, "河边的树"):
             assert private_text not in response.text
 
+    # An earlier period can be asked for.
     past_figures = district.get(f"{api_schemas.ROOT}/figures?last=2020-02&months=3").json()
     assert past_figures["months"] == ["2019-12", "2020-01", "2020-02"]
     assert past_figures["monthly"] == []

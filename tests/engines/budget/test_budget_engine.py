@@ -17,6 +17,20 @@ def generate_polls(count):
         yield costs, ballots, money
 
 
+def list_payment_caps(cost, supporter_purses):
+    """List the caps that raise exactly `cost` when each supporter pays the cap, or all they have if that is less."""
+    poorest_first = sorted(supporter_purses)
+    caps = []
+    # Try each number of supporters who pay all they have; the others split the rest equally.
+    for exhausted_count in range(len(poorest_first)):
+        rest = cost - sum(poorest_first[:exhausted_count])
+        cap = Fraction(rest, len(poorest_first) - exhausted_count)
+        paid = sum(min(cap, purse) for purse in poorest_first)
+        if paid == cost:
+            caps.append(cap)
+    return caps
+
+
 def compute_equal_shares_by_definition(costs, ballots, money, total):
     """Apply the definition of equal shares voter by voter, in exact fractions.
 
@@ -25,27 +39,23 @@ def compute_equal_shares_by_definition(costs, ballots, money, total):
     purses = [Fraction(total, len(ballots))] * len(ballots)
     chosen = []
     while True:
-        offers = []
+        affordable_options = []
         open_keys = [key for key in costs if key not in chosen and costs[key] <= money]
         for key in open_keys:
-            supporter_purses = sorted(purse for purse, ballot in zip(purses, ballots, strict=True) if key in ballot)
-            # The poorest supporters pay all they have, and the others an equal part of the rest: the cap.
-            for exhausted_count in range(len(supporter_purses)):
-                rest = costs[key] - sum(supporter_purses[:exhausted_count])
-                cap = Fraction(rest, len(supporter_purses) - exhausted_count)
-                paid = sum(min(cap, purse) for purse in supporter_purses)
-                if paid == costs[key]:
-                    offers.append((cap / costs[key], key))
+            supporter_purses = [purse for purse, ballot in zip(purses, ballots, strict=True) if key in ballot]
+            for cap in list_payment_caps(costs[key], supporter_purses):
+                share_of_cost = cap / costs[key]
+                affordable_options.append((share_of_cost, key, cap))
 
-        if not offers:
+        if not affordable_options:
             return chosen
 
-        price_share, key = min(offers)
-        chosen.append(key)
-        purses = [
-            max(0, purse - price_share * costs[key]) if key in ballot else purse
-            for purse, ballot in zip(purses, ballots, strict=True)
-        ]
+        # The winner is the option that asks the smallest share of its cost from any one supporter.
+        _share_of_cost, winner, winner_cap = min(affordable_options)
+        chosen.append(winner)
+        for voter, ballot in enumerate(ballots):
+            if winner in ballot:
+                purses[voter] = max(0, purses[voter] - winner_cap)
 
 
 def has_room_for_another(costs, chosen, ticked_keys, money):
@@ -99,6 +109,7 @@ def test_the_missing_ticks_are_the_fewest_that_would_have_done():
 
 def test_a_tie_is_left_to_people_and_so_is_what_follows_it():
     costs = {"a": 3, "b": 4, "c": 4, "d": 1, "e": 1}
+    # A ballot is the letters it ticks: "a" has 3 ticks and leaves 5, enough for "b" or "c" (2 ticks each), not both.
     outcome = most_ticks(costs, ballots=["abcd", "abc", "a"], money=8)
 
     assert [line.state for line in outcome.lines] == ["chosen", "tied", "tied", "waiting", "out"]
@@ -112,7 +123,7 @@ def test_level_options_that_fit_together_are_no_tie():
 
 
 @pytest.mark.parametrize("rule", [most_ticks, equal_shares])
-@pytest.mark.parametrize(("costs", "ballot"), [({"a": 0}, "a"), ({"a": 1}, "b")])
+@pytest.mark.parametrize(("costs", "ballot"), [({"a": 0}, "a"), ({"a": 1}, "b")], ids=["zero_cost", "unknown_option"])
 def test_invalid_cost_or_ballot_is_refused(rule, costs, ballot):
     with pytest.raises(ValueError, match=r"positive|no option"):
         rule(costs, [ballot], money=5)

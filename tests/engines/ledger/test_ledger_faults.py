@@ -17,15 +17,16 @@ class FaultError(Exception):
 
 
 class Tripwire:
-    """A connection that fails before or after its n-th statement."""
+    """A connection that fails at its statement number `step`: before running it, or with `after`, once it has run."""
 
     def __init__(self, connection: object, step: int, *, after: bool) -> None:
-        self.inner = connection
-        self.left = step
-        self.after = after
+        self.connection = connection
+        self.failing_step = step
+        self.fails_after_running = after
+        self.statement_count = 0
 
     def __getattr__(self, name: str) -> object:
-        attribute = getattr(self.inner, name)
+        attribute = getattr(self.connection, name)
         if name not in {"execute", "executemany", "cursor", "commit"}:
             return attribute
 
@@ -34,15 +35,13 @@ class Tripwire:
             if arguments and "ROLLBACK" in str(arguments[0]):
                 return attribute(*arguments)
 
-            self.left -= 1
-            if self.left == 0 and not self.after:
-                raise FaultError
+            self.statement_count += 1
+            if self.statement_count != self.failing_step:
+                return attribute(*arguments)
 
-            return_value = attribute(*arguments)
-            if self.left == 0:
-                raise FaultError
-
-            return return_value
+            if self.fails_after_running:
+                attribute(*arguments)
+            raise FaultError
 
         return guarded
 
@@ -55,7 +54,7 @@ COMMANDS = [
 
 
 def post_with_fault(store: SqliteStore | PostgresStore, step: int, *, after: bool) -> bool:
-    """Post with a fault at one step; say whether the fault was reached."""
+    """Post with a fault at one step, check the store, and post again without it; say whether the fault was reached."""
     real_connection = store.connection
     head_before = store.head()
     tripwire = Tripwire(real_connection, step, after=after)
@@ -93,6 +92,7 @@ def compute_expected_head() -> tuple[int, str]:
 
 @pytest.mark.parametrize("moment", ["before", "after"])
 def test_a_fault_at_each_statement_on_sqlite(tmp_path: Path, moment: str) -> None:
+    # The fault moves on by one statement, in a new store each time, until the post ends before reaching it.
     steps = 0
     while True:
         steps += 1
@@ -129,6 +129,7 @@ def test_a_fault_at_each_statement_on_postgres(
 
 def test_a_store_that_writes_less_than_it_should_is_caught(tmp_path: Path) -> None:
     store = sample_ledger.open_accounts(stores.open_sqlite(tmp_path / "l.db"))
+    # This trigger silently drops every update of an account.
     store.connection.execute("CREATE TRIGGER lose BEFORE UPDATE ON ledger_account BEGIN SELECT RAISE(IGNORE); END")
     head_before = store.head()
     with pytest.raises(TornError):
@@ -141,22 +142,23 @@ def test_database_constraints_refuse_invalid_rows(tmp_path: Path) -> None:
     post(store, COMMANDS[:1])
     row = store.find(["a"])["a"]
     last_number, _last_hash = store.head()
+    # A valid next row; each case below breaks one constraint.
     next_row = row._replace(number=last_number + 1, key="z", visit="other", src_seq=99, dst_seq=99)
     placeholders = ",".join("?" * len(Row._fields))
     insert = f"INSERT INTO ledger_row VALUES ({placeholders})"  # noqa: S608 - only question marks
 
     for invalid_row in (
-        next_row._replace(key="a"),
-        next_row._replace(src_seq=row.src_seq),
+        next_row._replace(key="a"),  # a key that is taken
+        next_row._replace(src_seq=row.src_seq),  # an account's sequence number that is taken
         next_row._replace(dst_seq=row.dst_seq),
-        next_row._replace(visit=row.visit),
-        next_row._replace(visit=None, turn=None),
+        next_row._replace(visit=row.visit),  # a visit that has already earned
+        next_row._replace(visit=None, turn=None),  # an earning without a visit
         next_row._replace(minutes=0),
         next_row._replace(minutes=-5),
         next_row._replace(dst=next_row.src),
         next_row._replace(dst=None),
-        next_row._replace(number=next_row.number + 1),
-        next_row._replace(kind="reversal"),
+        next_row._replace(number=next_row.number + 1),  # a gap in the journal
+        next_row._replace(kind="reversal"),  # a reversal that names no row to reverse
     ):
         with pytest.raises(sqlite3.IntegrityError):
             store.connection.execute(insert, invalid_row)

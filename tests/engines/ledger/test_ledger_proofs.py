@@ -42,7 +42,11 @@ def store() -> MemoryStore:
     return store
 
 
-@given(st.integers(0, 10**6), st.lists(st.integers(0, 10**5), max_size=12), st.sampled_from(["proportional", "equal"]))
+@given(
+    total=st.integers(0, 10**6),
+    claims=st.lists(st.integers(0, 10**5), max_size=12),
+    rule=st.sampled_from(["proportional", "equal"]),
+)
 def test_shares_sum_exactly_and_nobody_gets_more_than_asked(total: int, claims: list[int], rule: str) -> None:
     parts = pool_split(total, claims, rule)
 
@@ -75,11 +79,15 @@ def test_every_leaf_is_proven_and_nothing_else(size: int) -> None:
     hashes = [f"h{index}" for index in range(size)]
     root = compute_merkle_root(hashes)
     for position in range(size):
+        leaf = hashes[position]
         proof = build_inclusion_proof(hashes, position)
-        assert is_valid_inclusion_proof(f"h{position}", position, size, proof, root)
+        overlong_proof = [*proof, root]
+        position_past_the_end = size
+
+        assert is_valid_inclusion_proof(leaf, position, size, proof, root)
         assert not is_valid_inclusion_proof("forged", position, size, proof, root)
-        assert not is_valid_inclusion_proof(f"h{position}", position, size, [*proof, root], root)
-        assert not is_valid_inclusion_proof(f"h{position}", size, size, proof, root)
+        assert not is_valid_inclusion_proof(leaf, position, size, overlong_proof, root)
+        assert not is_valid_inclusion_proof(leaf, position_past_the_end, size, proof, root)
 
 
 def test_a_statement_of_a_day_is_the_replay_of_that_day(store: MemoryStore) -> None:
@@ -196,10 +204,13 @@ def test_the_audit_finds_what_a_forger_leaves() -> None:
     assert audit_forgery(0) == set()  # hashed anew, but nothing changed
 
     # The chain: rewritten but compared with the stored head, changed without new hashes, and with a row missing.
-    findings = audit(forge_row(rows, 3, made_by="x"), accounts, store.head())
+    rewritten_journal = forge_row(rows, position=3, made_by="x")
+    findings = audit(rewritten_journal, accounts, store.head())
     assert "hash" in {finding.code for finding in findings}
-    assert "hash" in audit_codes([rows[0]._replace(made_by="x"), *rows[1:]])
-    assert "gap" in audit_codes(rows[:first_earning] + rows[second_earning:])
+    journal_with_old_hashes = [rows[0]._replace(made_by="x"), *rows[1:]]
+    assert "hash" in audit_codes(journal_with_old_hashes)
+    journal_without_first_earning = rows[:first_earning] + rows[second_earning:]
+    assert "gap" in audit_codes(journal_without_first_earning)
 
     # Rows that break a rule, although their hashes fit.
     assert {"balance", "stored"} <= audit_forgery(first_earning, minutes=600)
@@ -207,10 +218,10 @@ def test_the_audit_finds_what_a_forger_leaves() -> None:
     assert "key" in audit_forgery(second_earning, key="a")
     first_visit = {"visit": "v-a", "began": rows[first_earning].began, "ended": rows[first_earning].ended}
     assert {"visit", "overlap"} <= audit_forgery(second_earning, **first_visit)
-    assert "approval" in audit_forgery(first_earning, approved_by="clerk")
+    assert "approval" in audit_forgery(first_earning, approved_by="clerk")  # the clerk also made it
     assert "reference" in audit_forgery(reversal, reverses=None)
     assert "account" in audit_forgery(first_earning, dst=99)
-    assert "floor" in audit_forgery(donation, minutes=300)
+    assert "floor" in audit_forgery(donation, minutes=300)  # Anna has 120 minutes and may go down to -60
     assert "visit" in audit_forgery(first_earning, visit=None)
 
     # One stored balance, changed behind the journal's back.
