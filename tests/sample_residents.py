@@ -57,6 +57,7 @@ def _get_or_create_place(kind: str, code: str, name: str, parent: Place) -> Plac
 
 
 def _add_marks(person: Person, marks: str) -> None:
+    """Add marks written as in `PEOPLE`, such as "dibao,disabled:二级" or "alone<2026-03-31"."""
     for mark in marks.split(","):
         kind_and_value, _, last_day = mark.partition("<")
         kind, _, value = kind_and_value.partition(":")
@@ -71,6 +72,25 @@ def _add_marks(person: Person, marks: str) -> None:
         )
 
 
+def _add_home(world: World, roll: Roll, home: str) -> tuple[Place, Household]:
+    """Return the door and the household at "estate/building/door", and note the building on the roll."""
+    estate, building, door = home.split("/")
+    compound = _get_or_create_place("compound", code=ESTATES[estate], name=estate, parent=world.gh)
+    roll.buildings[building] = _get_or_create_place("building", code=building, name=f"{building}幢", parent=compound)
+    place = _get_or_create_place("door", code=door, name=door, parent=roll.buildings[building])
+    household, _created = Household.objects.get_or_create(door=place, label="")
+    return place, household
+
+
+def _add_identity_number(person: Person, born: str, serial: str) -> str:
+    """Store a valid identity number for the person, and return it."""
+    first_digits = f"990101{born.replace('-', '')}{serial}"
+    number = first_digits + compute_identity_check_digit(first_digits)
+    identity_number = IdentityNumber(person=person, recorded_at=NOON, recorded_by="system")
+    encryption.encrypt_identity_number(identity_number, number).save()
+    return number
+
+
 @prebuilt
 def build_roll(world: World) -> Roll:
     """Add the twelve to a world, whose own residents stay. `lu` is a member of the party branch."""
@@ -83,11 +103,7 @@ def build_roll(world: World) -> Roll:
         place = hb
         household = None
         if home != "-":
-            estate, building, door = home.split("/")
-            compound = _get_or_create_place("compound", ESTATES[estate], estate, world.gh)
-            roll.buildings[building] = _get_or_create_place("building", building, f"{building}幢", compound)
-            place = _get_or_create_place("door", door, door, roll.buildings[building])
-            household, _created = Household.objects.get_or_create(door=place, label="")
+            place, household = _add_home(world, roll, home)
 
         person = roll.people[key] = Person.objects.create(
             name=name,
@@ -105,11 +121,7 @@ def build_roll(world: World) -> Roll:
         )
         search.index_person(person)
         if serial != "-":
-            first_digits = f"990101{born.replace('-', '')}{serial}"
-            roll.numbers[key] = first_digits + compute_identity_check_digit(first_digits)
-            identity_number = IdentityNumber(person=person, recorded_at=NOON, recorded_by="system")
-            encryption.encrypt_identity_number(identity_number, roll.numbers[key]).save()
-
+            roll.numbers[key] = _add_identity_number(person, born, serial)
         if marks != "-":
             _add_marks(person, marks)
 

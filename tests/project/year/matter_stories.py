@@ -1,4 +1,4 @@
-"""Stories of matters, meetings and the newspaper."""
+"""Stories of matters, meetings and the newspaper. Each yields the days until it goes on."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from mulin.core.places.models import Place
 from tests.project.year.street import Story, Street
 from tests.world import build_jpeg
 
+# For each procedure that keeps a roll (by `Procedure.eligible`), the capacity in which people are listed on it.
 CAPACITY = {
     "representatives": "representative",
     "delegates": "representative",
@@ -34,9 +35,11 @@ SEAT_HOLDERS = 4  # the first residents of each community, whom `Street` puts on
 
 
 def _open_matter(street: Street, place: Place) -> str:
+    """Open a matter that a random resident reports, and return its number."""
     person = street.dice.choice(street.list_residents(place))
     voice_fields = {"words": "楼道灯不亮", "channel": "counter", "speaker": intake.Speaker(person=person)}
-    number = street.do(intake.record_voice, place=person.place, **voice_fields).voice.thread.number
+    recorded = street.do(intake.record_voice, place=person.place, **voice_fields)
+    number = recorded.voice.thread.number
     street.do(
         matters.open_matter, number=number, title="楼道灯", description="不亮", category="shared", klass="complex"
     )
@@ -48,7 +51,7 @@ def matter(street: Street) -> Story:
     number = _open_matter(street, street.world.gh)
     unit = street.dice.choice(street.units)
     do = partial(street.do, number=number)
-    by = street.dice.choice([None, street.unit_logins[unit.pk]])
+    by = street.dice.choice([None, street.unit_logins[unit.pk]])  # with None, staff act for the unit
     do(matters.assign_matter_to_unit, unit=unit)
     yield 1
     if street.happens_by_chance(0.15):
@@ -88,51 +91,53 @@ def _deliver_and_evaluate(street: Street, number: str, by: Viewer | None) -> Sto
     )
 
 
-def _call_meeting(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
+def _call_meeting(street: Street, procedure: Procedure, place: Place, matter_number: str, days_ahead: int) -> str:
+    """Prepare a meeting as its procedure requires, post the notice, and return the meeting's number."""
     convening_kind = "committee" if "committee" in procedure.convenes else procedure.convenes[0]
     convenor = street.get_group(convening_kind, place)
     new_meeting = street.do(
         meetings.create_meeting, title=procedure.title, procedure=procedure.code, place=place, convenor=convenor
     )
 
+    # Two agenda items: the first is about the matter, the second about none.
     do = partial(street.do, number=new_meeting.thread.number)
-    agenda = (("楼道灯", about), (f"第{new_meeting.pk}处晾衣架", ""))  # each title, and the matter it is about
-    for order, (title, matter_number) in enumerate(agenda, start=1):
-        do(meetings.add_agenda_item, title=title, about=matter_number)
-        do(meetings.publish_agenda_item_material, order=order, text="两种报价")
+    do(meetings.add_agenda_item, title="楼道灯", about=matter_number)
+    do(meetings.publish_agenda_item_material, order=1, text="两种报价")
+    do(meetings.add_agenda_item, title=f"第{new_meeting.pk}处晾衣架", about="")
+    do(meetings.publish_agenda_item_material, order=2, text="两种报价")
 
     if procedure.consent:
         do(meetings.record_mediation_consent, given=True)
     if procedure.powers in {"all", "delegated"}:
         do(meetings.classify_agenda_item, order=1, subject="everyday")
 
-    part = Place.objects.get(path=f"{place.path}3/") if procedure.of_part else None
-    entitled = len(street.list_residents(place)) if procedure.eligible in {"residents", "households"} else None
-    women = 4 if procedure.women_share else 0
-    area = 800 if procedure.by_area else 0
-    details = CallDetails(part=part, women=women, area=area)
-    do(
-        meetings.call_meeting,
-        starts_at=street.now + timedelta(days=days),
-        room="二楼",
-        particulars=details,
-        entitled=entitled,
-    )
+    details = _build_call_details(procedure, place)
+    is_open_to_all = procedure.eligible in {"residents", "households"}
+    entitled_count = len(street.list_residents(place)) if is_open_to_all else None
+    starts_at = street.now + timedelta(days=days_ahead)
+    do(meetings.call_meeting, starts_at=starts_at, room="二楼", particulars=details, entitled=entitled_count)
 
     if capacity := CAPACITY.get(procedure.eligible):
         ordinary_residents = street.list_residents(place)[SEAT_HOLDERS:]
         people = street.dice.sample(ordinary_residents, max(8, procedure.representatives_least))
-        do(
-            meetings.add_to_meeting_roll,
-            lines=[meetings.NewRollLine(capacity, person, affected=True) for person in people],
-        )
+        roll_lines = [meetings.NewRollLine(capacity, person, affected=True) for person in people]
+        do(meetings.add_to_meeting_roll, lines=roll_lines)
 
     do(meetings.invite_to_meeting, unit=street.dice.choice(street.units[1:]))
     do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
     return new_meeting.thread.number
 
 
+def _build_call_details(procedure: Procedure, place: Place) -> CallDetails:
+    """Fill in only the details that this procedure asks for."""
+    building = Place.objects.get(path=f"{place.path}3/") if procedure.of_part else None
+    women = 4 if procedure.women_share else 0
+    square_metres = 800 if procedure.by_area else 0
+    return CallDetails(part=building, women=women, area=square_metres)
+
+
 def _seat_attendees(street: Street, number: str, procedure: Procedure, place: Place) -> list[UUID]:
+    """Sign in the roll, or enough residents if there is none, choose a chair, and return the members' seats."""
     do = partial(street.do, number=number)
     people = street.list_residents(place)
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
@@ -155,19 +160,19 @@ def _seat_attendees(street: Street, number: str, procedure: Procedure, place: Pl
 def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> Story:
     """From the call to the signed minutes. A fickle one may be moved or called off."""
     place = street.world.yx if procedure.held_in == "village" else street.world.gh
-    about = _open_matter(street, place)
-    days = procedure.notice_days + 5
-    number = _call_meeting(street, procedure, place, about, days)
+    matter_number = _open_matter(street, place)
+    days_ahead = procedure.notice_days + 5
+    number = _call_meeting(street, procedure, place, matter_number, days_ahead)
     do = partial(street.do, number=number)
     if fickle:
         yield 1
         if street.is_nth_call(3, "cancelled"):
             do(cancel_meeting, reason="下大雪")
             return
-        do(meetings.call_meeting, starts_at=street.now + timedelta(days=days), room="一楼")
+        do(meetings.call_meeting, starts_at=street.now + timedelta(days=days_ahead), room="一楼")
         do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
 
-    yield days
+    yield days_ahead
     street.now += timedelta(minutes=30)
     seats = _seat_attendees(street, number, procedure, place)
     do(meetings.open_meeting_sitting)
@@ -176,14 +181,8 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
         do(opinions.answer_opinion, opinion=opinion.uuid, answer="partly", reason="换小一点的")
 
     if procedure.majority:
-        motion = do(room.propose_motion, item=1, text="全部换新灯。", mover=seats[0]).uuid
-        do(room.second_motion, motion=motion, seat=seats[1])
-        do(room.close_debate, motion=motion)
-        yes_count = len(seats) - 1
-        areas = {"area": 100 * len(seats), "area_yes": 100 * yes_count} if procedure.by_area else {}
-        show_of_hands = ChannelCount("hand", yes=yes_count, no=1, abstain=0, **areas)
-        do(room.record_vote_count, motion=motion, counts=[show_of_hands])
-        street.begin(resolution(street, number, motion, about), later=1)
+        motion = _pass_motion(street, number, procedure, seats)
+        street.begin(resolution(street, number, motion, about=matter_number), later=1)
 
     do(meetings.record_agenda_item_result, order=1, text="照大家说的办。")
     do(meetings.record_agenda_item_result, order=2, text="再看看。", postponed=street.happens_by_chance(0.3))
@@ -194,8 +193,22 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
     do(meetings.confirm_minutes, version=1, signed=seats[1:], refused=seats[:1])
 
 
+def _pass_motion(street: Street, number: str, procedure: Procedure, seats: list[UUID]) -> UUID:
+    """Pass a motion on the first agenda item, with one vote against."""
+    do = partial(street.do, number=number)
+    motion = do(room.propose_motion, item=1, text="全部换新灯。", mover=seats[0]).uuid
+    do(room.second_motion, motion=motion, seat=seats[1])
+    do(room.close_debate, motion=motion)
+
+    yes_count = len(seats) - 1
+    areas = {"area": 100 * len(seats), "area_yes": 100 * yes_count} if procedure.by_area else {}
+    show_of_hands = ChannelCount("hand", yes=yes_count, no=1, abstain=0, **areas)
+    do(room.record_vote_count, motion=motion, counts=[show_of_hands])
+    return motion
+
+
 def resolution(street: Street, meeting_number: str, motion: UUID, about: str) -> Story:
-    """Posted, perhaps objected to or revoked, in force, done."""
+    """Posted, perhaps objected to or revoked, in force, done. `about` is the number of its matter."""
     new_resolution = street.do(room.create_resolution, number=meeting_number, motion=motion, matters=[about])
     do = partial(street.do, number=new_resolution.thread.number)
     unit = street.dice.choice(street.units[1:])
@@ -219,12 +232,8 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
     yield 15
     do(room.put_resolution_in_force)
     yield street.dice.randint(3, 14)
-    do(
-        room.record_duty_done,
-        street.unit_logins[unit.pk],
-        duty=new_resolution.duties.get(number="").uuid,
-        text="数过了",
-    )
+    duty_without_matter = new_resolution.duties.get(number="")
+    do(room.record_duty_done, street.unit_logins[unit.pk], duty=duty_without_matter.uuid, text="数过了")
     yield from _deliver_and_evaluate(street, about, by=None)
 
 
@@ -239,7 +248,7 @@ def article(street: Street, kind: str) -> Story:
     if kind == "notice":
         do(article_review.publish_urgent_notice)
 
-    yield 0
+    yield 0  # later on the same day
     if kind == "notice":
         do(article_review.confirm_published_article)
     else:

@@ -10,10 +10,11 @@ from typing import NamedTuple
 
 YEAR = 2026
 WEEK = timedelta(days=7)
-HOUR = r"(上午|中午|下午|晚上)?(\d+)点(半|\d+分)?"
+HOUR = r"(上午|中午|下午|晚上)?(\d+)点(半|\d+分)?"  # 下午3点半: the part of the day, the hour and the minutes
 DAY = r"\d+月\d+日"
-# A day with its time or times, or a span of days; and a weekly series of these, or a list.
+# A day with its time or times (3月10日15:00-16:00), or a span of days (3月10日-3月12日).
 ONE_DATE = rf"{DAY}(?:\d+:\d\d(?:-\d+:\d\d)?|-{DAY})?"
+# A weekly series of these (3月10日15:00起每星期，到4月7日为止), or a list (3月10日15:00、3月11日15:00).
 DATES = rf"(?:{ONE_DATE}起每星期，到{DAY}为止|{ONE_DATE}(?:[、或]{ONE_DATE})*)"
 PLACE = r"[^，。；]+"
 
@@ -39,6 +40,8 @@ def _format_clock(day_part: str, hour: str, minutes: str | None) -> str:
 
 
 def _write_times_in_digits(text: str) -> str:
+    """Turn "3月10日（星期二）下午3点到4点半" into "3月10日15:00-16:30"."""
+
     def format_span(match: re.Match[str]) -> str:
         start_part, start_hour, start_minutes, end_part, end_hour, end_minutes = match.groups()
         start = _format_clock(start_part, start_hour, start_minutes)
@@ -71,6 +74,7 @@ def _read_date(text: str, place: str) -> Date:
 
 
 def _read_dates_in(text: str, place: str = "") -> list[Date]:
+    """Return each date of a list or of a weekly series, as `DATES` matches them."""
     first_text, weekly, last_text = text.partition("起每星期，到")
     if not weekly:
         return [_read_date(date_text, place) for date_text in re.findall(ONE_DATE, text)]
@@ -84,7 +88,12 @@ def _read_dates_in(text: str, place: str = "") -> list[Date]:
     return dates
 
 
-# In the long and in the short form. `was` is off, `when` is on in `place`, `only` replaces all, `since` ends a series.
+# The sentences that change a date, each in its long and its short form. The groups mean:
+#   was      these dates are off
+#   when     these dates are on, in `place`
+#   only     this date is on, in `place`, and all others are off
+#   since    this date and all later ones are off
+#   nothing  all dates are off
 SENTENCES = {
     "moved": rf"(?P<was>{DATES})(?:的场次)?改在(?P<when>{ONE_DATE})，(?P<place>{PLACE})",
     "relocated": rf"(?P<when>{ONE_DATE})(?:的场次，地点改在|改到)(?P<place>{PLACE})",
@@ -101,17 +110,33 @@ SENTENCES = {
 }
 
 
+def _read_announced_dates(sentence: dict[str, str]) -> set[Date]:
+    """Return the dates that are on, from the groups of one of `SENTENCES`."""
+    dates_text = sentence.get("when", "") + sentence.get("only", "")  # no sentence has both
+    return set(_read_dates_in(dates_text, sentence.get("place", "")))
+
+
+def _read_dropped_starts(sentence: dict[str, str], known_starts: set[datetime]) -> set[datetime]:
+    """Return the starts of the dates that are off, from the groups of one of `SENTENCES`."""
+    if "only" in sentence or "nothing" in sentence:
+        return known_starts
+    if "since" in sentence:
+        since = _read_date(sentence["since"], place="").starts
+        return {starts for starts in known_starts if starts >= since}
+    return {occasion.starts for occasion in _read_dates_in(sentence.get("was", ""))}
+
+
 class Listener:
     """What one person believes, by the title of each thing."""
 
     def __init__(self, titles: Iterable[str], understood: Counter[str]) -> None:
         self.titles = titles
-        self.understood = understood
+        self.understood = understood  # how often each kind of sentence was read
         self.dates: dict[str, set[Date]] = defaultdict(set)
-        self.closed: dict[str, set[str]] = defaultdict(set)
-        self.answer_by: dict[str, datetime] = {}
-        self.fetch_by: date | None = None
-        self.apologies: set[str] = set()
+        self.closed: dict[str, set[str]] = defaultdict(set)  # the rooms that she takes to be closed
+        self.answer_by: dict[str, datetime] = {}  # the deadline for accepting an offered place
+        self.fetch_by: date | None = None  # the deadline for fetching a reserved book
+        self.apologies: set[str] = set()  # the titles for which she got an apology
         self.log: list[str] = []
 
     def hear(self, messages: Iterable[str]) -> None:
@@ -128,7 +153,7 @@ class Listener:
             title = next((known_title for known_title in self.titles if known_title in text), "")
             if title:
                 self._read_dates(title, text, warned)
-                self._read_rest(title, text, warned)
+                self._read_closures_offers_and_apologies(title, text, warned)
 
     def _read_dates(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
         known_dates = self.dates[title]
@@ -137,16 +162,10 @@ class Listener:
         announced_dates = set()
         for name, pattern in SENTENCES.items():
             for match in re.finditer(pattern, text):
-                groups = match.groupdict(default="")
+                sentence = match.groupdict(default="")
                 self.understood[name] += 1
-                announced_text = groups.get("when", "") + groups.get("only", "")
-                announced_dates |= set(_read_dates_in(announced_text, groups.get("place", "")))
-                dropped_starts |= {occasion.starts for occasion in _read_dates_in(groups.get("was", ""))}
-                if "since" in groups:
-                    since = _read_date(groups["since"], place="").starts
-                    dropped_starts |= {starts for starts in known_starts if starts >= since}
-                if "only" in groups or "nothing" in groups:
-                    dropped_starts |= known_starts
+                announced_dates |= _read_announced_dates(sentence)
+                dropped_starts |= _read_dropped_starts(sentence, known_starts)
 
         # An announced date replaces a known one that starts at the same time.
         dropped_starts |= {occasion.starts for occasion in announced_dates}
@@ -156,17 +175,17 @@ class Listener:
         # She takes a room to be open when a date is announced in it, unless she has just heard that it is closed.
         self.closed[title] -= {occasion.place for occasion in announced_dates if (title, occasion.place) not in warned}
 
-    def _read_rest(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
-        if match := re.search(r"(?:：|原定的)(\w+)已停用", text):
-            self.closed[title].add(match[1])
-            warned.add((title, match[1]))
+    def _read_closures_offers_and_apologies(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
+        if match := re.search(r"(?:：|原定的)(?P<room>\w+)已停用", text):
+            self.closed[title].add(match["room"])
+            warned.add((title, match["room"]))
             self.understood["room closed"] += 1
 
-        if match := re.search(r"(?:：|^)(\w+)已恢复", text):
-            self.closed[title].discard(match[1])
+        if match := re.search(r"(?:：|^)(?P<room>\w+)已恢复", text):
+            self.closed[title].discard(match["room"])
             self.understood["room open"] += 1
-        if match := re.search(rf"轮到您.*?({ONE_DATE})前(?:答复|致电)", text):
-            self.answer_by[title] = _read_date(match[1], "").starts
+        if match := re.search(rf"轮到您.*?(?P<deadline>{ONE_DATE})前(?:答复|致电)", text):
+            self.answer_by[title] = _read_date(match["deadline"], place="").starts
             self.understood["offer"] += 1
         if "抱歉" in text:
             self.apologies.add(title)

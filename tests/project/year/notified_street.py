@@ -44,13 +44,13 @@ class ListeningStreet(Street):
     def __init__(self, seed: int) -> None:
         super().__init__(seed)
         self.titles: list[str] = []
-        self.understood: Counter[str] = Counter()
-        self.fates: Counter[str] = Counter()
+        self.understood: Counter[str] = Counter()  # the kinds of sentence that the listeners have read
+        self.fates: Counter[str] = Counter()  # how the gateways' sendings ended
         self.clear = False
-        self.meanwhile: list[Callable[[], None]] = []
-        self.owed_apologies: list[tuple[Person, str]] = []
+        self.meanwhile: list[Callable[[], None]] = []  # changes of plan that may happen during a telephone call
+        self.owed_apologies: list[tuple[Person, str]] = []  # each person, and the title of the place that she lost
         self.faults: list[str] = []
-        self._lost: set[tuple[str, int]] = set()
+        self._lost: set[tuple[str, int]] = set()  # the lapsed turns noted so far: "place" or "book", and the row's id
 
         self.rooms = [create_facility(name, self.world.gh, "activity") for name in ("礼堂", "棋牌室", "书画室")]
         library = create_facility("图书室", self.world.gh)
@@ -58,27 +58,26 @@ class ListeningStreet(Street):
             facility=library, group=self.world.committee, by=SYSTEM, now=self.now
         )
 
-        self._listeners: dict[str, Listener] = {}
-        self._weekly: set[str] = set()
+        self._listeners: dict[str, Listener] = {}  # by telephone number
+        self._weekly: set[str] = set()  # the telephone numbers of those who get a weekly digest
         self._people = [person.pk for person in self.list_residents(self.world.gh)[-LISTENERS:]]
         wishes = cycle(WISHES)
         for index, person_id in enumerate(self._people):
             way, pace = next(wishes)
-            phone = f"139000000{index:02}"
-            Person.objects.filter(pk=person_id).update(phone=phone)
-            self._listeners[phone] = Listener(self.titles, self.understood)
-            if pace == "week":
-                self._weekly.add(phone)
-            self.do(
-                notifications.set_notification_preference,
-                person=Person.objects.get(pk=person_id),
-                way=way,
-                address=phone,
-                pace=pace,
-            )
+            self._add_listener(person_id, phone=f"139000000{index:02}", way=way, pace=pace)
 
+        # The gateways ask this street how each sending ends, and hand it the messages that arrive.
         Network.fate = self._fate
         Network.arrive = lambda to, messages: self._listeners[to].hear(messages)
+
+    def _add_listener(self, person_id: int, *, phone: str, way: str, pace: str) -> None:
+        Person.objects.filter(pk=person_id).update(phone=phone)
+        self._listeners[phone] = Listener(self.titles, self.understood)
+        if pace == "week":
+            self._weekly.add(phone)
+
+        person = Person.objects.get(pk=person_id)
+        self.do(notifications.set_notification_preference, person=person, way=way, address=phone, pace=pace)
 
     def _fate(self) -> str:
         fate = "works" if self.clear else self.dice.choice(("works", "refused", "lost", "unconfirmed"))
@@ -86,9 +85,11 @@ class ListeningStreet(Street):
         return fate
 
     def at(self, later: int, hour: int, minute: int = 0) -> datetime:
+        """Return this time of day, `later` days from today."""
         return datetime.combine(self.day(later), time(hour, minute), ZONE)
 
     def name(self, kind: str) -> str:
+        """Make up a new title, and add it to those that the listeners recognise."""
         self.titles.append(f"第{len(self.titles):03}号{kind}")
         return self.titles[-1]
 
@@ -96,6 +97,7 @@ class ListeningStreet(Street):
         return self.dice.choice(REASONS)
 
     def some_people(self, many: int, *, busy: bool = False) -> list[Person]:
+        """Draw `many` listeners; with `busy`, from those who take part in something, if anybody does."""
         residents = list(Person.objects.filter(pk__in=self._people, left_on=None).order_by("pk"))
         if busy:
             busy_phones = {phone for phone, _title in self._find_truth()}
@@ -108,6 +110,7 @@ class ListeningStreet(Street):
         return self._listeners[person.phone]
 
     def add_double(self, person: Person) -> Person:
+        """Add a second record of the same person."""
         return self.do(add_person, name=person.name, place=person.place, phone=person.phone)
 
     def add_thing(self, *, room: bool = False, kind: str = "tool") -> Copy:
@@ -122,9 +125,9 @@ class ListeningStreet(Street):
     @contextmanager
     def shown_to(self, person: Person, title: str) -> Iterator[None]:
         """Show the current dates to a person who signs up; this is all that she learns without a message."""
-        knew = (person.phone, title) in self._find_truth()
+        took_part_before = (person.phone, title) in self._find_truth()
         yield
-        if not knew:
+        if not took_part_before:
             self.listener(person).dates[title] = self._find_truth()[person.phone, title]
             self.listener(person).closed[title] &= self._find_closed()
 
@@ -133,6 +136,18 @@ class ListeningStreet(Street):
 
     def _find_truth(self) -> dict[tuple[str, str], set[Date]]:
         """By telephone and title, the dates that each person who lives here is expected at."""
+        dates = self._find_coming_dates()
+        sign_ups = rows("culture.SignUp", state__in=("in", "offered", "waiting", "entered"), person__left_on=None)
+        phones_and_titles = [
+            *sign_ups.values_list("person__phone", "activity__title"),
+            *rows("culture.Activity", leader__left_on=None).exclude(leader=None).values_list("leader__phone", "title"),
+            *rows("notifications.Follow", person__left_on=None).values_list("person__phone", "thread__title"),
+            *rows("sharing.Loan", person__left_on=None).values_list("person__phone", "item__title"),
+        ]
+        return {(phone, title): set(dates[title]) for phone, title in phones_and_titles if phone}
+
+    def _find_coming_dates(self) -> dict[str, set[Date]]:
+        """By title, the coming dates of every activity, meeting and reservation."""
         dates: dict[str, set[Date]] = defaultdict(set)
         occasions = rows("culture.Occasion", cancelled=False, ends_at__gt=self.now)
         for title, starts, ends, room, spot in occasions.values_list(
@@ -148,14 +163,7 @@ class ListeningStreet(Street):
         for title, starts, ends in ready_loans.values_list("item__title", "starts_at", "ends_at"):
             dates[title].add(Date(_to_naive_local(starts), _to_naive_local(ends), "图书室"))
 
-        sign_ups = rows("culture.SignUp", state__in=("in", "offered", "waiting", "entered"), person__left_on=None)
-        phones_and_titles = [
-            *sign_ups.values_list("person__phone", "activity__title"),
-            *rows("culture.Activity", leader__left_on=None).exclude(leader=None).values_list("leader__phone", "title"),
-            *rows("notifications.Follow", person__left_on=None).values_list("person__phone", "thread__title"),
-            *rows("sharing.Loan", person__left_on=None).values_list("person__phone", "item__title"),
-        ]
-        return {(phone, title): set(dates[title]) for phone, title in phones_and_titles if phone}
+        return dates
 
     def _list_last_messages(self, phone: str, title: str, count: int) -> list[str]:
         messages = [message for message in self._listeners[phone].log if title in message]
@@ -164,9 +172,17 @@ class ListeningStreet(Street):
     def find_faults(self) -> Iterator[str]:
         """Yield each difference between a resident's belief and the truth. Weekly digests are checked on Fridays."""
         now = _to_naive_local(self.now)
-        closed_rooms = self._find_closed()
         checked_phones = {phone for phone in self._listeners if phone not in self._weekly or now.weekday() == FRIDAY}
+        yield from self._find_wrong_beliefs(checked_phones, now)
+        yield from self._find_missing_apologies(checked_phones, now)
 
+        # An apology is looked for only once.
+        self.owed_apologies = [
+            (person, title) for person, title in self.owed_apologies if person.phone not in checked_phones
+        ]
+
+    def _find_wrong_beliefs(self, checked_phones: set[str], now: datetime) -> Iterator[str]:
+        closed_rooms = self._find_closed()
         for (phone, title), truth in sorted(self._find_truth().items()):
             listener = self._listeners[phone]
             places = {occasion.place for occasion in truth}
@@ -180,6 +196,8 @@ class ListeningStreet(Street):
                 messages = self._list_last_messages(phone, title, count=5)
                 yield f"{now} {phone} {title}: {difference}; {messages}"
 
+    def _find_missing_apologies(self, checked_phones: set[str], now: datetime) -> Iterator[str]:
+        """Yield a fault for each person who lost a place and got neither an apology nor a new offer."""
         for person, title in self.owed_apologies:
             listener = self.listener(person)
             was_told = title in listener.apologies or title in listener.answer_by
@@ -187,12 +205,12 @@ class ListeningStreet(Street):
                 messages = self._list_last_messages(person.phone, title, count=5)
                 yield f"{now} {person.phone} lost {title} untold; {messages}"
 
-        self.owed_apologies = [
-            (person, title) for person, title in self.owed_apologies if person.phone not in checked_phones
-        ]
-
     def _note_lost_turns(self) -> None:
         """Record a fault for each turn that lapsed before the deadline that the resident was told."""
+        self._note_lapsed_offers()
+        self._note_unfetched_books()
+
+    def _note_lapsed_offers(self) -> None:
         lapsed_sign_ups = rows("culture.SignUp", state="lapsed").values_list("pk", "person__phone", "activity__title")
         for sign_up_id, phone, title in lapsed_sign_ups:
             if ("place", sign_up_id) in self._lost:
@@ -207,6 +225,7 @@ class ListeningStreet(Street):
                     f"{self.now} {phone} lost her turn, {occasions.count()} dates left: {deadline} {messages}"
                 )
 
+    def _note_unfetched_books(self) -> None:
         lapsed_loans = rows("sharing.Loan", state="dropped", why="lapsed", item__kind="book")
         for loan_id, phone in lapsed_loans.values_list("pk", "person__phone"):
             if ("book", loan_id) in self._lost:
@@ -222,6 +241,7 @@ class ListeningStreet(Street):
         return Counter(kind for kind, _key in self._lost)
 
     def _run_clock(self, hour: int, minute: int = 0) -> None:
+        """Move to this time of the day, run the tick, and send the messages that are due."""
         self.now = self.at(later=0, hour=hour, minute=minute)
         run_minute_tick(self.now)
         self._note_lost_turns()
@@ -241,16 +261,20 @@ class ListeningStreet(Street):
             reached = self.clear or self.happens_by_chance(0.3)
             if reached:
                 self._listeners[line.contact.phone].hear(message.text for message in line.texts)
-                plans_may_change = bool(self.meanwhile) and not self.clear
-                if plans_may_change and self.happens_by_chance(0.5):
-                    with suppress(StuckError):
-                        change_plan = self.dice.choice(self.meanwhile)
-                        change_plan()
+                self._change_a_plan_by_chance()
 
+            shown_ids = line.said  # the messages that she read out; one that came during the call stays pending
             with suppress(StuckError):
                 self.do(
-                    notifications.record_contact_attempt, worker, numbers=[line.number], reached=reached, said=line.said
+                    notifications.record_contact_attempt, worker, numbers=[line.number], reached=reached, said=shown_ids
                 )
+
+    def _change_a_plan_by_chance(self) -> None:
+        plans_may_change = bool(self.meanwhile) and not self.clear
+        if plans_may_change and self.happens_by_chance(0.5):
+            change_plan = self.dice.choice(self.meanwhile)
+            with suppress(StuckError):
+                change_plan()
 
     @staticmethod
     def _order_calls(line: queries.RecipientRow) -> tuple[Any, ...]:

@@ -71,6 +71,8 @@ def _change_a_date(street: Street, activity: Activity, original_plans: dict[int,
 
     # A change that is listed twice is drawn twice as often.
     change = street.dice.choice([*new_plans, "put back", "cancelled", "cancelled", "added", "rain", "given up"])
+
+    # Nothing changes if the drawn start is taken, or if giving up loses its second draw.
     if change in new_plans and new_plans[change].starts not in taken_starts:
         do(dates.reschedule_activity_occasion, order=occasion.order, to=new_plans[change], why=street.some_reason())
     elif change == "cancelled":
@@ -80,7 +82,7 @@ def _change_a_date(street: Street, activity: Activity, original_plans: dict[int,
     elif change == "rain":
         do(dates.move_or_cancel_activity_day, day=day, why="下雨")
     elif change == "given up" and street.happens_by_chance(0.3):
-        do(dates.move_or_cancel_activity_day, day=None, why="停办")
+        do(dates.move_or_cancel_activity_day, day=None, why="停办")  # without a day, every coming date is cancelled
 
 
 def _sign_up(street: Street, activity: Activity, people: list[Person]) -> None:
@@ -90,6 +92,7 @@ def _sign_up(street: Street, activity: Activity, people: list[Person]) -> None:
 
 
 def _give_back_and_accept(street: Street, activity: Activity) -> None:
+    """By chance, somebody gives her place back, and those who know of an offered place accept it."""
     all_sign_ups = SignUp.objects.filter(activity=activity).select_related("person").order_by("pk")
     placed_sign_ups = list(all_sign_ups.filter(state="in"))
     if placed_sign_ups and street.happens_by_chance(0.3):
@@ -128,49 +131,78 @@ def _announce_festival(street: Street, title: str, plans: list[OccasionPlan]) ->
     return festival, stall
 
 
-def activity(street: Street, kind: str) -> Story:
-    """A course with fewer places than pupils, or a festival of three days with a stall that wants helpers."""
-    title = street.name("课" if kind == "course" else "节")
-    first_plan = _draw_occasion(street, days_ahead=8)
-    if kind == "course":
-        offsets = [timedelta(weeks=index) for index in range(5)]
-        room = first_plan.room
-    else:
-        offsets = [timedelta(days=index) for index in range(3)]
-        room = None
-    spot = "" if room else "广场"
-    plans = [OccasionPlan(first_plan.starts + offset, first_plan.ends + offset, room, spot) for offset in offsets]
+def _repeat_plan(plan: OccasionPlan, *, times: int, interval: timedelta) -> list[OccasionPlan]:
+    return [
+        OccasionPlan(plan.starts + index * interval, plan.ends + index * interval, plan.room, plan.spot)
+        for index in range(times)
+    ]
 
-    if kind == "course":
-        changing_activity = _announce_course(street, title, plans)
-        _sign_up(street, changing_activity, street.some_people(3))
-    else:
-        festival, changing_activity = _announce_festival(street, title, plans)
+
+def _change_dates_by_chance(street: Street, activity: Activity, original_plans: dict[int, OccasionPlan]) -> None:
+    """On some days make up to four changes, and allow more of them during the evening's calls."""
+    if street.happens_by_chance(0.4):
+        change = partial(_change_a_date, street, activity, original_plans)
+        changes = [change] * street.dice.randint(1, 4)
+        _attempt_steps(*changes)
+        street.meanwhile.append(change)
+
+
+def _run_course(street: Street) -> Story:
+    title = street.name("课")
+    drawn_plan = _draw_occasion(street, days_ahead=8)
+    spot = "" if drawn_plan.room else "广场"
+    first_plan = OccasionPlan(drawn_plan.starts, drawn_plan.ends, drawn_plan.room, spot)
+    plans = _repeat_plan(first_plan, times=5, interval=timedelta(weeks=1))
+    course = _announce_course(street, title, plans)
+    _sign_up(street, course, street.some_people(3))
 
     original_plans: dict[int, OccasionPlan] = {}
-    change = partial(_change_a_date, street, changing_activity, original_plans)
-    move_or_cancel = partial(street.do, dates.move_or_cancel_activity_day)
-    days_until_last_date = 8 + offsets[-1].days
+    give_up = partial(street.do, dates.move_or_cancel_activity_day, number=course.number, day=None, why="停办")
+    days_until_last_date = 8 + 4 * 7
     for day in range(days_until_last_date):
-        if day in {3, 4, 12} and kind == "course":
-            _sign_up(street, changing_activity, street.some_people(2))
-        if street.happens_by_chance(0.4):
-            changes = [change] * street.dice.randint(1, 4)
-            _attempt_steps(*changes)
-            street.meanwhile.append(change)
-        if kind == "course" and day == 5 and street.is_nth_call(3, "course given up"):
-            _attempt_steps(partial(move_or_cancel, number=changing_activity.number, day=None, why="停办"))
-        if kind == "festival" and day in {4, 7}:
-            # Rain is expected on the festival's second day: the first time it is put off, the second time cancelled.
-            rainy_day = to_local_date(plans[1].starts)
-            new_day = street.day(14) if day == 4 else None
-            _attempt_steps(partial(move_or_cancel, number=festival.number, why="下雨", day=rainy_day, to=new_day))
+        if day in {3, 4, 12}:
+            _sign_up(street, course, street.some_people(2))
+        _change_dates_by_chance(street, course, original_plans)
+        if day == 5 and street.is_nth_call(3, "course given up"):
+            _attempt_steps(give_up)
 
-        _give_back_and_accept(street, changing_activity)
+        _give_back_and_accept(street, course)
         yield 1
 
 
+def _run_festival(street: Street) -> Story:
+    title = street.name("节")
+    drawn_plan = _draw_occasion(street, days_ahead=8)
+    first_plan = OccasionPlan(drawn_plan.starts, drawn_plan.ends, room=None, spot="广场")
+    plans = _repeat_plan(first_plan, times=3, interval=timedelta(days=1))
+    festival, stall = _announce_festival(street, title, plans)
+
+    original_plans: dict[int, OccasionPlan] = {}
+    rainy_day = to_local_date(plans[1].starts)
+    rain_off = partial(street.do, dates.move_or_cancel_activity_day, number=festival.number, why="下雨", day=rainy_day)
+    days_until_last_date = 8 + 2
+    for day in range(days_until_last_date):
+        _change_dates_by_chance(street, stall, original_plans)
+        # Rain is expected on the festival's second day: the first time it is put off, the second time cancelled.
+        if day == 4:
+            _attempt_steps(partial(rain_off, to=street.day(14)))
+        if day == 7:
+            _attempt_steps(partial(rain_off, to=None))
+
+        _give_back_and_accept(street, stall)
+        yield 1
+
+
+def activity(street: Street, kind: str) -> Story:
+    """A course with fewer places than pupils, or a festival of three days with a stall that wants helpers."""
+    if kind == "course":
+        yield from _run_course(street)
+    else:
+        yield from _run_festival(street)
+
+
 def meeting(street: Street) -> Story:
+    """A meeting that three people follow is called again and again, and may be called off in the end."""
     title = street.name("会")
     do = street.do
     thread = do(meetings.create_meeting, kind="talk", title=title, place=street.world.gh).thread
@@ -265,7 +297,7 @@ def second_record(street: Street) -> Story:
     """A resident is signed up under a second record, which is found and merged some days later."""
     (person,) = street.some_people(1, busy=True)
     double = street.add_double(person)
-    # Only after signing up has closed: no seed steers a draw.
+    # Only after signing up has closed, because the street's seed does not decide who wins a course's lottery.
     closed_courses = Activity.objects.filter(kind="course", thread__state="planned").exclude(stage="open")
     for course in closed_courses.order_by("-pk")[:2]:
         with suppress(StuckError), street.shown_to(double, course.title):

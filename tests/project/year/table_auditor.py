@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.apps import apps
 from django.db.models import Q, QuerySet
@@ -25,6 +25,25 @@ OPEN = (
     ("timebank.Application", Q(state="asked"), "uuid"),
     ("press.Article", Q(state="review") | Q(unreviewed_at__isnull=False), "thread__number"),
 )
+# News that is not about a commitment or a meeting: kind, model, column of the time, columns of the people, condition.
+OTHER_NEWS = (
+    ("answer", "deliberation.Opinion", "answered_at", ["seat__person"], Q()),
+    ("objection", "deliberation.ResolutionObjection", "answered_at", ["person"], Q()),
+    ("pair", "care.Pair", "began_at", ["person", "helper__person"], Q()),
+    ("parting", "care.Pair", "ended_at", ["person", "helper__person"], ~Q(began_at=None)),
+    ("visit", "care.Visit", "planned_at", ["pair__person", "pair__helper__person"], Q()),
+    ("denial", "care.Visit", "confirmed_at", ["pair__helper__person"], Q(state="denied")),
+    ("favour", "timebank.Help", "planned_at", ["served", "helper"], Q(requested=True)),
+    ("application", "timebank.Application", "decided_at", ["person"], Q()),
+)
+
+
+class News(NamedTuple):
+    """An event that people must be told of."""
+
+    kind: str
+    at: datetime | None  # None while it has not happened
+    person_ids: list[int]
 
 
 def rows(model: str, *conditions: Q, **columns: Any) -> QuerySet[Any]:
@@ -32,14 +51,19 @@ def rows(model: str, *conditions: Q, **columns: Any) -> QuerySet[Any]:
 
 
 def _normalize_reference(reference: object) -> str:
+    """Make a number, a UUID with or without hyphens, and an actor's "login:<uuid>" comparable."""
     return str(reference).removeprefix("login:").replace("-", "")
 
 
 def without_owner(tasks: Iterable[str], now: datetime) -> Iterator[str]:
-    """`tasks`: the keys of everything that stands, with a day, on anybody's list."""
+    """Yield each unfinished thing that is on nobody's list, or that has no next step.
+
+    `tasks` has the keys of everything that stands, with a day, on anybody's list.
+    """
     listed_keys = set(map(_normalize_reference, tasks))
     today = now.date()
     paired_people = rows("care.Pair", ~Q(state="ended")).values("person")
+    # Like `OPEN`, but these need an owner only from a certain day, or while nobody is paired.
     overdue = (
         ("voice.Commitment", Q(delivered_at=None, dropped_at=None, due_on__lte=today), "matter__thread__number"),
         ("timebank.Help", Q(state="planned", planned_until__lt=now), "uuid"),
@@ -62,6 +86,7 @@ def _find_missing_next_steps() -> Iterator[str]:
     for matter in rows("voice.Matter", LIVE, due_at=None, window_ends=None):
         yield f"matter {matter.pk} has no day"
 
+    # A duty's `number` is that of its matter, if it has one.
     for duty in rows("deliberation.Duty", ~Q(number=""), resolution__state="in_force"):
         if not rows("voice.Commitment", matter__thread__number=duty.number, owner=duty.owner_id).exists():
             yield f"duty {duty.pk} became no promise"
@@ -78,48 +103,44 @@ def _find_missing_next_steps() -> Iterator[str]:
         yield f"pair {pair.pk} has no next day"
 
 
-def _list_news() -> Iterator[tuple[str, datetime | None, list[int]]]:
-    """Yield each event as its kind, its time and the ids of the people whom it concerns."""
-    speakers = dict(rows("voice.VoiceLink").values_list("matter__thread__number", "voice__speaker"))
+def _list_news() -> Iterator[News]:
+    speaker_by_matter = dict(rows("voice.VoiceLink").values_list("matter__thread__number", "voice__speaker"))
     for commitment in rows("voice.Commitment").select_related("matter__thread"):
-        speaker = speakers[commitment.matter.thread.number]
-        yield "promise", commitment.promised_at, [speaker]
-        yield "delivery", commitment.delivered_at, [speaker]
+        speaker = speaker_by_matter[commitment.matter.thread.number]
+        yield News("promise", commitment.promised_at, [speaker])
+        yield News("delivery", commitment.delivered_at, [speaker])
 
     for meeting in rows("meetings.Meeting", starts_at__isnull=False):
-        roll = list(meeting.roll.values_list("person", flat=True))
-        reporters = [speakers[item.about] for item in rows("meetings.AgendaItem", ~Q(about=""), meeting=meeting)]
-        entries = rows("records.Entry", thread=meeting.thread_id).order_by("seq")
-        for index, entry in enumerate(entries.filter(verb__in=["called", "cancelled"])):
-            is_first_call = index == 0
-            concerned = reporters if is_first_call else reporters + roll
-            yield entry.verb, entry.at, concerned
+        items_about_matters = rows("meetings.AgendaItem", ~Q(about=""), meeting=meeting)
+        reporters = [speaker_by_matter[item.about] for item in items_about_matters]
+        yield from _list_meeting_news(meeting, reporters)
 
-        if last_enlisting := entries.filter(verb="enlisted").last():
-            invited = meeting.roll.exclude(Q(capacity="committee") | Q(person__in=reporters))
-            yield "invitation", last_enlisting.at, list(invited.values_list("person", flat=True))
-
-        if first_decision := entries.filter(verb="disposed").first():
-            yield "decision", first_decision.at, reporters + roll
-
-        for resolution in rows("deliberation.Resolution", meeting=meeting):
-            yield "posting", resolution.posted_at, reporters + roll
-            yield "in force", resolution.in_force_at, reporters + roll
-            for duty in resolution.duties.all():
-                yield "due day", duty.reminded_at, reporters + roll
-
-    for kind, model, time_column, person_columns, condition in (
-        ("answer", "deliberation.Opinion", "answered_at", ["seat__person"], Q()),
-        ("objection", "deliberation.ResolutionObjection", "answered_at", ["person"], Q()),
-        ("pair", "care.Pair", "began_at", ["person", "helper__person"], Q()),
-        ("parting", "care.Pair", "ended_at", ["person", "helper__person"], ~Q(began_at=None)),
-        ("visit", "care.Visit", "planned_at", ["pair__person", "pair__helper__person"], Q()),
-        ("denial", "care.Visit", "confirmed_at", ["pair__helper__person"], Q(state="denied")),
-        ("favour", "timebank.Help", "planned_at", ["served", "helper"], Q(requested=True)),
-        ("application", "timebank.Application", "decided_at", ["person"], Q()),
-    ):
+    for kind, model, time_column, person_columns, condition in OTHER_NEWS:
         for at, *person_ids in rows(model, condition).values_list(time_column, *person_columns):
-            yield kind, at, person_ids
+            yield News(kind, at, person_ids)
+
+
+def _list_meeting_news(meeting: Any, reporters: list[int]) -> Iterator[News]:
+    """Yield the events of a meeting and its resolutions. `reporters` raised the matters on its agenda."""
+    roll = list(meeting.roll.values_list("person", flat=True))
+    everybody = reporters + roll
+    entries = rows("records.Entry", thread=meeting.thread_id).order_by("seq")
+    for index, entry in enumerate(entries.filter(verb__in=["called", "cancelled"])):
+        is_first_call = index == 0  # the stories fill the roll only after it
+        yield News(entry.verb, entry.at, reporters if is_first_call else everybody)
+
+    if last_enlisting := entries.filter(verb="enlisted").last():
+        invited = meeting.roll.exclude(Q(capacity="committee") | Q(person__in=reporters))
+        yield News("invitation", last_enlisting.at, list(invited.values_list("person", flat=True)))
+
+    if first_decision := entries.filter(verb="disposed").first():
+        yield News("decision", first_decision.at, everybody)
+
+    for resolution in rows("deliberation.Resolution", meeting=meeting):
+        yield News("posting", resolution.posted_at, everybody)
+        yield News("in force", resolution.in_force_at, everybody)
+        for duty in resolution.duties.all():
+            yield News("due day", duty.reminded_at, everybody)
 
 
 def kinds_of_news() -> set[str]:
@@ -127,7 +148,10 @@ def kinds_of_news() -> set[str]:
 
 
 def untold(absent: set[tuple[int, Any]]) -> Iterator[str]:
-    """`absent`: people and the days on which they counted as dead or gone. Staff know what they did themselves."""
+    """Yield each event of which somebody concerned got no notification.
+
+    `absent` has people and the days on which they counted as dead or gone. Staff know what they did themselves.
+    """
     notifications = set(rows("notifications.Notification").values_list("person", "at"))
     staff = set(rows("access.Login", kind="staff").values_list("person", flat=True))
     for kind, at, people in _list_news():

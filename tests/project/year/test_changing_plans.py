@@ -36,7 +36,7 @@ def simulate_days(seed: int, days: int) -> ListeningStreet:
         (9, 10, lambda: plan_change_stories.second_record(street)),
     ):
         for day in range(first_day, days, interval):
-            street.begin(story(), day, forgets=0)
+            street.begin(story(), later=day, forgets=0)  # `forgets` is the chance that a story is dropped at a pause
 
     for _day in range(days):
         street.live_a_day()
@@ -55,7 +55,7 @@ def test_residents_know_the_current_plans_and_lose_no_turn_unnotified() -> None:
 
     kinds_of_message = {*notified_resident.SENTENCES, "room closed", "room open", "offer", "book"}
     assert set(street.understood) >= kinds_of_message, street.stuck
-    assert set(street.fates) == {"works", "refused", "lost", "unconfirmed"}
+    assert set(street.fates) == {"works", "refused", "lost", "unconfirmed"}  # every way for a sending to end
     assert set(street.count_lost_turns()) == {"place", "book"}
     assert street.done["moves.undo_departure"] >= 3
     assert street.done["merging.merge_people"] >= 3

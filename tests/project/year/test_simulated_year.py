@@ -20,6 +20,7 @@ from tests.project.year.table_auditor import rows
 PROCEDURES = [
     procedure for procedure in DEFAULT_PROCEDURES if not procedure.steps and "collective" not in procedure.convenes
 ]
+# Actions that happen seldom, and that must still have happened by the end.
 RARE = (
     "absence.propose_stand_in",
     "applications.approve_card_application",
@@ -37,7 +38,8 @@ def schedule_stories(street: Street, days: int) -> None:
     care_stories.enrol(street)
     for index, procedure in enumerate(PROCEDURES):
         start_day = index * (days - 45) // len(PROCEDURES)  # evenly spread, none in the last 45 days
-        street.begin(matter_stories.meeting(street, procedure), start_day, forgets=0)
+        # `forgets` is the chance that a story is dropped at a pause; these must reach their end.
+        street.begin(matter_stories.meeting(street, procedure), later=start_day, forgets=0)
 
     services = cycle(Service.values)
     kinds = cycle(["story", "notice", "letter"])
@@ -55,7 +57,7 @@ def schedule_stories(street: Street, days: int) -> None:
         (100, 180, lambda: matter_stories.issue(street, street.world.gh)),
     ):
         for day in range(first_day, days, interval):
-            street.begin(story(), day)
+            street.begin(story(), later=day)
 
 
 def list_task_keys(street: Street) -> list[str]:
@@ -93,13 +95,14 @@ def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
     assert held_codes == {procedure.code for procedure in PROCEDURES}, street.stuck
     assert set(rows("care.Visit").values_list("outcome", flat=True)) >= {"well", "thing", "worse", "danger", "nobody"}
     assert set(rows("timebank.Help").values_list("service", flat=True)) == set(Service.values)
+    # The 2 kinds of a commitment, 7 of a meeting and its resolutions, and the 8 of `OTHER_NEWS`.
     assert len(table_auditor.kinds_of_news()) == 17, table_auditor.kinds_of_news()
     assert [name for name in RARE if not street.done[name]] == [], street.stuck
 
     # The reader does find each kind of fault.
     assert list(table_auditor.without_owner(tasks=[], now=street.now))
 
-    rows("notifications.Notification", about__startswith="BF-").delete()
+    rows("notifications.Notification", about__startswith="BF-").delete()  # those about care
     assert list(table_auditor.untold(absent))
 
     rows("timebank.Help", state="credited").update(arranger=F("approver"))
