@@ -29,9 +29,9 @@ class Street:
     """The places, groups and viewers of the test sub-district."""
 
     street: Place
-    gh: Place
-    yx: Place
-    three: Place
+    gh: Place  # the community
+    yx: Place  # the village
+    three: Place  # building 3 of the community
     door: Place
     committee: Group
     property: Group
@@ -39,7 +39,7 @@ class Street:
     office: Group
     secretary: Viewer
     worker: Viewer
-    stranger: Viewer
+    stranger: Viewer  # a worker of the village
     head: Office
 
     def at(self, text: str, community: Place | None = None) -> Place:

@@ -23,7 +23,7 @@ from tests.sample_residents import build_roll
 from tests.world import NOON
 
 BY_AND_NOW = {"by": SYSTEM, "now": NOON}
-SHEN_ID = "990101193503080124"
+SHEN_ID = "990101193503080124"  # that of `shen91` on the roll; it says: born 1935-03-08, a woman
 OTHER_ID = "99010119350308028X"
 
 
@@ -76,9 +76,9 @@ def test_a_number_fills_in_birth_date_and_sex(world, worker):
 
 
 @pytest.mark.parametrize(
-    ("right", "birth_date", "birth_year"), [("number", date(1935, 3, 8), 1935), ("record", None, 1944)]
+    ("trusted", "birth_date", "birth_year"), [("number", date(1935, 3, 8), 1935), ("record", None, 1944)]
 )
-def test_a_number_that_disagrees_is_asked_about(world, worker, right, birth_date, birth_year):
+def test_a_number_that_disagrees_is_asked_about(world, worker, trusted, birth_date, birth_year):
     person = actions.add_person(name="沈桂英", place=world.door, birth_year=1944, **BY_AND_NOW)
     response = worker.post(get_person_url(person, "number/"), {"number": SHEN_ID})
 
@@ -87,7 +87,8 @@ def test_a_number_that_disagrees_is_asked_about(world, worker, right, birth_date
     assert "身份证号中的出生日期为 1935-03-08，档案中为 1944。" in response.text
     assert "以身份证号为准，同时更正档案" in response.text
 
-    worker.post(get_person_url(person, "number/"), {"number": SHEN_ID, "right": right})
+    # The worker answers which of the two is right.
+    worker.post(get_person_url(person, "number/"), {"number": SHEN_ID, "right": trusted})
     assert Person.objects.values_list("birth_date", "birth_year").get(pk=person.pk) == (birth_date, birth_year)
     assert read_number(person) == SHEN_ID
 
@@ -133,7 +134,8 @@ def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll
     assert response.status_code == 302
 
     lu.refresh_from_db()
-    assert (lu.birth_year, lu.relation, lu.ethnicity, lu.hukou_area) == (1947, "", "回族", "rural")
+    assert (lu.birth_year, lu.ethnicity, lu.hukou_area) == (1947, "回族", "rural")
+    assert lu.relation == ""  # the form left it out
 
     # An outdated form, a number in the address and a birth in the future are refused.
     response = worker.post(url, form_data | {"based_on": "an older one"})
@@ -161,7 +163,7 @@ def test_two_different_numbers_forbid_a_merge(roll):
 
 
 def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
-    wu = roll["wu"]
+    wu = roll["wu"]  # the roll gives her the birth date, sex, number and marks that are expected below
     update_personal_details(person=wu, values={"ethnicity": "回族", "hukou_address": "六组"}, **BY_AND_NOW)
     log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
     twin = actions.add_person(name="吴月娥", place=world.door, birth_year=1943, **BY_AND_NOW)
@@ -208,7 +210,7 @@ def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
 
     set_identity_number(person=namesake, number=OTHER_ID, **BY_AND_NOW)
     assert list_likely_duplicate_people(world.clerk) == [(roll["shen91"], person_elsewhere)]
-    assert list_likely_duplicate_people(world.worker) == []
+    assert list_likely_duplicate_people(world.worker) == []  # the other record is outside the worker's community
 
 
 def test_copy_holds_all_details_and_erasure_leaves_only_the_handover_count(roll):
@@ -244,7 +246,7 @@ def test_minute_tick_reencrypts_numbers_under_a_new_key(roll, settings):
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one " * 6
 
-    assert list_numbers_under_old_keys().count() == 11
+    assert list_numbers_under_old_keys().count() == 11  # all twelve on the roll but `jiang` have a number
     assert find_key_findings() == ["identity-renewal"]
 
     run_minute_tick(timezone.now())

@@ -48,23 +48,24 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
     expects_ffmpeg = tools == "with"
     assert ffmpeg.is_ffmpeg_installed() == expects_ffmpeg
 
-    cases = [
-        (build_wav(seconds=60), ""),
-        (build_amr(seconds=60), ""),
-        (build_wav(loud=300), ""),
-        (build_wav(seconds=61), "每段录音最长 60 秒"),
-        (build_amr(seconds=61), "每段录音最长 60 秒"),
-        (build_wav(loud=0), "录音没有声音"),
-        (build_wav(loud=50, offset=3000), "录音没有声音"),
-        (b"", "文件不是录音或已损坏"),
-        (build_jpeg(), "文件不是录音或已损坏"),
-        (build_wav()[:30], "文件不是录音或已损坏"),
-        (b"\x1aE\xdf\xa3" + bytes(99), "文件不是录音或已损坏"),  # the signature of WebM alone
-        (b"#EXTM3U\nother.wav\n", "文件不是录音或已损坏"),
-        (build_wav() + bytes(12 * 2**20), "文件过大"),
-    ]
-    for index, (data, refusal) in enumerate(cases):
-        assert find_refusal(data) == refusal, f"case {index}"
+    # Each recording, and the beginning of its refusal; an empty one means that it is accepted.
+    cases = {
+        "longest WAV": (build_wav(seconds=60), ""),
+        "longest AMR": (build_amr(seconds=60), ""),
+        "quiet": (build_wav(loud=300), ""),
+        "too long WAV": (build_wav(seconds=61), "每段录音最长 60 秒"),
+        "too long AMR": (build_amr(seconds=61), "每段录音最长 60 秒"),
+        "silent": (build_wav(loud=0), "录音没有声音"),
+        "almost silent on a constant offset": (build_wav(loud=50, offset=3000), "录音没有声音"),
+        "empty": (b"", "文件不是录音或已损坏"),
+        "photo": (build_jpeg(), "文件不是录音或已损坏"),
+        "cut inside the header": (build_wav()[:30], "文件不是录音或已损坏"),
+        "signature of WebM alone": (b"\x1aE\xdf\xa3" + bytes(99), "文件不是录音或已损坏"),
+        "playlist": (b"#EXTM3U\nother.wav\n", "文件不是录音或已损坏"),
+        "over 12 MB": (build_wav() + bytes(12 * 2**20), "文件过大"),
+    }
+    for name, (data, refusal) in cases.items():
+        assert find_refusal(data) == refusal, name
 
 
 @pytest.mark.full
@@ -72,7 +73,7 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
 @pytest.mark.parametrize("name", FORMATS)
 def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     options, content_type = FORMATS[name]
-    data = encode(tmp_path, "sine=400:d=5", f"-metadata title=secret-place {options}")
+    data = encode(tmp_path, source="sine=400:d=5", options=f"-metadata title=secret-place {options}")  # a tone of 5 s
 
     assert audio.validate_audio_upload(data).content_type == content_type
     assert 3.9 < audio_lengths.measure_audio_seconds(data) < 5.2

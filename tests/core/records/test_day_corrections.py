@@ -52,7 +52,11 @@ def world(db: None, time_machine) -> World:
 
 
 def correct_dates(row: Model, by: Viewer, **days: date) -> None:
-    """Assert that a stranger may not correct the dates, then correct them as `by`."""
+    """Assert that a stranger may not correct the dates, then correct them as `by`.
+
+    A keyword is a column of the row, or the verb of a register entry with its count from 0:
+    `agreement_signed_0` is the day in the first "agreement_signed" entry.
+    """
     now = timezone.now()
     with pytest.raises(Http404):
         correct_record_dates(row=row, days=days, by=Viewer(ref="login:stranger"), now=now)
@@ -69,6 +73,7 @@ def list_corrections(row: Model) -> list[tuple[str, str]]:
 
 
 def create_signed_case(world: World) -> Any:
+    """Create a mediation with a session on 3 March and an agreement signed on 5 March; both are recorded on the 7th."""
     arguments: dict[str, Any] = {"by": world.worker, "now": later(days=5)}
     case = mediation.open_mediation_case(
         place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="老周", **arguments
@@ -102,7 +107,8 @@ def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
         ("2026-03-04", "2026-03-06"),
         ("2026-03-03", "2026-03-01"),
     ]
-    assert '"on":"2026-03-05"' in case.thread.entries.get(verb="agreement_signed").payload
+    signing_entry = case.thread.entries.get(verb="agreement_signed")
+    assert '"on":"2026-03-05"' in signing_entry.payload  # the register keeps the day as first typed
     assert not list(checks.run_integrity_checks())
 
 
@@ -114,6 +120,7 @@ def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
         (date(226, 3, 5), "年份"),
         (date(2026, 3, 5), "没有变化"),
     ],
+    ids=["before_the_session", "after_it_was_recorded", "mistyped_year", "unchanged"],
 )
 def test_impossible_date_is_refused_and_nothing_is_recorded(world: World, day: date, words: str) -> None:
     case = create_signed_case(world)
@@ -135,11 +142,13 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
     page = browser.post(url, form_data | {"agreement_signed_0": "2026-03-04"}, follow=True).text
     assert "签订日期：原为 2026年3月5日，更正为 2026年3月4日" in page
 
+    # `based_on` now names the version before that correction, as a colleague's form would.
     outdated_response = browser.post(url, form_data | {"agreement_signed_0": "2026-03-06"})
     assert outdated_response.status_code == 422
 
     with pytest.raises(Changed):
         correct_record_dates(row=case, days={"due_on": TODAY}, by=world.worker, now=timezone.now())
+
     assert "已更正日期" in Client().get("/register/").text
 
 
@@ -167,7 +176,7 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
         correct_dates(voice, world.worker, heard_0=NOON)
 
     correct_dates(received_petition, world.clerk, heard_0=later(days=-1))
-    assert received_petition.due_on == date(2026, 3, 16)
+    assert received_petition.due_on == date(2026, 3, 16)  # 15 days after 1 March
 
     # The time for a review follows the day on which the answer was served.
     arguments: dict[str, Any] = {"number": number, "by": world.clerk}
@@ -178,7 +187,7 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
     correct_dates(received_petition, world.clerk, petition_served_1=date(2026, 3, 6))
 
     state = petition.compute_petition_state_from_entries(load_thread_entries(voice.thread))
-    assert state.review_by == date(2026, 4, 5)
+    assert state.review_by == date(2026, 4, 5)  # 30 days after 6 March
     assert not list(checks.run_integrity_checks())
 
 
@@ -190,7 +199,7 @@ def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> 
     copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, by=SYSTEM, now=NOON)
     loan = lending.lend_copy(copy=copy, person=world.wang, station=station, **arguments).loan
     old_due_on = loan.due_on
-    correct_dates(loan, world.worker, out_at=NOON)
+    correct_dates(loan, world.worker, out_at=NOON)  # seven days before it was noted
 
     assert loan.due_on == old_due_on - 7 * DAY
 

@@ -35,7 +35,10 @@ def register() -> None:
 
 
 def list_finding_locations() -> set[str]:
-    """Return the locations that the register's own checks report, apart from the missing triggers."""
+    """Return the locations that the register's own checks report, apart from the missing triggers.
+
+    A location is an entry, such as "#7", or "台账" for the end of the register.
+    """
     locations = set()
     for check in checks.list_integrity_checks():
         if check.run.__module__ == checks.__name__:
@@ -67,6 +70,13 @@ def swap_entries(first: int, second: int) -> None:
             cursor.execute("UPDATE records_entry SET seq = %s WHERE seq = %s", [new, old])
 
 
+def slip_in_forged_entry(thread: Thread) -> None:
+    """Append an entry that points to the last one, but has a false hash."""
+    last_hash = Entry.objects.get(seq=LINES).hash
+    content = {"verb": "said", "actor": "system", "at": NOON, "payload": "{}"}
+    Entry.objects.create(seq=LINES + 1, thread=thread, previous=last_hash, hash="0" * 64, **content)
+
+
 @settings(max_examples=60, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
 @given(st.data())
 def test_one_change_anywhere_is_named(register: None, data: st.DataObject) -> None:
@@ -89,13 +99,10 @@ def test_one_change_anywhere_is_named(register: None, data: st.DataObject) -> No
             Entry.objects.filter(seq__gte=seq).delete()
             assert "台账" in list_finding_locations()
         else:
-            Entry.objects.create(
-                seq=LINES + 1, thread=entry.thread, verb="said", actor="system", at=NOON, payload="{}",
-                previous=Entry.objects.get(seq=LINES).hash, hash="0" * 64,
-            )  # fmt: skip
+            slip_in_forged_entry(entry.thread)
             assert list_finding_locations() & {f"#{LINES + 1}", "台账"}
 
-        transaction.set_rollback(True)
+        transaction.set_rollback(True)  # Hypothesis runs every example on the same register
     assert list_finding_locations() == set()
 
 
@@ -107,18 +114,19 @@ def test_a_clock_that_jumps_a_day_either_way_breaks_nothing(db: None, jumps: lis
         now = NOON
         with write_to_register(by=SYSTEM, now=now) as writer:
             thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-            writer.add_entry(thread, "said", {"n": -1})
+            writer.add_entry(thread, "said", {"n": 1})
 
-        for number, jump in enumerate(jumps):
-            now += timedelta(seconds=jump)
+        for number, jump_seconds in enumerate(jumps, start=2):
+            now += timedelta(seconds=jump_seconds)
             with write_to_register(by=SYSTEM, now=now) as writer:
                 writer.add_entry(thread, "said", {"n": number})
             days.record_missing_daily_checksums(to_local_date(now), now=now)
 
         stored_entries = list(Entry.objects.order_by("seq").values_list("seq", "payload"))
 
-        written_numbers = range(-1, len(jumps))
-        expected_entries = [(seq, f'{{"n":{number}}}') for seq, number in enumerate(written_numbers, start=1)]
+        # The entry that was written as the n-th has the number n.
+        entry_count = 1 + len(jumps)
+        expected_entries = [(seq, f'{{"n":{seq}}}') for seq in range(1, entry_count + 1)]
         assert stored_entries == expected_entries
         assert list_finding_locations() == set()
 

@@ -52,11 +52,13 @@ def delete_expired(now) -> dict[str, int]:
 
 
 def log_phone_access(now, by=BY):
+    """Write one row to the access log: a "look" at a resident's telephone number."""
     with access.log_access(subjects=[uuid4()], field="phone", purpose="上门前打电话", by=by, now=now):
         pass
 
 
 def list_findings():
+    """Return the integrity findings, apart from those about threads without entries."""
     return [finding for finding in checks.run_integrity_checks() if finding.where != "台账号"]
 
 
@@ -73,7 +75,7 @@ def test_form_tokens_go_exactly_when_they_are_due(ages):
     for number, age in enumerate(ages):
         Once.objects.create(key=f"k{number}", at=NOW - timedelta(days=age))
 
-    due_count = sum(age > 30 for age in ages)
+    due_count = sum(age > 30 for age in ages)  # form tokens are kept for 30 days
     category = get_category("records.once")
 
     expired_rows = retention.list_expired_rows(category, now=NOW)
@@ -131,6 +133,7 @@ def test_expired_sessions_links_counters_and_cards_are_deleted(town):
 
     deleted = delete_expired(NOW)
 
+    # Sessions and attempts are kept for a day after their end, links for 30 days and revoked cards for 366.
     assert deleted == {"access.sessions": 2, "access.attempts": 2, "access.links": 1, "access.cards": 1}
     assert Session.objects.get().session_key == "s0"
     assert wang.cards.count() == 2
@@ -202,6 +205,7 @@ def test_the_chain_of_looks_verifies_after_they_went(town):
     log_phone_access(later(days=300))
     access.seal_pending_access_log(now=later(days=301))
 
+    # Looks are kept for 366 days. Each hour has one seal, and leaves one tombstone when its looks go.
     deleted = delete_expired(later(days=366, hours=2))
     assert deleted["access.looks"] == 2, "the first hour only: the second is a day short"
 
@@ -217,7 +221,7 @@ def test_the_chain_of_looks_verifies_after_they_went(town):
     log_phone_access(later(days=401))
     access.seal_pending_access_log(now=later(days=402))
     assert not list_findings(), "and goes on behind the tombstones"
-    assert LookSeal.objects.count() == 6
+    assert LookSeal.objects.count() == 6  # the four hours and the two later looks
 
 
 def test_access_log_row_cannot_be_deleted_without_a_tombstone(town):
@@ -234,8 +238,8 @@ def test_a_tombstone_the_register_does_not_know_is_found(town):
     """Somebody with database access deletes log rows behind a tombstone with the right hash; it is still reported."""
     log_phone_access(NOW)
     (seal,) = access.seal_pending_access_log(now=later(hours=2))
-    _count, looks = hash_access_log_rows(Look.objects.order_by("pk"))
-    LookTombstone.objects.create(seal=seal, first_id=1, last_id=seal.last_id, looks=looks, at=NOW)
+    _count, right_hash = hash_access_log_rows(Look.objects.order_by("pk"))
+    LookTombstone.objects.create(seal=seal, first_id=1, last_id=seal.last_id, looks=right_hash, at=NOW)
     Look.objects.all().delete()
 
     assert [finding.what for finding in list_findings()] == ["这一小时的查阅记录缺失，台账中没有到期删除的记录"]
@@ -275,7 +279,7 @@ def test_what_was_tampered_with_is_evidence_and_stays(town):
 def test_a_rule_holds_from_its_day_on_and_never_below_the_floor(town):
     steward = make_viewer("steward", town.street)
     rule = {"kept": get_category("access.looks"), "source": "街道办公会", "by": steward, "now": NOW}
-    with pytest.raises(Refusal, match="184"):
+    with pytest.raises(Refusal, match="184"):  # the floor of six months; the default is 366 days
         retention.create_retention_rule(days=183, starts_on=TODAY, **rule)
 
     valid_fields = {**rule, "days": 200, "starts_on": TODAY}
@@ -328,10 +332,9 @@ def test_nothing_is_due_in_a_fresh_town(town):
 
 def test_some_classes_can_only_be_kept_shorter(town):
     steward = make_viewer("steward", town.street)
+    finished_jobs = get_category("jobs.finished")  # kept for 90 days at most
     with pytest.raises(Refusal):
-        retention.create_retention_rule(
-            kept=get_category("jobs.finished"), days=91, starts_on=TODAY, source="x", by=steward, now=NOW
-        )
+        retention.create_retention_rule(kept=finished_jobs, days=91, starts_on=TODAY, source="x", by=steward, now=NOW)
 
 
 # the nightly job

@@ -25,6 +25,7 @@ def generate_text(rng: random.Random, length: int) -> str:
 
 
 def index_texts(texts: list[str], *, kind: str = "t", marks: list[list[str]] | None = None) -> dict[int, str]:
+    """Store and index the texts, and return them by primary key. `marks` has each text's tags to filter by."""
     rows = [Sealed.objects.create(text=text.replace("\x00", "")) for text in texts]
     for index, row in enumerate(rows):
         search.index_search_text(kind, row.pk, row.text, marks=marks[index] if marks else ())
@@ -43,24 +44,28 @@ def scan_texts(words: str, texts: dict[int, str]) -> list[int]:
     return sorted(matching_pks, reverse=True)
 
 
+def draw_query(rng: random.Random, stored_texts: list[str]) -> str:
+    """Draw up to three words; most are pieces of a stored text, and the others are random."""
+    words = []
+    word_count = rng.choice([1, 1, 2, 3])
+    for _word in range(word_count):
+        text = rng.choice(stored_texts)
+        start = rng.randrange(len(text))
+        length = rng.randint(1, 6)
+        if rng.random() < 0.8:
+            words.append(text[start : start + length])
+        else:
+            words.append(generate_text(rng, length))
+    return " ".join(words)
+
+
 def test_what_is_found_is_what_contains_the_words() -> None:
     rng = seed_random("property")
     texts = index_texts([generate_text(rng, rng.randint(1, 60)) for _ in range(250)])
     stored_texts = list(texts.values())
     hits = 0
     for _ in range(400):
-        words = []
-        word_count = rng.choice([1, 1, 2, 3])
-        for _word in range(word_count):
-            text = rng.choice(stored_texts)
-            start = rng.randrange(len(text))
-            length = rng.randint(1, 6)
-            if rng.random() < 0.8:
-                words.append(text[start : start + length])
-            else:
-                words.append(generate_text(rng, length))
-
-        query = " ".join(words)
+        query = draw_query(rng, stored_texts)
         expected_pks = scan_texts(query, texts) if normal(query) else sorted(texts, reverse=True)
 
         assert search_exactly(query) == expected_pks, repr(query)

@@ -17,6 +17,10 @@ NUMBER_CELL = 0x0203
 # What a start record begins
 WORKBOOK = 0x0005
 WORKSHEET = 0x0010
+# A cell names its style by its position in the file; the first is the parent of the others.
+TEXT_STYLE = 1
+NUMBER_STYLE = 2
+IS_UTF_16 = 1
 
 
 def pack_record(code, data=b""):
@@ -24,34 +28,49 @@ def pack_record(code, data=b""):
 
 
 def pack_start_record(kind):
+    """Pack the format's version (0x0600), the kind, and details of the writing program that do not matter here."""
     return pack_record(START, struct.pack("<HHHHII", 0x0600, kind, 0, 1997, 0, 6))
+
+
+def pack_style(format_number, flags):
+    """Pack a style in the first font; the fields after the flags (alignment, borders, fill) do not matter here."""
+    return pack_record(STYLE, struct.pack("<HHHBBBBIiH", 0, format_number, flags, 0x20, 0, 0, 0xFC, 0, 0, 0x20C0))
+
+
+def pack_text_cell(row, column, text):
+    header = struct.pack("<HHHHB", row, column, TEXT_STYLE, len(text), IS_UTF_16)
+    return pack_record(TEXT_CELL, header + text.encode("utf-16-le"))
+
+
+def pack_number_cell(row, column, value):
+    return pack_record(NUMBER_CELL, struct.pack("<HHHd", row, column, NUMBER_STYLE, value))
 
 
 def build_xls(value, format_number):
     """A list of one resident with a number in a format that the file names by its number alone."""
+    # The workbook's own part has a plain font named "A" and three styles, and lists one sheet named "S".
     font = pack_record(FONT, struct.pack("<HHHHHBBBB", 200, 0, 0x7FFF, 400, 0, 0, 0, 0, 0) + b"\x01\x00A")
-    # Style 0 is the parent of the others, style 1 is for texts and style 2 for the number.
-    styles = b"".join(
-        pack_record(STYLE, struct.pack("<HHHBBBBIiH", 0, number, flags, 0x20, 0, 0, 0xFC, 0, 0, 0x20C0))
-        for number, flags in ((0, 0xFFF5), (0, 1), (format_number, 1))
-    )
-    book = pack_start_record(WORKBOOK) + font + styles
+    parent_style = pack_style(format_number=0, flags=0xFFF5)
+    text_style = pack_style(format_number=0, flags=1)
+    number_style = pack_style(format_number=format_number, flags=1)
+    book = pack_start_record(WORKBOOK) + font + parent_style + text_style + number_style
     worksheet_offset = len(book) + 17  # behind the listing and the end record
     listing = pack_record(SHEET_LISTING, struct.pack("<IBB", worksheet_offset, 0, 0) + b"\x01\x00S") + pack_record(END)
 
-    # A cell begins with its row, its column and its style.
-    text_cells = b"".join(
-        pack_record(TEXT_CELL, struct.pack("<HHHHB", row, column, 1, len(text), 1) + text.encode("utf-16-le"))
-        for row, column, text in ((0, 0, "姓名"), (0, 1, "登记日期"), (1, 0, "王秀兰"))
-    )
-    number_cell = pack_record(NUMBER_CELL, struct.pack("<HHHd", 1, 1, 2, value))
-    worksheet = pack_start_record(WORKSHEET) + text_cells + number_cell + pack_record(END)
+    cells = [
+        pack_text_cell(row=0, column=0, text="姓名"),
+        pack_text_cell(row=0, column=1, text="登记日期"),
+        pack_text_cell(row=1, column=0, text="王秀兰"),
+        pack_number_cell(row=1, column=1, value=value),
+    ]
+    worksheet = pack_start_record(WORKSHEET) + b"".join(cells) + pack_record(END)
     return book + listing + worksheet
 
 
 @pytest.mark.parametrize(
     ("value", "format_number", "text"),
     [
+        # Formats of dates, in which Excel counts days; then of times, as a share of a day; then of neither.
         *((45356, number, "2024-03-05") for number in (14, 27, 28, 29, 30, 31, 36, 50, 51, 52, 53, 54, 57, 58)),
         *((0.375, number, "09:00") for number in (32, 33, 34, 35, 55, 56)),
         (45356, 0, "45356"),

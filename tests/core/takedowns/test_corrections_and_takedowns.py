@@ -29,6 +29,7 @@ def world(db: None) -> World:
 
 
 def finish_named_matter(world: World) -> str:
+    """Finish a matter with a photo and with `NOTE`, which names a resident, and return its number."""
     number = open_matter(world)
     picture = Photo(build_jpeg("red", (900, 600)), "新灯")
     finishing.finish_matter(number=number, text=NOTE, photos=[picture], by=world.unit, now=later(hours=1))
@@ -43,6 +44,7 @@ def print_newspaper(world: World) -> Issue:
 
 
 def correct_note(world: World, number: str, text: str, **options: object) -> None:
+    """Correct the unit's first report of delivery, which is where `finish_named_matter` put the note."""
     matter_corrections.correct_unit_report(
         number=number, report="delivered_0", text=text, reason="写错了", by=world.unit, now=later(days=3), **options
     )
@@ -89,7 +91,7 @@ def test_a_corrected_note_and_photo_are_at_no_public_address(world: World) -> No
 def test_words_that_only_the_newspaper_holds_are_taken_down_from_its_page(world: World) -> None:
     finish_named_matter(world)
     print_newspaper(world)
-    Issue.objects.update(content=Issue.objects.get().content.replace(NAME, "柳月娥"))
+    Issue.objects.update(content=Issue.objects.get().content.replace(NAME, "柳月娥"))  # a name that the matter lacks
     number = Thread.objects.get(kind="newspaper").number
     worker = signed_in("gh-worker", "worker", world.gh)
     link = f'href="/desk/takedown/{number}/"'
