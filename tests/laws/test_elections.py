@@ -1,4 +1,7 @@
-"""The figures of committee and party elections."""
+"""The figures of committee and party elections.
+
+Each check takes a case and the `code` of the election's rules, and returns whether the product accepts the case.
+"""
 
 from __future__ import annotations
 
@@ -47,8 +50,10 @@ def build_state_with_posted_list(days_ago, code):
 
 
 def is_list_in_time(days, code):
+    """Return whether voting may begin `days` after the voter list was posted."""
     state = build_state_with_posted_list(days, code)
-    return not list(ballots.list_voter_list_obstacles(state, listed=9))
+    obstacles = list(ballots.list_voter_list_obstacles(state, listed=9))
+    return not obstacles
 
 
 def allows_objection(days, code):
@@ -79,9 +84,9 @@ def allows_nomination(proposers, code):
     return is_accepted(preparation.apply_candidate_nominated, build_election_state(code), fact, NOW)
 
 
-def build_ballot(candidates, seats=5, vote=1):
+def build_ballot(candidates, seats=5, vote_number=1):
     names = tuple(str(number) for number in range(candidates))
-    return tally.Ballot((tally.Post("member", seats, names),), vote=vote)
+    return tally.Ballot((tally.Post("member", seats, names),), vote=vote_number)
 
 
 def build_candidate_count_check(seats):
@@ -101,13 +106,16 @@ def is_turnout_valid(voted, code):
     return not checked_vote.faults
 
 
-def build_majority_check(vote):
-    def wins_seat(votes, code):
-        """Return whether `votes` win the one seat when 48 of 60 voters take part."""
+def build_majority_check(vote_number):
+    """Build the check of the first vote (1), or of the second (2)."""
+
+    def wins_seat(yes_count, code):
+        """Return whether `yes_count` votes win the one seat when 48 of 60 voters take part."""
         rules = replace(SHIPPED[code].counting, women=0)
-        ballot = build_ballot(candidates=2, seats=1, vote=vote)
-        marks = ["o-"] * votes + ["--"] * (48 - votes)  # for the first candidate, and blank
-        sums = tally.count(ballot, rules, map(tally.Reading, marks))
+        ballot = build_ballot(candidates=2, seats=1, vote_number=vote_number)
+        papers_for_first_candidate = ["o-"] * yes_count
+        blank_papers = ["--"] * (48 - yes_count)
+        sums = tally.count(ballot, rules, map(tally.Reading, papers_for_first_candidate + blank_papers))
         turnout = tally.Turnout(due=60, present=48, issued=48, returned=48)
         return tally.decide(ballot, rules, sums, turnout).complete
 
@@ -124,14 +132,16 @@ def cite_village_law(article):
 
 def list_shared_rules(cite_law, counting_article, handover_article):
     counting_source = cite_law(counting_article)
+    wins_first_vote = build_majority_check(vote_number=1)
+    wins_second_vote = build_majority_check(vote_number=2)
     return [
         Rule("list", "20 天", cite_law(17), is_list_in_time, accepted=20, refused=19),
         Rule("objection", "5 天", cite_law(17), allows_objection, accepted=5, refused=6),
         Rule("ruling", "3 天", cite_law(17), is_ruling_in_time, accepted=3, refused=4),
         Rule("candidates", "多于名额", cite_law(18), build_candidate_count_check(seats=5), accepted=6, refused=5),
         Rule("turnout", "有选举权的人员过半数", counting_source, is_turnout_valid, accepted=31, refused=30),
-        Rule("majority", "参加投票人员过半数", counting_source, build_majority_check(vote=1), accepted=25, refused=24),
-        Rule("second vote", "至少 1/3", counting_source, build_majority_check(vote=2), accepted=16, refused=15),
+        Rule("majority", "参加投票人员过半数", counting_source, wins_first_vote, accepted=25, refused=24),
+        Rule("second vote", "至少 1/3", counting_source, wins_second_vote, accepted=16, refused=15),
         Rule("hand-over", "10 天", cite_law(handover_article), is_handover_in_time, accepted=10, refused=11),
     ]
 
@@ -153,7 +163,7 @@ RULES = {
     "party": [
         Rule("candidates", "至少 1/5", NOT_CHECKED, build_candidate_count_check(seats=7), accepted=9, refused=8),
         Rule("turnout", "至少 4/5", NOT_CHECKED, is_turnout_valid, accepted=48, refused=47),
-        Rule("majority", "应到人员过半数", NOT_CHECKED, build_majority_check(vote=1), accepted=31, refused=30),
+        Rule("majority", "应到人员过半数", NOT_CHECKED, build_majority_check(vote_number=1), accepted=31, refused=30),
     ],
 }
 
@@ -176,7 +186,7 @@ def test_the_page_shows_each_figure_with_its_source(db, code):
 def test_a_place_can_only_be_stricter(db):
     arguments = {"code": "residents", "starts_on": TODAY, "source": "省选举办法", "by": build_world().clerk, "now": NOW}
     with pytest.raises(Refusal, match="不得放宽"):
-        create_procedure_version(figures={"list_days": 19}, **arguments)
+        create_procedure_version(figures={"list_days": 19}, **arguments)  # the law asks for 20 days
 
     version = create_procedure_version(figures={"proxies": 2}, **arguments)
     assert version.sources["proxies"] == "省选举办法"

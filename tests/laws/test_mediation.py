@@ -13,6 +13,7 @@ from mulin.core.refusals import Refusal
 from tests.core.street_setup import NOW, TODAY
 from tests.laws.rule import Rule
 
+# Sets of parties, by their numbers in the case.
 BOTH = frozenset({1, 2})
 ONE = frozenset({1})
 DRAFTED = MediationState(parties=BOTH, agreed=BOTH, session_on=TODAY, draft=1, perform_by=TODAY, moved_on=TODAY)
@@ -27,18 +28,19 @@ FACT = {
 }
 
 
-def accepts_entry(verb, fact=None, **state):
-    """Return whether a drafted mediation, changed by `state`, accepts an entry of `FACT`, changed by `fact`."""
-    entry = EntryData(verb, actor="", on_behalf_of="", at=NOW, payload=FACT | (fact or {}))
+def accepts_entry(verb, payload_changes=None, **state_changes):
+    """Return whether the `DRAFTED` mediation accepts an entry whose payload is `FACT`, each with its changes."""
+    payload = FACT | (payload_changes or {})
+    entry = EntryData(verb, actor="", on_behalf_of="", at=NOW, payload=payload)
     try:
-        apply_mediation_entry(replace(DRAFTED, **state), entry)
+        apply_mediation_entry(replace(DRAFTED, **state_changes), entry)
     except Refusal:
         return False
     return True
 
 
-def build_signing_check(name):
-    return lambda value: accepts_entry("agreement_signed", {name: value})
+def build_signing_check(payload_key):
+    return lambda value: accepts_entry("agreement_signed", {payload_key: value})
 
 
 def cite_law(articles):

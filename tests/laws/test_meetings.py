@@ -43,8 +43,9 @@ PRESENT = "在场有表决权人员超过一半"
 ENTITLED = "应到人员超过一半"
 
 # By a procedure's field: the codes of procedures, the figure as shown, its source, a case that is accepted and one that
-# is refused. The function of the field's name in `meeting_cases` says what a case is.
+# is refused. The function of the field's name in `meeting_cases` tries a case; the comments here say what a case is.
 TABLE = {
+    # Days between the notice and the meeting.
     "notice_days": [
         ("member_assembly", "提前 10 天", COLLECTIVE(27), 10, 9),
         ("member_delegates", "提前 10 天", LOCAL, 10, 9),
@@ -58,10 +59,12 @@ TABLE = {
         (f"{SMALL} members_review", "提前 3 天", LOCAL, 3, 2),
         ("mediation", "提前 1 天", LOCAL, 1, 0),
     ],
+    # The reason given for a notice of only one day.
     "short_notice": [
         (ASSEMBLY, "特殊情况", CITY(26), "围墙要倒", ""),
         (VILLAGERS, "特殊情况", VILLAGE(25), "要发大水", ""),
     ],
+    # Calendar days between sending the papers and the meeting, which is on a Tuesday.
     "material_days": [
         (MEMBERS, "提前 10 天", COLLECTIVE(46), 10, 9),
         ("hearing major_hearing", "提前 7 天", DECISIONS(16), 7, 6),
@@ -75,6 +78,7 @@ TABLE = {
         (GROUP, "满 18 周岁", VILLAGE(32), 18, 17),
         (f"{DELEGATES} {VILLAGE_DELEGATES}", "满 18 周岁", LOCAL, 18, 17),
     ],
+    # People present, of 48.
     "quorum": [
         ("member_assembly", "至少三分之二", COLLECTIVE(27), 32, 31),
         ("member_delegates", "至少三分之二", LOCAL, 32, 31),
@@ -90,6 +94,7 @@ TABLE = {
         ("hearing supervisors", "至少三分之二", LOCAL, 32, 31),
         ("committees_discuss", "超过一半", LOCAL, 25, 24),
     ],
+    # Votes in favour, when 40 of 48 vote.
     "majority": [
         ("member_assembly", "应到人员至少三分之二", COLLECTIVE(27), 32, 31),
         ("member_delegates", "应到人员至少三分之二", COLLECTIVE(28), 32, 31),
@@ -104,33 +109,40 @@ TABLE = {
         ("party_council", ENTITLED, UNREAD, 25, 24),
         ("council supervisors committees_discuss", PRESENT, LOCAL, 21, 20),
     ],
+    # Of 48 owners of 3,000 square metres: (how many vote, the area that votes, the area that agrees).
     "by_area": [
         (OWNERS, "按人数", CODE(278), (32, 2000, 1900), (31, 2000, 1900)),
         (OWNERS, "按人数和面积", CODE(278), (32, 2000, 1900), (32, 1999, 1900)),
         ("owners", "按人数和面积", CODE(278), (32, 2000, 1001), (32, 2000, 1000)),
         ("owners_major", "按人数和面积", CODE(278), (32, 2000, 1500), (32, 2000, 1499)),
     ],
+    # Representatives, beside 7 committee members.
     "representatives_share": [
         (DELEGATES, "至少 4/5", CITY(28), 28, 27),
         (VILLAGE_DELEGATES, "至少 4/5", VILLAGE(29), 28, 27),
     ],
+    # Women, on a roll of 48.
     "women_share": [(VILLAGE_DELEGATES, "至少三分之一", VILLAGE(29), 16, 15)],
     "representatives_least": [
         (MAJOR, "至少 15 名", UNREAD, 15, 14),
         ("member_delegates", "至少 21 名", COLLECTIVE(28), 21, 20),
     ],
+    # Representatives whom the agenda affects, of 15.
     "affected_share": [(MAJOR, "至少三分之一", UNREAD, 5, 4), ("hearing", "至少三分之一", LOCAL, 5, 4)],
+    # Signatures, among 1,000 adults.
     "demand_share": [
         (ASSEMBLY, "至少 1/10", CITY(26), 100, 99),
         (VILLAGERS, "至少 1/10", VILLAGE(25), 100, 99),
         (OWNERS, "至少 1/5", PROPERTY(13), 200, 199),
     ],
+    # Signatures, among 41 representatives.
     "demand_representatives": [
         (ASSEMBLY, "至少三分之一", CITY(26), 14, 13),
         (VILLAGERS, "至少三分之一", VILLAGE(25), 14, 13),
         ("delegates", "至少 1/5", CITY(28), 9, 8),
         ("village_delegates", "至少 1/5", VILLAGE(30), 9, 8),
     ],
+    # The day of the next meeting, after one in November 2026.
     "every_months": [
         ("delegates", "每 6 个月", CITY(28), "2027-06-30", "2027-07-01"),
         ("village_delegates", "每 3 个月", VILLAGE(30), "2027-03-31", "2027-04-01"),
@@ -138,6 +150,7 @@ TABLE = {
         ("yearly_appraisal", "每 12 个月", CITY(37), "2027-12-31", "2028-01-01"),
         ("village_appraisal", "每 12 个月", VILLAGE(38), "2027-12-31", "2028-01-01"),
     ],
+    # Changes to an agenda item that concerns everybody, was discussed by the party organisation and has a mandate.
     "powers": [
         ("member_assembly", "全部事务", COLLECTIVE(26), {"subject": "members_only"}, {}),
         ("member_delegates", "五项除外", COLLECTIVE(28), {"subject": "collective"}, {"subject": "members_only"}),
@@ -162,6 +175,7 @@ TABLE = {
         (f"talk party_talk hearing {MAJOR}", "每次 3 分钟", LOCAL, 180, 181),
     ],
     "speeches_each": [("council party_council", "每人最多 2 次", NANTANG, 2, 3)],
+    # Calendar days from the meeting, on a Tuesday, to its minutes.
     "summary_days": [
         (MAJOR, "后 7 个工作日", LAND(17), 9, 10),
         ("hearing", "后 7 个工作日", LOCAL, 9, 10),
@@ -177,27 +191,38 @@ TABLE = {
 }
 
 
+def list_table_rules(procedure_code):
+    """Return a rule for each row of the table that names the procedure."""
+    rules = []
+    for field_name, rows in TABLE.items():
+        allows = getattr(meeting_cases, field_name)
+        for codes, figure, source, accepted, refused in rows:
+            if procedure_code in codes.split():
+                rules.append(Rule(field_name, figure, source, allows, accepted, refused))
+    return rules
+
+
+def read_html_by_rule_name(client, procedure):
+    """Return what the procedure's page shows beside the title of each rule."""
+    page = compact_markup(client.get(f"/procedures/{procedure.code}/").text)
+    html_by_title = dict(re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', page))
+    return {rule.name: html_by_title[rule.title] for rule in list_procedure_rules_for_display(procedure)}
+
+
 @pytest.mark.django_db
 @pytest.mark.parametrize("code", [procedure.code for procedure in DEFAULT_PROCEDURES if not procedure.steps])
 def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
     procedure = get_procedure_in_force(code, meeting_cases.DAY)
-    rules = []
-    for name, rows in TABLE.items():
-        allows = getattr(meeting_cases, name)
-        for codes, figure, source, accepted, refused in rows:
-            if code in codes.split():
-                rules.append(Rule(name, figure, source, allows, accepted, refused))
+    rules = list_table_rules(code)
 
-    assert {rule.name for rule in rules} == {name for name in TABLE if getattr(procedure, name)}
+    fields_with_a_figure = {field_name for field_name in TABLE if getattr(procedure, field_name)}
+    assert {rule.name for rule in rules} == fields_with_a_figure
 
-    page = compact_markup(client.get(f"/procedures/{code}/").text)
-    html_by_title = dict(re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', page))
-    displayed_rules = list_procedure_rules_for_display(procedure)
-    html_by_rule = {displayed_rule.name: html_by_title[displayed_rule.title] for displayed_rule in displayed_rules}
-
+    html_by_rule = read_html_by_rule_name(client, procedure)
     for rule in rules:
         rule.check(procedure)
         rule.check_shown(html_by_rule[rule.name])
+        # An organisation law is shown as binding from the year it took effect; a local figure as adjustable.
         if "组织法" in rule.source:
             year_in_force = 2025 if "集体" in rule.source else 2026
             assert re.search(f"{year_in_force}.*起.*法定要求", html_by_rule[rule.name])

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, datetime
 from typing import Any
 
 import pytest
@@ -41,16 +41,19 @@ def try_create_permit(changes: dict[str, Any], world: World) -> bool:
     return True
 
 
-def list_due_dates(world: World, name: str) -> list[date]:
-    return [task.due for task in tasks.list_open_tasks(world.clerk, now=later(days=320), only=name)]
+def list_due_dates(world: World, task_kind: str) -> list[date]:
+    # 320 days on, in January 2027, both the sample and the renewal are open tasks.
+    return [task.due for task in tasks.list_open_tasks(world.clerk, now=later(days=320), only=task_kind)]
 
 
 def is_renewal_in_time(day: date, world: World) -> bool:
+    """The permit ends on 28 February 2027."""
     try_create_permit({}, world)
     return day <= list_due_dates(world, "press.permit")[0]
 
 
 def is_sample_in_time(day: date, world: World) -> bool:
+    """The issue is published on 4 March 2026, once for both of the rule's cases."""
     if not Permit.objects.exists():
         try_create_permit({}, world)
         publish_piece(world, "楼道灯亮了")
@@ -108,13 +111,13 @@ def test_rule_holds_and_is_shown(rule: Rule) -> None:
     ("permit", "lines", "public_status"),
     [
         (None, ["桂花新村社区情况", "宣传资料"], 200),
-        ({}, ["桂花通讯", "内资准字第7号", "内部资料，免费交流", "社区工作人员", "百果印刷厂", "80份"], 404),
+        (INTERNAL, ["桂花通讯", "内资准字第7号", "内部资料，免费交流", "社区工作人员", "百果印刷厂", "80份"], 404),
         (REGISTERED, ["桂花报", "CN00-0000", "主管单位"], 200),
     ],
     ids=["leaflet", "internal", "registered"],
 )
 def test_permit_decides_the_printed_lines_and_who_may_read(
-    permit: dict[str, str] | None, lines: list[str], public_status: int
+    permit: dict[str, Any] | None, lines: list[str], public_status: int
 ) -> None:
     world = build_world()
     has_permit = permit is not None
@@ -144,11 +147,17 @@ def test_publishing_is_refused_with_a_false_newspaper_claim_or_a_lapsed_permit()
     try_create_permit({"ends_on": date(2026, 3, 4)}, world)
     publish_piece(world, "楼道灯亮了", f"本报讯：{ARTICLE_TEXT}")
     issue = lay_out_issue(create_issue(world))
-    for days, cause in ((2, "不得自称"), (3, "出版许可有变动")):
-        with pytest.raises(Refusal, match=cause):
-            issue_publishing.publish_newspaper_issue(
-                uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=days)
-            )
+
+    def publish(now: datetime) -> None:
+        issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=now)
+
+    # On 4 March the permit still holds, but an internal paper may not call itself 本报.
+    with pytest.raises(Refusal, match="不得自称"):
+        publish(now=later(days=2))
+
+    # On 5 March the permit has lapsed.
+    with pytest.raises(Refusal, match="出版许可有变动"):
+        publish(now=later(days=3))
 
 
 def test_the_rule_whose_text_was_not_read_has_no_source() -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import date
+from functools import partial
 
 import pytest
 from django.db import transaction
@@ -34,15 +35,13 @@ pytestmark = pytest.mark.django_db
 NOW = later(days=3)
 
 
-def build_step_check(
-    step: Callable[..., object], refusal: str, *leading_arguments: object
-) -> Callable[[object, World], bool]:
-    """Build a check of whether the step is accepted. A refusal for another reason fails the test."""
+def build_step_check(step: Callable[..., object], refusal: str) -> Callable[[object, World], bool]:
+    """Build a check of whether the step is accepted. A refusal whose text lacks `refusal` fails the test."""
 
     def allows(case: object, world: World) -> bool:
         try:
             with transaction.atomic():
-                step(*leading_arguments, case, world)
+                step(case, world)
         except Refusal as error:
             if refusal not in str(error):
                 raise
@@ -76,7 +75,7 @@ def plan_risky_help(insurance: str, world: World) -> None:
     helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
-def redeem_at_age(pack: str, age: int, world: World) -> None:
+def redeem_at_age(age: int, world: World, *, pack: str) -> None:
     Person.objects.update(birth_year=NOW.year - age)
     redemptions.redeem_hours(holder=earn_hours(world, pack), minutes=60, by=world.worker, now=NOW)
 
@@ -95,7 +94,7 @@ def help_in_changning(hours: int, world: World) -> None:
 
 
 def certificate_shows(kind: str, world: World) -> bool:
-    if not Holder.objects.exists():
+    if not Holder.objects.exists():  # the rule's two cases share the hours
         earn_hours(world)
     proof = certificates.issue_hours_certificate(person=world.li, year=NOW.year, by=world.worker, now=NOW)
     return kind in Client().get("/hours/proof/", {"number": proof.number}).content.decode()
@@ -103,7 +102,7 @@ def certificate_shows(kind: str, world: World) -> bool:
 
 def is_reported(table_saved_on: date, world: World) -> bool:
     """The hours were approved on 4 March."""
-    if not Holder.objects.exists():
+    if not Holder.objects.exists():  # the rule's two cases share the hours
         earn_hours(world)
     volunteer_system.mark_hours_reported(before=table_saved_on, by=world.worker, now=NOW)
     return not list_tasks_of_kind(world.worker, "hours.report", NOW)
@@ -112,32 +111,65 @@ def is_reported(table_saved_on: date, world: World) -> bool:
 MEASURES = "志愿服务记录与证明出具办法"
 BEIJING = "北京市养老服务时间银行"
 NANJING = "南京市养老服务时间银行"
-# Each rule: its name, the figure as shown, its source, the check, a case that is accepted and one that is refused.
+# Each rule begins with its name, the figure as shown, its source and the check.
 RULES = [
     Rule(
         "recorded in time",
         "10 个工作日",
         f"{MEASURES}第十一条",
-        build_step_check(record_help_on, "工作日"),
-        date(2026, 3, 17),
-        date(2026, 3, 18),
+        build_step_check(record_help_on, refusal="工作日"),
+        accepted=date(2026, 3, 17),
+        refused=date(2026, 3, 18),
     ),
-    Rule("kind of service", "服务内容", f"{MEASURES}第十五条", certificate_shows, "上门看望", "理发"),
+    Rule("kind of service", "服务内容", f"{MEASURES}第十五条", certificate_shows, accepted="上门看望", refused="理发"),
     Rule(
         "insurance",
         "意外伤害保险",
         "志愿服务条例第十七条",
-        build_step_check(plan_risky_help, "意外险"),
-        "保单 0001",
-        " ",
+        build_step_check(plan_risky_help, refusal="意外险"),
+        accepted="保单 0001",
+        refused=" ",
     ),
     Rule(
-        "national system", "志愿服务信息系统", "志愿服务条例第十九条", is_reported, date(2026, 3, 5), date(2026, 3, 4)
+        "national system",
+        "志愿服务信息系统",
+        "志愿服务条例第十九条",
+        is_reported,
+        accepted=date(2026, 3, 5),
+        refused=date(2026, 3, 4),
     ),
-    Rule("age in Beijing", "满 60 岁", BEIJING, build_step_check(redeem_at_age, "60", "beijing"), 60, 59),
-    Rule("age in Nanjing", "满 60 岁", NANJING, build_step_check(redeem_at_age, "60", "nanjing"), 60, 59),
-    Rule("grandparents", "祖父母", BEIJING, build_step_check(give_to_grandparent, "规则"), "beijing", "nanjing"),
-    Rule("a day in Changning", "2 小时", NOT_CHECKED, build_step_check(help_in_changning, "2 小时"), 2, 3),
+    Rule(
+        "age in Beijing",
+        "满 60 岁",
+        BEIJING,
+        build_step_check(partial(redeem_at_age, pack="beijing"), refusal="60"),
+        accepted=60,
+        refused=59,
+    ),
+    Rule(
+        "age in Nanjing",
+        "满 60 岁",
+        NANJING,
+        build_step_check(partial(redeem_at_age, pack="nanjing"), refusal="60"),
+        accepted=60,
+        refused=59,
+    ),
+    Rule(
+        "grandparents",
+        "祖父母",
+        BEIJING,
+        build_step_check(give_to_grandparent, refusal="规则"),
+        accepted="beijing",
+        refused="nanjing",
+    ),
+    Rule(
+        "a day in Changning",
+        "2 小时",
+        NOT_CHECKED,
+        build_step_check(help_in_changning, refusal="2 小时"),
+        accepted=2,
+        refused=3,
+    ),
 ]
 
 
@@ -172,5 +204,5 @@ def test_a_worker_records_late_help_with_a_reason() -> None:
 
     approved_help = claims.approve_help(row=help_session, by=world.colleague, now=now)
 
-    assert approved_help.minutes == 120
+    assert approved_help.minutes == 120  # the two hours that were planned
     assert not list_findings()

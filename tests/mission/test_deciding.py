@@ -49,7 +49,7 @@ def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
 def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_forms(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
-    site.add_map("120.002", "120.018")
+    site.add_map("120.002", "120.018")  # the longitudes of two points on a road
     site.sent_forms.clear()
     members = PARTY_MEMBERS[:6]
 
@@ -125,17 +125,21 @@ def test_the_branch_elects_its_secretary_after_an_open_recommendation(
     )
     assert "共登记 7 人" in election.text
 
-    nominees = dict(zip(("head1", "head2", "member1", "member2", "member3"), PARTY_MEMBERS, strict=False))
-    sexes = {f"{line}_woman": "女" if name.endswith("敏") else "男" for line, name in nominees.items()}
+    # Five party members stand: two for secretary ("head") and three for the committee. Each is a field of the form.
+    nominees = dict(zip(("head1", "head2", "member1", "member2", "member3"), PARTY_MEMBERS[:5], strict=True))
+    women = {"贺敏", "程嘉敏"}
+    sexes = {f"{field}_woman": "女" if name in women else "男" for field, name in nominees.items()}
     election.follow("候选人").follow("批量登记提名").submit(proposer="members", **nominees, **sexes)
     election.follow("确定推荐票").submit()
     count_papers(site, election.url, "登记推荐票张数", votes=[6, 1, 5, 5, 4])
 
+    # The candidates are approved and the notices posted.
     form = election.open(election.url).follow("确定正式候选人")
     form.submit(checker="街道党工委〔2026〕3号", **form.choose(*nominees.values()))
     other_notices = ["audit", "candidates", "meeting", "list", "voting"]
     election.follow("登记公告张贴").submit(kind="day", also=other_notices, where="公开栏")
 
+    # On the day, the vote is counted and its result approved.
     site.move_to(time_machine, "2027-01-20T09:00")
     site.open(election.url, SECRETARY).follow("确定选票").submit()
     count_papers(site, election.url, "登记开箱票数", votes=[6, 1, 6, 6, 2])
@@ -149,7 +153,8 @@ def test_a_party_day_counts_in_the_branchs_year(site: Installation) -> None:
     form = site.open_branch().follow("补记")
     form.submit(category="party_day", title="清理楼道", day="2026-11-15", **form.choose(*PARTY_MEMBERS[:6]))
 
-    record = read_word_text(site.open_branch().follow("1 / 3").follow("下载").content)
+    record_list = site.open_branch().follow("1 / 3")  # party days held and due
+    record = read_word_text(record_list.follow("下载").content)
     assert "党员人数|7人|实到人数|6人" in record
     assert "未到人员|吕福生" in record
 

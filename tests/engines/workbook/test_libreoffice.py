@@ -48,28 +48,37 @@ def decorate_sheet(sheet: Any) -> None:
 
 
 def test_filled_sheets_and_a_filled_document_open(tmp_path: Path) -> None:
+    # A form is drawn as one text for each row, with bars between the cells; "#" rules the row and "!" also makes it
+    # a red example. A row to fill in maps column numbers to values.
+
+    # A list with two empty rows grows to three. Its formula pays 200 from the age of 90, and 100 below it.
     allowance_form = draw_workbook(*test_filling.ALLOWANCE, then=decorate_sheet)
     allowance_rows = [{2: "=1+1", 3: "990101194010120516", 4: date(1940, 10, 12), 5: age} for age in (91, 85, 93)]
+    grown_list = test_filling.fill_form(allowance_form, allowance_rows).files[0]
+
+    # A protected list cannot grow, so the third name, 周德明, goes into a second copy.
     protected_form = draw_workbook("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", then=test_filling.protect_sheet)
+    second_copy = test_filling.fill_form(protected_form, test_filling.build_name_rows(3)).files[1]
+
+    # A list without an end is written over its example and goes on below it.
     template = draw_workbook("姓名|办结日期", "!张三|2026/1/31")
     template_rows = [{1: name, 2: date(2026, 6, 3)} for name in "甲乙丙"]
-    sheets = {
-        "list.xlsx": test_filling.fill_form(allowance_form, allowance_rows).files[0],
-        "copy.xlsx": test_filling.fill_form(protected_form, test_filling.build_name_rows(3)).files[1],
-        "open.xlsx": test_filling.fill_form(template, template_rows).files[0],
-    }
-    grown_list, second_copy, continued_list = convert_with_libreoffice(tmp_path, sheets, CSV)
+    continued_list = test_filling.fill_form(template, template_rows).files[0]
+
+    sheets = {"list.xlsx": grown_list, "copy.xlsx": second_copy, "open.xlsx": continued_list}
+    grown_lines, second_copy_lines, continued_lines = convert_with_libreoffice(tmp_path, sheets, CSV)
 
     # The slices leave out the titles, heads and notes.
-    assert grown_list[3:7] == [
+    assert grown_lines[3:7] == [
         "1,=1+1,990101194010120516,1940.10,91,200",
         "2,=1+1,990101194010120516,1940.10,85,100",
         "3,=1+1,990101194010120516,1940.10,93,200",
         "合计2,,,,,500",
     ]
-    assert second_copy[1:] == ["1,周德明,3", "2,,0"]
-    assert continued_list[1:] == ["甲,2026/6/3", "乙,2026/6/3", "丙,2026/6/3"]
+    assert second_copy_lines[1:] == ["1,周德明,3", "2,,0"]
+    assert continued_lines[1:] == ["甲,2026/6/3", "乙,2026/6/3", "丙,2026/6/3"]
 
+    # A Word form is filled with the values of `test_documents`.
     application_form = draw_document(*test_documents.APPLICATION)
     document = test_documents.fill_by_heads(application_form, test_documents.VALUES).files[0]
     (lines,) = convert_with_libreoffice(tmp_path, {"form.docx": document}, "txt:Text (encoded):UTF8")

@@ -27,6 +27,7 @@ from mulin.engines.workbook.references import RowInsertion, copy_formula
 
 SHEET = "xl/worksheets/sheet1.xml"
 RULED = Border(*[Side("thin")] * 4)
+# A drop-down on E3:E4 in the notation of newer Excel versions. It replaces the sheet's closing tag.
 NEWER_DROP_DOWN = (
     '<extLst><ext uri="{CCE6A557-97BC-4b89-ADB6-D9C93CAAB3DF}" '
     'xmlns:x14="http://schemas.microsoft.com/office/spreadsheetml/2009/9/main"><x14:dataValidations count="1" '
@@ -184,8 +185,10 @@ def test_the_layout_and_drop_downs_are_read(form: bytes) -> None:
     assert sheet.find_merge(row=5, column=3) is None
     assert [sheet.read_cell(row, column=1).ruled for row in (2, 3, 4, 5)] == [False, True, True, False]
 
-    choices = [book.list_choices(sheet, row=4, column=column) for column in (1, 2, 5, 6)]
-    assert choices == [[], ["男", "女"], ["汉族", "畲族"], ["本地", "2"]]
+    assert book.list_choices(sheet, row=4, column=1) == []
+    assert book.list_choices(sheet, row=4, column=2) == ["男", "女"]  # written into the rule
+    assert book.list_choices(sheet, row=4, column=5) == ["汉族", "畲族"]  # from NEWER_DROP_DOWN
+    assert book.list_choices(sheet, row=4, column=6) == ["本地", "2"]  # from the named range 户籍
 
 
 def test_a_table_grows() -> None:
@@ -208,13 +211,13 @@ def test_a_text_stays_that_text(text: str) -> None:
     assert open_first_sheet(saved)["B2"].data_type == "s"
 
 
-@pytest.mark.parametrize("epoch", [None, MAC_EPOCH])
+@pytest.mark.parametrize("epoch", [None, MAC_EPOCH], ids=["default_epoch", "mac_epoch"])
 def test_days_are_real_dates_unless_the_cell_is_text(epoch: datetime | None) -> None:
     def prepare(sheet: Any) -> None:
         if epoch is not None:
             sheet.parent.epoch = epoch
         sheet["B1"].number_format = 'yyyy"年"m"月"d"日" hh:mm'
-        sheet["C1"].number_format = "@"
+        sheet["C1"].number_format = "@"  # text
 
     book = Workbook(build_workbook(prepare))
     day = date(2026, 6, 30)
@@ -251,7 +254,12 @@ def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row(
 
 
 @pytest.mark.parametrize(
-    ("row", "column", "value", "reason"), [(3, 4, 1, "formula"), (3, 7, 1, "merged"), (3, 1, "长" * 32_768, "too-long")]
+    ("row", "column", "value", "reason"),
+    [
+        pytest.param(3, 4, 1, "formula", id="D3_holds_a_formula"),
+        pytest.param(3, 7, 1, "merged", id="G3_is_merged_into_F3"),
+        pytest.param(3, 1, "长" * 32_768, "too-long", id="text_over_32767_characters"),
+    ],
 )
 def test_a_cell_that_cannot_take_the_value_refuses(form: bytes, row: int, column: int, value: Any, reason: str) -> None:
     with pytest.raises(CellRefusedError) as refusal:
@@ -310,6 +318,7 @@ def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
         ('IF(A9="",LEN(A3),0)', 18),
         ('A1="3"', False),
         ("MOD(-1,A1)", 2),
+        # These get no result.
         ("A1/A9", None),
         ("A3>1", None),
         ("A1^2", None),
@@ -321,6 +330,7 @@ def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
     ],
 )
 def test_plain_formulas_get_results_and_others_none(formula: str, result: object) -> None:
+    # A9 is empty. C5 only repeats the formula's cell, so it has a result exactly when B5 has one.
     form_file = build_workbook(A1=3, A2=3, A3="990101193503080124", B5=f"={formula}", C5="=B5")
     saved = Workbook(form_file).save()
 
@@ -332,15 +342,20 @@ def test_plain_formulas_get_results_and_others_none(formula: str, result: object
 @pytest.mark.parametrize(
     ("formula", "row", "moved"),
     [
+        # In the copied row itself, a range grows only if its end is fixed.
         ("SUM(C7:H7)", 7, "SUM(C7:H7)"),
         ("SUM($I$4:I7)", 7, "SUM($I$4:I7)"),
         ("RANK(I7,$I$4:$I$7)/I$8", 7, "RANK(I7,$I$4:$I$9)/I$10"),
+        # In other rows, a range that ends in the copied row grows, as a total must.
         ("SUM(I7:I7)+I7", 8, "SUM(I7:I9)+I7"),
+        # Whole columns stay whole.
         ("SUM(I:I)+SUM(4:8)+SUM(A1:A1048576)", 1, "SUM(I:I)+SUM(4:10)+SUM(A1:A1048576)"),
+        # Only the first term is a cell of this sheet.
         ("'张''s 表'!A9+其他!A9+\"A9\"+T[A9]+Q1_A9+#REF!", 1, "'张''s 表'!A11+其他!A9+\"A9\"+T[A9]+Q1_A9+#REF!"),
     ],
 )
 def test_references_move_as_the_form_meant_them(formula: str, row: int, moved: str) -> None:
+    """Two copies of row 7 are inserted below it; the formula stands in `row`."""
     insertion = RowInsertion("张's 表", after=7, count=2)
     assert insertion.move_formula(formula, sheet="张's 表", row=row) == moved
 
@@ -368,6 +383,7 @@ OLD_OFFICE_SIGNATURE = b"\xd0\xcf\x11\xe0"
             "not-xlsx",
         ),
     ],
+    ids=["old_format", "encrypted", "macro", "too_large", "csv", "cut_short", "unclosed_xml", "bad_number", "entity"],
 )
 def test_a_file_that_cannot_be_filled_is_refused_with_its_reason(build_file: Callable[[], bytes], reason: str) -> None:
     with pytest.raises(BadWorkbookError) as refusal:
