@@ -7,7 +7,7 @@ import traceback
 from collections.abc import Iterator
 from itertools import product
 from types import SimpleNamespace
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import quote, urlencode, urlsplit
 
 import pytest
@@ -128,7 +128,7 @@ def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground
 
 
 def assign_hostile_texts(names: list[str], shift: int) -> dict[str, str]:
-    """Another hostile text in each field, and with each shift another in the same.
+    """Give each field another hostile text. A different `shift` starts elsewhere in `HOSTILE`.
 
     Only one is very long: a request that is too large is refused before anybody reads its fields.
     """
@@ -140,14 +140,20 @@ def assign_hostile_texts(names: list[str], shift: int) -> dict[str, str]:
     return values
 
 
-def check_hostile_texts(ground: Ground, turns: list[tuple[int, int]]) -> None:
-    """Send the form of each number with the texts of that shift: at an odd one in all fields, else in those typed."""
+class HostileRequest(NamedTuple):
+    form_number: int  # the position in `Ground.forms`
+    variant: int  # each variant puts other texts into the fields
+    only_typed_fields: bool  # the other fields, such as choices, keep good values
+
+
+def check_hostile_texts(ground: Ground, requests: list[HostileRequest]) -> None:
+    """Send each request, and assert that none ends in a server fault."""
     faults = []
-    for number, shift in turns:
-        form = ground.forms[number]
-        hostile_values = assign_hostile_texts(list_text_field_names(form), shift * 8 + number)
-        only_typed_fields = shift % 2 == 0
-        if only_typed_fields:
+    for request in requests:
+        form = ground.forms[request.form_number]
+        shift = request.variant * 8 + request.form_number
+        hostile_values = assign_hostile_texts(list_text_field_names(form), shift)
+        if request.only_typed_fields:
             hostile_values = {name: text for name, text in hostile_values.items() if form.fields[name].kind in TYPED}
 
         _response, fault = attempt_form(ground, form, build_form_values(form, **hostile_values))
@@ -155,7 +161,7 @@ def check_hostile_texts(ground: Ground, turns: list[tuple[int, int]]) -> None:
             excerpts = {name: text[:20] for name, text in hostile_values.items()}
             faults.append(f"{form.action} {excerpts} {fault}")
 
-    assert len(turns) > 100
+    assert len(requests) > 100
     assert not faults, "\n".join(faults)
 
 
@@ -164,21 +170,27 @@ def test_no_hostile_text_is_our_fault(ground: Ground) -> None:
 
     Hostile choices may stop a form before its texts are read, so every fourth form gets them in a second request.
     """
-    turns = []
+    requests = []
     for number, form in enumerate(ground.forms):
         has_typed_field = any(field.kind in TYPED for field in form.fields.values())
         if has_typed_field:
-            turns.append((number, 0))
+            requests.append(HostileRequest(number, variant=0, only_typed_fields=True))
         if not has_typed_field or number % 4 == 1:
-            turns.append((number, 1))
-    check_hostile_texts(ground, turns)
+            requests.append(HostileRequest(number, variant=1, only_typed_fields=False))
+
+    check_hostile_texts(ground, requests)
 
 
 @pytest.mark.soak
 def test_no_hostile_text_in_any_field(ground: Ground) -> None:
     form_numbers = range(len(ground.forms))
-    shifts = range(2 * len(HOSTILE))
-    check_hostile_texts(ground, list(product(form_numbers, shifts)))
+    variants = range(2 * len(HOSTILE))
+    requests = [
+        HostileRequest(number, variant, only_typed_fields=variant % 2 == 0)
+        for number, variant in product(form_numbers, variants)
+    ]
+
+    check_hostile_texts(ground, requests)
 
 
 def test_no_hostile_post_to_an_address_that_no_page_offers_is_our_fault(ground: Ground) -> None:
@@ -202,16 +214,33 @@ def test_no_hostile_post_to_an_address_that_no_page_offers_is_our_fault(ground: 
             admitted_cookies = [{}]  # a passer-by
 
         turn_count = len(admitted_cookies) if SOAK else 2
-        for shift in range(turn_count):
-            cookies = admitted_cookies[(number + shift) % len(admitted_cookies)]
+        for turn in range(turn_count):
+            cookies = admitted_cookies[(number + turn) % len(admitted_cookies)]  # each address starts with another
             form = Form(page=url, action=url, method="post", multipart=False, cookies=cookies)
-            response, fault = attempt_form(ground, form, assign_hostile_texts(names, shift))
+            response, fault = attempt_form(ground, form, assign_hostile_texts(names, shift=turn))
             if response is not None:
                 assert response.status_code != 413, url  # too large a request is refused unread
             if fault:
                 faults.append(f"{url} {fault}")
 
     assert not faults, "\n".join(faults)
+
+
+def build_hostile_query(names: list[str], shift: int) -> str:
+    """Return a query string that gives each parameter the first 200 bytes of a hostile text."""
+    texts = assign_hostile_texts(names, shift)
+    return urlencode({name: text.encode("utf-8", "surrogatepass")[:200] for name, text in texts.items()})
+
+
+def list_hostile_paths(path: str, kinds: tuple[str, ...]) -> Iterator[str]:
+    """Yield the path with each of its arguments in turn replaced by these kinds of `HOSTILE` text."""
+    for value in resolve(path).kwargs.values():
+        if str(value) not in path:
+            continue
+        for kind in kinds:
+            hostile_path = path.replace(str(value), quote(HOSTILE[kind]))
+            if identify_page(hostile_path):  # else it reaches no view
+                yield hostile_path
 
 
 def list_hostile_urls(ground: Ground) -> Iterator[tuple[str, Cookies]]:
@@ -222,22 +251,13 @@ def list_hostile_urls(ground: Ground) -> Iterator[tuple[str, Cookies]]:
     first_page_by_route = {resolve_route(page.path): page for page in reversed(ground.pages)}
     for number, page in enumerate(first_page_by_route.values()):
         path, _question_mark, _query = page.path.partition("?")
-        query = {
-            name: text.encode("utf-8", "surrogatepass")[:200]
-            for name, text in assign_hostile_texts(parameter_names, number).items()
-        }
-        yield f"{path}?{urlencode(query)}", page.cookies
+        yield f"{path}?{build_hostile_query(parameter_names, shift=number)}", page.cookies
 
-        # `page` refuses a NUL for every view alike, so every eighth view is enough.
+        # `declare_page_access` refuses a NUL for every view alike, so every eighth view is enough.
         tries_nul = SOAK or number % 8 == 0
         kinds = ("nul", "huge") if tries_nul else ("huge",)
-        for value in resolve(path).kwargs.values():
-            if str(value) not in path:
-                continue
-            for kind in kinds:
-                hostile_path = path.replace(str(value), quote(HOSTILE[kind]))
-                if identify_page(hostile_path):  # else it reaches no view
-                    yield hostile_path, page.cookies
+        for hostile_path in list_hostile_paths(path, kinds):
+            yield hostile_path, page.cookies
 
 
 @pytest.mark.usefixtures("_unset_paper")
@@ -264,8 +284,11 @@ def build_empty_values(form: Form) -> dict[str, object]:
     return {field.name: field.value if field.kind == "hidden" else "" for field in form.fields.values()}
 
 
-def is_refused(ground: Ground, form: Form, typed: dict[str, str]) -> bool:
-    """Send these texts and nothing else. A refusal says in Chinese what is missing, and shows every text again."""
+def send_and_check_refusal(ground: Ground, form: Form, typed: dict[str, str]) -> bool:
+    """Send these texts and nothing else, and return whether the form was refused.
+
+    Assert that a refusal says in Chinese what is missing, and shows every text again.
+    """
     response, fault = attempt_form(ground, form, build_empty_values(form) | typed)
 
     assert not fault, f"{form} {fault}"
@@ -293,10 +316,10 @@ def test_what_was_typed_is_still_there_when_something_is_wrong(ground: Ground) -
             field.name for field in form.fields.values() if field.kind in TYPED and not SECRET_NAMES.search(field.name)
         ]
         typed_texts = {name: f"记号{name}甲乙<丙>" for name in text_fields}
-        if typed_texts and is_refused(ground, form, typed_texts):
+        if typed_texts and send_and_check_refusal(ground, form, typed_texts):
             refused_count += 1
         else:
-            is_refused(ground, form, {})  # for its assertions; either answer is right
+            send_and_check_refusal(ground, form, typed={})  # an empty form may be refused or accepted
 
     assert refused_count > 15
 
@@ -306,7 +329,8 @@ def test_who_reads_an_old_version_does_not_overwrite_a_new_one(ground: Ground) -
     checked_forms = []
     for form in ground.posts():
         text_fields = [field.name for field in form.fields.values() if field.kind in TYPED and field.value]
-        if "based_on" not in form.fields or not text_fields:
+        knows_its_version = "based_on" in form.fields
+        if not knows_its_version or not text_fields:
             continue
 
         name = text_fields[0]

@@ -127,7 +127,7 @@ def test_inline_content_and_missing_headers_are_detected() -> None:
         "<img src='//evil.example/x.png'>"
     )
 
-    assert len(Inline(planted).found) == 6
+    assert len(Inline(planted).found) == 6  # `style=`, <script>, <style>, `href=`, `onclick=` and `src=`
     assert len(list_header_faults(HttpResponse("<p>"))) >= 8
 
 
@@ -144,10 +144,9 @@ def list_error_responses(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[str,
     def large(request: HttpRequest) -> HttpResponse:
         raise RequestDataTooBig
 
+    # The other errors come from a view that stands in for the home page.
+    home_pattern = next(pattern for pattern in get_resolver().url_patterns if getattr(pattern, "name", "") == "home")
     for code, view in ((500, broken), (413, large)):
-        home_pattern = next(
-            pattern for pattern in get_resolver().url_patterns if getattr(pattern, "name", "") == "home"
-        )
         with monkeypatch.context() as patch:
             patch.setattr(home_pattern, "callback", view)
             get_resolver()._callback_strs.clear()
@@ -166,5 +165,6 @@ def test_error_pages_too(ground: Ground, monkeypatch: pytest.MonkeyPatch) -> Non
 
 def test_reading_changes_nothing(ground: Ground) -> None:
     """For the visitor of each page; `test_every_private_word.py` asks as others and compares every table."""
+    # `wrote` holds the tables that a request changed.
     writing_pages = {page.path: page.wrote for page in ground.pages if page.wrote - WRITTEN_BY_READING}
     assert not writing_pages

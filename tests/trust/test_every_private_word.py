@@ -1,8 +1,8 @@
 """Whoever asks, no page shows a private word of a row that the gate does not let her see.
 
-Every private column in the world of the samples gets a number of its own in each row. Then every address there is, with
-rows that are there, is asked. Wherever a number turns up, all twelve visitors ask, and the gate is asked about its row.
-Paper is read before it is set, so that PDFs count too. All this reading must leave every table as it was.
+Every private column in the world of the samples gets a marker, a number of its own, in each row. Then every address is
+asked, with rows that are there. Wherever a marker turns up, all twelve visitors ask, and the gate is asked about its
+row. Paper is read before it is set, so that PDFs count too. All this reading must leave every table as it was.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ from tests.trust.private_columns import MARKS, ONLY, OPEN, PHONES, PRIVATE
 
 pytestmark = pytest.mark.django_db
 
-THROUGH = {  # rows that are seen with another
+THROUGH = {  # whoever may read the row in this field may read a row of the model
     "meetings.Invitation": "meeting",
     "voice.Correction": "voice",
     "diary.DiaryAddition": "entry",
@@ -59,7 +59,7 @@ THROUGH = {  # rows that are seen with another
     "worklog.Note": "writeup",
 }
 SCOUTS = {"colleague", "unit", "resident", "passer-by"}  # one of each kind, whose rows the samples are
-SIGN = re.compile(rb"88123\d{6}")  # a number that `plant_markers` wrote
+MARKER = re.compile(rb"88123\d{6}")  # a number that `plant_markers` wrote
 
 
 def _resolve_path(path: str) -> ResolverMatch:
@@ -96,22 +96,28 @@ def _sees_her_care(person: Any, viewer: Viewer) -> bool:
     )
 
 
+def _deals_with_person(person: Any, viewer: Viewer) -> bool:
+    """Whether the viewer may see something that names the person, or acts for her or she for the viewer."""
+    # Who hears her knows who speaks; who helps her, or arranges it, knows both.
+    voices = gate.filter_visible(Voice.objects.filter(speaker=person), viewer, "read")
+    helps = gate.filter_visible(Help.objects.filter(Q(helper=person) | Q(served=person)), viewer, "read")
+    # Who runs an activity reads its list, and a keeper knows who borrows.
+    sign_ups = gate.filter_visible(SignUp.objects.filter(person=person), viewer, "read")
+    loans = gate.filter_visible(Loan.objects.filter(person=person), viewer, "read")
+
+    own_uuids = [viewer.person] if viewer.person else []
+    own_record = Person.objects.filter(uuid__in=own_uuids)
+    delegations = Delegation.objects.filter(
+        Q(principal=person, delegate__in=own_record) | Q(delegate=person, principal__in=own_record)
+    )
+    return any(rows.exists() for rows in (voices, helps, sign_ups, loans, delegations))
+
+
 def _may_read_indirectly(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - one for each model
     """What may be read of a row for another reason than its own policy."""
     match row._meta.label:
-        case "people.Person":  # who hears her knows who speaks; who helps her, or arranges it, knows both
-            voices = gate.filter_visible(Voice.objects.filter(speaker=row), viewer, "read")
-            helps = gate.filter_visible(Help.objects.filter(Q(helper=row) | Q(served=row)), viewer, "read")
-            # Who runs an activity reads its list, and a keeper knows who borrows.
-            sign_ups = gate.filter_visible(SignUp.objects.filter(person=row), viewer, "read")
-            loans = gate.filter_visible(Loan.objects.filter(person=row), viewer, "read")
-            own_uuids = [viewer.person] if viewer.person else []
-            own_record = Person.objects.filter(uuid__in=own_uuids)
-            delegations = Delegation.objects.filter(
-                Q(principal=row, delegate__in=own_record) | Q(delegate=row, principal__in=own_record)
-            )
-            sees_related_row = any(rows.exists() for rows in (voices, helps, sign_ups, loans, delegations))
-            return sees_related_row or _sees_her_care(row, viewer)
+        case "people.Person":
+            return _deals_with_person(row, viewer) or _sees_her_care(row, viewer)
         case "places.Place":  # a door is read with whoever lives or spoke there
             voices = gate.filter_visible(Voice.objects.filter(place=row), viewer, "read")
             return voices.exists() or any(may_read(person, viewer) for person in Person.objects.filter(place=row))
@@ -172,19 +178,20 @@ def may_read_column(row: Any, column: str, viewer: Viewer) -> bool:
 
 
 def plant_markers() -> dict[bytes, tuple[Model, str]]:
-    """A number of its own into each private column of each row."""
+    """Write a marker of its own into each private column of each row; return the row and column of each marker."""
     planted: dict[bytes, tuple[Model, str]] = {}
     for label, columns in PRIVATE.items():
         model = apps.get_model(label)
-        for row in model._default_manager.filter(ONLY.get(label, Q())):
+        private_rows = model._default_manager.filter(ONLY.get(label, Q()))  # of some tables, only certain rows
+        for row in private_rows:
             for column in columns:
-                sign = f"88123{len(planted):06}"
+                marker = f"88123{len(planted):06}"
                 text = getattr(row, column)
-                # Some columns hold the fields of a form as JSON; there the number goes at the end of the last value.
+                # Some columns hold the fields of a form as JSON; there the marker goes at the end of the last value.
                 is_json = text.endswith('"}')
-                marked_text = text.removesuffix('"}') + sign + '"}' if is_json else sign
+                marked_text = text.removesuffix('"}') + marker + '"}' if is_json else marker
                 model._default_manager.filter(pk=row.pk).update(**{column: marked_text})
-                planted[sign.encode()] = (row, column)
+                planted[marker.encode()] = (row, column)
 
     return planted
 
@@ -247,34 +254,37 @@ def list_admitted(path: str, viewers: dict[str, Viewer], *, method: str) -> list
 
 
 def _read_markers(client: Client, path: str, fields: dict[str, object] | None) -> set[bytes] | None:
-    """The numbers that stand on a page; None where she gets no page and no number."""
+    """The markers that stand on a page; None where she gets no page and no marker."""
     response = client.post(path, fields) if fields else client.get(path)
     assert response.status_code < 500, path
     assert response.status_code != 403, f"{path}: it would tell that there is something"
 
     body = b"".join(response) if response.streaming else response.content  # type: ignore[arg-type]
-    signs = set(SIGN.findall(body))
-    if not signs and response.status_code != 200:
+    markers = set(MARKER.findall(body))
+    if not markers and response.status_code != 200:
         return None
-    return signs
+    return markers
 
 
 def read_markers_by_visitor(
     path: str, clients: dict[str, Client], sent: dict[str, object] | None
 ) -> dict[str, set[bytes] | None]:
-    """What each reads there. Where the SCOUTS get the page and see no number, the others ask only in soak."""
+    """What each reads there. Where the SCOUTS get the page and see no marker, the others ask only in soak."""
     markers: dict[str, set[bytes] | None] = {}
     if not SOAK:
         markers = {visitor: _read_markers(clients[visitor], path, sent) for visitor in clients if visitor in SCOUTS}
 
     match = _resolve_path(path)
-    by_role = not match.kwargs and not vars(match.func)["admission"].everybody  # such as Today: another page for each
-    a_scout_saw_a_number = any(markers.values())
+    # A page that is not public and has no arguments, such as Today, is another page for each visitor.
+    differs_by_visitor = not match.kwargs and not vars(match.func)["admission"].everybody
+    a_scout_saw_a_marker = any(markers.values())
     a_scout_got_a_clean_page = set() in markers.values()
-    if by_role or a_scout_saw_a_number or not a_scout_got_a_clean_page:
-        for visitor, client in clients.items():
-            if visitor not in markers:
-                markers[visitor] = _read_markers(client, path, sent)
+    if a_scout_got_a_clean_page and not a_scout_saw_a_marker and not differs_by_visitor:
+        return markers
+
+    for visitor, client in clients.items():
+        if visitor not in markers:
+            markers[visitor] = _read_markers(client, path, sent)
     return markers
 
 
@@ -309,17 +319,18 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
     cache.clear()
     before = compute_table_checksums()
 
-    # Who sees which number, and on which page first.
+    # Who sees which marker, and on which page first.
     viewers = {visitor: client.get("/").wsgi_request.viewer for visitor, client in all_clients.items()}
     sightings: dict[tuple[bytes, str], str] = {}
     for path in (*paths, *suggestion_requests):
         method = "POST" if path in suggestion_requests else "GET"
         clients = {visitor: all_clients[visitor] for visitor in list_admitted(path, viewers, method=method)}
-        for visitor, signs in read_markers_by_visitor(path, clients, suggestion_requests.get(path)).items():
-            if signs is None:
+        markers_by_visitor = read_markers_by_visitor(path, clients, sent=suggestion_requests.get(path))
+        for visitor, markers in markers_by_visitor.items():
+            if markers is None:
                 continue
-            for sign in planted.keys() & signs:
-                sightings.setdefault((sign, visitor), path)
+            for marker in planted.keys() & markers:
+                sightings.setdefault((marker, visitor), path)
 
     changed_tables = {table for table, value in compute_table_checksums().items() if value != before[table]}
     assert changed_tables <= WRITTEN_BY_READING
@@ -327,8 +338,8 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
     # Whether each of them may read what she saw.
     readers_by_column: dict[str, set[str]] = {}
     leaks: dict[str, str] = {}
-    for (sign, visitor), path in sightings.items():
-        row, column = planted[sign]
+    for (marker, visitor), path in sightings.items():
+        row, column = planted[marker]
         column_label = f"{row._meta.label}.{column}"
         readers_by_column.setdefault(column_label, set()).add(visitor)
         if not may_read_column(row, column, viewers[visitor]):
@@ -349,11 +360,12 @@ def test_every_column_with_words_about_people_is_planted_or_has_a_reason() -> No
     """A new table joins by being part of somebody's copy (`personal_data.register`)."""
     text_columns = set()
     for store in personal_data.list_personal_data_stores():
-        for label in set(store.covers) - PHONES:
+        for label in set(store.covers) - PHONES:  # those tables hold only the secrets of a second factor
             for column in apps.get_model(label)._meta.concrete_fields:
                 is_free_text = isinstance(column, CharField | TextField) and not column.choices
-                if is_free_text and not MARKS.fullmatch(column.name):
+                holds_a_code_or_reference = MARKS.fullmatch(column.name)
+                if is_free_text and not holds_a_code_or_reference:
                     text_columns.add(f"{label}.{column.name}")
     planted = {f"{label}.{column}" for label, columns in PRIVATE.items() for column in columns}
 
-    assert text_columns - planted == set(OPEN)
+    assert text_columns - planted == set(OPEN)  # `OPEN` gives the reason for each

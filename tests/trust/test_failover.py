@@ -6,7 +6,7 @@ import html
 import re
 import threading
 from collections.abc import Callable
-from datetime import timedelta
+from datetime import datetime, timedelta
 from itertools import count
 from typing import Any
 
@@ -67,6 +67,7 @@ def list_attachment_types(voice: Voice) -> list[str]:
 
 
 def resend_carried_form(client: Client, page: str, *, follow: bool = False) -> Any:
+    """Send the form that an error page carries, with all that was typed and uploaded before."""
     address, fields = read_carried_form(page)
     return client.post(address, fields, follow=follow)
 
@@ -108,6 +109,7 @@ def test_words_photos_and_recording_outlast_two_failed_tries(
 def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
     world: World, *, stored: bool, signed_in: bool
 ) -> None:
+    """Each round loses the next commit of the request: after it was `stored`, or before."""
     stored_despite_error = 0
     for nth in count(1):
         Attempt.objects.all().delete()  # so that every round makes the same commits
@@ -140,29 +142,35 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
     assert list(checks.run_integrity_checks()) == []
 
 
+def run_retention_job(now: datetime) -> None:
+    jobs.enqueue_job(retention_job.NAME, by=SYSTEM, now=now)
+    while run_next_job(lambda: now):
+        pass
+
+
 @pytest.mark.parametrize("erased", [False, True])
 def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: World, *, erased: bool) -> None:
     slip = intake.record_voice(by=world.worker, now=NOON, words=WORDS, channel="counter", place=world.door)
     thread = slip.voice.thread
     with transaction.atomic():
-        first = attachments.create_attachment(thread, build_jpeg("red"), role="photo", now=NOON)
-        never_again = attachments.create_attachment(thread, build_jpeg("navy"), role="photo", now=NOON)
-        transaction.set_rollback(True)
+        lost_red = attachments.create_attachment(thread, build_jpeg("red"), role="photo", now=NOON)
+        lost_navy = attachments.create_attachment(thread, build_jpeg("navy"), role="photo", now=NOON)
+        transaction.set_rollback(True)  # the rows go, and the files stay
 
-    second = attachments.create_attachment(thread, build_jpeg("red"), role="photo", now=NOON)
-    committed_paths = {second.path}
+    resent_red = attachments.create_attachment(thread, build_jpeg("red"), role="photo", now=NOON)
+    committed_paths = {resent_red.path}
     if erased:
-        attachments.delete_attachment(second, by=world.worker, now=NOON)
+        attachments.delete_attachment(resent_red, by=world.worker, now=NOON)
         committed_paths = set()
-
-    # The copy of the red photo stays at first, and is gone two hours later.
     last_written_at = max(file.modified for file in storage.list_files())
-    for hours, left_over_paths in ((0, {first.path, never_again.path}), (2, {never_again.path})):
-        now = last_written_at + timedelta(hours=hours)
-        jobs.enqueue_job(retention_job.NAME, by=SYSTEM, now=now)
-        while run_next_job(lambda now=now: now):
-            pass
-        assert {file.name for file in storage.list_files()} == left_over_paths | committed_paths
+
+    # A file younger than an hour may still belong to an open transaction, so it stays.
+    run_retention_job(now=last_written_at)
+    assert {file.name for file in storage.list_files()} == {lost_red.path, lost_navy.path} | committed_paths
+
+    # Later the second copy of the red photo goes; the only copy of the navy one stays.
+    run_retention_job(now=last_written_at + timedelta(hours=2))
+    assert {file.name for file in storage.list_files()} == {lost_navy.path} | committed_paths
 
 
 def test_her_last_report_of_the_day_still_gets_its_receipt(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -182,12 +190,12 @@ def test_her_last_report_of_the_day_still_gets_its_receipt(world: World, monkeyp
 def test_a_session_that_cannot_be_saved_is_answered_in_her_language(world: World) -> None:
     pages = []
     for nth in count(1):
-        Attempt.objects.all().delete()
+        Attempt.objects.all().delete()  # so that every round makes the same commits
         client, form_values = open_form(world, key=f"k{nth}")
         client.cookies["language"] = "en"
         with lose_commit(nth, stored=False) as commits:
             response = client.post("/say/", form_values)
-        if commits.seen < nth:
+        if commits.seen < nth:  # every commit of the request has been lost once
             break
         pages.append(response.text)
 
@@ -231,7 +239,10 @@ def test_a_recording_that_a_form_gave_back_is_not_shown_as_her_words(world: Worl
     assert list_attachment_types(Voice.objects.get()) == ["audio"]
 
 
-@pytest.mark.parametrize("damaged", ["", "photos:a.jpg:image%2Fjpeg:A", "photos:a.jpg::照片"])
+# A carried file is "field:file name:content type:content in Base64".
+@pytest.mark.parametrize(
+    "damaged", ["", "photos:a.jpg:image%2Fjpeg:A", "photos:a.jpg::照片"], ids=["empty", "cut_off", "not_base64"]
+)
 def test_a_damaged_carried_file_is_a_bad_request(world: World, damaged: str) -> None:
     client, form_values = open_form(world)
     response = client.post("/say/", form_values | {"unsent_file_0": damaged})
@@ -319,25 +330,25 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
 ) -> None:
     counting_job.register_counting_job()
     counting_job.enqueue_counting_job(rows=3)
-    trouble = outage()
-    rests = count(1)
+    ongoing_outage = outage()  # entered and left by hand, because it ends inside the worker's loop
+    rest_numbers = count(1)
 
-    class Rests(threading.Event):
-        """The worker's first rest ends the outage, its second the test."""
+    class StopEvent(threading.Event):
+        """The worker rests by waiting for this event. Its first rest ends the outage, its second the test."""
 
         def wait(self, timeout: float | None = None) -> bool:
-            if next(rests) > 1:
+            if next(rest_numbers) > 1:
                 self.set()
             elif outage is refused:  # a standby stays one: the worker must connect anew by itself
-                trouble.__exit__(None, None, None)
+                ongoing_outage.__exit__(None, None, None)
             return self.is_set()
 
     monkeypatch.setattr(worker, "MINUTE", 0)
     monkeypatch.setattr(worker, "run_minute_tick", lambda _now: counting_job.count_row(100))
     monkeypatch.setattr(worker.signal, "setitimer", lambda *_: None)
 
-    trouble.__enter__()
-    worker.run_worker_loop(Rests())
+    ongoing_outage.__enter__()
+    worker.run_worker_loop(StopEvent())
 
     assert "the tick failed" in caplog.messages
     assert Job.objects.get().state == State.DONE

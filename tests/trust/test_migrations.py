@@ -13,7 +13,7 @@ from django.db.migrations.executor import MigrationExecutor
 
 SOURCE = Path(__file__).resolve().parent.parent.parent / "src" / "mulin"
 
-# what was looked at by people: "app/0002_name.py: Operation field" and why it may run on a database in use
+# The risky operations that are allowed: "app/0002_name.py: Operation field" and why it may run on a database in use.
 REVIEWED: dict[str, str] = {
     "voice/0014_people_or_households.py: RenameField people": "the figure counts households too; every row is kept",
     "election/0003_rules_among_procedures.py: DeleteModel RuleVersion": "its rows are copied first, and back again",

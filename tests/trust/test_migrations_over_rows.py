@@ -61,6 +61,7 @@ def undo_and_redo_migrations(stay: list[tuple[str, str]], folder: Path) -> int:
         output = home.ask(f"STAY = {stay}{BACK_AND_FORTH}")
         step_count, counts_by_table, findings, missing_triggers = json.loads(output.splitlines()[-1])
 
+    # Each table has three counts of rows: before, undone and redone.
     changed_tables = {name: counts for name, counts in counts_by_table.items() if len(set(counts)) > 1}
     filled_table_count = sum(before > 0 for before, _undone, _redone in counts_by_table.values())
 
@@ -79,10 +80,11 @@ def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> N
     one, and `voice` comes last.
     """
     dump_text = schema_dump.DUMP.read_text("utf-8")
+    # The app and the name of each row such as: INSERT INTO "django_migrations" VALUES (7, 'voice', '0001_initial', ...
     dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", dump_text))
-    last_change = max(name for app, name in dumped if app == "voice" and not name.endswith("reword_labels"))
+    last_voice_change = max(name for app, name in dumped if app == "voice" and not name.endswith("reword_labels"))
     # The list is sorted, so each app ends up with its latest migration.
-    latest_kept_by_app = {app: name for app, name in dumped if app != "voice" or name < last_change}
+    latest_kept_by_app = {app: name for app, name in dumped if app != "voice" or name < last_voice_change}
 
     redone_count = undo_and_redo_migrations(list(latest_kept_by_app.items()), tmp_path)
 
