@@ -48,12 +48,14 @@ def build_preference_form_context(request: Request, person: Person) -> tuple[dic
 
 
 def _build_unread_messages_context(notifications: QuerySet[Notification]) -> dict[str, Any]:
+    """Return the unread messages, and as `said` their ids, which the form posts back to mark just these as read."""
     unread_notifications = queries.list_unread_notifications(notifications, timezone.now())
     return {"unread": unread_notifications, "said": actions.encode_shown_message_ids(unread_notifications)}
 
 
 def _confirm_messages_read(request: Request, person: Person, by: Viewer) -> HttpResponse:
-    actions.mark_notifications_read(person=person, said=request.POST.get("said", ""), by=by, now=timezone.now())
+    shown_ids = request.POST.get("said", "")
+    actions.mark_notifications_read(person=person, said=shown_ids, by=by, now=timezone.now())
     messages.success(request, _("已标为已读，这些消息不再另行通知您。"))
     return redirect(request.get_full_path())
 

@@ -42,7 +42,8 @@ def parse_wechat_xml(content: bytes) -> dict[str, str]:
     """Return the fields of a flat XML message. Nothing is expanded or loaded, and a document type is refused."""
     parser = etree.XMLParser(encoding="utf-8", resolve_entities=False, load_dtd=False, no_network=True)
     try:
-        root = etree.fromstring(_NOT_XML.sub("", content.decode(errors="replace")).encode(), parser)
+        cleaned_text = _NOT_XML.sub("", content.decode(errors="replace"))
+        root = etree.fromstring(cleaned_text.encode(), parser)
     except etree.XMLSyntaxError as error:
         raise BadMessageError from error
 

@@ -12,12 +12,13 @@ from mulin.core.parsing.text import LONGEST, build_invalid_input_refusal, normal
 from mulin.core.refusals import Refusal
 
 _MOBILE = re.compile(r"1[3-9][0-9]{9}")
-_ONLY_A_NUMBER = re.compile(r"\+?(?:[\s()-]*\d){7,}[\s()-]*")
-_ALLOWED_FORM = re.compile(r"\+?[0-9(][0-9()\- ]{1,23}[0-9](?:转[0-9]{1,6})?")
-_COUNTRY_CODE = re.compile(r"^\(?(?:\+|00)86[ )-]*")
-_TWO_NUMBERS = re.compile(r"\d(?:[ ()-]*\d){6,}[ ()]*[-/,、;或和 ]\s*(?:[ ()-]*\d){7,}")
+_ONLY_A_NUMBER = re.compile(r"\+?(?:[\s()-]*\d){7,}[\s()-]*")  # seven digits or more, and nothing but separators
+_ALLOWED_FORM = re.compile(r"\+?[0-9(][0-9()\- ]{1,23}[0-9](?:转[0-9]{1,6})?")  # (0571) 8800-1234转801
+_COUNTRY_CODE = re.compile(r"^\(?(?:\+|00)86[ )-]*")  # +86, 0086 or (+86)
+_TWO_NUMBERS = re.compile(r"\d(?:[ ()-]*\d){6,}[ ()]*[-/,、;或和 ]\s*(?:[ ()-]*\d){7,}")  # 13800001234/88001234
 _EXTENSION_WORD = re.compile(r"\s*(?:转?\s*分机|转|ext\.?|x)\s*", re.IGNORECASE)
 _LABEL = re.compile(r"(?:联系)?(?:电话|手机|座机|tel|phone)(?:号码?)? ?[:.]? ?")
+# The form of 18 characters, or the older one of 15 digits.
 _IDENTITY_NUMBER = re.compile(r"[1-9]\d{5} ?(?:19|20)\d{6} ?\d{3}[\dx]|[1-9]\d{7}[01]\d[0-3]\d{4}")
 _PREFIXED_MOBILE = re.compile(r"(?:86[ -]?|0)(1[3-9]\d(?:[ -]?\d){8})")  # the country code, or 0 for long distance
 _SHORT_NUMBER = re.compile(r"\d{3,6}")  # a service, or a number within an office's own network
@@ -25,12 +26,14 @@ _LOCAL_LANDLINE = re.compile(r"[2-9]\d{6,7}")  # without its area code, which Mu
 _CITY_SERVICE_NUMBER = re.compile(r"0\d{2,3}[ )-]+(\d{3,6})")  # 0571-12345
 _INVENTED_PREFIX = "000"  # no network has such numbers, so the demo and exercises use them
 _DOT_BETWEEN_DIGITS = re.compile(r"(?<=\d)[.·](?=\d)")
+# 1958, 1958-3, 1958-3-12 or 19580312.
 _BIRTH_DATE = re.compile(r"(?:19\d|20[0-2])\d(?:[ -]\d{1,2}){0,2}|19\d\d(?:0[1-9]|1[0-2])[0-3]\d")
 
 
 def _normalize_phone_text(text: str) -> str:
     """Strip a label and a dialling prefix from a typed number, and unify its digits, separators and extension."""
-    phone = convert_chinese_numerals(normalize_for_parsing(text).replace("幺", "一"))
+    text_with_numerals = normalize_for_parsing(text).replace("幺", "一")  # 幺 is 1 in a number that is read out
+    phone = convert_chinese_numerals(text_with_numerals)
     phone = phone.removesuffix(".0")  # a spreadsheet took it for a number
 
     label = _LABEL.match(phone)
@@ -105,12 +108,14 @@ def _is_possible_phone_number(number: str) -> bool:
     try:
         city_service = _CITY_SERVICE_NUMBER.fullmatch(number.lstrip("("))
         if city_service:
-            return phonenumbers.is_valid_short_number(phonenumbers.parse(city_service[1], "CN"))
+            service_number = city_service[1]  # 12345 of 0571-12345
+            return phonenumbers.is_valid_short_number(phonenumbers.parse(service_number, "CN"))
         if phonenumbers.is_valid_number(phonenumbers.parse(number, "CN")):
             return True
     except phonenumbers.NumberParseException:
         return False
 
+    # Not valid as a whole, but it may be a landline and its extension: 0571-88001234-801.
     main_number, _dash, extension = number.rpartition("-")
     may_have_extension = len(extract_phone_digits(main_number)) > 6 and len(extension) < 5
     return may_have_extension and _is_complete_landline(main_number)

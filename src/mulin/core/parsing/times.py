@@ -29,14 +29,21 @@ LAST_DOUBTFUL_WRITTEN = 6
 LAST_DOUBTFUL_SPOKEN = 7
 
 _QUARTERS = {"半": 30, "1刻": 15, "3刻": 45}
-_FORMS = tuple(
-    re.compile(rf"(?P<half>{DAY_PART_PATTERN})?{form}(?P<after>am|pm)?")
+# Each form may have a part of the day before it (下午) or am/pm after it. `spoken` marks the forms with 点 or 时.
+_TIME_FORMS = tuple(
+    re.compile(rf"(?P<day_part>{DAY_PART_PATTERN})?{form}(?P<am_pm>am|pm)?")
     for form in (
-        r"(?P<hour>\d{1,2})[:.;h](?P<minute>\d\d)(?:[:.](?P<second>\d\d)(?:\.(?P<part>\d{1,6})\d*)?|分)?",
+        # 8:05, 8:05:30.25
+        r"(?P<hour>\d{1,2})[:.;h](?P<minute>\d\d)(?:[:.](?P<second>\d\d)(?:\.(?P<fraction>\d{1,6})\d*)?|分)?",
+        # 8点, 8点半, 8时5分30秒
         r"(?P<hour>\d{1,2})(?P<spoken>[点时])(?:(?P<minute>半|[13]刻|\d\d|\d(?=分))(?:分(?:(?P<second>\d\d?)秒)?)?)?[钟整]?",
-        r"差(?P<short>1刻|\d{1,2}(?=分))分?(?P<hour>\d{1,2})(?P<spoken>点)",
-        r"(?P<hour>\d{1,2})(?P<spoken>点)差(?P<short>1刻|\d{1,2}(?=分))分?",
+        # 差5分8点
+        r"差(?P<minutes_before>1刻|\d{1,2}(?=分))分?(?P<hour>\d{1,2})(?P<spoken>点)",
+        # 8点差5分
+        r"(?P<hour>\d{1,2})(?P<spoken>点)差(?P<minutes_before>1刻|\d{1,2}(?=分))分?",
+        # 0805, 080530
         r"(?P<hour>\d\d)(?P<minute>\d\d)(?P<second>\d\d)?",
+        # 8pm
         r"(?P<hour>\d{1,2})(?=am|pm)",
     )
 )
@@ -70,6 +77,14 @@ def _parse_minutes(text: str) -> int:
     return int(text) if text else 0
 
 
+def _match_time_parts(text: str) -> dict[str, str] | None:
+    """Return the non-empty groups of the first of `_TIME_FORMS` that matches a whole text, or None."""
+    for pattern in _TIME_FORMS:
+        if match := pattern.fullmatch(text):
+            return {name: part for name, part in match.groupdict().items() if part}
+    return None
+
+
 def match_time_of_day(written: str) -> ParsedTime | None:
     """Parse a whole normalised, lower-case text as a time of day, or return None.
 
@@ -80,18 +95,14 @@ def match_time_of_day(written: str) -> ParsedTime | None:
     if ROUGH_TIME.search(written) or _DIGITS_APART.search(in_digits):
         return None
 
-    compact_text = in_digits.replace(" ", "")
-    for pattern in _FORMS:
-        if match := pattern.fullmatch(compact_text):
-            break
-    else:
+    parts = _match_time_parts(in_digits.replace(" ", ""))
+    if parts is None:
         return None
 
-    parts = {name: part for name, part in match.groupdict().items() if part}
     minute = _parse_minutes(parts.get("minute", ""))
-    minutes_before = _parse_minutes(parts.get("short", ""))  # as in 差五分八点
+    minutes_before = _parse_minutes(parts.get("minutes_before", ""))
     second = int(parts.get("second", 0))
-    microsecond = int(parts.get("part", "").ljust(6, "0"))
+    microsecond = int(parts.get("fraction", "").ljust(6, "0"))
     hour = _to_24_hour(parts)
     if hour is None or max(minute, minutes_before, second) > 59:
         return None
@@ -100,7 +111,7 @@ def match_time_of_day(written: str) -> ParsedTime | None:
     if not timedelta() <= after_midnight <= WHOLE_DAY:
         return None
 
-    has_day_part_or_seconds = bool({"half", "after", "second"} & parts.keys())
+    has_day_part_or_seconds = "day_part" in parts or "am_pm" in parts or "second" in parts
     has_leading_zero = parts["hour"].startswith("0")
     is_certain = has_day_part_or_seconds or has_leading_zero or hour > 12
     is_spoken = "spoken" in parts
@@ -112,11 +123,12 @@ def match_time_of_day(written: str) -> ParsedTime | None:
 def _to_24_hour(parts: dict[str, str]) -> int | None:
     """Return the hour on a 24-hour clock, or None if the named part of the day has no such hour."""
     hour = int(parts["hour"])
-    day_parts = [parts[name] for name in ("half", "after") if name in parts]
+    day_parts = [parts[name] for name in ("day_part", "am_pm") if name in parts]
     is_program_morning = "am" in day_parts or ("上午" in day_parts and "second" in parts)
     if hour == 12 and is_program_morning:  # programs write midnight as 12 am or 上午 12:00:00
         return 0
 
+    # Of the hour as written and twelve hours later, take the first that lies in every named part of the day.
     may_be_afternoon = 0 < hour <= 12 or "pm" in day_parts or "下午" in day_parts
     candidates = (hour, hour + 12) if may_be_afternoon else (hour,)
     for candidate in candidates:

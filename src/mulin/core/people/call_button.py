@@ -27,7 +27,8 @@ def may_call_person(viewer: Viewer, person: Person) -> bool:
 
 def _read_column_phone(person: Person, code: str, viewer: Viewer, now: datetime) -> str:
     kinds = [kind for kind in list_mark_kinds_for_places([person.place_path]) if kind.type == MarkKind.Type.PHONE]
-    return read_column_values([person], kinds, viewer=viewer, now=now)[person.pk].get(code, "")
+    values_by_person = read_column_values([person], kinds, viewer=viewer, now=now)
+    return values_by_person[person.pk].get(code, "")
 
 
 def reveal_phone(person: Person, viewer: Viewer, now: datetime, kind: str = "") -> str:

@@ -46,7 +46,8 @@ def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
         return _get_editable_resident(person, viewer, SENSITIVE) if is_in_use else None
 
     def read_mark(person: Person) -> str:
-        value = read_column_values([person], [kind], viewer=viewer, now=timezone.now())[person.pk].get(kind.code)
+        values_by_person = read_column_values([person], [kind], viewer=viewer, now=timezone.now())
+        value = values_by_person[person.pk].get(kind.code)
         if value is None:
             return ""
         return YES if kind.is_flag else value
@@ -55,7 +56,7 @@ def build_mark_editor(kind: MarkKind, viewer: Viewer) -> CellEditor:
         set_resident_column(person=person, kind=kind.code, value=value, by=viewer, now=timezone.now())
 
     choices = [(YES, _("是"))] if kind.is_flag else ()
-    return CellEditor(get_subject, read_mark, write_mark, choices, LONGEST_VALUE)
+    return CellEditor(subject=get_subject, read=read_mark, write=write_mark, choices=choices, max_length=LONGEST_VALUE)
 
 
 def build_door_use_editor(get_door: Callable[[Any], Place | None], viewer: Viewer) -> CellEditor:

@@ -77,6 +77,7 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
         if candidates:
             delegate = disambiguation.resolve_person_or_ask(form, "delegate", candidates, sure=bool(exact_matches))
         else:
+            # With no match this refuses, and says whether the person has left or is unknown.
             delegate = queries.get_person_by_typed_name(typed, viewer)
 
         terms = {name: data[name] for name in ("purposes", "starts_on", "ends_on")}

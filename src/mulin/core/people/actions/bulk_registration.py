@@ -102,6 +102,7 @@ def _create_listed_people(
 def _update_listed_people(
     listed: Mapping[int, ImportedPerson], households: dict[int, Household | None], by: Viewer, now: datetime
 ) -> None:
+    """Update known people from their rows, which `listed` holds by primary key; handle returns and moves."""
     person_ids = list(listed)
     old_household_ids: dict[Person, int | None] = {}  # of those who move
     returned = []
@@ -128,10 +129,15 @@ def _update_listed_people(
         person_id for person_id, listed_person in listed.items() if "relation" in dict(listed_person.particulars)
     }
     _forget_relations_to_former_heads(old_household_ids, ids_with_relation)
-    reviews.review_households(old_household_ids.values(), now)
-    reviews.review_households_of_newcomers((person.household_id for person in [*old_household_ids, *returned]), now)
 
-    moved_uuids = [str(person.uuid) for person in old_household_ids]
+    movers = list(old_household_ids)
+    reviews.review_households(old_household_ids.values(), now)
+    reviews.review_households_of_newcomers((person.household_id for person in [*movers, *returned]), now)
+    _publish_moves(movers, now)
+
+
+def _publish_moves(movers: Sequence[Person], now: datetime) -> None:
+    moved_uuids = [str(person.uuid) for person in movers]
     for start in range(0, len(moved_uuids), BATCH):
         publish_event(PeopleMoved(tuple(moved_uuids[start : start + BATCH]), now))
 
@@ -157,11 +163,13 @@ def _forget_relations_to_former_heads(
 def _copy_row_to_person(
     person: Person, row: ImportedPerson, households: dict[int, Household | None], now: datetime
 ) -> None:
+    """Set a person's fields from a row and clear any departure; the caller saves."""
     if row.name or not person.name:
         person.name = clean_place_name(row.name, LONGEST_NAME)
         person.name_key = build_name_key(person.name)
     person.phone = phones.clean_phone_number(row.phone) or person.phone
 
+    # A new birth year drops a stored date of another year; a date among the row's details then sets the year.
     person.birth_year = clean_birth_year(row.birth_year, now) or person.birth_year
     if person.birth_date and person.birth_date.year != person.birth_year:
         person.birth_date = None

@@ -101,10 +101,11 @@ def restore_dwelling(*, dwelling: Dwelling, values: Mapping[str, Any] | None, by
     require(owner_id is None or Person.records.filter(pk=owner_id).exists(), _("原房东已被删除。"))
 
     with transaction.atomic():
-        imported_owners = list(guests.list_guests().filter(pk=dwelling.owner_id or 0))
+        # The owner that the import set, if that is a guest: a list of at most one. No row has the key 0.
+        guest_owners = list(guests.list_guests().filter(pk=dwelling.owner_id or 0))
         if values is None:
             dwelling.delete()
         else:
             Dwelling.objects.filter(pk=dwelling.pk).update(**values)
-        if imported_owners and not find_referenced_rows(imported_owners):
-            imported_owners[0].delete()
+        if guest_owners and not find_referenced_rows(guest_owners):
+            guest_owners[0].delete()

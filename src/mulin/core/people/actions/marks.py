@@ -162,16 +162,25 @@ def set_resident_column(*, person: Person, kind: str, value: str, by: Viewer, no
             if phone:
                 set_resident_column(person=resident, kind=mark_kinds.CONTACT_PHONE, value=phone, by=by, now=now)
 
-        mark = resident.marks.in_force_on(today).filter(kind=kind).order_by("checked_on", "pk").last()
+        marks_in_force = Mark.objects.in_force_on(today).filter(person=resident, kind=kind)
+        mark = marks_in_force.select_related("person").order_by("checked_on", "pk").last()
 
         if _get_kind_in_use(kind, resident).is_flag:
             _set_resident_flag(resident, kind, mark, holds=bool(value), by=by, now=now)
-        elif mark is None and value.strip():
-            add_resident_mark(person=resident, kind=kind, value=value, by=by, now=now)
-        elif mark and not value.strip():
-            delete_resident_mark(mark=mark, by=by, now=now)
-        elif mark and value != mark.value:
-            update_resident_mark(mark=mark, value=value, starts_on=mark.starts_on, ends_on=mark.ends_on, by=by, now=now)
+        else:
+            _set_resident_text(resident, kind, mark, value=value, by=by, now=now)
+
+
+def _set_resident_text(person: Person, kind: str, mark: Mark | None, *, value: str, by: Viewer, now: datetime) -> None:
+    """Add, delete or update the mark of a text column; if the value stays the same, nothing is written."""
+    is_empty = not value.strip()
+    if mark is None:
+        if not is_empty:
+            add_resident_mark(person=person, kind=kind, value=value, by=by, now=now)
+    elif is_empty:
+        delete_resident_mark(mark=mark, by=by, now=now)
+    elif value != mark.value:
+        update_resident_mark(mark=mark, value=value, starts_on=mark.starts_on, ends_on=mark.ends_on, by=by, now=now)
 
 
 def _set_resident_flag(person: Person, kind: str, mark: Mark | None, *, holds: bool, by: Viewer, now: datetime) -> None:
@@ -185,10 +194,10 @@ def _set_resident_flag(person: Person, kind: str, mark: Mark | None, *, holds: b
         just_ended = person.marks.filter(kind=kind, ends_on=yesterday).order_by("pk").last()
         if just_ended is None:
             add_resident_mark(person=person, kind=kind, starts_on=to_local_date(now), by=by, now=now)
-            return
-        update_resident_mark(
-            mark=just_ended, value=just_ended.value, starts_on=just_ended.starts_on, ends_on=None, by=by, now=now
-        )
+        else:  # reopen it
+            update_resident_mark(
+                mark=just_ended, value=just_ended.value, starts_on=just_ended.starts_on, ends_on=None, by=by, now=now
+            )
     elif mark.starts_on and mark.starts_on > yesterday:  # given today, so it cannot end yesterday
         delete_resident_mark(mark=mark, by=by, now=now)
     else:

@@ -46,6 +46,7 @@ def delete_unused_people(
 
         household_ids = {person.household_id for person in unused if person.household_id}
         Household.objects.filter(pk__in=household_ids, people=None).delete()
+        # With no `reasons`, this only closes the reviews that have lapsed.
         reviews.review_households(household_ids, now, reasons=())
     return referenced
 
@@ -77,5 +78,6 @@ def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: View
             departures.run_departure_handlers(person, by=by, now=now)
         if old_household_id != person.household_id:
             delete_unused_households([old_household_id])
+        # With no `reasons`, this only closes the reviews that have lapsed.
         reviews.review_households([old_household_id, person.household_id], now, reasons=())
         search.index_person(person)
