@@ -45,6 +45,14 @@ def find_calls(name: str, text: str) -> list[ast.Call]:
     return [node for node in list_nodes(text) if isinstance(node, ast.Call) and getattr(node.func, "id", "") == name]
 
 
+def get_field_argument(call: ast.Call) -> ast.expr:
+    """Return the second argument of `Disclosure(people, field, purpose)`, given by name or by position."""
+    for keyword in call.keywords:
+        if keyword.arg == "field":
+            return keyword.value
+    return call.args[1]
+
+
 def list_logged_accesses() -> list[tuple[object, str, str]]:
     return list(Look.objects.order_by("pk").values_list("subject", "field", "purpose"))
 
@@ -77,11 +85,12 @@ def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, 
 
 def test_every_declared_field_has_a_name_that_residents_understand(sources: dict[str, str]) -> None:
     disclosures = [call for text in sources.values() for call in find_calls("Disclosure", text)]
-    field_arguments = [call.args[1] for call in disclosures]  # Disclosure(people, field, purpose)
+    field_arguments = [get_field_argument(call) for call in disclosures]
     used_fields = {node.value for node in field_arguments if isinstance(node, ast.Constant)}
 
     assert "resident" in used_fields
-    assert used_fields - set(get_access_log_field_labels()) == {""}
+    unlabelled_fields = used_fields - set(get_access_log_field_labels())
+    assert unlabelled_fields == {""}  # the field of NOBODY, which is never logged
 
 
 @pytest.mark.parametrize(
@@ -162,6 +171,7 @@ def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
     li_uuid = world.li.uuid
     worker = signed_in("gh-worker", "worker", world.gh)
     slips = {"number": [first_number, second_number], "key": "run"}
+    # The path, the form to post (None for a GET), and the accesses that it logs as (person, field, purpose).
     cases = [
         ("/desk/voices/?save=csv", None, [(wang_uuid, "words", "导出等处理的民声")]),
         (f"/desk/voices/?n={first_number}&save=xlsx", None, [(wang_uuid, "words", "导出等处理的民声")]),

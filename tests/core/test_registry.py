@@ -41,33 +41,41 @@ def test_a_repeated_key_replaces_its_item_in_place(registry: Registry[str, int])
 def test_an_override_ends_with_its_block_even_after_an_error(registry: Registry[str, int]) -> None:
     with registry.override({"press": 3, "voice": 4}):
         registry.add("diary", 5)
+        # `clear` empties the registry for the inner block, which the failed look-up ends with an error.
         with pytest.raises(KeyError, match="voice"), registry.override({"sheets": 6}, clear=True):
             registry["voice"]
         assert list(registry.items()) == [("voice", 4), ("care", 2), ("press", 3), ("diary", 5)]
+
     assert list(registry.items()) == [("voice", 1), ("care", 2)]
+
+
+def count_values_by_key(registry: Registry) -> list[tuple[object, int]]:
+    """List the keys in order, each with its number of values; an event holds a tuple of handlers."""
+    counts = []
+    for key, value in registry.items():
+        value_count = len(value) if type(value) is tuple else 1
+        counts.append((key, value_count))
+    return counts
 
 
 def test_running_ready_again_adds_nothing_and_keeps_the_order() -> None:
     modules = [module for name, module in list(sys.modules.items()) if name.startswith("mulin.")]
-    registries = [value for module in modules for value in vars(module).values() if type(value) is Registry]
+    registries = []
+    for module in modules:
+        registries += [value for value in vars(module).values() if type(value) is Registry]
 
-    def list_keys() -> list[list[tuple[object, int]]]:
-        """List each registry's keys with the number of values; an event holds a tuple of handlers."""
-        return [
-            [(key, len(value) if type(value) is tuple else 1) for key, value in registry.items()]
-            for registry in registries
-        ]
-
-    keys_before = list_keys()
-    assert len(keys_before) > 60
+    counts_before = [count_values_by_key(registry) for registry in registries]
+    assert len(counts_before) > 60
 
     with ExitStack() as stack:
         for registry in registries:
-            stack.enter_context(registry.override())
+            stack.enter_context(registry.override())  # puts the registry back afterwards
         for config in apps.get_app_configs():
             if config.name.startswith("mulin."):
                 config.ready()
-        assert list_keys() == keys_before
+
+        counts_after = [count_values_by_key(registry) for registry in registries]
+        assert counts_after == counts_before
 
 
 @pytest.mark.parametrize(
@@ -93,4 +101,4 @@ def test_appending_to_a_former_list_registers_with_a_warning(former_list, target
             with pytest.deprecated_call(match=expected_warning) as caught:
                 former_list.append(value)
         assert list(target.values()) == [*values_before, first, second]
-    assert caught[0].filename == __file__
+    assert caught[0].filename == __file__  # the warning points at the caller

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 from django.test import Client
 from django.urls import resolve, reverse
 
-from mulin.core.gate import ANONYMOUS
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.web.pages import may_open_url
 from mulin.demo.start_page import DemoRole
 from tests.queries import MOST_REPEATS, find_repeats, record_statements
@@ -39,10 +39,24 @@ def _find_repeated_queries(client: Client, path: str) -> dict[str, int]:
     return find_repeats(queries, ALLOWED_REPEATS.get(view_name, MOST_REPEATS))
 
 
+def _is_link_between_public_pages(path: str, referrer: str) -> bool:
+    """`referrer` is the page that links to `path`, and empty for a starting page."""
+    _view_name, is_public = _resolve_view(path)
+    if not is_public or not referrer:
+        return False
+    _referrer_view, referrer_is_public = _resolve_view(referrer)
+    return referrer_is_public
+
+
+def _list_forbidden_form_actions(page: Page, viewer: Viewer) -> list[str]:
+    """Return the addresses that the page's forms post to and the viewer may not open."""
+    return [form.action for form in page.forms() if form.method == "post" and not may_open_url(form.action, viewer)]
+
+
 def crawl_links(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
     """Assert that every link opens, every form admits the role, and no page sends a query per row.
 
-    `each` pages of every view are opened. Links between public pages are followed only with `strolls`.
+    Of every view, `each` pages are opened. Links between public pages are followed only if `strolls` is true.
     """
     client = Client()
     start_path = client.post(reverse("demo-step", args=[role.key]))["Location"]
@@ -55,13 +69,11 @@ def crawl_links(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
 
     while queue:
         path, referrer = queue.popleft()
-        view_name, is_public = _resolve_view(path)
+        view_name, _is_public = _resolve_view(path)
         if path in seen_paths or view_name in SKIPPED_VIEWS or pages_per_view[view_name] == each:
             continue
-        if is_public and referrer and not strolls:
-            _referrer_view, referrer_is_public = _resolve_view(referrer)
-            if referrer_is_public:
-                continue
+        if not strolls and _is_link_between_public_pages(path, referrer):
+            continue
 
         with record_statements() as queries:
             response = client.get(path)
@@ -70,8 +82,11 @@ def crawl_links(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
         pages_per_view[view_name] += 1
         if response.status_code not in {200, 302}:
             access_failures.append(f"{response.status_code} {path} on {referrer}")
+
         if response.status_code != 200 or not response.headers["Content-Type"].startswith("text/html"):
             continue
+
+        # Only a page that seems to repeat queries is requested again, to see whether it does so with filled caches.
         if find_repeats(queries):
             repeated_queries = _find_repeated_queries(client, path)
             if repeated_queries:
@@ -82,12 +97,8 @@ def crawl_links(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
             linked_path, _hash, _fragment = link.partition("#")
             queue.append((linked_path, path))
 
-        viewer = response.wsgi_request.viewer
-        access_failures += [
-            f"form to {form.action} on {path}"
-            for form in page.forms()
-            if form.method == "post" and not may_open_url(form.action, viewer)
-        ]
+        forbidden_actions = _list_forbidden_form_actions(page, response.wsgi_request.viewer)
+        access_failures += [f"form to {action} on {path}" for action in forbidden_actions]
 
     assert not access_failures, "\n".join(access_failures)
     assert not query_failures, "\n".join(query_failures)

@@ -86,6 +86,12 @@ def finish_with_note(world: World, number: str, text: str) -> None:
     )
 
 
+def list_linked_addresses(html: str, page_address: str) -> list[str]:
+    """Return the page's links within the site, without their fragments."""
+    links = lxml.html.fromstring(html).xpath("//a/@href")
+    return [urldefrag(urljoin(page_address, link)).url for link in links if link.startswith("/")]
+
+
 def crawl_public_texts(starts: list[str]) -> dict[str, str]:
     """Return the text of every address that a passer-by reaches, a few of each view; PDFs and pictures left out."""
     client = Client()
@@ -98,28 +104,30 @@ def crawl_public_texts(starts: list[str]) -> dict[str, str]:
         except Resolver404:
             continue
 
-        has_enough_of_view = visits[view] >= PAGES_PER_VIEW and address not in starts
-        if address in texts or has_enough_of_view or SKIPPED_ADDRESS.search(address):
+        if address in texts or SKIPPED_ADDRESS.search(address):
+            continue
+        # A starting address is opened however many pages of its view were seen.
+        if visits[view] >= PAGES_PER_VIEW and address not in starts:
             continue
 
         visits[view] += 1
         response = client.get(address)
         # A calendar file folds long lines, which could split a name.
-        texts[address] = response.getvalue().decode(errors="ignore").replace("\r\n ", "")
-        if response["Content-Type"].startswith("text/html") and texts[address]:
-            links = lxml.html.fromstring(texts[address]).xpath("//a/@href")
-            queue += [urldefrag(urljoin(address, link)).url for link in links if link.startswith("/")]
+        text = response.getvalue().decode(errors="ignore").replace("\r\n ", "")
+        texts[address] = text
+        if text and response["Content-Type"].startswith("text/html"):
+            queue += list_linked_addresses(text, address)
     return texts
 
 
 def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) -> None:
     # A matter, an article, a council with its resolution, and an activity.
     now = timezone.now()
-    matter = open_named_matter(world)
-    edit_matter(world, matter, where=f"{NAME}家门口")
-    finish_with_note(world, matter, f"已联系{NAME}，电话{PHONE}")
+    matter_number = open_named_matter(world)
+    edit_matter(world, matter_number, where=f"{NAME}家门口")
+    finish_with_note(world, matter_number, f"已联系{NAME}，电话{PHONE}")
     article_content = ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),))
-    article = publish_article(world, article_content).thread.number
+    article_number = publish_article(world, article_content).thread.number
 
     story = parking.begin_story(
         place=world.gh, committee=world.committee, unit=world.property, start=now.replace(hour=11) - timedelta(days=20)
@@ -130,22 +138,22 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     parking.assign_duties(story, (now - timedelta(days=3)).date())
     meetings.post_minutes(number=story.council, text=f"{NAME}在会上说，消防通道不能停车。", by=story.keeper, now=now)
 
-    Class(world.gh, seats=2)
-    activity = Activity.objects.get().number
+    Class(world.gh, seats=2)  # creates the activity 手机课
+    activity_number = Activity.objects.get().number
 
     words_by_number = {
-        matter: [NAME, PHONE],
-        article: [NAME],
+        matter_number: [NAME, PHONE],
+        article_number: [NAME],
         story.council: [NAME, "一律不停车"],
-        activity: ["手机课"],
+        activity_number: ["手机课"],
     }
     markers = [NAME, PHONE, "一律不停车", "手机课"]
     starts = [
         *UNLINKED_ADDRESSES,
         *(f"/post/{number}/" for number in [*words_by_number, story.resolution]),
-        f"/t/{matter}/",
-        f"/t/{matter}/large/",
-        f"/api/v1/matters/{matter}",
+        f"/t/{matter_number}/",
+        f"/t/{matter_number}/large/",
+        f"/api/v1/matters/{matter_number}",
         f"/api/v1/meetings/{story.council}",
     ]
 
@@ -162,8 +170,8 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     for address, text in pages.items():
         for marker in markers:
             assert marker not in text, address
-    assert matter not in Client().get("/search/", {"q": NAME}).text
-    assert article not in Client().get("/search/", {"q": NAME}).text
+    assert matter_number not in Client().get("/search/", {"q": NAME}).text
+    assert article_number not in Client().get("/search/", {"q": NAME}).text
     assert not [text for text in Notification.objects.values_list("text", flat=True) if NAME in text]
     entries_after = list(Entry.objects.order_by("seq").values_list("payload", "hash"))
     assert entries_after[: len(entries_before)] == entries_before
@@ -173,7 +181,7 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     for takedown in takedowns:
         restore_takedown(world, takedown)
 
-    assert f"已联系{NAME}，电话{PHONE}" in read_matter_page(matter)
+    assert f"已联系{NAME}，电话{PHONE}" in read_matter_page(matter_number)
     assert not EntryMask.objects.exists()
     assert list_findings() == []
 
@@ -260,7 +268,7 @@ def test_a_corrected_title_is_not_shown_in_the_history(world: World) -> None:
 
 
 def test_a_full_title_still_fits_its_column(world: World) -> None:
-    number = open_named_matter(world, title="吵" * 57 + NAME)
+    number = open_named_matter(world, title="吵" * 57 + NAME)  # the column's 60 characters
 
     takedown = take_down_words(world, number, NAME)
 
@@ -297,6 +305,7 @@ def test_a_decision_cannot_be_hidden_as_a_whole(world: World) -> None:
     with pytest.raises(Refusal, match="不能整段隐去"):
         take_down_words(world, story.resolution, whole_texts=["划出四十个车位，消防通道一律不停车。"])
 
+    # Nor can most of it go in two steps, or the figure that was decided.
     take_down_words(world, story.resolution, "消防通道一律")
     with pytest.raises(Refusal, match="不能整段隐去"):
         take_down_words(world, story.resolution, "不停车", "划出")

@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 from mulin.core import parsing
 from mulin.core.refusals import Refusal
 
+# By value in yuan, its spellings between bars.
 SUMS = {
     "4500": "4500|4,500|4，500|４５００|4500元|4500.00元|￥4,500.00|¥ 4500|"
     "4500 元整|4500块|4500块钱|4500圆|人民币4500元|"
@@ -37,6 +38,7 @@ SUMS = {
     "0.2": "0.2|.2|两毛|2角",
     "0": "0|0.00|0元|零|零元",
 }  # fmt: skip
+# Texts that are refused, between bars; the doubled bar is the empty text.
 NO_SUMS = (
     "4 500|4,50|45,00|4,5000|0,500|4.500|4.500元|4,500.123|4.5.0|4、500|"
     "4/500|4-5千|4~5万|4000-5000|四五千|两三万|七八|十五六|"
@@ -46,6 +48,7 @@ NO_SUMS = (
     "18.6块5|18块6分5|一百二元五角|4500元/月|"
     "4500美元|$4500|4500元4500元|4500元整5|4500分|50%|2.3kw|零点|点五|三点|元|¥|0.001|20亿||4500+300|4500*2"
 )
+# By value in square metres, its spellings between bars.
 AREAS = {
     "86": "86平方米|86㎡|86 M²|86m2|86平|86平米|86平方|86个平方|八十六平|约86平方米|86.00 sqm",
     "25000": "2.5万平方米|两万五千平方米|2.5公顷|2.5hm²|25,000㎡|0.025平方公里",
@@ -102,7 +105,7 @@ def test_a_sum_whose_unit_is_in_doubt_is_refused(text: str, column: str) -> None
 
 
 def test_a_result_of_a_formula_is_rounded_and_says_so() -> None:
-    assert parsing.parse_money("1234.5650") == parsing.Quantity(123_457, rounded=True)
+    assert parsing.parse_money("1234.5650") == parsing.Quantity(123_457, rounded=True)  # in fen
 
 
 @pytest.mark.parametrize(("text", "hundredths"), list_spellings(AREAS))
@@ -204,6 +207,7 @@ def spell_in_chinese(number: int) -> str:
         spelling += numerals[int(digit)]
         if digit != "0":
             spelling += place
+    # Zeros in a row are spoken once, and those at the end not at all.
     return spelling.replace("零零", "零").rstrip("零")
 
 

@@ -74,23 +74,54 @@ def test_list_without_line_ends_or_numbers_is_parsed(text):
 @pytest.mark.parametrize(
     ("text", "entries"),
     [
-        ("❶甲❷乙\n🔟丙\n㉑丁", ["甲", "乙", "丙", "丁"]),
-        ("1.5号楼302 甲\n2.乙3.丙4.丁 6.戊 7.6幢402己", ["5号楼302 甲", "乙", "丙", "丁", "戊", "6幢402己"]),
-        ("5-302 甲\n6.301 乙\n5 201 丙\n302 丁", ["5-302 甲", "6.301 乙", "5 201 丙", "302 丁"]),
-        ("手机课\n甲\n乙\n3. 丙", ["甲", "乙", "丙"]),
-        ("手机课\n地点：3幢101\n5-302 甲\n1. 乙", ["5-302 甲", "乙"]),
-        ("1. 甲\n5幢302\n两人\n2.\n乙\n3. 丙 6-101\n6-202\n丁", ["甲 5幢302 两人", "乙", "丙 6-101", "6-202", "丁"]),
-        (
+        pytest.param("❶甲❷乙\n🔟丙\n㉑丁", ["甲", "乙", "丙", "丁"], id="circled_numbers"),
+        pytest.param(
+            "1.5号楼302 甲\n2.乙3.丙4.丁 6.戊 7.6幢402己",
+            ["5号楼302 甲", "乙", "丙", "丁", "戊", "6幢402己"],
+            id="several_entries_on_a_line",
+        ),
+        pytest.param(
+            "5-302 甲\n6.301 乙\n5 201 丙\n302 丁",
+            ["5-302 甲", "6.301 乙", "5 201 丙", "302 丁"],
+            id="doors_are_not_running_numbers",
+        ),
+        pytest.param("手机课\n甲\n乙\n3. 丙", ["甲", "乙", "丙"], id="numbering_begins_at_the_third_entry"),
+        pytest.param(
+            "手机课\n地点：3幢101\n5-302 甲\n1. 乙", ["5-302 甲", "乙"], id="entry_between_heading_and_first_number"
+        ),
+        pytest.param(
+            "1. 甲\n5幢302\n两人\n2.\n乙\n3. 丙 6-101\n6-202\n丁",
+            ["甲 5幢302 两人", "乙", "丙 6-101", "6-202", "丁"],
+            id="entries_over_several_lines",
+        ),
+        pytest.param(
             "格式：姓名+电话\n1. 甲 138xxxxxxxx\n2. 姓名:乙 电话:138\n3. #丙#\n4. 地址:202 丁\n5. 王xx",
             ["甲 138xxxxxxxx", "姓名:乙 电话:138", "#丙#", "地址:202 丁", "王xx"],
+            id="entries_that_look_like_headings_or_examples",
         ),
-        ("注意事项：\n1. 穿运动鞋\n2. 带水杯\n联系人：王芳\n1. 甲", ["甲"]),
-        ("1、两点在门口集合\n2、穿运动鞋\n报名：\n1、甲", ["甲"]),
-        ("上午场\n1. 活动小助手\n2. 王芳 2人\n下午场\n1. 甲", ["活动小助手", "王芳 2人", "甲"]),
-        ("#接龙\n手机课\n1. 甲\n2. 乙\n#接龙\n手机课\n1. 甲\n2. 乙\n3. 丙", ["甲", "乙", "丙"]),
-        ('1. 甲\n"乙"邀请"丙"加入了群聊\n[图片]\n[语音] 5"\n2. 丁', ["甲", "丁"]),
-        ("乙\n2026年12月15日 09:12\n#接龙\n1. 甲\n\n丙\n2026年12月15日 09:13\n我也去", ["甲", "丙 我也去"]),
-        ("甲:\n报名\n\n乙:\n+1", ["甲 报名", "乙 +1"]),
+        pytest.param(
+            "注意事项：\n1. 穿运动鞋\n2. 带水杯\n联系人：王芳\n1. 甲", ["甲"], id="numbered_notes_under_a_heading"
+        ),
+        pytest.param(
+            "1、两点在门口集合\n2、穿运动鞋\n报名：\n1、甲", ["甲"], id="numbered_notes_before_the_sign_up_heading"
+        ),
+        pytest.param(
+            "上午场\n1. 活动小助手\n2. 王芳 2人\n下午场\n1. 甲", ["活动小助手", "王芳 2人", "甲"], id="two_sessions"
+        ),
+        pytest.param(
+            "#接龙\n手机课\n1. 甲\n2. 乙\n#接龙\n手机课\n1. 甲\n2. 乙\n3. 丙",
+            ["甲", "乙", "丙"],
+            id="list_pasted_again_longer",
+        ),
+        pytest.param(
+            '1. 甲\n"乙"邀请"丙"加入了群聊\n[图片]\n[语音] 5"\n2. 丁', ["甲", "丁"], id="chat_notices_between_entries"
+        ),
+        pytest.param(
+            "乙\n2026年12月15日 09:12\n#接龙\n1. 甲\n\n丙\n2026年12月15日 09:13\n我也去",
+            ["甲", "丙 我也去"],
+            id="chat_with_senders_and_times",
+        ),
+        pytest.param("甲:\n报名\n\n乙:\n+1", ["甲 报名", "乙 +1"], id="chat_with_senders_only"),
     ],
 )
 def test_no_sign_up_is_lost_and_nothing_else_becomes_one(text, entries):

@@ -39,8 +39,10 @@ def type_in_a_month(street: NewStreet) -> Page:
         assert page.status == 200
 
     visits = {}
+    # The two residents are visited in turn from 1 to 10 December: four times by a helper, then six times by staff.
     for index, name in enumerate(["钱美芳", "孙国平"] * 5):
-        visits |= {f"person-{index}": name, f"day-{index}": f"2026-12-{index + 1}"}
+        visits[f"person-{index}"] = name
+        visits[f"day-{index}"] = f"2026-12-{index + 1}"
         visits[f"helper-{index}"] = "高立群" if index < 4 else ""
     street.open("/desk/worklog/").follow("补记走访").submit(**visits)
 
@@ -58,6 +60,7 @@ def type_in_a_month(street: NewStreet) -> Page:
 def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet) -> None:
     party_day = type_in_a_month(street)
 
+    # The party day's record.
     record = party_day.follow("下载台账").content
     assert read_word_text(record).splitlines() == [
         "桂花社区主题党日活动记录",
@@ -80,8 +83,9 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
     media_names = [name for name in zipfile.ZipFile(io.BytesIO(record)).namelist() if "media/" in name]
     assert len(media_names) == 3  # two photos and the sign-in sheet
 
+    # The archive of the talks and the party day.
     worklog_page = street.open("/desk/worklog/")
-    assert "共 6 场，142 人次" in worklog_page.text
+    assert "共 6 场，142 人次" in worklog_page.text  # 23 + 12 + 46 + 38 + 18, and 5 at the party day
 
     job_page = worklog_page.open("?category=talk&category=party_day").follow("全部下载").submit()
     run_next_job(timezone.now)
@@ -94,9 +98,10 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
         "002 2026-12-10 停车恳谈会.docx",
         "003 2026-12-28 冬季敬老走访.docx",
     ]
-    assert "共3场，40人次。" in read_word_text(archive.read("000 目录.docx"))
+    assert "共3场，40人次。" in read_word_text(archive.read("000 目录.docx"))  # 23 + 12 + 5
     assert street.open(download.url, "office").status == 404
 
+    # The month's summary.
     summary = worklog_page.follow("生成工作总结").open("?period=month&save=docx")
     assert read_word_text(summary.content).splitlines() == [
         "桂花社区2026年12月工作总结",

@@ -1,4 +1,8 @@
-"""补记: a meeting or activity that has taken place is recorded, corrected and taken back through one form."""
+"""补记: a meeting or activity that has taken place is recorded, corrected and taken back through one form.
+
+It is 28 December 2026. Unless told otherwise, `street.write_up` has the secretary record the talk 电动车充电恳谈会 of
+the day before. The form's points are `note-0`, `note-1` and so on; `report-0` also files that point as a voice.
+"""
 
 from __future__ import annotations
 
@@ -104,6 +108,7 @@ def test_a_record_is_on_no_public_page(street: NewStreet, category: str) -> None
         "/sitemap.xml",
     ]
     for url in public_urls:
+        # An empty role is a passer-by.
         response = street.open(url, role="")
         assert "低保复核".encode() not in response.content, url
 
@@ -245,7 +250,8 @@ def test_a_meeting_that_votes_keeps_its_procedure(street: NewStreet) -> None:
 
     assert "通知期还差 2 天" in refused_page.text
     assert "补记" not in record.text
-    assert street.open(f"/desk/worklog/{Meeting.objects.get().thread.number}/0/").status == 404
+    number = Meeting.objects.get().thread.number
+    assert street.open(f"/desk/worklog/{number}/0/").status == 404  # 0 is a meeting; an activity's dates count from 1
 
 
 def test_minutes_typed_in_the_room_a_day_late_carry_the_day_of_the_talk(street: NewStreet) -> None:
@@ -289,7 +295,7 @@ def test_missing_files_are_listed_until_added_or_waived(street: NewStreet) -> No
 
 
 def test_the_files_of_an_abandoned_form_are_deleted_after_a_day(street: NewStreet) -> None:
-    street.write_up(day="2027-01-01", photo=build_photo())
+    street.write_up(day="2027-01-01", photo=build_photo())  # refused, as the day is still to come
 
     delete_expired_temporary_files(now=timezone.now() + timedelta(hours=23))
     assert TemporaryFile.objects.count() == 1
@@ -327,7 +333,7 @@ def test_erasing_a_person_takes_her_name_out_of_the_notes(street: NewStreet) -> 
 
 
 def test_a_photo_that_is_sent_again_is_held_once(street: NewStreet) -> None:
-    form = street.write_up(title="", photo=build_photo())
+    form = street.write_up(title="", photo=build_photo())  # refused for its empty title, so the form comes back
     form_sent_again = form.send(photo=build_photo())
 
     assert "已上传 1 个" in form_sent_again.text
