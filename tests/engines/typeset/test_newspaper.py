@@ -24,7 +24,7 @@ from tests.engines.typeset.block_ends import measure_text_block_end_positions
 from tests.engines.typeset.pdf_text import TOFU, extract_pdf_text
 from tests.engines.typeset.test_paper_rendering import HOSTILE
 
-ISSUE = generate_articles(12)
+ISSUE = generate_articles(12)  # with the keys "p0" to "p11"; the first has a photo and the highest priority, 10
 MIXED = "睦邻了，。：！？“”（）、…—0571 Wi-Fi%·AGHgyé’"
 
 
@@ -49,6 +49,7 @@ def join_story_text(layout, key):
     """Join the story's own lines from all its frames, without jump lines and QR codes."""
     story_frames = [frame for frame in list_frames(layout) if frame.story.key == key]
     lines = []
+    # A frame's text is a list of runs (blocks of lines), each with the column and the row at which it begins.
     for frame in sorted(story_frames, key=lambda frame: frame.part):
         for _column, _row, run in frame.text:
             if run.kind not in {"jump", "code"}:
@@ -176,11 +177,14 @@ def test_a_loose_line_is_not_stretched_at_the_foot_of_a_column():
         only_frame = replace(frame, text=((column, row, only_run),))
         return render_issue_pngs(PAPER, replace(layout, pages=[[only_frame]]), ppi=40)
 
-    # A space at its end marks a line as loose.
-    assert render_line("看看 ", closes=False) == render_line("看看 ", closes=True)
-    assert render_line("看看", closes=False) != render_line("看看", closes=True), (
-        "other lines go to the end of the column"
-    )
+    # A space at its end marks a line as loose. `closes` says whether the paragraph ends with it.
+    loose_continuing = render_line("看看 ", closes=False)
+    loose_closing = render_line("看看 ", closes=True)
+    assert loose_continuing == loose_closing
+
+    plain_continuing = render_line("看看", closes=False)
+    plain_closing = render_line("看看", closes=True)
+    assert plain_continuing != plain_closing, "other lines go to the end of the column"
 
 
 def test_content_is_never_code():
@@ -214,7 +218,7 @@ def test_a_long_piece_runs_on_where_it_has_to_and_is_refused_where_not():
     assert_layout_is_valid(layout, [required_story, *other_stories])
     runs = [run for frame in list_frames(layout) for _column, _row, run in frame.text]
     assert ("（下转第2版）",) in {run.lines for run in runs if run.kind == "jump"}
-    continuations = [frame for frame in layout.pages[1] if frame.part]
+    continuations = [frame for frame in layout.pages[1] if frame.part > 0]
     assert [frame.head.deck for frame in continuations] == [("（上接第1版）",)]
 
     # One that need not be printed is dropped.
@@ -259,16 +263,18 @@ def test_a_headline_ends_its_lines_where_its_writer_did():
     assert headline.lines == ("路灯修好了夜里", "不再怕")
 
 
-@pytest.mark.parametrize(("count", "choices", "pages"), [(3, (1, 2, 4, 8), 1), (8, (1, 2, 4, 8), 2), (5, (2,), 2)])
-def test_few_pieces_get_few_pages_and_larger_print(count, choices, pages):
-    stories = generate_articles(count)
-    layout = fit_to_fewest_pages(stories, choices, node_budget=300, fillers=FILLERS)
+@pytest.mark.parametrize(
+    ("story_count", "allowed_page_counts", "pages"), [(3, (1, 2, 4, 8), 1), (8, (1, 2, 4, 8), 2), (5, (2,), 2)]
+)
+def test_few_pieces_get_few_pages_and_larger_print(story_count, allowed_page_counts, pages):
+    stories = generate_articles(story_count)
+    layout = fit_to_fewest_pages(stories, allowed_page_counts, node_budget=300, fillers=FILLERS)
     assert_layout_is_valid(layout, stories)
 
     assert len(layout.pages) == pages
     assert layout.dropped == ()
     assert layout.white_percent < 3
-    assert layout.grid.times > 1
+    assert layout.grid.times > 1  # the factor by which the print is enlarged
 
     assert_lines_end_as_planned(layout)
 
@@ -280,7 +286,11 @@ def test_headings_never_stand_at_the_foot_of_a_column(layout):
                 assert column == next_column
 
 
-@pytest.mark.parametrize("data", [b"", b"GIF89a", draw_street_photo(1)[:300], draw_street_photo(1)[:20_000]])
+@pytest.mark.parametrize(
+    "data",
+    [b"", b"GIF89a", draw_street_photo(1)[:300], draw_street_photo(1)[:20_000]],
+    ids=["empty", "gif", "cut_early", "cut_late"],
+)
 def test_a_broken_photo_is_refused_in_words(data):
     with pytest.raises(BadSheet, match="照片"):
         Photo(data=data, alt="楼前", caption="楼前")
@@ -330,10 +340,13 @@ def test_a_table_stands_whole_within_its_piece_and_a_code_behind_it():
 
 
 def test_a_table_that_cannot_be_read_is_refused():
-    with pytest.raises(BadSheet, match="一样"):
-        replace(ISSUE[0], table=PROMISED)
+    story_with_photo = ISSUE[0]
+    with pytest.raises(BadSheet, match="一样"):  # a story has a photo or a table, never both
+        replace(story_with_photo, table=PROMISED)
+
+    tones_for_one_row_only = ["good"]
     with pytest.raises(BadSheet, match="颜色"):
-        Table(PROMISED.columns, PROMISED.rows, ["good"])
+        Table(PROMISED.columns, PROMISED.rows, tones_for_one_row_only)
 
     narrow_table = Table([Column("事", 1), Column("怎样了", 1)], [["换一盏声控灯" * 40, "好"]])
     layout = fit_to_one_page(ISSUE[0], replace(ISSUE[1], photo=None, table=narrow_table))

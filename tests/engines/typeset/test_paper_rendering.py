@@ -149,6 +149,15 @@ def test_a_run_of_pieces_is_one_file_and_numbers_pages_afresh():
         ("notice", [sample_documents.notice(paper="A4"), sample_documents.notice(paper="A3")]),
         ("poster", [sample_documents.poster(paper="A4"), sample_documents.poster(paper="A3")]),
     ],
+    ids=[
+        "notice_as_poster",
+        "notice_as_slip",
+        "no_piece",
+        "slip_and_card",
+        "slips_on_two_papers",
+        "notices_on_two_papers",
+        "posters_on_two_papers",
+    ],
 )
 def test_document_that_does_not_match_the_template_is_refused(name, data):
     with pytest.raises(BadSheet):

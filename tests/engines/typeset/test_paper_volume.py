@@ -32,15 +32,15 @@ def test_the_index_names_the_pages_on_which_notes_of_a_place_stand():
     printed = sheet("volume", sample_documents.volume(notes=notes))
     text = extract_text_without_spaces(printed.pdf)
     index = text[text.rindex("地点索引") :]
-    page_by_note = dict.fromkeys(range(12), 0)
 
     # The title page has no folio, so the first piece holds it and page 2, the next one page 3, and so on.
+    page_by_note = {}
     for page, words in enumerate(split_pages(printed.pdf), start=2):
-        for number in page_by_note:
+        for number in range(len(notes)):
             if f"第{number}条。" in words:
                 page_by_note[number] = page
 
-    assert all(page_by_note.values())
+    assert len(page_by_note) == 12
     assert len(set(page_by_note.values())) > 3
 
     for house in (9, 10, 11):

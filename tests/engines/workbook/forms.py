@@ -50,15 +50,17 @@ def _find_merges(rows: list[list[str]]) -> list[tuple[int, int, int, int]]:
 def draw_sheet(sheet: Any, lines: tuple[str, ...] | list[str]) -> None:
     rows = [line.lstrip("#!").split("|") for line in lines]
     for number, (line, row) in enumerate(zip(lines, rows, strict=True), 1):
+        is_ruled = line.startswith(("#", "!"))
+        is_red = line.startswith("!")
         for column, text in enumerate(row, 1):
             cell = sheet.cell(number, column)
             if text not in {"", "<", "^"}:
                 is_short_number = text.isascii() and text.isdigit() and len(text) < 6
                 cell.value = int(text) if is_short_number else text
-            if line.startswith(("#", "!")):
+            if is_ruled:
                 cell.border = RULED
                 cell.alignment = Alignment("center", "center")
-            if line.startswith("!"):
+            if is_red:
                 cell.font = Font(color="FFFF0000", size=11)
 
     for top, left, bottom, right in _find_merges(rows):
@@ -76,19 +78,8 @@ def draw_workbook(*lines: str, then: Callable[[Any], object] = lambda _sheet: No
     return output.getvalue()
 
 
-def draw_document(*lines: str, then: Callable[[Any], object] = lambda _document: None) -> bytes:
-    """Ruled lines make a table, others paragraphs. Every character is a run of its own, as after much editing."""
-    document = docx.Document()
-    rows = [line.removeprefix("#").split("|") for line in lines if line.startswith("#")]
-    table = None
-    for line in lines:
-        if not line.startswith("#"):
-            paragraph = document.add_paragraph()
-            for character in line:
-                paragraph.add_run(character)
-        elif table is None:
-            table = document.add_table(rows=len(rows), cols=len(rows[0]), style="Table Grid")
-
+def _add_table(document: Any, rows: list[list[str]]) -> None:
+    table = document.add_table(rows=len(rows), cols=len(rows[0]), style="Table Grid")
     for top, left, bottom, right in _find_merges(rows):
         table.cell(top, left).merge(table.cell(bottom, right))
 
@@ -98,6 +89,19 @@ def draw_document(*lines: str, then: Callable[[Any], object] = lambda _document:
                 continue
             for character in text:
                 table.cell(number, column).paragraphs[0].add_run(character)
+
+
+def draw_document(*lines: str, then: Callable[[Any], object] = lambda _document: None) -> bytes:
+    """Ruled lines make a table, others paragraphs. Every character is a run of its own, as after much editing."""
+    document = docx.Document()
+    table_rows = [line.removeprefix("#").split("|") for line in lines if line.startswith("#")]
+    for line in lines:
+        if not line.startswith("#"):
+            paragraph = document.add_paragraph()
+            for character in line:
+                paragraph.add_run(character)
+        elif not document.tables:  # the first ruled line places the one table, with all its rows
+            _add_table(document, table_rows)
 
     then(document)
     output = io.BytesIO()
@@ -118,6 +122,7 @@ def read_document(data: bytes) -> Document:
 
 
 def open_sheet(data: bytes, *, results: bool = True, name: str = "") -> Any:
+    """Open the named or the first sheet; with `results`, a formula's cell holds its result instead of its text."""
     with warnings.catch_warnings(action="ignore"):
         book = openpyxl.load_workbook(io.BytesIO(data), data_only=results)
     return book[name] if name else book.worksheets[0]

@@ -1,9 +1,14 @@
-"""Finding the table of a form, in the shapes that offices give it."""
+"""Finding the table of a form, in the shapes that offices give it.
+
+Forms are drawn as text: `|` parts the cells, `#` begins a ruled row and `!` a red one, and `<` and `^` merge a cell
+with the one to its left or above. Rows and columns count from 1. A row's `open` lists the columns left to fill, and
+a layout's `doubts` name what the reader had to guess.
+"""
 
 from __future__ import annotations
 
 from datetime import date
-from typing import Any
+from typing import Any, NamedTuple
 
 import pytest
 from openpyxl.comments import Comment
@@ -19,10 +24,18 @@ def join_column_heads(layout: Layout) -> str:
     return " ".join("/".join(column.heads) for column in layout.columns)
 
 
-# For each shape: the form's lines, then ((first and last row of the heads), the heads, the free rows).
+class Shape(NamedTuple):
+    """The lines of a blank form, and what must be found in it."""
+
+    lines: list[str]
+    head_rows: tuple[int, int]  # the first and the last
+    heads: str
+    free_rows: tuple[int, ...]
+
+
 SHAPES = {
-    "attachment number, title and labels without colons above": (
-        [
+    "attachment number, title and labels without colons above": Shape(
+        lines=[
             "附件2",
             "残疾人两项补贴花名册|<|<|<",
             "填报单位|桂花社区|填报人|王芳",
@@ -30,85 +43,145 @@ SHAPES = {
             "#|||",
             "#|||",
         ],
-        ((4, 4), "序号 姓名 残疾类别 金额", (5, 6)),
+        head_rows=(4, 4),
+        heads="序号 姓名 残疾类别 金额",
+        free_rows=(5, 6),
     ),
-    "three rows of heads and a row of column numbers": (
-        [
+    "three rows of heads and a row of column numbers": Shape(
+        lines=[
             "#序号|本人|<|<|监护人|<",
             "#^|姓名|住址|<|姓名|电话",
             "#^|^|小区|门牌|^|^",
             "#(1)|(2)|(3)|(4)|(5)|(6)",
             "#|||||",
         ],
-        ((1, 4), "序号 本人/姓名 本人/住址/小区 本人/住址/门牌 监护人/姓名 监护人/电话", (5,)),
+        head_rows=(1, 4),
+        heads="序号 本人/姓名 本人/住址/小区 本人/住址/门牌 监护人/姓名 监护人/电话",
+        free_rows=(5,),
     ),
-    "groups above every heading": (
-        ["走访表|<|<|<", "#基本信息|<|联系方式|<", "#姓名|性别|电话|住址", "#|||"],
-        ((2, 3), "基本信息/姓名 基本信息/性别 联系方式/电话 联系方式/住址", (4,)),
+    "groups above every heading": Shape(
+        lines=["走访表|<|<|<", "#基本信息|<|联系方式|<", "#姓名|性别|电话|住址", "#|||"],
+        head_rows=(2, 3),
+        heads="基本信息/姓名 基本信息/性别 联系方式/电话 联系方式/住址",
+        free_rows=(4,),
     ),
-    "two rows of heads without merges": (
-        ["#序号|姓名|紧急联系人||备注", "#||姓名|电话|", "#||||"],
-        ((1, 2), "序号 姓名 紧急联系人/姓名 紧急联系人/电话 备注", (3,)),
+    "two rows of heads without merges": Shape(
+        lines=["#序号|姓名|紧急联系人||备注", "#||姓名|电话|", "#||||"],
+        head_rows=(1, 2),
+        heads="序号 姓名 紧急联系人/姓名 紧急联系人/电话 备注",
+        free_rows=(3,),
     ),
-    "a table that begins in B4": (["", "|名单", "", "|姓名|性别|电话"], ((4, 4), "姓名 性别 电话", ())),
-    "keys for a program above, explanations below": (
-        ["xm|sfzh|csrq", "姓名|证件号码|出生日期", "必填|必填，18位|格式：1950-01-31"],
-        ((2, 3), "姓名 证件号码 出生日期", ()),
+    "a table that begins in B4": Shape(
+        lines=["", "|名单", "", "|姓名|性别|电话"],
+        head_rows=(4, 4),
+        heads="姓名 性别 电话",
+        free_rows=(),
     ),
-    "instructions above the heads": (
-        ["填写说明：\n1.带*的必填；\n2.不要改表头。|<|<", "*姓名|*性别|手机号"],
-        ((2, 2), "姓名 性别 手机号", ()),
+    "keys for a program above, explanations below": Shape(
+        lines=["xm|sfzh|csrq", "姓名|证件号码|出生日期", "必填|必填，18位|格式：1950-01-31"],
+        head_rows=(2, 3),
+        heads="姓名 证件号码 出生日期",
+        free_rows=(),
     ),
-    "instructions below the heads": (
-        ["#姓名|性别|电话", "#一人一行，从下一行开始填写。|<|<", "#||", "#||"],
-        ((1, 1), "姓名 性别 电话", (3, 4)),
+    "instructions above the heads": Shape(
+        lines=["填写说明：\n1.带*的必填；\n2.不要改表头。|<|<", "*姓名|*性别|手机号"],
+        head_rows=(2, 2),
+        heads="姓名 性别 手机号",
+        free_rows=(),
     ),
-    "a column two cells wide": (["#姓名|住址|<|电话", "#||<|", "#||<|"], ((1, 1), "姓名 住址 电话", (2, 3))),
-    "printed numbers and dots": (
-        ["#序号|姓名|电话", "#1||", "#2||", "#……||", "#合计||"],
-        ((1, 1), "序号 姓名 电话", (2, 3, 4)),
+    "instructions below the heads": Shape(
+        lines=["#姓名|性别|电话", "#一人一行，从下一行开始填写。|<|<", "#||", "#||"],
+        head_rows=(1, 1),
+        heads="姓名 性别 电话",
+        free_rows=(3, 4),
     ),
-    "no lines at all, and a line to sign": (
-        ["签到表", "序号|姓名|电话", "1", "2", "", "负责人：||填表人："],
-        ((2, 2), "序号 姓名 电话", (3, 4, 5)),
+    "a column two cells wide": Shape(
+        lines=["#姓名|住址|<|电话", "#||<|", "#||<|"],
+        head_rows=(1, 1),
+        heads="姓名 住址 电话",
+        free_rows=(2, 3),
     ),
-    "notes inside the frame": (
-        ["#序号|姓名|电话", "#||", "#备注：一式两份|<|<", "#社区意见|<|<"],
-        ((1, 1), "序号 姓名 电话", (2,)),
+    "printed numbers and dots": Shape(
+        lines=["#序号|姓名|电话", "#1||", "#2||", "#……||", "#合计||"],
+        head_rows=(1, 1),
+        heads="序号 姓名 电话",
+        free_rows=(2, 3, 4),
     ),
-    "two printed pages": (
-        ["名册|<|<", "#序号|姓名|电话", "#1||", "#2||", "填表人：", "名册|<|<", "#序号|姓名|电话", "#3||", "填表人："],
-        ((2, 2), "序号 姓名 电话", (3, 4, 8)),
+    "no lines at all, and a line to sign": Shape(
+        lines=["签到表", "序号|姓名|电话", "1", "2", "", "负责人：||填表人："],
+        head_rows=(2, 2),
+        heads="序号 姓名 电话",
+        free_rows=(3, 4, 5),
     ),
-    "the street's name in every row": (
-        ["#序号|街道|姓名|电话", "#1|百果街道||", "#2|百果街道||"],
-        ((1, 1), "序号 街道 姓名 电话", (2, 3)),
+    "notes inside the frame": Shape(
+        lines=["#序号|姓名|电话", "#||", "#备注：一式两份|<|<", "#社区意见|<|<"],
+        head_rows=(1, 1),
+        heads="序号 姓名 电话",
+        free_rows=(2,),
     ),
-    "the street's name in the first row": (
-        ["#街道|姓名|电话", "#百果街道||", "#||"],
-        ((1, 1), "街道 姓名 电话", (2, 3)),
+    "two printed pages": Shape(
+        lines=[
+            "名册|<|<",
+            "#序号|姓名|电话",
+            "#1||",
+            "#2||",
+            "填表人：",
+            "名册|<|<",
+            "#序号|姓名|电话",
+            "#3||",
+            "填表人：",
+        ],
+        head_rows=(2, 2),
+        heads="序号 姓名 电话",
+        free_rows=(3, 4, 8),
     ),
-    "opinions inside the frame": (
-        ["#序号|姓名|电话|住址", "#|||", "#社区意见：|<|街道意见：|<"],
-        ((1, 1), "序号 姓名 电话 住址", (2,)),
+    "the street's name in every row": Shape(
+        lines=["#序号|街道|姓名|电话", "#1|百果街道||", "#2|百果街道||"],
+        head_rows=(1, 1),
+        heads="序号 街道 姓名 电话",
+        free_rows=(2, 3),
     ),
-    "an example that only a note points to": (
-        ["#姓名|电话", "#王小明|13800000000", "#|", "注：第一行为示例。|<"],
-        ((1, 1), "姓名 电话", (3,)),
+    "the street's name in the first row": Shape(
+        lines=["#街道|姓名|电话", "#百果街道||", "#||"],
+        head_rows=(1, 1),
+        heads="街道 姓名 电话",
+        free_rows=(2, 3),
     ),
-    "a total without a word": (["#姓名|电话|金额", "#||", "#||", "#||=SUM(C2:C3)"], ((1, 1), "姓名 电话 金额", (2, 3))),
-    "each person two rows high": (["#姓名|电话", "#|", "#^|^", "#|", "#^|^"], ((1, 1), "姓名 电话", (2, 4))),
+    "opinions inside the frame": Shape(
+        lines=["#序号|姓名|电话|住址", "#|||", "#社区意见：|<|街道意见：|<"],
+        head_rows=(1, 1),
+        heads="序号 姓名 电话 住址",
+        free_rows=(2,),
+    ),
+    "an example that only a note points to": Shape(
+        lines=["#姓名|电话", "#王小明|13800000000", "#|", "注：第一行为示例。|<"],
+        head_rows=(1, 1),
+        heads="姓名 电话",
+        free_rows=(3,),
+    ),
+    "a total without a word": Shape(
+        lines=["#姓名|电话|金额", "#||", "#||", "#||=SUM(C2:C3)"],
+        head_rows=(1, 1),
+        heads="姓名 电话 金额",
+        free_rows=(2, 3),
+    ),
+    "each person two rows high": Shape(
+        lines=["#姓名|电话", "#|", "#^|^", "#|", "#^|^"],
+        head_rows=(1, 1),
+        heads="姓名 电话",
+        free_rows=(2, 4),
+    ),
 }
 
 
-@pytest.mark.parametrize("shape", SHAPES)
-def test_heads_and_prepared_rows_of_a_blank_list(shape: str) -> None:
-    lines, (head_rows, heads, free_rows) = SHAPES[shape]
-    layout = read_layout(draw_workbook(*lines))
+@pytest.mark.parametrize("name", SHAPES)
+def test_heads_and_prepared_rows_of_a_blank_list(name: str) -> None:
+    shape = SHAPES[name]
+    layout = read_layout(draw_workbook(*shape.lines))
 
-    assert layout.head_rows == head_rows
-    assert join_column_heads(layout) == heads
-    assert layout.free_rows == free_rows
+    assert layout.head_rows == shape.head_rows
+    assert join_column_heads(layout) == shape.heads
+    assert layout.free_rows == shape.free_rows
     assert (layout.kind, layout.rows, layout.doubts) == ("blank", (), ())
 
 
@@ -122,6 +195,15 @@ def test_heads_and_prepared_rows_of_a_blank_list(shape: str) -> None:
         (["#1|张三|男"], (2,), [], ("example",)),
         (["!1|沈桂英|女", "#2|陆阿根|男"], (), [2, 3], ("example",)),
         (["#1|沈桂英|女", "!2|陆阿根|男"], (), [2, 3], ()),
+    ],
+    ids=[
+        "red_and_called_example",
+        "called_example_above_an_entry",
+        "example_in_brackets",
+        "red_placeholder_names",
+        "black_placeholder_name",
+        "red_first_entry",
+        "red_later_entry",
     ],
 )
 def test_example_rows_are_told_from_real_entries(
@@ -138,7 +220,7 @@ def test_answers_override_what_was_found() -> None:
     form_file = draw_workbook("甲方|乙方", "#序号|姓名|性别", "#1|张三|男", "#||")
 
     without_examples = read_layout(form_file, example_rows=[])
-    assert [row.values[2] for row in without_examples.rows] == ["张三"]
+    assert [row.values[2] for row in without_examples.rows] == ["张三"]  # column 2 is 姓名
 
     with_first_row_as_heads = read_layout(form_file, head_rows=(1, 1))
     assert join_column_heads(with_first_row_as_heads) == "甲方 乙方"
@@ -252,6 +334,7 @@ def test_column_rules_are_read_from_heads_comments_and_notes() -> None:
         )
     )
     by_name = {column.heading: column for column in layout.columns}
+    # These are required by a star, by a red head and by a comment.
     assert [name for name, column in by_name.items() if column.required] == ["姓名", "电话", "出生日期"]
     assert {name: column.choices for name, column in by_name.items() if column.choices} == {
         "性别": ("男", "女"),

@@ -1,4 +1,8 @@
-"""Filling lists and count tables; the results are read with openpyxl."""
+"""Filling lists and count tables; the results are read with openpyxl.
+
+Forms are drawn as text: `|` parts the cells, `#` begins a ruled row and `!` a red one, and `<` and `^` merge a cell
+with the one to its left or above. Rows and columns count from 1. A problem's `index` is that of the given row.
+"""
 
 from __future__ import annotations
 
@@ -46,16 +50,15 @@ def unpack_workbook(form_file: bytes) -> str:
 def test_a_list_grows_and_keeps_texts_as_texts() -> None:
     form_file = draw_workbook(*ALLOWANCE)
     blanks = {blank.heading: blank.key for blank in read_layout(form_file).blanks}
-    filled = fill_form(
-        form_file,
-        [
-            {2: "=沈桂英", 3: "990101193503080124", 4: date(1935, 3, 8), 5: 91},
-            {2: "周德明", 3: 990101194010120516, 4: date(1940, 10, 12), 5: 85},
-            {2: "=1+1 <&> _x0041_", 3: None, 4: date(1932, 11, 2), 5: 93},
-            {2: "吴\x00月娥", 3: "007301"},
-        ],
-        blanks={blanks["填报单位"]: "桂花社区", blanks["填报日期"]: date(2026, 7, 1)},
-    )
+    rows = [
+        {2: "=沈桂英", 3: "990101193503080124", 4: date(1935, 3, 8), 5: 91},
+        {2: "周德明", 3: 990101194010120516, 4: date(1940, 10, 12), 5: 85},
+        {2: "=1+1 <&> _x0041_", 3: None, 4: date(1932, 11, 2), 5: 93},
+        {2: "吴\x00月娥", 3: "007301"},
+    ]
+    blank_values = {blanks["填报单位"]: "桂花社区", blanks["填报日期"]: date(2026, 7, 1)}
+
+    filled = fill_form(form_file, rows, blanks=blank_values)
 
     # "_x005F" escapes the underscore of "_x0041_", which a spreadsheet would otherwise show as "A".
     lines = [line.replace("_x005F", "") for line in read_sheet_lines(filled.files[0], first=2)]
@@ -71,7 +74,7 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
     ]
 
     sheet = open_sheet(filled.files[0], results=False)
-    assert {sheet[name].data_type for name in ("B4", "B6", "C5", "D5", "D6")} == {"s"}
+    assert {sheet[name].data_type for name in ("B4", "B6", "C5", "D5", "D6")} == {"s"}  # strings
     assert sheet["F7"].value == '=IF(E7="","",IF(E7>=90,200,100))'
     assert sheet["F8"].value == "=SUM(F4:F7)"
     assert (filled.added_rows, filled.problems, filled.uncomputed) == (2, [], [])
@@ -137,7 +140,9 @@ def protect_sheet(sheet: Any) -> None:
 
 def test_a_protected_form_is_copied_when_its_rows_run_out() -> None:
     form_file = draw_workbook("#序号|姓名|字数", "#1||=LEN(B2)", "#2||=LEN(B3)", "填表人：", then=protect_sheet)
-    filled = fill_form(form_file, [*build_name_rows(4), {2: "蒋宝林", 3: 7}])
+    rows = [*build_name_rows(4), {2: "蒋宝林", 3: 7}]  # the last also has a value for the locked third column
+
+    filled = fill_form(form_file, rows)
 
     assert [read_sheet_lines(file, first=2) for file in filled.files] == [
         ["1|沈桂英|3", "2|陆阿根|3", "填表人："],
@@ -165,7 +170,12 @@ def test_a_form_that_is_locked_all_over_takes_nobody_and_says_so() -> None:
 
 def test_existing_rows_are_kept_and_new_ones_follow() -> None:
     form_file = draw_workbook("#序号|姓名|电话|人数", "#7|陆 阿根|13900000000|", "#8|沈桂英||", "#合计|||")
-    cells = {(2, 2): "陆阿根", (2, 3): "13800000002", (3, 3): "13800000001", (4, 4): 3}
+    cells = {
+        (2, 2): "陆阿根",  # the same name but for a space
+        (2, 3): "13800000002",  # the form has another number
+        (3, 3): "13800000001",
+        (4, 4): 3,
+    }
     filled = fill_form(form_file, [{2: "周德明"}], cells=cells)
 
     assert read_sheet_lines(filled.files[0], first=2) == [
@@ -217,7 +227,7 @@ def test_counts_are_summed_and_unknown_stays_empty() -> None:
     filled = fill_form(form_file, cells={(3, 2): 1, (3, 3): 0, (4, 2): None}, replace=True)
 
     assert read_sheet_lines(filled.files[0], first=2) == ["合计|1", "河埠头|1|0", "青石桥"]
-    assert filled.uncomputed == ["Sheet!C2"]
+    assert filled.uncomputed == ["Sheet!C2"]  # the SUMIF, which is left for a spreadsheet to compute
 
 
 def test_placeholder_zeros_are_cleared_even_where_the_figure_is_unknown() -> None:
@@ -288,21 +298,26 @@ def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
 
     assert sheet["B3"].value == "修" * 50
     assert sheet["B3"].alignment.wrap_text is True
-    assert sheet.row_dimensions[3].height == 79
+    assert sheet.row_dimensions[3].height == 79  # points, for five lines of ten characters
     assert sheet["C3"].value == datetime.fromisoformat("2026-06-30")
 
 
-def test_a_sheet_whose_elements_have_a_prefix_is_filled() -> None:
+def add_namespace_prefix(form_file: bytes) -> bytes:
+    """Return the workbook with "x:" before the name in every opening and closing tag of its first sheet."""
     output = io.BytesIO()
-    with zipfile.ZipFile(io.BytesIO(draw_workbook(*ALLOWANCE))) as file, zipfile.ZipFile(output, "w") as copy:
+    with zipfile.ZipFile(io.BytesIO(form_file)) as file, zipfile.ZipFile(output, "w") as copy:
         for name in file.namelist():
             text = file.read(name).decode()
             if name.endswith("sheet1.xml"):
-                # Put "x:" before the name in every opening and closing tag.
                 text = re.sub(r"<(/?)(?=\w)", r"<\1x:", text).replace("xmlns=", "xmlns:x=")
             copy.writestr(name, text)
+    return output.getvalue()
 
-    filled = fill_form(output.getvalue(), build_name_rows(3)).files[0]
+
+def test_a_sheet_whose_elements_have_a_prefix_is_filled() -> None:
+    form_file = add_namespace_prefix(draw_workbook(*ALLOWANCE))
+
+    filled = fill_form(form_file, build_name_rows(3)).files[0]
 
     assert read_sheet_lines(filled, first=6)[0] == "3|周德明"
 
@@ -320,12 +335,14 @@ def test_a_file_that_does_not_show_what_was_written_is_not_handed_out(monkeypatc
 
 
 def test_a_merge_that_would_hide_somebody_is_noticed(monkeypatch) -> None:
+    # Break the writer: the merge of "填表人" stays in row 3, where the second name goes.
     monkeypatch.setattr("mulin.engines.workbook.insertion._shift_merged_areas", lambda _sheet, _insertion: None)
     monkeypatch.setattr("mulin.engines.workbook.sheet.Sheet.find_merge", lambda _sheet, _row, _column: None)
     with pytest.raises(ReadBackError, match="B3"):
         fill_form(draw_workbook("#序号|姓名", "#|", "填表人：|<"), build_name_rows(2))
 
 
+# From twelve digits on, a spreadsheet would show a number as 1E+11.
 @pytest.mark.parametrize(
     ("value", "stored_value"),
     [(-99_999_999_999, -99_999_999_999), (-(10**11), "-100000000000"), (10**11, "100000000000")],
