@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import datetime
+from typing import NamedTuple
 
 import numpy as np
 from django.utils.translation import gettext as _
@@ -44,10 +45,10 @@ def preview_map_correction(walking_map: WalkingMap, correction: WayEdit, *, now:
     people = count_residents_by_building(walking_map, now)
     pace = "wheelchair" if is_ramp else "old"
     everywhere = [""]  # every path begins with it
-    shortfalls_before, shortfalls_after = (
-        count_unserved_people_per_service(compute_walking_times(ground, pace), people, everywhere)
-        for ground in (walking_map, edited_map)
-    )
+    times_before = compute_walking_times(walking_map, pace)
+    shortfalls_before = count_unserved_people_per_service(times_before, people, everywhere)
+    times_after = compute_walking_times(edited_map, pace)
+    shortfalls_after = count_unserved_people_per_service(times_after, people, everywhere)
     pairs = zip(shortfalls_before, shortfalls_after, strict=True)
     changes = [(old, new) for old, new in pairs if old.people != new.people]
     if not isinstance(edit, reach.Closed):
@@ -56,19 +57,25 @@ def preview_map_correction(walking_map: WalkingMap, correction: WayEdit, *, now:
     closed_before = _get_closed_path_segments(walking_map.net)
     closed_after = _get_closed_path_segments(edited_map.net)
     newly_closed = [segment for ends, segment in closed_after.items() if ends not in closed_before]
-    way_name = next((name for name, _mm in newly_closed), "")
-    metres = sum(mm for _name, mm in newly_closed) // 1000
+    way_name = newly_closed[0].way_name if newly_closed else ""
+    metres = sum(segment.length_mm for segment in newly_closed) // 1000
     return CorrectionEffect(way_name, metres, changes)
 
 
-def _get_closed_path_segments(net: reach.Network) -> dict[frozenset[int], tuple[str, int]]:
-    """Return the name and length in millimetres of each closed segment, keyed by its two end points."""
+class _ClosedSegment(NamedTuple):
+    way_name: str
+    length_mm: int
+
+
+def _get_closed_path_segments(net: reach.Network) -> dict[frozenset[int], _ClosedSegment]:
+    """Return the closed segments of a network, keyed by their two end points."""
     raw = net.raw
-    segments: dict[frozenset[int], tuple[str, int]] = {}
-    closed_segments = np.flatnonzero(raw.flags[net.seg_way] & reach.Way.CLOSED)
-    for segment in closed_segments:
+    flags_by_segment = raw.flags[net.seg_way]  # a segment has the flags of its way
+    segments: dict[frozenset[int], _ClosedSegment] = {}
+    for segment in np.flatnonzero(flags_by_segment & reach.Way.CLOSED):
         ends = frozenset((net.seg_a[segment], net.seg_b[segment]))
-        way_name = raw.names[raw.name[net.seg_way[segment]]]
-        segments[ends] = (way_name, int(net.length_mm[segment]))
+        way = net.seg_way[segment]
+        name_index = raw.name[way]
+        segments[ends] = _ClosedSegment(raw.names[name_index], int(net.length_mm[segment]))
 
     return segments

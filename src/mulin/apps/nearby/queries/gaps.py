@@ -1,4 +1,7 @@
-"""Service gaps: which buildings and how many people lack a need, and where a wall is the cause."""
+"""Service gaps: which buildings and how many people lack a need, and where a wall is the cause.
+
+`people` is an array of resident counts, (buildings, age groups). `times.ground` is the walking map.
+"""
 
 from __future__ import annotations
 
@@ -62,13 +65,13 @@ def select_buildings_within(times: WalkingTimes, paths: Sequence[str]) -> NDArra
 
 def count_unserved_people_per_service(times: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
     """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
-    weights = people.sum(axis=1) * select_buildings_within(times, paths)
+    residents_in_places = people.sum(axis=1) * select_buildings_within(times, paths)  # 0 for a building outside
     door_seconds, _facility_indexes = times.doors
-    reached = reach.circle(door_seconds, weights, WALK_LIMIT_SECONDS)
+    reached = reach.circle(door_seconds, residents_in_places, WALK_LIMIT_SECONDS)
     return [
-        NeedShortfall(need, reached.total - int(reached.people[column]), reached.total)
+        NeedShortfall(need, people=reached.total - int(reached.people[column]), total=reached.total)
         for column, need in enumerate(times.ground.needs)
-        if need.counts
+        if need.counts  # it is scored
     ]
 
 
@@ -118,8 +121,7 @@ def _compute_straight_distances(times: WalkingTimes, need: str) -> Ints:
 
     doors = times.ground.net.project(times.ground.doors.lon7, times.ground.doors.lat7)
     facility_points = times.ground.net.project(facilities.lon7, facilities.lat7)
-    # The offsets of every door from every facility, as an east and a north matrix.
-    east, north = (doors[:, None, :] - facility_points[None, :, :]).transpose(2, 0, 1)
-    nearest_distances = np.hypot(east, north).min(axis=1)
-    metres: Ints = nearest_distances.astype(np.int64)
+    offsets = doors[:, None, :] - facility_points[None, :, :]  # (doors, facilities, 2): metres east and north
+    distances = np.hypot(offsets[:, :, 0], offsets[:, :, 1])  # (doors, facilities)
+    metres: Ints = distances.min(axis=1).astype(np.int64)
     return metres

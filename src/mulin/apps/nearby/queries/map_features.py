@@ -71,6 +71,19 @@ def _measure_estate_box(estate: tuple[Box, Feature]) -> int:
     return (east - west) * (north - south)
 
 
+def _build_map_facility(feature: Feature, need: str) -> MapFacility:
+    return MapFacility(
+        key=f"{feature.kind}/{feature.osm_id}",
+        need=need,
+        name=_get_map_feature_name(feature),
+        lon7=feature.lon7,
+        lat7=feature.lat7,
+        hours=osm_tags.get_hours_from_osm_tags(feature.tags)[:_LONGEST_HOURS],
+        phone=feature.tags.get("phone", "")[:_LONGEST_PHONE],
+        step_free=osm_tags.get_wheelchair_access_from_osm(feature.tags),
+    )
+
+
 def extract_map_features(path: Path, box: Box) -> str:
     """Return a map file's facilities and buildings within a box, as JSON for `MapFile.features`."""
     west, south, east, north = box
@@ -82,22 +95,13 @@ def extract_map_features(path: Path, box: Box) -> str:
             continue
 
         if need := osm_tags.get_service_type_from_osm_tags(feature.tags):
-            facility = MapFacility(
-                key=f"{feature.kind}/{feature.osm_id}",
-                need=need,
-                name=_get_map_feature_name(feature),
-                lon7=feature.lon7,
-                lat7=feature.lat7,
-                hours=osm_tags.get_hours_from_osm_tags(feature.tags)[:_LONGEST_HOURS],
-                phone=feature.tags.get("phone", "")[:_LONGEST_PHONE],
-                step_free=osm_tags.get_wheelchair_access_from_osm(feature.tags),
-            )
-            facilities.append(facility)
+            facilities.append(_build_map_facility(feature, need))
         elif _get_map_feature_name(feature) and osm_tags.is_residential_building(feature.tags):
             houses.append(feature)
         elif feature.tags.get("landuse") == "residential" and len(feature.outline) >= _MIN_OUTLINE_POINTS:
-            xs, ys = zip(*feature.outline, strict=True)
-            estates.append(((min(xs), min(ys), max(xs), max(ys)), feature))
+            longitudes, latitudes = zip(*feature.outline, strict=True)
+            estate_box = (min(longitudes), min(latitudes), max(longitudes), max(latitudes))
+            estates.append((estate_box, feature))
 
     # Smallest area first, so that a building gets the innermost estate that contains it.
     estates.sort(key=_measure_estate_box)

@@ -28,6 +28,21 @@ def _snap_points_to_walking_network(walking_map: WalkingMap, points: list[Point]
     return reach.snap(walking_map.net, lon7=coordinates[:, 0], lat7=coordinates[:, 1])
 
 
+def _compute_walks_of_plan(
+    walking_map: WalkingMap, baseline: SitingBaseline, sites: list[Point], left_out: int
+) -> tuple[Ints, Ints]:
+    """Return each building's seconds to its nearest facility: without the site at `left_out`, and with all sites."""
+    snapped_sites = _snap_points_to_walking_network(walking_map, sites)
+    seconds_to_sites = compute_walking_seconds(walking_map, baseline.cost, snapped_sites)  # (buildings, sites)
+    seconds_to_existing = baseline.remaining_seconds  # (buildings,): to the nearest facility that stays
+
+    seconds_to_other_sites = np.delete(seconds_to_sites, left_out, axis=1)
+    seconds_to_nearest_other = seconds_to_other_sites.min(axis=1, initial=UNREACHABLE_SECONDS)
+    seconds_without_site = np.minimum(seconds_to_nearest_other, seconds_to_existing)
+    planned_seconds = np.minimum(seconds_to_sites.min(axis=1), seconds_to_existing)
+    return seconds_without_site, planned_seconds
+
+
 def evaluate_moved_site(
     walking_map: WalkingMap, study: Study, number: int, to: Point, now: datetime
 ) -> dict[str, int] | None:
@@ -37,7 +52,7 @@ def evaluate_moved_site(
     """
     new_site = _snap_points_to_walking_network(walking_map, [to])
     is_off_network = new_site.edge[0] < 0
-    if is_off_network or new_site.island[0]:
+    if is_off_network or new_site.island[0]:  # an island is cut off from the main network
         return None
 
     question = rules.parse_siting_study_input(json.loads(study.asked))
@@ -46,20 +61,14 @@ def evaluate_moved_site(
 
     def compute_walks_to_other_sites() -> tuple[SitingBaseline, Ints, Ints]:
         baseline = compute_siting_baseline(walking_map, people, study.place_path, question)
-        site_seconds = compute_walking_seconds(
-            walking_map, baseline.cost, _snap_points_to_walking_network(walking_map, sites)
-        )
-        seconds_per_site = np.minimum(site_seconds, baseline.remaining_seconds[:, None])
-        seconds_to_other_sites = np.delete(seconds_per_site, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
-        seconds_without_site = np.minimum(seconds_to_other_sites, baseline.remaining_seconds)
-        planned_seconds = seconds_per_site.min(axis=1)
+        seconds_without_site, planned_seconds = _compute_walks_of_plan(walking_map, baseline, sites, left_out=number)
         return baseline, seconds_without_site, planned_seconds
 
     baseline, seconds_without_site, planned_seconds = walking_map.memoize(
         ("moved", study.pk, number, people.tobytes()), compute_walks_to_other_sites
     )
 
-    is_counted = (baseline.weight > 0) & (planned_seconds < UNREACHABLE_SECONDS)
+    is_counted = (baseline.weight > 0) & (planned_seconds < UNREACHABLE_SECONDS)  # `weight`: residents per building
     seconds_to_new_site = compute_walking_seconds(walking_map, baseline.cost, new_site)[:, 0]
     seconds_after = np.minimum(seconds_without_site, seconds_to_new_site)
     return summarize_walking_times(seconds_after[is_counted], baseline.weight[is_counted])

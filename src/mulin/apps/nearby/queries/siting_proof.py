@@ -35,14 +35,15 @@ class SiteSwap:
 class SitingProblem:
     """A facility siting problem: walking seconds from each door to each site, residents, required sites.
 
-    The seconds are capped by the walk to the existing facilities.
+    The seconds are capped by the walk to the existing facilities. `aim` is the least total walk (`STEPS`), the most
+    residents within ten minutes (`WITHIN`), or the shortest longest walk (`FAR`).
     """
 
     aim: str
-    count: int
-    seconds: Ints
-    weight: Ints
-    must: tuple[int, ...] = ()
+    count: int  # how many sites to choose
+    seconds: Ints  # (doors, candidate sites); a site is known by its column
+    weight: Ints  # (doors,): residents
+    must: tuple[int, ...] = ()  # the columns that must be chosen
 
     def compute_objective(self, seconds: Ints) -> Ints:
         """Compute the objective for each column of walking times; lower is better."""
@@ -65,12 +66,14 @@ class SitingProblem:
                 continue
 
             remaining = tuple(column for column in chosen if column != removed)
+            # `initial` serves when no site remains; no candidate's walk is longer.
             seconds_to_remaining = self.seconds[:, list(remaining)].min(axis=1, initial=int(self.seconds.max()))
+            # (doors, candidates): each door's walk if that candidate joins the remaining sites
             seconds_per_candidate = np.minimum(seconds_to_remaining[:, None], self.seconds)
             values = self.compute_objective(seconds_per_candidate).tolist()
             total_walks = (self.weight @ seconds_per_candidate).tolist()
             swaps += [
-                SiteSwap(value, total_walk, removed, column, remaining)
+                SiteSwap(value=value, steps=total_walk, removed_site=removed, column=column, rest=remaining)
                 for column, (value, total_walk) in enumerate(zip(values, total_walks, strict=True))
                 if column not in chosen
             ]
@@ -90,7 +93,8 @@ class SitingProblem:
             plan = siting.p_centre(self.seconds, self.count, fixed=self.must, max_nodes=MAX_PROOF_CASES)
 
         while True:
-            total_walk = int(self.weight @ self.seconds[:, list(plan.sites)].min(axis=1))
+            seconds_to_nearest = self.seconds[:, list(plan.sites)].min(axis=1)
+            total_walk = int(self.weight @ seconds_to_nearest)
             swaps = self.list_site_swaps(plan.sites)
             if not swaps:
                 return plan
@@ -101,10 +105,13 @@ class SitingProblem:
             plan = self._replace_plan_sites(plan, sorted([*best_swap.rest, best_swap.column]))
 
     def _replace_plan_sites(self, plan: siting.Siting, sites: list[int]) -> siting.Siting:
-        nearest = self._build_cost_matrix()[:, sites].argmin(axis=1)
-        return replace(plan, sites=tuple(sites), assign=np.array(sites, np.int64)[nearest])
+        """Return the plan with other sites, and each door assigned to its cheapest one."""
+        costs_of_sites = self._build_cost_matrix()[:, sites]  # (doors, chosen sites)
+        cheapest_positions = costs_of_sites.argmin(axis=1)  # positions in `sites`
+        return replace(plan, sites=tuple(sites), assign=np.array(sites, np.int64)[cheapest_positions])
 
     def _build_cost_matrix(self) -> Ints:
+        """Return the cost of each door at each site: the seconds, or for `WITHIN` 1 beyond the limit and else 0."""
         return (self.seconds > WALK_LIMIT_SECONDS).astype(np.int64) if self.aim == WITHIN else self.seconds
 
     def verify(self, plan: siting.Siting) -> bool:

@@ -36,14 +36,22 @@ def convert_walking_times_to_minutes(summary: Mapping[str, int] | None) -> dict[
 
 
 def _build_shared_space_timetable_rows(answer: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """Return each shared space with its area and its use in every time slot, largest first."""
-    slots: dict[str, list[list[dict[str, Any]]]] = {share: [[] for _slot in rules.SLOTS] for share in answer["area"]}
+    """Return each shared space with its area and its use in every time slot, largest first.
+
+    Rooms with the same `share` take turns in one space. `answer["open"]` says which room is open in which slot.
+    """
+    rooms_by_share_and_slot: dict[str, list[list[dict[str, Any]]]] = {
+        share: [[] for _slot in rules.SLOTS] for share in answer["area"]
+    }
     for code, slot, area, people in answer["open"]:
-        kind = rules.ROOMS[code]
-        slots[kind.share][slot].append({"name": kind.name, "area": area, "people": people})
+        room = rules.ROOMS[code]
+        rooms_by_share_and_slot[room.share][slot].append({"name": room.name, "area": area, "people": people})
 
     largest_first = sorted(answer["area"].items(), key=lambda share_and_area: -share_and_area[1])
-    return [{"name": rules.SHARES[share], "area": area, "slots": slots[share]} for share, area in largest_first]
+    return [
+        {"name": rules.SHARES[share], "area": area, "slots": rooms_by_share_and_slot[share]}
+        for share, area in largest_first
+    ]
 
 
 def _build_room_demand_rows(question: rules.RoomPlanQuestion, answer: Mapping[str, Any]) -> list[dict[str, Any]]:

@@ -107,10 +107,10 @@ def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None 
     Results are cached by the set of open facilities and gates, so a whole afternoon is computed once.
     """
     walker = reach.walkers()[pace]
-    numbers = list(range(len(ground.facilities)))
+    usable_indexes = list(range(len(ground.facilities)))
     # Only facilities known to have steps are excluded; those with unknown access still count.
     if walker.wheels:
-        numbers = [number for number in numbers if ground.facilities[number].step_free != StepFree.NO]
+        usable_indexes = [index for index in usable_indexes if ground.facilities[index].step_free != StepFree.NO]
 
     minute = None
     shut_gates: tuple[int, ...] = ()
@@ -118,29 +118,33 @@ def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None 
         local_time = timezone.localtime(at)
         minute = minute_of_week(local_time)
         is_holiday = is_public_holiday(local_time)
-        numbers = [
-            number for number in numbers if is_facility_open(ground.facilities[number], local_time, holiday=is_holiday)
+        usable_indexes = [
+            index
+            for index in usable_indexes
+            if is_facility_open(ground.facilities[index], local_time, holiday=is_holiday)
         ]
         shut_gates = _list_shut_gates(ground, minute)
 
     return ground.memoize(
-        ("circle", pace, tuple(numbers), shut_gates),
-        lambda: _search_nearest_facilities(ground, walker, tuple(numbers), minute),
+        ("circle", pace, tuple(usable_indexes), shut_gates),
+        lambda: _search_nearest_facilities(ground, walker, tuple(usable_indexes), minute),
     )
 
 
 def _search_nearest_facilities(
-    walking_map: WalkingMap, walker: reach.Walker, open_numbers: tuple[int, ...], minute: int | None
+    walking_map: WalkingMap, walker: reach.Walker, usable_indexes: tuple[int, ...], minute: int | None
 ) -> WalkingTimes:
-    numbers: dict[str, list[int]] = {need.code: [] for need in walking_map.needs}
-    for number in open_numbers:
-        if (code := walking_map.facilities[number].need) in numbers:
-            numbers[code].append(number)
+    """Search from everywhere for the nearest of the facilities at these indexes of `walking_map.facilities`."""
+    indexes_by_need: dict[str, list[int]] = {need.code: [] for need in walking_map.needs}
+    for index in usable_indexes:
+        need_code = walking_map.facilities[index].need
+        if need_code in indexes_by_need:
+            indexes_by_need[need_code].append(index)
 
     cost = reach.costs(walking_map.net, walker, minute)
-    places = {code: walking_map.places.take(np.array(need_numbers, np.int64)) for code, need_numbers in numbers.items()}
+    places = {code: walking_map.places.take(np.array(indexes, np.int64)) for code, indexes in indexes_by_need.items()}
     nearest = reach.nearest(cost, places, SEARCH_LIMIT_SECONDS)
-    return WalkingTimes(walking_map, nearest, {code: tuple(need_numbers) for code, need_numbers in numbers.items()})
+    return WalkingTimes(walking_map, nearest, {code: tuple(indexes) for code, indexes in indexes_by_need.items()})
 
 
 def list_nearest_facilities(times: WalkingTimes, building: int) -> list[NearestFacility]:

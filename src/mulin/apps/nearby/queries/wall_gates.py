@@ -10,6 +10,7 @@ from numpy.typing import NDArray
 from mulin.apps.nearby.queries.gaps import NEAR_M, ServiceGap
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
+from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import reach
 from mulin.engines.reach.nearest import round_up_to_seconds
 
@@ -30,27 +31,23 @@ class ProposedGate:
     gains: int
 
 
-def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
-    """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless."""
-    walking_map = times.ground
-    numbers = times.numbers[need]
-    if not gap.walled or not numbers:
-        return None
-
-    doors = walking_map.doors.take(gap.buildings)
-    places = walking_map.places.take(np.array(numbers, np.int64))
+def _measure_passages(walking_map: WalkingMap, doors: reach.Snap, places: reach.Snap) -> NDArray[np.float64]:
+    """Return the straight metres from each door to each place, (doors, places); infinite where no passage can be."""
     door_points = walking_map.net.project(doors.lon7, doors.lat7)
     place_points = walking_map.net.project(places.lon7, places.lat7)
-    # The offsets of every door from every facility, as an east and a north matrix.
-    east, north = (door_points[:, None, :] - place_points[None, :, :]).transpose(2, 0, 1)
-    distances = np.hypot(east, north)
-    # A passage needs both of its ends on the walking network.
-    distances[(doors.edge < 0)[:, None] | (places.edge < 0)[None, :]] = np.inf
-    door, place = divmod(int(distances.argmin()), len(places))  # the row and column of the shortest distance
-    if distances[door, place] > NEAR_M:
-        return None
+    offsets = door_points[:, None, :] - place_points[None, :, :]  # (doors, places, 2): metres east and north
+    distances: NDArray[np.float64] = np.hypot(offsets[:, :, 0], offsets[:, :, 1])
 
-    cost_with_gate = reach.link(times.reach.cost, doors.take([door]), places.take([place]))
+    # A passage needs both of its ends on the walking network; an edge of -1 means off it.
+    distances[doors.edge < 0, :] = np.inf
+    distances[:, places.edge < 0] = np.inf
+    return distances
+
+
+def _find_gained_needs(times: WalkingTimes, door: reach.Snap, place: reach.Snap) -> NDArray[np.bool_]:
+    """Return, as (buildings, scored needs), what a passage from a door to a place brings within ten minutes."""
+    walking_map = times.ground
+    cost_with_gate = reach.link(times.reach.cost, door, place)
     reach_with_gate = reach.what_if(times.reach, cost=cost_with_gate).reach()
     time_after, _facility_indexes = reach_with_gate.at(walking_map.doors)
     seconds_after = round_up_to_seconds(time_after)
@@ -59,19 +56,36 @@ def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, n
     seconds_before, _nearest_facilities = times.doors
     is_reached_before = _is_within_ten_minutes(seconds_before[:, scored_columns])
     is_reached_after = _is_within_ten_minutes(seconds_after[:, scored_columns])
-    gained_needs = is_reached_after & ~is_reached_before
+    return is_reached_after & ~is_reached_before
 
-    weights = people.sum(axis=1)
-    people_helped = int(weights[gained_needs.any(axis=1)].sum())
+
+def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
+    """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless."""
+    walking_map = times.ground
+    facility_indexes = times.numbers[need]
+    if not gap.walled or not facility_indexes:
+        return None
+
+    doors = walking_map.doors.take(gap.buildings)
+    places = walking_map.places.take(np.array(facility_indexes, np.int64))
+    distances = _measure_passages(walking_map, doors, places)
+    door_row, place_column = divmod(int(distances.argmin()), len(places))  # of the shortest distance
+    if distances[door_row, place_column] > NEAR_M:
+        return None
+
+    gained_needs = _find_gained_needs(times, doors.take([door_row]), places.take([place_column]))
+    residents = people.sum(axis=1)  # per building, over all age groups
+    gains_any_need = gained_needs.any(axis=1)
+    people_helped = int(residents[gains_any_need].sum())
     if not people_helped:
         return None
 
     return ProposedGate(
-        building=gap.buildings[door],
-        facility=numbers[place],
-        metres=int(distances[door, place]),
+        building=gap.buildings[door_row],
+        facility=facility_indexes[place_column],
+        metres=int(distances[door_row, place_column]),
         people=people_helped,
-        gains=int(weights @ gained_needs.sum(axis=1)),
+        gains=int(residents @ gained_needs.sum(axis=1)),
     )
 
 

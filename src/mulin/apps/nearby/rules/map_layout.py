@@ -86,7 +86,7 @@ def place_street_labels(frame: Frame, streets: Iterable[tuple[str, Sequence[Metr
     for text, course in streets:
         spots = [frame.to_drawing_units(point) for point in course if frame.contains_point(point)]
         for (x1, y1), (x2, y2) in pairwise(spots):
-            length_to_beat: float = LABEL_FONT_SIZE * (len(text) + 1)
+            length_to_beat: float = LABEL_FONT_SIZE * (len(text) + 1)  # at first, the room that the name needs
             if text in longest_segments:
                 length_to_beat, _start, _end = longest_segments[text]
 
@@ -154,6 +154,6 @@ def place_map_markers(
         )
         chosen_spot = next(free_spots, spots[0])
         occupied_spots.append(chosen_spot)
-        markers.append(MapMarker(number, *chosen_spot, (x, y)))
+        markers.append(MapMarker(number, *chosen_spot, to=(x, y)))
 
     return markers

@@ -80,7 +80,7 @@ def confirm_published_article(*, uuid: UUID, by: Viewer, now: datetime) -> Artic
 
         writer.add_entry(article.thread, "article_reviewed", {"revision": article.version})
         _clear_pending_review(article)
-        _record_article_review(article, Review.Verdict.APPROVED, "", by, now)
+        _record_article_review(article, Review.Verdict.APPROVED, note="", by=by, now=now)
     return article
 
 

@@ -71,7 +71,10 @@ def lock_article(uuid: UUID, by: Viewer, verb: str = WRITE) -> Article:
 def apply_article_transition(
     writer: RegisterWriter, article: Article, verb: str, payload: dict[str, Any], *fields: str
 ) -> None:
-    """Write a register entry for an article and update the state of the article and its thread."""
+    """Write a register entry for an article and update the state of the article and its thread.
+
+    `fields` are the further fields of the article to save.
+    """
     article.state = article_states.compute_next_article_state(article.state, verb)
     writer.add_entry(article.thread, verb, payload)
     article.save(update_fields=["state", *fields])
@@ -153,7 +156,7 @@ def _keep_article_words_hidden(article: Article, earlier_words: str) -> None:
 
 def _apply_article_content_changes(article: Article, content: ArticleContent, based_on: int) -> bool:
     """Copy new content onto an article and return whether it differs; refuse a concurrent edit."""
-    earlier_words = article.words
+    earlier_words = article.words  # its whole content as JSON
     earlier_expiry = article.expire_at
     _set_article_content(article, content)
     _keep_article_words_hidden(article, earlier_words)
