@@ -91,13 +91,15 @@ def _build_activity_notice_chat_post(details: ActivityDetails) -> GroupPost:
     activity = details.row
     if not details.open:
         is_cancelled = activity.thread.state == "cancelled"
-        text = _("本活动已取消。") if is_cancelled else _("本活动已结束。") + f"\n{activity.outcome}"
+        ended_text = _("本活动已结束。") + f"\n{activity.outcome}"
+        text = _("本活动已取消。") if is_cancelled else ended_text
         return GroupPost(
             kind=str(activity.traits.title), title=activity.title, text=shorten_text(text), call=_("查看详情")
         )
 
     facts = [*_list_activity_date_lines(details), (_("报名须知"), _describe_how_to_sign_up(details))]
-    if activity.traits.signs_up or details.gaps:
+    short_shifts = details.gaps  # the dates that still lack helpers; a date's `gap` is how many
+    if activity.traits.signs_up or short_shifts:
         if has_public_address():
             instructions = _("扫码或点击链接，填写姓名、门牌和电话即可，无需邻里卡")
         else:
@@ -105,8 +107,8 @@ def _build_activity_notice_chat_post(details: ActivityDetails) -> GroupPost:
         facts.append((_("报名方式"), instructions))
     if activity.rain_plan:
         facts.append((_("雨天安排"), activity.rain_plan))
-    if gap := sum(slot.gap for slot in details.gaps):
-        facts.append((_("志愿者"), _("还缺 %(n)s 人") % {"n": gap}))
+    if missing_helpers := sum(slot.gap for slot in short_shifts):
+        facts.append((_("志愿者"), _("还缺 %(n)s 人") % {"n": missing_helpers}))
 
     call = _("报名参加") if activity.traits.signs_up else _("查看详情")
     return GroupPost(
@@ -135,7 +137,8 @@ def _build_lottery_result_chat_post(activity: Activity) -> GroupPost:
 def build_activity_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield an activity's group-chat posts: the lottery result while dates are still to come, then the notice."""
     details = ActivityDetails(Activity.objects.select_related("thread").get(thread=thread), now)
-    if details.row.day_code and details.open:
+    was_drawn = bool(details.row.day_code)  # the draw is seeded with this code
+    if was_drawn and details.open:
         yield _build_lottery_result_chat_post(details.row)
     yield _build_activity_notice_chat_post(details)
 

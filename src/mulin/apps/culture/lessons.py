@@ -41,12 +41,15 @@ class LessonPolicy:
     def visible(self, rows: QuerySet[Lesson], viewer: Viewer, purpose: str) -> QuerySet[Lesson]:
         """Filter lessons by purpose: the viewer's places for `desk`, plus published for `read`, else published."""
         in_scope = viewer.build_scope_filter(WRITE, "place__path")
-        # An empty filter means that the viewer has the permission everywhere.
-        if purpose == "desk" or (purpose == "read" and not in_scope):
+        if purpose == "desk":
             return rows.filter(in_scope)
-        if purpose == "read":
-            return rows.filter(PUBLIC | in_scope)
-        return rows.filter(PUBLIC)
+        if purpose != "read":
+            return rows.filter(PUBLIC)
+
+        # An empty filter means that the viewer has the permission everywhere; `PUBLIC | Q()` would be only `PUBLIC`.
+        if not in_scope:
+            return rows.filter(in_scope)
+        return rows.filter(PUBLIC | in_scope)
 
     def may(self, viewer: Viewer, verb: str, row: Lesson) -> bool:
         """Let anybody read a published lesson; anything else needs the permission at the lesson's place."""
@@ -62,10 +65,8 @@ def _get_state_after_entry(verb: str) -> str:
 
 def _verify_lessons() -> Iterator[int | checks.Finding]:
     """Verify each lesson's state and published content against its last entry, without reading its files."""
-    last_entries = {
-        thread_id: entries[-1]
-        for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD, verb__in=STEPS))
-    }
+    step_entries = Entry.objects.filter(thread__kind=THREAD, verb__in=STEPS)
+    last_entries = {thread_id: entries[-1] for thread_id, entries in group_entries_by_thread(step_entries)}
 
     for lesson in Lesson.objects.select_related("thread").iterator(chunk_size=200):
         entry = last_entries.get(lesson.thread_id)
@@ -73,7 +74,7 @@ def _verify_lessons() -> Iterator[int | checks.Finding]:
             yield checks.Finding(lesson.number, "课时的当前信息与台账不一致")
         elif "content" in entry.payload and entry.payload["content"] != lesson.digest:
             yield checks.Finding(lesson.number, "课时在发布后被修改")
-        yield 1
+        yield 1  # one more lesson examined
 
 
 def _list_lessons_to_review(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
@@ -83,6 +84,7 @@ def _list_lessons_to_review(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
 
 
 def _list_lessons_to_revise(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
+    """Return the viewer's drafts that have a reviewer's `note` or a `problem` with an upload."""
     lessons = Lesson.objects.filter(state=Lesson.State.DRAFT, writers__contains=viewer.ref).exclude(note="", problem="")
     return gate.filter_visible(lessons, viewer, "desk")
 

@@ -12,7 +12,7 @@ from django.utils import translation
 from mulin.apps.culture.actions.locking import format_spoken_time
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import sign_up_lists
-from mulin.apps.culture.queries.activities import ActivityDetails
+from mulin.apps.culture.queries.activities import ActivityDetails, ProgrammeSlot
 from mulin.apps.culture.rules import formatting, kinds
 from mulin.core.dates import to_local_date
 from mulin.core.parsing import amounts
@@ -37,10 +37,42 @@ def _build_activity_news_story(
     )
 
 
+def _list_draw_and_helper_paragraphs(details: ActivityDetails, held_slots: list[ProgrammeSlot]) -> list[str]:
+    """Return the paragraphs on an activity's seat lottery and on its helpers at the dates held in the period."""
+    activity = details.row
+    paragraphs = []
+
+    # The draw is reported once, in the period of the first date that was held.
+    first_slot_ever_held = next(slot for slot in details.slots if slot.row.came)
+    was_drawn = bool(activity.day_code)
+    if was_drawn and held_slots[0] == first_slot_ever_held:
+        entrant_count = sum(ticket.people for ticket in sign_up_lists.list_lottery_tickets(activity))
+        paragraphs.append(f"{entrant_count}人报名，{activity.drawn_for}个名额由抽签产生；未中签的居民下次可多得一支签")
+
+    if helper_count := sum(slot.helped for slot in held_slots):
+        minutes = sum(slot.helped * slot.row.minutes for slot in held_slots)
+        duration = formatting.format_duration(minutes).replace(" ", "")
+        paragraphs.append(f"志愿者参与{helper_count}人次，共服务{duration}")
+
+    return paragraphs
+
+
+def _list_cancellation_paragraphs(slots: list[ProgrammeSlot]) -> list[str]:
+    """Return a paragraph for each distinct day and reason among the cancelled dates."""
+    cancellations = [
+        (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why)
+        for slot in slots
+        if slot.row.cancelled
+    ]
+    return [f"{day}的场次已取消：{why}" for day, why in dict.fromkeys(cancellations)]
+
+
 def _build_past_activity_news_story(details: ActivityDetails, span: news.NewsPeriod) -> news.Story:
+    """Report an activity's dates in the period; its target, spending and outcome only if those are all its dates."""
     activity = details.row
     period_slots = [slot for slot in details.slots if span.since < slot.row.starts_at <= span.until]
-    held_slots = [slot for slot in period_slots if slot.row.came]
+    held_slots = [slot for slot in period_slots if slot.row.came]  # `came` is the attendance
+    covers_all_dates = len(period_slots) == len(details.slots)
 
     first_day = news.format_chinese_date(to_local_date(held_slots[0].row.starts_at))
     last_day = news.format_chinese_date(to_local_date(held_slots[-1].row.starts_at))
@@ -49,36 +81,23 @@ def _build_past_activity_news_story(details: ActivityDetails, span: news.NewsPer
     occasion_count = len(held_slots)
     attendance_text = f"到场{attendance}人" if occasion_count == 1 else f"举办{occasion_count}场，到场{attendance}人次"
     host = activity.group.name if activity.group else activity.place.name
-    paragraphs = [f"{days}，{host}的“{activity.title}”{attendance_text}"]
+    lead = f"{days}，{host}的“{activity.title}”{attendance_text}"
+    if activity.hoped and covers_all_dates:
+        lead += f"，原计划{activity.hoped}人次"
 
-    is_complete = len(period_slots) == len(details.slots)
-    if activity.hoped and is_complete:
-        paragraphs[0] += f"，原计划{activity.hoped}人次"
-    # The draw is reported once, in the period of the first date that was held.
-    first_slot_ever_held = next(slot for slot in details.slots if slot.row.came)
-    if activity.day_code and held_slots[0] == first_slot_ever_held:
-        entrant_count = sum(ticket.people for ticket in sign_up_lists.list_lottery_tickets(activity))
-        paragraphs.append(f"{entrant_count}人报名，{activity.drawn_for}个名额由抽签产生；未中签的居民下次可多得一支签")
-    if helper_count := sum(slot.helped for slot in held_slots):
-        minutes = sum(slot.helped * slot.row.minutes for slot in held_slots)
-        duration = formatting.format_duration(minutes).replace(" ", "")
-        paragraphs.append(f"志愿者参与{helper_count}人次，共服务{duration}")
-
-    cancellations = [
-        (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why)
-        for slot in period_slots
-        if slot.row.cancelled
+    paragraphs = [
+        lead,
+        *_list_draw_and_helper_paragraphs(details, held_slots),
+        *_list_cancellation_paragraphs(period_slots),
     ]
-    paragraphs += [f"{day}的场次已取消：{why}" for day, why in dict.fromkeys(cancellations)]  # each only once
+    if covers_all_dates:
+        if spent_fen := money.compute_money_totals(details.money).went:
+            paragraphs.append(f"共支出{amounts.format_hundredths(spent_fen)}元，明细均可查询")
+        paragraphs.append(activity.outcome)
 
-    spent_fen = money.compute_money_totals(details.money).went if is_complete else 0
-    if spent_fen:
-        paragraphs.append(f"共支出{amounts.format_hundredths(spent_fen)}元，明细均可查询")
-
-    outcome = activity.outcome if is_complete else ""
-    weight = 7 if activity.traits.whole else 4
+    weight = 7 if activity.traits.whole else 4  # `whole`: a festival, of which other activities can be parts
     title = f"{activity.title}：{attendance_text}"
-    return _build_activity_news_story(activity, "held", title, [*paragraphs, outcome], weight)
+    return _build_activity_news_story(activity, "held", title, paragraphs, weight)
 
 
 def _build_upcoming_activity_news_story(details: ActivityDetails) -> news.Story:
@@ -97,8 +116,8 @@ def _build_upcoming_activity_news_story(details: ActivityDetails) -> news.Story:
     else:
         paragraphs.append("无需报名，欢迎参加")
 
-    if gap := sum(slot.gap for slot in details.gaps):
-        paragraphs.append(f"还需志愿者{gap}人次")
+    if missing_helpers := sum(slot.gap for slot in details.gaps):
+        paragraphs.append(f"还需志愿者{missing_helpers}人次")
 
     return _build_activity_news_story(activity, "coming", f"邀您参加：{activity.title}", paragraphs, weight=5)
 

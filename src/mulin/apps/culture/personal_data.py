@@ -38,8 +38,10 @@ def anonymize_participation(sign_ups: QuerySet[SignUp], presences: QuerySet[Pres
     # A pasted line may name several people, and each of their rows holds it.
     same_line = sign_ups.filter(activity=OuterRef("activity"), code=OuterRef("code"))
     SignUp.objects.exclude(line_name="").filter(Exists(same_line)).update(line_name="")
-    typed_fields = {"name": "", "door": "", "secret_mac": "", "unchecked": False}
-    return presence_count + sign_ups.update(person=None, excused="", recorded_by="", **typed_fields)
+    sign_up_count = sign_ups.update(
+        person=None, excused="", recorded_by="", name="", door="", secret_mac="", unchecked=False
+    )
+    return presence_count + sign_up_count
 
 
 def _list_certificates(person: Person) -> QuerySet[Proof]:
@@ -100,7 +102,10 @@ def _list_person_history_items(person: Person, viewer: Viewer, limit: int) -> It
 
 
 def register_personal_data() -> None:
-    """Register the export, erasure, merging and history of a person's activity data."""
+    """Register the export, erasure, merging and history of a person's activity data.
+
+    `fates` previews an erasure. `settle` runs before a merge, `joined` after it, and `parted` after it is undone.
+    """
     personal_data.register(
         "activities",
         _("活动报名和到场记录"),

@@ -45,18 +45,23 @@ class ActivityPrintContext:
         defaults = {"title": activity.title, "link": self.link, "day_code": day_code}
         signature = activity.group.title if activity.group else ""
         return Poster(
-            kind=str(kind)[:24],
+            kind=str(kind)[:24],  # the longest that a poster accepts
             blocks=blocks,
             number=activity.number,
             signed=signature,
             **self.head,
-            **defaults | overrides,
+            **(defaults | overrides),
         )
 
 
 def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
     """Build the PDF block of times and places: a few lines if all dates are alike, else a table."""
     live_occasions = [slot.row for slot in slots if not slot.row.cancelled]
+    if len(live_occasions) == 1:
+        when = formatting.format_day_and_hours(live_occasions[0].starts_at, live_occasions[0].ends_at)
+        return Facts([(_("时间"), when), (_("地点"), live_occasions[0].where)], large=True)
+
+    # Dates are alike if they have the same hours, room and weekday.
     schedules = {
         (
             formatting.format_time_range(occasion.starts_at, occasion.ends_at),
@@ -65,11 +70,8 @@ def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
         )
         for occasion in live_occasions
     }
-    if len(live_occasions) == 1:
-        when = formatting.format_day_and_hours(live_occasions[0].starts_at, live_occasions[0].ends_at)
-        return Facts([(_("时间"), when), (_("地点"), live_occasions[0].where)], large=True)
-
-    if len(schedules) == 1 and len(live_occasions) == len(slots):
+    is_none_cancelled = len(live_occasions) == len(slots)
+    if len(schedules) == 1 and is_none_cancelled:
         days = _("、").join(format_short_date(to_local_date(occasion.starts_at)) for occasion in live_occasions[:100])
         summary = _("%(when)s 起，共 %(n)s 次") % {
             "when": formatting.format_day_and_hours(live_occasions[0].starts_at, live_occasions[0].ends_at),

@@ -44,9 +44,8 @@ def list_expected_sign_ups(occasion: Occasion, *, names: bool = True) -> list[Si
     if names:
         sign_ups = sign_ups.select_related("person")
 
-    expected = [
-        sign_up for sign_up in sign_ups if sign_up.signed_at <= occasion.ends_at and (sign_up.person_id or sign_up.name)
-    ]
+    signed_up_in_time = [sign_up for sign_up in sign_ups if sign_up.signed_at <= occasion.ends_at]
+    expected = [sign_up for sign_up in signed_up_in_time if sign_up.person_id or sign_up.name]  # not erased
     # A helper's sign-up names the occasion, and one for a seat does not.
     return sorted(expected, key=lambda sign_up: (sign_up.occasion_id is None, sign_up.pk))
 
@@ -93,23 +92,28 @@ def _list_regular_attendees(activity: Activity, occasion: Occasion) -> QuerySet[
 def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[AttendanceRow]:
     """Return an occasion's attendance list, in the same order for paper and screen."""
     rows_by_key: dict[str, AttendanceRow] = {}
-    default_mark = AWAY if occasion.rolled_at else ""
+    is_recorded = occasion.rolled_at is not None  # attendance has been recorded
+    default_mark = AWAY if is_recorded else ""
     for sign_up in list_expected_sign_ups(occasion):
-        mark = EXCUSED if str(occasion.order) in sign_up.excused.split() else default_mark
+        excused_occasions = sign_up.excused.split()
+        mark = EXCUSED if str(occasion.order) in excused_occasions else default_mark
         key = get_attendee_key(sign_up)
-        rows_by_key.setdefault(key, AttendanceRow(key, sign_up.who, sign_up, mark))
+        name = sign_up.who
+        rows_by_key.setdefault(key, AttendanceRow(key, name, who=sign_up, mark=mark))
 
     for person in _list_regular_attendees(activity, occasion):
-        rows_by_key.setdefault(person.uuid.hex, AttendanceRow(person.uuid.hex, person.name, person, default_mark))
+        key = person.uuid.hex
+        rows_by_key.setdefault(key, AttendanceRow(key, person.name, who=person, mark=default_mark))
 
-    if occasion.rolled_at:
+    if is_recorded:
         presences = occasion.presences.exclude(person=None, name="").select_related("person", "sign_up").order_by("pk")
         for presence in presences:
             key = get_attendee_key(presence)
+            name = presence.who
             attendee = presence.person or presence.sign_up or presence.name
-            line = rows_by_key.setdefault(key, AttendanceRow(key, presence.who, attendee))
-            line.mark = THERE
-            line.confirmed = bool(presence.confirmer)
+            row = rows_by_key.setdefault(key, AttendanceRow(key, name, who=attendee))
+            row.mark = THERE
+            row.confirmed = bool(presence.confirmer)
 
     return list(rows_by_key.values())
 
@@ -139,7 +143,8 @@ def list_attended_occasions(activity: Activity | int, person: Person | int | Non
 
     occasions_by_person: dict[int, list[Occasion]] = {}
     for presence in presences.select_related("occasion").order_by("pk"):
-        occasions_by_person.setdefault(presence.person_id or 0, []).append(presence.occasion)
+        person_id = presence.person_id or 0  # never None here; the 0 is for the type checker
+        occasions_by_person.setdefault(person_id, []).append(presence.occasion)
     return {
         person_id: sorted(occasions, key=lambda occasion: occasion.starts_at)
         for person_id, occasions in occasions_by_person.items()

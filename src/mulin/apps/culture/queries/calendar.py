@@ -55,19 +55,39 @@ def _build_community_filter(within: str) -> Q:
 
 def _load_calendar_occasions(condition: Q, limit: int | None = None) -> list[CalendarOccasion]:
     occasions = Occasion.objects.filter(condition, activity__thread__public=True).order_by("starts_at", "pk")
-    columns = ("uuid", "activity__thread__number", "activity__title", "activity__kind", "starts_at", "ends_at")
-    room_columns = ("room__name", "room__name_en")
-    # In the order of the remaining fields of `CalendarOccasion`.
-    other_columns = ("spot", "cancelled", "room__uuid", "activity__parent", "activity")
-    rows = occasions.values_list(*columns, *room_columns, *other_columns)[:limit]
-
-    calendar_occasions = []
-    for uuid, number, title, kind, starts, ends, room_name, room_name_en, *other_values in rows:
-        room = (room_name or "", room_name_en or "")
-        calendar_occasions.append(
-            CalendarOccasion(str(uuid), number, title, kinds.KINDS[kind], starts, ends, room, *other_values)
+    rows = occasions.values_list(
+        "uuid",
+        "activity__thread__number",
+        "activity__title",
+        "activity__kind",
+        "starts_at",
+        "ends_at",
+        "room__name",
+        "room__name_en",
+        "spot",
+        "cancelled",
+        "room__uuid",
+        "activity__parent",
+        "activity",
+        named=True,
+    )
+    return [
+        CalendarOccasion(
+            uid=str(row.uuid),
+            number=row.activity__thread__number,
+            title=row.activity__title,
+            kind=kinds.KINDS[row.activity__kind],
+            starts=row.starts_at,
+            ends=row.ends_at,
+            room=(row.room__name or "", row.room__name_en or ""),
+            spot=row.spot,
+            cancelled=row.cancelled,
+            room_uuid=row.room__uuid,
+            festival_id=row.activity__parent,
+            activity=row.activity,
         )
-    return calendar_occasions
+        for row in rows[:limit]
+    ]
 
 
 def list_occasions_between(

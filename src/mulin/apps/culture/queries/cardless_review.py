@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_lines import SignUpParty
 from mulin.core.people import phone
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lines import match_signups_to_residents
+from mulin.core.people.pasted_lines import LineMatch, match_signups_to_residents
 
 State = SignUp.State
 
@@ -80,6 +80,18 @@ class ResidentMatch(NamedTuple):
     remark: str
 
 
+def _check_match_by_phone(match: LineMatch, typed_phone: str) -> tuple[Person | None, str]:
+    """Return the resident matched by name and address if the telephone matches too, and the remark for the worker."""
+    resident = match.resident
+    if resident and not resident.phone:
+        return None, _("姓名和门牌一致，档案中无电话。")
+    if resident and phone.extract_phone_digits(resident.phone) != typed_phone:
+        return None, _("电话与档案不一致。")
+    if not match.candidates:
+        return resident, match.question or _("未找到对应的居民档案。")
+    return resident, match.question
+
+
 def match_sign_ups_to_residents(sign_ups: Sequence[SignUp], within: str, viewer: Viewer) -> list[ResidentMatch]:
     """Propose matching residents for each sign-up whose identity is not yet verified.
 
@@ -88,27 +100,18 @@ def match_sign_ups_to_residents(sign_ups: Sequence[SignUp], within: str, viewer:
     typed_parties = []
     for sign_up in sign_ups:
         typed_phone = sign_up.person.phone if sign_up.person else ""
-        typed_parties.append(SignUpParty((sign_up.who,), sign_up.door, phone.extract_phone_digits(typed_phone)))
+        phone_digits = phone.extract_phone_digits(typed_phone)
+        typed_parties.append(SignUpParty(words=(sign_up.who,), door=sign_up.door, phone=phone_digits))
     matches = match_signups_to_residents(typed_parties, within, viewer)
 
     proposals = []
     seen_phones = set()
     for sign_up, party, match in zip(sign_ups, typed_parties, matches, strict=True):
-        clear_match = match.resident
-        remark = match.question
         if sign_up.person and sign_up.is_resident:  # merged into a resident's record meanwhile
             proposals.append(ResidentMatch(sign_up, clear=sign_up.person, candidates=(sign_up.person,), remark=""))
             continue
 
-        if clear_match and not clear_match.phone:
-            clear_match = None
-            remark = _("姓名和门牌一致，档案中无电话。")
-        elif clear_match and phone.extract_phone_digits(clear_match.phone) != party.phone:
-            clear_match = None
-            remark = _("电话与档案不一致。")
-        elif not match.candidates:
-            remark = match.question or _("未找到对应的居民档案。")
-
+        clear_match, remark = _check_match_by_phone(match, party.phone)
         if not clear_match and (sign_up.occasion_id, party.phone) in seen_phones:
             remark += _("电话与上方一条报名相同。")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from django.db.models import Count, Exists, Max, OuterRef, Q, QuerySet, Subquery
@@ -28,28 +28,33 @@ def group_sign_ups_into_parties(sign_ups: Iterable[SignUp]) -> list[list[SignUp]
     return list(parties.values())
 
 
+def _find_last_no_show_days(people: QuerySet[Any, Any]) -> dict[int, date]:
+    """Return, for each of these people who won a seat and never came, the day on which the last such activity ended.
+
+    A no-show was never excused and came to none of the dates, although attendance was recorded for all of them.
+    """
+    occasions = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False)
+    presences = Presence.objects.filter(person=OuterRef("person"), occasion__activity=OuterRef("activity"))
+    never_came = ~Exists(presences)
+    all_dates_recorded = ~Exists(occasions.filter(rolled_at=None))
+    somebody_came = Exists(occasions.filter(came__gt=0))
+
+    unexcused_seats = SignUp.objects.filter(person__in=people, occasion=None, state=State.IN, excused="")
+    no_shows = unexcused_seats.filter(never_came, all_dates_recorded, somebody_came)
+    activity_end = Subquery(occasions.order_by("-ends_at").values("ends_at")[:1])
+    last_ends = no_shows.values_list("person").annotate(at=Max(activity_end))
+    return {person_id: to_local_date(at) for person_id, at in last_ends}
+
+
 def count_lost_seat_lotteries(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
     """Count each person's lost seat lotteries since last winning a seat and missing every date unexcused."""
     lost_sign_ups = SignUp.objects.filter(person__in=people, lost=True)
-
-    # A no-show won a seat, was never excused and came to none of the dates, all of which have been rolled.
-    occasions = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False)
-    presences = Presence.objects.filter(person=OuterRef("person"), occasion__activity=OuterRef("activity"))
-    no_shows = SignUp.objects.filter(
-        person__in=lost_sign_ups.values("person"), occasion=None, state=State.IN, excused=""
-    )
-    no_shows = no_shows.filter(
-        ~Exists(presences), ~Exists(occasions.filter(rolled_at=None)), Exists(occasions.filter(came__gt=0))
-    )
-    last_end = Subquery(occasions.order_by("-ends_at").values("ends_at")[:1])
-    last_no_show_on = {
-        person_id: to_local_date(at) for person_id, at in no_shows.values_list("person").annotate(at=Max(last_end))
-    }
+    last_no_show_on = _find_last_no_show_days(lost_sign_ups.values("person"))
 
     losses_by_day = lost_sign_ups.values_list("person", "activity__closed_on").distinct()
     loss_counts = Counter[int]()
-    for person_id, day, times in losses_by_day.annotate(n=Count("activity", distinct=True)):
-        still_counts = person_id not in last_no_show_on or day > last_no_show_on[person_id]
+    for person_id, closed_on, times in losses_by_day.annotate(n=Count("activity", distinct=True)):
+        still_counts = person_id not in last_no_show_on or closed_on > last_no_show_on[person_id]
         loss_counts[person_id] += times if still_counts else 0
 
     return loss_counts

@@ -11,9 +11,10 @@ from django.utils.translation import gettext as _
 from mulin.core.refusals import Refusal, require
 
 MAX_CAPTION_BYTES = 2**20
+# Hours (optional), minutes, seconds and thousandths: 00:01:02,500 in SRT, 01:02.500 in WebVTT.
 _TIME = r"(?:([0-9]{1,2}):)?([0-5]?[0-9]):([0-5][0-9])[,.]([0-9]{1,3})"
-_TIMING_LINE = re.compile(rf"{_TIME}\s*-->\s*{_TIME}(?:\s.*)?")
-_MARKUP = re.compile(r"</?(?:[biuvc]|font)\b[^>]*>|\{\\[^}]*\}")
+_TIMING_LINE = re.compile(rf"{_TIME}\s*-->\s*{_TIME}(?:\s.*)?")  # 00:01.500 --> 00:03.000 align:start
+_MARKUP = re.compile(r"</?(?:[biuvc]|font)\b[^>]*>|\{\\[^}]*\}")  # <i>, </font>, {\an8}
 
 
 def _decode_caption_file(data: bytes) -> str:
@@ -51,7 +52,7 @@ def convert_to_webvtt(data: bytes) -> str:
     require(len(data) <= MAX_CAPTION_BYTES, _("字幕文件不能超过 1 MB。"))
     lines = [line.strip() for line in _decode_caption_file(data).splitlines()]
 
-    cues: list[list[str]] = []
+    cues: list[list[str]] = []  # each is a timing line followed by its lines of text
     inside_cue = False
     for number, line in enumerate(lines, 1):
         if "-->" in line:

@@ -66,7 +66,8 @@ def show_association(request: Request, number: str) -> HttpResponse:
     now = timezone.now()
     accounts = list(association.accounts.order_by("-year"))
     latest_account = accounts[0] if accounts else None
-    account = next((posted for posted in accounts if str(posted.year) == request.GET.get("year")), latest_account)
+    requested_year = request.GET.get("year")
+    account = next((posted for posted in accounts if str(posted.year) == requested_year), latest_account)
 
     upcoming_occasions = Occasion.objects.filter(activity__group=association.group, ends_at__gt=now, cancelled=False)
     money_lines = queries.list_association_money(association).select_related("receipt").order_by("-day", "-pk")

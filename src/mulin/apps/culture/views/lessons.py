@@ -67,8 +67,8 @@ def build_player_context(lesson: Lesson, *, desk: bool = False) -> dict[str, Any
         return reverse("culture:lesson_file", args=[lesson.number, name]) if size else ""
 
     film_url = recording_storage.get_recording_url(lesson.film)
-    if not film_url:
-        film_url = get_direct_file_url("film") if desk else ""
+    if desk and not film_url:
+        film_url = get_direct_file_url("film")
     sound_url = recording_storage.get_recording_url(lesson.sound) or get_direct_file_url("sound")
 
     return {
@@ -99,6 +99,22 @@ def _close_stream_and_release_semaphore(stream: IO[bytes]) -> None:
     _downloads.release()
 
 
+def _serve_whole_recording(name: str, size: int, content_type: str) -> HttpResponse:
+    """Stream a whole file; that occupies a thread until it is sent, so each process sends only one at a time."""
+    if not _downloads.acquire(blocking=False):
+        busy_message = _("当前下载人数较多，请几分钟后再试。")
+        return HttpResponse(busy_message, "text/plain; charset=utf-8", status=503, headers={"Retry-After": "120"})
+
+    try:
+        file = _LimitedDownload(storage.get_storage_backend().open_stream(name))
+    except (OSError, storage.StorageUnavailable):
+        _downloads.release()
+        raise
+
+    headers = {"Accept-Ranges": "bytes", "Content-Length": str(size)}
+    return cast("HttpResponse", FileResponse(file, content_type=content_type, headers=headers))
+
+
 def _serve_recording(request: Request, recording: str, content_type: str) -> HttpResponse:
     size = recording_storage.get_recording_size(recording)
     name = recording_storage.get_recording_storage_name(recording)
@@ -107,19 +123,7 @@ def _serve_recording(request: Request, recording: str, content_type: str) -> Htt
 
     byte_range = parse_range_header(size, request.headers.get("Range", ""))
     if byte_range is None:
-        # A whole file occupies a thread until it is sent, so each process sends only one at a time.
-        if not _downloads.acquire(blocking=False):
-            busy_message = _("当前下载人数较多，请几分钟后再试。")
-            return HttpResponse(busy_message, "text/plain; charset=utf-8", status=503, headers={"Retry-After": "120"})
-
-        try:
-            file = _LimitedDownload(storage.get_storage_backend().open_stream(name))
-        except (OSError, storage.StorageUnavailable):
-            _downloads.release()
-            raise
-
-        headers = {"Accept-Ranges": "bytes", "Content-Length": str(size)}
-        return cast("HttpResponse", FileResponse(file, content_type=content_type, headers=headers))
+        return _serve_whole_recording(name, size, content_type)
 
     if not byte_range:  # an empty range: it starts beyond the end of the file
         return HttpResponse(status=416, headers={"Content-Range": f"bytes */{size}"})
@@ -137,29 +141,32 @@ def _serve_recording(request: Request, recording: str, content_type: str) -> Htt
     return HttpResponse(data, content_type, status=206, headers=range_headers)
 
 
+def _render_large_print_lesson(request: Request, lesson: Lesson, number: str) -> HttpResponse:
+    blocks: list[Heading | Paragraph] = []
+    if lesson.teacher:
+        blocks.append(Paragraph(f"主讲：{lesson.teacher}"))
+    for is_heading, words in lesson.parts:
+        block = Heading(words[:120]) if is_heading else Paragraph(words)
+        blocks.append(block)
+
+    sheet = LargePrint(
+        title=lesson.title,
+        blocks=blocks,
+        community=lesson.place.title,
+        phone=choose_duty_phone(lesson.place, find_subdistrict()),
+        printed=timezone.localdate(),
+        number=number,
+        link=request.build_absolute_uri(reverse("culture:lesson", args=[number])),
+    )
+    return render_pdf_response("large_print", sheet, file=number, place_path=lesson.place.path, discloses=NOBODY)
+
+
 @declare_page_access(everybody=True)
 def download_lesson_file(request: Request, number: str, name: str) -> HttpResponse:
     """Serve a lesson's large-print PDF, captions or audio, and its video only to writers at its place."""
     lesson = get_lesson_or_404(request, number)
     if name == "print":
-        blocks: list[Heading | Paragraph] = []
-        if lesson.teacher:
-            blocks.append(Paragraph(f"主讲：{lesson.teacher}"))
-        for is_heading, words in lesson.parts:
-            block = Heading(words[:120]) if is_heading else Paragraph(words)
-            blocks.append(block)
-
-        sheet = LargePrint(
-            title=lesson.title,
-            blocks=blocks,
-            community=lesson.place.title,
-            phone=choose_duty_phone(lesson.place, find_subdistrict()),
-            printed=timezone.localdate(),
-            number=number,
-            link=request.build_absolute_uri(reverse("culture:lesson", args=[number])),
-        )
-        return render_pdf_response("large_print", sheet, file=number, place_path=lesson.place.path, discloses=NOBODY)
-
+        return _render_large_print_lesson(request, lesson, number)
     if name == "captions" and lesson.captions:
         return HttpResponse(lesson.captions, "text/vtt; charset=utf-8")
 
