@@ -18,6 +18,7 @@ OVER_A_YEAR = 400  # a yearly form is compared with last year's
 
 
 def _list_expired_uploads(now: datetime, days: int) -> QuerySet[Fill]:
+    # A draft, or a completed fill that still has its file's name. `kept_until` is set while a round holds the file.
     holds_data = Q(done_at=None) | ~Q(file_name="")
     cutoff = compute_retention_cutoff(now, days)
     is_over = Q(kept_until=None, made_at__lt=cutoff) | Q(kept_until__lte=to_local_date(cutoff))

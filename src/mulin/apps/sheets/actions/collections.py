@@ -31,18 +31,24 @@ from mulin.core.refusals import require
 
 
 def _require_mergeable_form(fill: Fill, opened: OpenForm) -> None:
+    """Require a blank worksheet that every community can fill; a `sealed` file names people."""
     require(not fill.sealed and not opened.came_filled, _("该文件可能含有居民信息或数据，不能下发。请上传空白表。"))
     require(opened.layout, _("一人一表的表格无法汇总，不能下发。"))
     if opened.setup.mode == RowMode.COUNTS:
-        counter = count_tables.ResidentCounter(opened)
-        grid_slots = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
-        area_keys_by_slot = []
-        for slot in grid_slots:
-            areas = count_tables.list_community_and_grid_conditions(counter.parse_slot_measure(slot))
-            area_keys_by_slot.append({area.key for area in areas})
+        _require_grids_with_community(opened)
 
-        message = _("各社区的网格不同，预填了网格名称的表格无法汇总。请将网格名称留空，由各社区填写。")
-        require(all("community" in area_keys for area_keys in area_keys_by_slot), message)
+
+def _require_grids_with_community(opened: OpenForm) -> None:
+    """Refuse a count table that names a grid (第一网格, 网格1) without saying which community's it is."""
+    counter = count_tables.ResidentCounter(opened)
+    grid_slots = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
+    area_keys_by_slot = []
+    for slot in grid_slots:
+        areas = count_tables.list_community_and_grid_conditions(counter.parse_slot_measure(slot))
+        area_keys_by_slot.append({area.key for area in areas})
+
+    message = _("各社区的网格不同，预填了网格名称的表格无法汇总。请将网格名称留空，由各社区填写。")
+    require(all("community" in area_keys for area_keys in area_keys_by_slot), message)
 
 
 def send_form_to_communities(
@@ -109,8 +115,9 @@ def start_filling_requested_form(*, answer: Answer, by: Viewer, now: datetime) -
     require(collection.closed_at is None, _("街道已结束收表。"))
 
     completed_fills = Fill.objects.filter(collection=collection, place=answer.place, done_at__isnull=False)
-    setups = completed_fills.order_by("-done_at", "-pk").values_list("setup", flat=True)
-    last_setup = next((setup for setup in setups if not FormSetup.from_json(setup).is_submission), None)
+    stored_setups = completed_fills.order_by("-done_at", "-pk").values_list("setup", flat=True)
+    # `is_submission` marks a file that the community completed itself, rather than this blank form.
+    last_setup = next((setup for setup in stored_setups if not FormSetup.from_json(setup).is_submission), None)
 
     return Fill.objects.create(
         form=collection.form,

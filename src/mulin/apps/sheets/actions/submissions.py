@@ -58,14 +58,14 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
         answer = Answer.objects.select_for_update().filter(collection=fill.collection, place=fill.place).first()
         if answer is None or answer.collection.closed_at:
             raise Refusal(_("街道已结束收表。"))
-        if answer.fill_id == fill.pk:
+        if answer.fill_id == fill.pk:  # submitted already
             return
 
         log_form_handover(opened, FillPlan(rows), setup.recipient, setup.purpose)
         mark_form_fill_done(fill, replace(opened, setup=setup, now=now), plan)
         fill.file = b""
         fill.figures = submissions.serialize_figures(rows) if is_counts else ""
-        keeps_own_rows = setup.is_submission and not is_counts
+        keeps_own_rows = setup.is_submission and not is_counts  # the community completed the file itself
         fill.submitted_rows = submissions.encrypt_rows(rows) if keeps_own_rows else b""
         fill.gaps = json.dumps(gaps, ensure_ascii=False)
         fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
@@ -141,17 +141,17 @@ def _write_joined_file(blank: OpenForm, rows: list[PlannedRow]) -> Filled:
 
 def _add_figures(joined_rows: list[PlannedRow], rows: Sequence[PlannedRow]) -> None:
     """Add a community's counts to the merged table; a cell is unknown if any community's value is unknown."""
-    rows_by_number = {row.row: row for row in joined_rows if row.row}
+    # `row.row` is a row's number in the form, or 0 for a new row, which is always appended.
+    joined_by_number = {row.row: row for row in joined_rows if row.row}
     for row in rows:
-        if row.row not in rows_by_number:
+        if row.row in joined_by_number:
+            joined_cells = joined_by_number[row.row].cells
+            for key, value in row.cells.items():
+                joined_cells[key] = _add_values(key, joined_cells[key], value) if key in joined_cells else value
+        else:
             joined_rows.append(row)
             if row.row:  # a table in two halves reports a row twice
-                rows_by_number[row.row] = row
-            continue
-
-        cells = rows_by_number[row.row].cells
-        for key, value in row.cells.items():
-            cells[key] = _add_values(key, cells[key], value) if key in cells else value
+                joined_by_number[row.row] = row
 
 
 def _add_values(heading: str, first: WrittenValue, second: WrittenValue) -> WrittenValue:
@@ -180,6 +180,7 @@ def _load_community_rows(blank: OpenForm, fill: Fill) -> list[PlannedRow]:
 def _continue_household_numbers(
     blank: OpenForm, earlier_rows: Sequence[PlannedRow], rows: list[PlannedRow]
 ) -> list[PlannedRow]:
+    """Raise the household numbers (户序号) of `rows` in place, so that they follow those of the earlier rows."""
     slot = blank.find_column_by_source(HOUSEHOLD_SERIAL)
     if slot is None:
         return rows

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
 from typing import Any
 
 from django import forms
@@ -33,8 +34,27 @@ def _list_undecided_rows(plan: FillPlan) -> dict[int, str]:
     return absent_rows | dict.fromkeys(plan.update.outdated, REMOVE)
 
 
+def _list_rows_needing_answers(
+    row_numbers: Iterable[int], plan: FillPlan, undecided_rows: Collection[int], *, has_asked_columns: bool
+) -> list[int]:
+    """Return the rows that may stay or go, and the planned rows that have several candidates or cells to choose."""
+    matches = {match.row.number: match for match in plan.matches}
+    planned_rows = {line.row for line in plan.lines if line.row}
+
+    def needs_answer(number: int) -> bool:
+        if number in undecided_rows:
+            return True
+        is_ambiguous = number in matches and bool(matches[number].candidates)
+        return number in planned_rows and (has_asked_columns or is_ambiguous)
+
+    return [number for number in row_numbers if needs_answer(number)]
+
+
 class RowsForm(forms.Form):
-    """A form to identify the resident in ambiguous rows and to choose per-row values, one batch at a time."""
+    """A form to identify the resident in ambiguous rows and to choose per-row values, one batch at a time.
+
+    The batch begins at `start`; `next_start` is where the next one begins, or 0 after the last.
+    """
 
     def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, start: int = 0, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -42,30 +62,25 @@ class RowsForm(forms.Form):
         matches = {match.row.number: match for match in plan.matches}
         layout_rows = opened.layout.rows if opened.layout else ()
         rows = {row.number: row for row in layout_rows}
-        labels = {line.row: line.item.label for line in plan.lines if line.row}
+        planned_row_names = {line.row: line.item.label for line in plan.lines if line.row}
         undecided_rows = _list_undecided_rows(plan)
 
-        def needs_answer(number: int) -> bool:
-            if number in undecided_rows:
-                return True
-            is_ambiguous = number in matches and matches[number].candidates
-            return number in labels and bool(asked_slots or is_ambiguous)
-
-        row_numbers = [number for number in rows if needs_answer(number)]
+        row_numbers = _list_rows_needing_answers(rows, plan, undecided_rows, has_asked_columns=bool(asked_slots))
         end = start + ROWS_AT_ONCE
         self.next_start = end if len(row_numbers) > end else 0
 
         for number in row_numbers[start:end]:
             match = matches.get(number)
-            row_name = match.name if match else labels[number]
+            row_name = match.name if match else planned_row_names[number]
             label = _("第 %(row)s 行 %(name)s") % {"row": number, "name": row_name}
             if match and match.candidates:
                 self._add_person_field(match, label)
             if match and number in undecided_rows:
                 self._add_fate_field(match, label, default=undecided_rows[number])
-            if number in labels:
+            if number in planned_row_names:
                 self._add_cell_fields(rows[number], match, label, asked_slots)
 
+        # The answer of the field row_5 is stored under row:5.
         self.initial = {name: opened.answers.get(name.replace("_", ":"), "") for name in self.fields}
 
     def _add_person_field(self, match: RowMatch, label: str) -> None:
@@ -95,7 +110,7 @@ class RowsForm(forms.Form):
             help_text = match.why or _("已有档案")
 
         for slot in asked_slots:
-            if slot.column and slot.column.number in row.open:
+            if slot.column and slot.column.number in row.open:  # the row's empty cells that take a value
                 self.fields[f"cell_{row.number}_{slot.column.number}"] = forms.ChoiceField(
                     label=f"{label}：{slot.label}",
                     help_text=help_text,

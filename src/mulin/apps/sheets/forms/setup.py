@@ -50,11 +50,16 @@ class LayoutForm(forms.Form):
     def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
         layout = opened.layout
         assert layout is not None  # noqa: S101 - offered for sheets only
-        first, last = (max(1, row) for row in layout.head_rows)
-        initial = {"sheet": layout.sheet, "first": first, "last": last, "mode": str(opened.setup.mode)}
+        first, last = (max(1, row) for row in layout.head_rows)  # they default to 0, but rows count from 1
 
         super().__init__(*args, **kwargs)
-        self.initial = {**initial, "examples": ",".join(map(str, layout.example_rows))}
+        self.initial = {
+            "sheet": layout.sheet,
+            "first": first,
+            "last": last,
+            "mode": str(opened.setup.mode),
+            "examples": ",".join(map(str, layout.example_rows)),
+        }
         self.opened = opened
 
         sheets = [layout.sheet] if opened.is_other_sheet else layout.sheets
@@ -87,14 +92,21 @@ class LayoutForm(forms.Form):
         if "sheet" in changed_fields:
             other_sheets = {name: other for name, other in setup.others.items() if name != values["sheet"]}
             setup = replace(
-                setup, sheet=values["sheet"], head_rows=None, example_rows=None, kind="", others=other_sheets
+                setup,
+                sheet=values["sheet"],
+                head_rows=None,
+                example_rows=None,
+                kind="",
+                others=other_sheets,
+                update_rows=False,
+                title="",
             )
-            setup = replace(setup, update_rows=False, title="")
 
         if changed_fields & {"first", "last"}:
             setup = replace(setup, head_rows=(values["first"], values["last"]), example_rows=None)
         if "examples" in changed_fields:
             setup = replace(setup, example_rows=values["examples"])
+        # A layout's kind is "blank" (a list without rows), "rows" (a list with rows) or "counts".
         if "mode" in changed_fields and self.opened.layout and self.opened.layout.kind != "blank":
             kind = "counts" if values["mode"] == RowMode.COUNTS else "rows"
             setup = replace(setup, kind=kind)
@@ -157,24 +169,29 @@ class ColumnsForm(forms.Form):
         return ((self[f"source_{index}"], self[f"text_{index}"]) for index in self.slots)
 
     def clean(self) -> None:
-        """Assign each column its data; typed text fills an empty column but is an error beside resident data."""
+        """Leave in `assignments` what each field of the uploaded form is filled with."""
         self.assignments = dict(self.opened.setup.slots)
         for index, slot in self.slots.items():
-            old_assignment = self.opened.setup.get(slot)
-            name = f"text_{index}"
-            source = self.cleaned_data.get(f"source_{index}", EMPTY)
-            text = collapse_whitespace(self.cleaned_data.get(name, ""))
+            self.assignments[slot.key] = self._clean_assignment(index, slot)
 
-            is_newly_typed = bool(text) and text != old_assignment.text
-            if is_newly_typed and source != TYPED:
-                keeps_source_without_data = source == old_assignment.source and not old_assignment.fact
-                if source != EMPTY and not keeps_source_without_data:
-                    self.add_error(name, _("如需统一填写此列，请在左侧选择“统一填写”。"))
-                source = TYPED
+    def _clean_assignment(self, index: int, slot: Slot) -> SlotAssignment:
+        """Return a column's assignment; typed text fills an empty column but is an error beside resident data."""
+        old_assignment = self.opened.setup.get(slot)
+        text_field = f"text_{index}"
+        source = self.cleaned_data.get(f"source_{index}", EMPTY)
+        text = collapse_whitespace(self.cleaned_data.get(text_field, ""))
 
-            text = self._validate_fixed_text(name, slot, text) if source == TYPED else ""
-            codes = old_assignment.codes if source == old_assignment.source else {}
-            self.assignments[slot.key] = SlotAssignment(source, text, codes)
+        is_newly_typed = bool(text) and text != old_assignment.text
+        if is_newly_typed and source != TYPED:
+            keeps_source_without_data = source == old_assignment.source and not old_assignment.fact
+            text_may_replace_source = source == EMPTY or keeps_source_without_data
+            if not text_may_replace_source:
+                self.add_error(text_field, _("如需统一填写此列，请在左侧选择“统一填写”。"))
+            source = TYPED
+
+        fixed_text = self._validate_fixed_text(text_field, slot, text) if source == TYPED else ""
+        codes = old_assignment.codes if source == old_assignment.source else {}
+        return SlotAssignment(source, fixed_text, codes)
 
     def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
         if has_identity_number(text):
@@ -202,8 +219,9 @@ class CodesForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.opened = opened
         slots = {slot.key: slot for slot in opened.slots}
-        order = {key: index for index, key in enumerate(slots)}
-        sorted_words = sorted((order[key], word, key) for key, word in plan.codes)
+        # `plan.codes` is keyed by a slot's key and a resident's value (the word). Show them by column, then by word.
+        positions = {key: index for index, key in enumerate(slots)}
+        sorted_words = sorted((positions[key], word, key) for key, word in plan.codes)
         self.words = [(key, word) for _position, word, key in sorted_words[: 4 * ROWS_AT_ONCE]]
 
         for key, word in self.words:

@@ -30,7 +30,10 @@ OPEN_FOR = timedelta(days=1)
 
 
 def _read_stored_file(fill: Fill, now: datetime, secret: str) -> bytes:
-    """Return a fill's file, or empty bytes if it has expired or its key is not at hand."""
+    """Return a fill's file, or empty bytes if it has expired or its key is not at hand.
+
+    A file with `kept_until` waits for a round and is under the server's key; a `sealed` one is under the browser's.
+    """
     data = bytes(fill.file)
     if fill.kept_until is not None:
         if to_local_date(now) > fill.kept_until:

@@ -20,13 +20,17 @@ from mulin.core.refusals import require
 def assign_rows_to_sections(
     opened: OpenForm, plan: FillPlan, items: Sequence[RowSubject]
 ) -> list[tuple[int, RowSubject]]:
-    """Pair each row with its section of the list (`Layout.parts`); a resident who fits two appears in both."""
+    """Pair each row with its section of the list (`Layout.parts`); a resident who fits two appears in both.
+
+    The rows that fit no section are left in `plan.unplaced`.
+    """
     parts = opened.layout.parts if opened.layout else ()
     if not parts:
         return [(0, item) for item in items]
 
     counter = count_tables.ResidentCounter(opened)
     measures = trim_overlapping_age_bands([counter.parse_section_label(part.label) for part in parts])
+    # A part has None instead of ids if its label names no condition, or one that the viewer may not use.
     ids_by_part = [counter.find_matching_resident_ids(measure) for measure in measures]
     are_parts_understood = opened.setup.mode == RowMode.PEOPLE and None not in ids_by_part
     require(are_parts_understood, describe_ambiguous_form_sections(opened))

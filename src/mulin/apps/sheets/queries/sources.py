@@ -28,18 +28,23 @@ _AGE_BANDS = (
 )
 
 
+def _list_offered_measures(opened: OpenForm) -> list[Measure]:
+    """Return what can be counted: all people, people by flag, sex or age; all households, households by flag."""
+    flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO]
+    sexes = [Condition("sex", (choice.code,)) for choice in opened.catalogue["sex"].choices]
+    age_bands = [Condition.between("age", youngest, oldest) for youngest, oldest in _AGE_BANDS]
+
+    measures = [Measure()]
+    measures += [Measure((condition,)) for condition in (*flags, *sexes, *age_bands)]
+    measures.append(Measure(households=True))
+    measures += [Measure((condition,), households=True) for condition in flags]
+    return measures
+
+
 def _list_resident_count_choices(opened: OpenForm) -> Choices:
     counter = ResidentCounter(opened)
-    flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO]
-    other_conditions = [Condition("sex", (choice.code,)) for choice in opened.catalogue["sex"].choices]
-    other_conditions += [Condition.between("age", *band) for band in _AGE_BANDS]
-    measures = [Measure()]
-    measures += [Measure((condition,)) for condition in (*flags, *other_conditions)]
-    measures.append(Measure((), households=True))
-    measures += [Measure((condition,), households=True) for condition in flags]
-
     choices = []
-    for measure in measures:
+    for measure in _list_offered_measures(opened):
         query = Selection(measure.conditions).to_query()
         if measure.households:
             query[HOUSEHOLDS] = "1"
@@ -95,7 +100,10 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
 
 
 def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
-    """Return all choices for filling one form field: constants, serial numbers and data fields."""
+    """Return all choices for filling one form field: constants, serial numbers and data fields (`of_facts`).
+
+    A slot is a table's `column`, a count table's `row`, or a `blank` outside any table.
+    """
     choices = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
     if slot.blank and opened.layout:
         return [*choices, (sources.PLACE, _("填报单位名称")), (sources.TODAY, _("填表日期"))]

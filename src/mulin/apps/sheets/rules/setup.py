@@ -48,6 +48,7 @@ OR_NO = "or-no:"  # 否 where no mark is recorded
 IS = "is:"  # followed by a condition on sex or age: whether the resident meets it
 AS_LABELLED = "as-labelled"
 COUNT = "count:"
+# A condition on a place within a source or a query, such as community= or grid%3A.
 _PLACE_CONDITION = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
 _DATE_OR_BATCH_NUMBER = re.compile(
     r"[\d〇○零一二三四五六七八九]{4}年度?|[\d一二三四五六七八九十]+(?:月份?|日)|第?[\d一二三四]+(?:季度|批|期)|[上下]半年|"
@@ -106,7 +107,7 @@ class SlotAssignment:
         """Return the key of the resident data field that fills this form field, or an empty string."""
         if not self.source.startswith((FACT, HEAD, MEMBER, OR_NO, IS)):
             return ""
-        _prefix, key, *_condition = self.source.split(":")
+        _prefix, key, *_condition = self.source.split(":")  # fact:phone, or is:sex:female
         return key
 
 

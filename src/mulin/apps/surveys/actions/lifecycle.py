@@ -153,7 +153,9 @@ def remove_survey_question(*, number: str, question: str, by: Viewer) -> Survey:
         require_editable_questions(survey)
 
         questions = survey_queries.list_survey_questions(survey)
-        save_survey_questions(survey, [other for other in questions if question not in {other.key, other.when}])
+        # `when` is the key of the question on which another one is conditional.
+        remaining_questions = [other for other in questions if question not in {other.key, other.when}]
+        save_survey_questions(survey, remaining_questions)
     return survey
 
 
@@ -171,8 +173,9 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         if not questions:
             raise Refusal(_("暂无题目。"))
 
-        require(survey.frame_counts or not survey.yearly, _("一年一问只调查样本户，请先抽样。"))
-        if not survey.frame_counts and any(question.kind == BUDGET for question in questions):
+        has_sample = bool(survey.frame_counts)  # empty until the sample is drawn
+        require(has_sample or not survey.yearly, _("一年一问只调查样本户，请先抽样。"))
+        if not has_sample and any(question.kind == BUDGET for question in questions):
             raise Refusal(
                 _("问卷含预算分配题，只统计样本户，请先抽样。如需调查所有住户，请在“抽样”中选择“调查全部住户”。")
             )

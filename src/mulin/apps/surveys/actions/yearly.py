@@ -33,6 +33,7 @@ def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
     with write_to_register(by=by, now=now):
         # Lock the sub-district's row, so that two requests cannot both create this year's survey.
         lock_row(Place, pk=place.pk)
+        # `yearly` is the edition of the fixed questions, and 0 for any other survey.
         last_survey = Survey.objects.filter(yearly__gt=0).order_by("pk").last()
         if last_survey is not None:
             is_running = last_survey.state == Survey.State.OPEN and today <= last_survey.closes_on
@@ -46,7 +47,12 @@ def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
 
         opens_on = today + timedelta(days=1)
         plan = lifecycle.SurveyPlan(
-            yearly.TITLE, yearly.PURPOSE, place, opens_on, opens_on + SURVEY_DURATION, counting=CountingUnit.PERSON
+            title=yearly.TITLE,
+            purpose=yearly.PURPOSE,
+            place=place,
+            opens_on=opens_on,
+            closes_on=opens_on + SURVEY_DURATION,
+            counting=CountingUnit.PERSON,
         )
         survey = lifecycle.create_survey(plan=plan, by=by, now=now)
         survey.yearly = yearly.EDITION
