@@ -74,11 +74,12 @@ def _find_suspiciously_rapid_answers(sources_and_times: Sequence[tuple[str, date
 def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
     """Return each sampled household's answers, if any, with its observation for the yearly indicators."""
     # In the same order as in `weight_sample_answers`, so that the two lists can be read by one index.
+    # Only the answers and invitations of the sample have a stratum.
     sample_answers = survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
     entries = list(sample_answers.values_list("by", "place_path", "at", "proxy"))
     sources_and_times = [(worker or path, at) for worker, path, at, _proxy in entries]
     rushed_indices = _find_suspiciously_rapid_answers(sources_and_times)
-    proxy_flags = [proxy for _by, _path, _at, proxy in entries]
+    proxy_flags = [proxy for _worker, _path, _at, proxy in entries]
 
     weighted_answers: list[CountedAnswer] = []
     if entries:
@@ -90,7 +91,7 @@ def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAn
         observation = Observation(
             path=answer.place,
             good=0,  # each indicator replaces it with the answer to its own question
-            noted=proxy_flags[index],
+            noted=proxy_flags[index],  # a worker wrote the answers down
             rushed=index in rushed_indices,
             weight=answer.weight,
             unseen=answer.unseen,

@@ -36,16 +36,18 @@ def _describe_sampling_announced(fact: dict[str, Any]) -> tuple[str, str]:
     return message % {"seed": fact["seed"], "n": count}, ""
 
 
+def _describe_survey_extended(fact: dict[str, Any]) -> tuple[str, str]:
+    new_closing_day = date.fromisoformat(fact["now"])  # `now` is the new value, and `was` the old one
+    return _("截止日期延长至 %(day)s") % {"day": format_short_date(new_closing_day)}, ""
+
+
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "survey_made": lambda _fact: (_("已创建问卷草稿"), ""),
     "survey_announced": _describe_sampling_announced,
     "survey_drawn": _describe_sample_drawn,
     "survey_opened": _describe_survey_opened,
     "survey_corrected": lambda fact: (_("已更正问卷中的错别字"), f"{fact['was']} → {fact['now']}"),
-    "survey_extended": lambda fact: (
-        _("截止日期延长至 %(day)s") % {"day": format_short_date(date.fromisoformat(fact["now"]))},
-        "",
-    ),
+    "survey_extended": _describe_survey_extended,
     "survey_closed": _describe_survey_closed,
     "survey_reopened": lambda _fact: (_("已撤销结束操作，问卷继续回收"), ""),
     "survey_final": lambda _fact: (_("问卷已最终结束，问卷码全部作废"), ""),

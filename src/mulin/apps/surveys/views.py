@@ -79,7 +79,7 @@ def download_results_poster(request: Request, number: str) -> HttpResponse:
 
 
 def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> bool:
-    """Count an attempt and return whether it is over the limit; if so, the form gets an error."""
+    """Count an attempt and return whether it is allowed; if not, the form gets an error."""
     address = rate_limits.get_client_ip(request)
     now = timezone.now()
     if coded:
@@ -94,7 +94,17 @@ def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> b
     if not is_allowed:
         form.add_error(None, _("尝试次数过多，请稍后再试，或拨打值班电话，由我们代您填写。"))
 
-    return not is_allowed
+    return is_allowed
+
+
+def _release_code_rate_limit(request: Request, *, is_sent_again: bool) -> None:
+    """Take back the tries at a code once an answer is accepted, since the limit is meant for wrong codes."""
+    limit_key = f"survey-code:{rate_limits.get_client_ip(request)}"
+    if is_sent_again:
+        # A form sent again is answered without a look at its code, so it takes back only its own try.
+        rate_limits.refund_rate_limit_attempt(limit_key)
+    else:
+        rate_limits.reset_rate_limit(limit_key)
 
 
 def _warn_of_danger_in_answer(request: Request, answer: SurveyAnswer) -> None:
@@ -102,6 +112,19 @@ def _warn_of_danger_in_answer(request: Request, answer: SurveyAnswer) -> None:
     free_words = "\n".join(answer.words.values_list("text", flat=True))
     if warning := describe_unreported_danger(free_words, answer.place_path):
         messages.warning(request, warning)
+
+
+def _redirect_after_answer(request: Request, number: str, answer: SurveyAnswer | None, form_key: str) -> HttpResponse:
+    """Thank the respondent, and lead to the receipt if the answer made a report, otherwise back to the survey."""
+    messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-survey-{number}")
+    voice_number = survey_queries.get_answer_voice_number(answer)
+    if voice_number:
+        remember_receipt_in_session(request, voice_number, key=answers.build_receipt_token(form_key))
+        return redirect("voice:said", number=voice_number)
+
+    if answer:
+        _warn_of_danger_in_answer(request, answer)
+    return redirect("surveys:survey", number=number)
 
 
 @declare_page_access(everybody=True, post=True)
@@ -114,11 +137,9 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
     form = AnswerForm(request.POST or None, survey=survey, questions=questions, coded=coded, communities=communities)
     form.initial["community"] = viewer.home
 
-    if form.is_valid() and not _enforce_rate_limit(request, form, coded=coded):
+    if form.is_valid() and _enforce_rate_limit(request, form, coded=coded):
         values = form.cleaned_data
-        # A form sent again is answered without a look at its code, so it takes back only its own try.
         is_sent_again = idempotency.is_form_token_used(values["key"])
-        release_limit = rate_limits.refund_rate_limit_attempt if is_sent_again else rate_limits.reset_rate_limit
         error_field = "code" if coded else None
         channel = SurveyAnswer.Door.WEB if coded else SurveyAnswer.Door.OPEN
 
@@ -135,17 +156,8 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
                 key=values["key"],
             )
             if coded:
-                release_limit(f"survey-code:{rate_limits.get_client_ip(request)}")
-
-            messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-survey-{number}")
-            voice_number = survey_queries.get_answer_voice_number(answer)
-            if voice_number:
-                remember_receipt_in_session(request, voice_number, key=answers.build_receipt_token(values["key"]))
-                return redirect("voice:said", number=voice_number)
-            if answer:
-                _warn_of_danger_in_answer(request, answer)
-
-            return redirect("surveys:survey", number=number)
+                _release_code_rate_limit(request, is_sent_again=is_sent_again)
+            return _redirect_after_answer(request, number, answer, form_key=values["key"])
 
     context = {"survey": survey, "form": form, "coded": coded}
     return render(request, "surveys/answer.html", context, status=get_form_status_code(request))

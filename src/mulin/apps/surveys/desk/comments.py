@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.desk.record import build_survey_link, get_staff_survey_or_404
-from mulin.apps.surveys.models import SurveyWords
+from mulin.apps.surveys.models import Survey, SurveyWords
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.desk.attention import warn_of_new_danger
@@ -85,29 +85,32 @@ def _filter_comments_by_state(rows: QuerySet[SurveyWords], ticked: list[str]) ->
     return rows.filter(voice="") if "open" in ticked else rows.exclude(voice="")
 
 
+def _serve_comment_conversion(request: Request, survey: Survey, comment: SurveyWords) -> HttpResponse:
+    """Show or submit the form that turns a comment into a voice; URLs call this action `carry`."""
+    subject = ActionSubject(
+        title=TITLE,
+        url=request.path,
+        parent=build_survey_link(survey),
+        facts="surveys/comment.html",
+        context=lambda: {"comment": comment},
+    )
+    action = Action(
+        CONVERT_LABEL,
+        partial(_submit_comment_as_voice, request, comment),
+        CommentConsentForm,
+        note=_("登记后有编号和办理时限，进入待受理诉求；原话不公开。"),
+        success="",
+    )
+    return serve_action(request, subject, action, "carry")
+
+
 @declare_page_access(verb="voice.read", post=True)
 def list_survey_comments(request: Request, number: str) -> HttpResponse:
     """List a survey's comments or turn one into a voice; comments are private, so there is no export."""
     survey = get_staff_survey_or_404(request, number)
     comments = survey_queries.list_readable_comments(request.viewer, survey)
     if get_requested_action(request, default_post="carry") == "carry":
-        comment = _get_comment_or_404(request, comments)
-        subject = ActionSubject(
-            title=TITLE,
-            url=request.path,
-            parent=build_survey_link(survey),
-            facts="surveys/comment.html",
-            context=lambda: {"comment": comment},
-        )
-        note = _("登记后有编号和办理时限，进入待受理诉求；原话不公开。")
-        action = Action(
-            CONVERT_LABEL,
-            partial(_submit_comment_as_voice, request, comment),
-            CommentConsentForm,
-            note=note,
-            success="",
-        )
-        return serve_action(request, subject, action, "carry")
+        return _serve_comment_conversion(request, survey, _get_comment_or_404(request, comments))
 
     listing = Listing(
         title=TITLE,

@@ -69,6 +69,24 @@ def _report_saved_answer(request: Request, number: str, answer: SurveyAnswer | N
         warn_of_new_danger(request, voice_number)
 
 
+def _record_typed_answer(request: Request, number: str, stack: uuid.UUID, form: AnswerForm) -> SurveyAnswer | None:
+    values = form.cleaned_data
+    channel = values["door"]
+    return answers.record_survey_answer(
+        number=number,
+        code=values["code"],
+        filled=form.to_filled_form(),
+        door=channel,
+        by=request.viewer,
+        now=timezone.now(),
+        # A paper form was filled in by the respondent; at the counter or by phone a worker does it for them.
+        proxy=channel != "paper",
+        instead=values.get("instead", False),
+        stack=stack,
+        key=values["key"],
+    )
+
+
 @declare_page_access(verb="voice.record", post=True)
 def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
@@ -76,7 +94,7 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
     survey = get_staff_survey_or_404(request, number)
     stack_answers = survey_queries.list_paper_batch_answers(viewer, survey, stack)
     last_answer = stack_answers.first()
-    initial = {"door": last_answer.door if last_answer else "paper"}
+    initial = {"door": last_answer.door if last_answer else "paper"}  # an answer's `door` is its channel
     form = AnswerForm(
         request.POST or None,
         survey=survey,
@@ -87,22 +105,8 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
 
     if request.method == "POST":
         if form.is_valid():
-            values = form.cleaned_data
             with refusal_as_form_error(form, "code") as attempt:
-                answer = answers.record_survey_answer(
-                    number=number,
-                    code=values["code"],
-                    filled=form.to_filled_form(),
-                    door=values["door"],
-                    by=viewer,
-                    now=timezone.now(),
-                    # A paper form was filled in by the respondent; at the counter or by phone a worker does it
-                    # for them.
-                    proxy=values["door"] != "paper",
-                    instead=values.get("instead", False),
-                    stack=stack,
-                    key=values["key"],
-                )
+                answer = _record_typed_answer(request, number, stack, form)
                 _report_saved_answer(request, number, answer)
                 return redirect(request.path)
 

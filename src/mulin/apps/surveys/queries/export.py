@@ -6,7 +6,7 @@ could be identified, and any cell that the page suppresses could be counted from
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries.surveys import list_survey_questions
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
-from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, ONE, RANK, SCALE, TEXT, format_condition_options
+from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, ONE, RANK, SCALE, TEXT, Question, format_condition_options
 
 CSV_HEADERS = ("part", "question", "by", "group", "answered", "option", "chose", "permille", "low", "high")
 HIDDEN = ""
@@ -25,6 +25,7 @@ def build_results_csv_rows(survey: Survey) -> Iterator[list[str]]:
     yield list(CSV_HEADERS)
     results = survey.published_results
     for part, results_key in (("sample", "questions"), ("others", "others")):
+        # `apart` counts the answers from outside the sample; it is negative if they are too few to show.
         if part == "others" and results["apart"] <= 0:
             continue
         for question_result in results.get(results_key, []):
@@ -48,11 +49,28 @@ def _build_question_csv_rows(tabulated: dict[str, Any]) -> Iterator[list[Any]]:
             interval = [row.get("low", ""), row.get("high", "")]
             yield ["", "", tabulated["n"], row["label"], row["count"], row["permille"], *interval]
 
-    for by, cross_table in sorted(tabulated.get("by", {}).items()):
-        for column, (group, answer_count) in enumerate(zip(cross_table["groups"], cross_table["n"], strict=True)):
-            for label, cells in zip(cross_table["labels"], cross_table["cells"], strict=True):
-                share = HIDDEN if cells[column] < 0 else cells[column]
-                yield [by, group, answer_count, label, "", share, "", ""]
+    for grouping, cross_table in sorted(tabulated.get("by", {}).items()):
+        yield from _build_cross_table_csv_rows(grouping, cross_table)
+
+
+def _build_cross_table_csv_rows(grouping: str, cross_table: dict[str, Any]) -> Iterator[list[Any]]:
+    """Yield a row for each group and option; the table's `cells` have a row per option and a column per group."""
+    groups = zip(cross_table["groups"], cross_table["n"], strict=True)
+    for column, (group, answer_count) in enumerate(groups):
+        for option, shares in zip(cross_table["labels"], cross_table["cells"], strict=True):
+            share = HIDDEN if shares[column] < 0 else shares[column]
+            yield [grouping, group, answer_count, option, "", share, "", ""]
+
+
+def _describe_question_condition(question: Question, question_by_key: Mapping[str, Question]) -> str:
+    """Describe when a question is asked: if the one named by `when` was answered with an option in `among`."""
+    if not question.when:
+        return ""
+
+    options_text = format_condition_options(question_by_key[question.when], question.among)
+    if not options_text:
+        return ""
+    return _("%(question)s 选%(among)s时作答") % {"question": question.when, "among": options_text}
 
 
 def format_results_codebook(survey: Survey) -> str:
@@ -85,8 +103,7 @@ def format_results_codebook(survey: Survey) -> str:
 
     question_by_key = {question.key: question for question in list_survey_questions(survey)}
     for question in question_by_key.values():
-        among = format_condition_options(question_by_key[question.when], question.among) if question.when else ""
-        condition = _("%(question)s 选%(among)s时作答") % {"question": question.when, "among": among} if among else ""
+        condition = _describe_question_condition(question, question_by_key)
         lines.append(f"## {question.key} {question.label}")
         measure = question.span if question.kind == SCALE else question.unit
         lines.append(" · ".join(filter(None, [kinds[question.kind], measure, condition])))

@@ -68,7 +68,7 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
                     what="help", was=old_person, right=new_person, path=row.place_path, by=by, now=now
                 )
 
-        row.from_card = row.from_card and recipient is not None
+        row.from_card = row.from_card and recipient is not None  # only a recipient can pay with saved hours
         row.helper = helper
         row.served = recipient
         row.save()
@@ -81,6 +81,7 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
 
 
 def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -> None:
+    """Reverse a session's hours and put it back to "given", recorded by the actor. The caller saves the row."""
     require(help_session.state in RECORDED, _("该记录目前不能更正。"))
     require_uninvolved_worker(by, help_session.helper, help_session.served)
     if help_session.objected_at is not None:
@@ -103,9 +104,8 @@ def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -
 def may_answer_objection(help_session: Help, by: Viewer) -> bool:
     """Return whether the actor may settle an objection: neither a party nor one who vouched for the record."""
     parties = {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
-    return not is_viewer_among_participants(
-        by, parties | {help_session.recorder, help_session.confirmer, help_session.approver}
-    )
+    vouchers = {help_session.recorder, help_session.confirmer, help_session.approver}
+    return not is_viewer_among_participants(by, parties | vouchers)
 
 
 def require_impartial_worker(help_session: Help, by: Viewer) -> None:
@@ -116,39 +116,41 @@ def require_impartial_worker(help_session: Help, by: Viewer) -> None:
 def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
     if help_session.state in {State.CREDITED, State.HELD}:
-        require(
-            not is_viewer_among_participants(by, {help_session.approver}), _("该记录由您审核，请交由其他同事更正。")
-        )
-        timestamp = ledger_store.to_ledger_timestamp(now)
-        actor_id = get_actor_ledger_id(by)
-        if help_session.state == State.HELD:
-            command = Command(
-                f"{help_session.key}:no",
-                "void",
-                settles=help_session.key,
-                at=timestamp,
-                made_by=help_session.approver,
-                approved_by=actor_id,
-            )
-        else:
-            # A held credit was posted by its review, under another key.
-            was_held = bool(help_session.why)
-            credit_key = f"{help_session.key}:yes" if was_held else help_session.key
-            command = Command(
-                f"{help_session.key}:back",
-                "reversal",
-                reverses=credit_key,
-                at=timestamp,
-                made_by=help_session.approver,
-                approved_by=actor_id,
-                reason="correction",
-            )
-
-        post_ledger_commands([command], now=now)
+        is_approver = is_viewer_among_participants(by, {help_session.approver})
+        require(not is_approver, _("该记录由您审核，请交由其他同事更正。"))
+        post_ledger_commands([_build_undo_command(help_session, by, now)], now=now)
 
     if help_session.minutes:  # the old key is used up, even if the review voided the credit, so start a new one
-        help_session.turn = help_session.turn + 1
+        help_session.turn = help_session.turn + 1  # `turn` is part of the ledger key
         help_session.minutes = 0
+
+
+def _build_undo_command(help_session: Help, by: Viewer, now: datetime) -> Command:
+    """Return the ledger command that voids a credit still held for review, or reverses a posted one."""
+    timestamp = ledger_store.to_ledger_timestamp(now)
+    actor_id = get_actor_ledger_id(by)
+    if help_session.state == State.HELD:
+        return Command(
+            key=f"{help_session.key}:no",
+            kind="void",
+            settles=help_session.key,
+            at=timestamp,
+            made_by=help_session.approver,
+            approved_by=actor_id,
+        )
+
+    # A credit that was once held (`why` keeps the reason) was posted by its review, under another key.
+    was_held = bool(help_session.why)
+    credit_key = f"{help_session.key}:yes" if was_held else help_session.key
+    return Command(
+        key=f"{help_session.key}:back",
+        kind="reversal",
+        reverses=credit_key,
+        at=timestamp,
+        made_by=help_session.approver,
+        approved_by=actor_id,
+        reason="correction",
+    )
 
 
 def on_visit_moved(event: VisitMoved) -> None:

@@ -83,17 +83,8 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
             row.why = row.answer
             row.decided_at = now
             _renew_help_request(row, now)
-        elif row.state == State.GIVEN:
-            row.state = State.CONFIRMED
-            row.confirmer = get_actor_ledger_id(by)
-            row.from_card = False
-        elif row.from_card:
-            if row.state in {State.CREDITED, State.HELD}:
-                reverse_help_credit(row, by, now)
-                row.state = State.CONFIRMED
-                row.approver = ""
-                row.why = ""
-            row.from_card = False
+        else:
+            _uphold_disputed_help(row, by, now)
 
         row.save()
         notices.withdraw_pending_notices(row, now)
@@ -104,15 +95,32 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
     return row
 
 
+def _uphold_disputed_help(help_session: Help, by: Viewer, now: datetime) -> None:
+    """Let disputed help count, but not from the recipient's saved hours (`from_card`). The caller saves the row."""
+    if help_session.state == State.GIVEN:
+        help_session.state = State.CONFIRMED
+        help_session.confirmer = get_actor_ledger_id(by)
+    elif help_session.from_card and help_session.state in {State.CREDITED, State.HELD}:
+        # The hours were already taken from the card: give them back, and have the help approved again.
+        reverse_help_credit(help_session, by, now)
+        help_session.state = State.CONFIRMED
+        help_session.approver = ""
+        help_session.why = ""
+
+    help_session.from_card = False
+
+
 def _renew_help_request(help_session: Help, now: datetime) -> None:
-    if help_session.requested and help_session.served is not None and help_session.served.left_on is None:
-        copied_fields = {
-            name: getattr(help_session, name)
-            for name in ("service", "served", "words", "from_card", "redeemed", "risky")
-        }
-        Help.objects.create(
-            state=State.ASKED, place_path=help_session.served.place_path, asked_at=now, requested=True, **copied_fields
-        )
+    """Ask again for help that the recipient had requested, if they still live here."""
+    recipient = help_session.served if help_session.requested else None
+    if recipient is None or recipient.left_on is not None:
+        return
+
+    copied_names = ("service", "served", "words", "from_card", "redeemed", "risky")
+    copied_fields = {name: getattr(help_session, name) for name in copied_names}
+    Help.objects.create(
+        state=State.ASKED, place_path=recipient.place_path, asked_at=now, requested=True, **copied_fields
+    )
 
 
 def on_visit_denied(event: VisitDenied) -> None:

@@ -95,14 +95,14 @@ def record_past_help(*, past: PastHelp, by: Viewer, now: datetime, key: str = ""
 
 def on_service_recorded(event: events.ServiceRecorded) -> None:
     """Keep the hours of a day of service in step with its write-up; hours that were approved are corrected apart."""
-    helpers = set(Person.objects.filter(uuid__in=event.helpers))
+    helpers_to_record = set(Person.objects.filter(uuid__in=event.helpers))
     helps = Help.objects.filter(occasion=event.occasion, helper__isnull=False).exclude(state=State.DROPPED)
 
     for help_session in helps.select_for_update(of=("self",)).select_related("helper").order_by("pk"):
         has_same_times = help_session.planned_from == event.began and help_session.planned_until == event.ended
-        is_unchanged = help_session.helper in helpers and has_same_times
+        is_unchanged = help_session.helper in helpers_to_record and has_same_times
         if is_unchanged or help_session.state == State.REFUSED:
-            helpers.discard(cast("Person", help_session.helper))
+            helpers_to_record.discard(cast("Person", help_session.helper))
             continue
 
         message = _("%(name)s的时长已审核入账。请先在爱心储蓄卡中更正，再修改本记录。")
@@ -110,10 +110,10 @@ def on_service_recorded(event: events.ServiceRecorded) -> None:
         Help.objects.filter(pk=help_session.pk).update(state=State.DROPPED, decided_at=event.at)
 
     # Those who are left are new, or their times have changed.
-    if helpers:
+    if helpers_to_record:
         past = PastHelp(
             service=Service.ACTIVITY,
-            helpers=sorted(helpers, key=attrgetter("pk")),
+            helpers=sorted(helpers_to_record, key=attrgetter("pk")),
             began=event.began,
             ended=event.ended,
             place_path=event.place_path,
