@@ -34,12 +34,21 @@ def classify_visitor(request: HttpRequest) -> str:
         viewer = getattr(request, "found_viewer", None)  # set only once the lazy viewer has been loaded
     if viewer is None:
         return ""
+    return _classify_viewer(viewer)
 
-    kinds = {"staff": viewer.grants, "unit": viewer.groups, "resident": viewer.person, "login": viewer.ref}
-    for name, applies in kinds.items():
-        if applies:
-            return name
-    return "slip" if viewer.slips else "passer-by"
+
+def _classify_viewer(viewer: Viewer) -> str:
+    if viewer.grants:
+        return "staff"
+    if viewer.groups:
+        return "unit"
+    if viewer.person:
+        return "resident"
+    if viewer.ref:
+        return "login"
+    if viewer.slips:  # anonymous, but has entered a receipt's secret
+        return "slip"
+    return "passer-by"
 
 
 class RequestLogMiddleware:

@@ -59,7 +59,7 @@ def _get_database_location(url: SplitResult) -> tuple[str, str, str]:
 
 
 def switch_to_owner_role() -> str:
-    """Connect as the tables' owner, if one is set for this same database; return the application's role.
+    """Connect as the tables' owner, if one is set for this same database; return the application's role, else "".
 
     An operator who restores into another database sets only DATABASE_URL, and the owner's URL must not
     lead back to the old database.

@@ -34,13 +34,13 @@ def run_import_holidays_command(args: argparse.Namespace) -> int:
 
         stored_days = {stored_day.day: stored_day for stored_day in calendar.list_calendar_days(year)}
         new_days = []
-        local_days = []  # staff have set these differently
+        days_set_by_staff = []  # staff have set these differently, and their choice stays
         for day in days:
             stored_day = stored_days.get(day.day)
-            if stored_day and stored_day.works == day.works:
+            if stored_day and stored_day.works == day.works:  # `works` is true of a working day
                 continue
             if stored_day and stored_day.set_by != SYSTEM.ref:
-                local_days.append(day)
+                days_set_by_staff.append(day)
             else:
                 new_days.append(day)
 
@@ -56,5 +56,5 @@ def run_import_holidays_command(args: argparse.Namespace) -> int:
         f"{year} 年：放假 {len(days) - working_count} 天，调休上班 {working_count} 天，"
         f"其中新增 {len(new_days)} 天。{status_text}。\n"
     )
-    sys.stdout.writelines(f"{day.day} 本地另有安排，未修改。\n" for day in local_days)
+    sys.stdout.writelines(f"{day.day} 本地另有安排，未修改。\n" for day in days_set_by_staff)
     return 0

@@ -41,10 +41,18 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
     prepare()
     from mulin.core.imports.workbooks import find_community_by_worksheet_name
 
-    if args.sheet:
-        place = None if args.community else find_community_by_worksheet_name(args.sheet)
-        community = place.code if place else args.community
-        return run(_build_sheet_args(args, args.sheet, community))
+    if not args.sheet:
+        return _import_all_sheets(run, args)
+
+    # For one named sheet, `--community` wins over the sheet's name.
+    place = None if args.community else find_community_by_worksheet_name(args.sheet)
+    community = place.code if place else args.community
+    return run(_build_sheet_args(args, args.sheet, community))
+
+
+def _import_all_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
+    """Import each sheet for the community it is named after, else for `--community`; return the worst exit status."""
+    from mulin.core.imports.workbooks import find_community_by_worksheet_name  # Django is set up by now
 
     try:
         names = list_importable_sheets(args.file.read_bytes(), most_bytes=ALL_BYTES)
@@ -74,8 +82,8 @@ def _build_sheet_args(args: argparse.Namespace, name: str, community: str) -> ar
     if not args.all_sheets:
         return sheet_args
 
-    for option in ("errors", "rejects"):
+    safe_name = re.sub(r'[\\/:*?"<>|\x00-\x1f]', "_", name)  # the characters that a file name cannot hold
+    for option in ("errors", "rejects"):  # the options that name an output file; a command need not have both
         if path := getattr(args, option, None):
-            safe_name = re.sub(r'[\\/:*?"<>|\x00-\x1f]', "_", name)
             setattr(sheet_args, option, path.with_stem(f"{path.stem}-{safe_name}"))
     return sheet_args

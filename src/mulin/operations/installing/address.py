@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import unicodedata
 from dataclasses import dataclass
-from ipaddress import ip_address
+from ipaddress import IPv4Address, IPv6Address, ip_address
 from urllib.parse import urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
@@ -40,17 +40,10 @@ def parse_site_address(typed: str) -> SiteAddress:
     except (ValueError, ImproperlyConfigured) as error:
         raise _build_address_error(typed) from error
 
-    try:
-        ip = ip_address(host.strip("[]"))
-    except ValueError:
-        ip = None
-
-    if ip:
-        is_mistyped = ip.is_unspecified
-    else:
-        is_broken_ip = host.replace(".", "").isdecimal()
-        is_mistyped = is_broken_ip or host.startswith(("*", "."))
-    if is_mistyped or port == 0 or parts.scheme not in {"", "http", "https"} or "@" in text:
+    ip = _parse_ip_address(host)
+    has_known_scheme = parts.scheme in {"", "http", "https"}
+    has_user_name = "@" in text
+    if _is_host_mistyped(host, ip) or port == 0 or not has_known_scheme or has_user_name:
         raise _build_address_error(typed)
 
     is_local = address_parsing.is_private_host(host)
@@ -62,14 +55,32 @@ def parse_site_address(typed: str) -> SiteAddress:
             origin=f"https://{host}{port_suffix}", bind=f"127.0.0.1:{backend_port}", private=is_local or ip is not None
         )
 
-    if ip:
-        listen_host = host
-    elif host == "localhost":
-        listen_host = "127.0.0.1"
-    else:
-        listen_host = "0.0.0.0"  # noqa: S104 - a name of the network
     port = port or PORT
-    return SiteAddress(origin=f"http://{host}:{port}", bind=f"{listen_host}:{port}", private=is_local)
+    return SiteAddress(origin=f"http://{host}:{port}", bind=f"{_choose_listen_host(host, ip)}:{port}", private=is_local)
+
+
+def _parse_ip_address(host: str) -> IPv4Address | IPv6Address | None:
+    """Return the host as an IP address, or None if it is a name."""
+    try:
+        return ip_address(host.strip("[]"))
+    except ValueError:
+        return None
+
+
+def _is_host_mistyped(host: str, ip: IPv4Address | IPv6Address | None) -> bool:
+    """Return whether nobody could open the host: 0.0.0.0, a broken IP address such as 192.168.1, or a wildcard."""
+    if ip:
+        return ip.is_unspecified
+    is_broken_ip = host.replace(".", "").isdecimal()
+    return is_broken_ip or host.startswith(("*", "."))
+
+
+def _choose_listen_host(host: str, ip: IPv4Address | IPv6Address | None) -> str:
+    if ip:
+        return host
+    if host == "localhost":
+        return "127.0.0.1"
+    return "0.0.0.0"  # noqa: S104 - a name of the network
 
 
 def _build_address_error(typed: str) -> NotReady:

@@ -95,6 +95,7 @@ def _reset_admin(username: str, key: str) -> tuple[Login, str]:
         names = _("、").join(administrators.values_list("username", flat=True))
         raise Refusal(_("管理员登录名：%(names)s。") % {"names": names})
 
+    # The street's name and code are needed only on an empty installation.
     _name, password = create_admin.create_or_reset_admin(
         name=login.display_name, username=login.username, street_name="", code="", now=now
     )

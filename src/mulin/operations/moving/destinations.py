@@ -70,7 +70,8 @@ def build_move_destination(url: str, schema: str) -> MoveDestination:
 
 
 def _copy_and_verify(entry: dict[str, Any], progress: MoveProgress) -> list[copying.CopiedTable]:
-    current_table = ""
+    """Copy all tables into the database of a settings entry, and compare them with the source."""
+    current_table = ""  # kept up to date by `report_progress`, so that an error can name the table
 
     def report_progress(name: str, done: int, size: int) -> None:
         nonlocal current_table
@@ -104,8 +105,8 @@ class PostgresDestination:
 
         self.schema = schemas.validate_schema_name(schema or schemas.get_configured_schema(entry))
         self.url = replace_url_schema(url, self.schema)
-        self.half = f"{self.schema}{TEMPORARY_SUFFIX}"  # the temporary schema
-        self.working_url = replace_url_schema(url, self.half)
+        self.temporary_schema = f"{self.schema}{TEMPORARY_SUFFIX}"
+        self.working_url = replace_url_schema(url, self.temporary_schema)
         self.entry = build_database_entry(self.working_url, settings.HOME)
 
     @contextmanager
@@ -128,8 +129,8 @@ class PostgresDestination:
         with self._open_target_cursor() as cursor:
             if schemas.schema_exists(cursor, self.schema) and not schemas.is_schema_empty(cursor, self.schema):
                 raise NotMoved(f"schema {self.schema} 不为空，不会覆盖。 The target schema is not empty.")
-            cursor.execute(f'DROP SCHEMA IF EXISTS "{self.half}" CASCADE')
-            cursor.execute(f'CREATE SCHEMA "{self.half}"')
+            cursor.execute(f'DROP SCHEMA IF EXISTS "{self.temporary_schema}" CASCADE')
+            cursor.execute(f'CREATE SCHEMA "{self.temporary_schema}"')
 
     def fill(self, progress: MoveProgress) -> list[copying.CopiedTable]:
         """Copy all tables into the temporary schema and verify them."""
@@ -138,12 +139,12 @@ class PostgresDestination:
     def finish(self) -> None:
         """Move the copied data into the final schema in one transaction."""
         with self._open_target_cursor() as cursor:
-            schemas.move_schema_contents(cursor, source=self.half, target=self.schema)
+            schemas.move_schema_contents(cursor, source=self.temporary_schema, target=self.schema)
 
     def forget(self) -> None:
         """Drop the temporary schema."""
         with self._open_target_cursor() as cursor:
-            cursor.execute(f'DROP SCHEMA IF EXISTS "{self.half}" CASCADE')
+            cursor.execute(f'DROP SCHEMA IF EXISTS "{self.temporary_schema}" CASCADE')
 
 
 class SqliteDestination:
@@ -155,37 +156,38 @@ class SqliteDestination:
                 "SQLite 的地址要以 mulin.sqlite3 结尾。 The address of an SQLite target ends in mulin.sqlite3."
             )
         self.path = path
-        self.work = path.parent / ".moving"
+        self.working_folder = path.parent / ".moving"
+        self.working_path = self.working_folder / path.name
         self.url = f"sqlite:///{path}"
-        self.working_url = f"sqlite:///{self.work / path.name}"
+        self.working_url = f"sqlite:///{self.working_path}"
 
     def prepare(self) -> None:
         """Create an empty working folder, refusing if the database file already exists."""
         if self.path.exists():
             raise NotMoved(f"{self.path} 已存在，不会覆盖。 The target exists.")
         self.forget()
-        self.work.mkdir(mode=0o700, parents=True)
+        self.working_folder.mkdir(mode=0o700, parents=True)
 
     def fill(self, progress: MoveProgress) -> list[copying.CopiedTable]:
         """Copy and verify all tables, then consolidate the database into a single file."""
-        sqlite_entry = build_database_entry(url="", home=settings.HOME)
-        entry = {**sqlite_entry, "NAME": self.work / self.path.name}
+        sqlite_entry = build_database_entry(url="", home=settings.HOME)  # without a URL, the settings for SQLite
+        entry = {**sqlite_entry, "NAME": self.working_path}
         tables = _copy_and_verify(entry, progress)
-        vacuum.checkpoint_wal_file(self.work / self.path.name)
+        vacuum.checkpoint_wal_file(self.working_path)
         return tables
 
     def finish(self) -> None:
         """Move the database file from the working folder to its final path."""
-        vacuum.checkpoint_wal_file(self.work / self.path.name)
-        replace_path(self.work / self.path.name, self.path)
+        vacuum.checkpoint_wal_file(self.working_path)
+        replace_path(self.working_path, self.path)
         self.forget()
 
     def forget(self) -> None:
         """Delete the working folder."""
-        if self.work.is_dir():
-            for file in self.work.iterdir():
+        if self.working_folder.is_dir():
+            for file in self.working_folder.iterdir():
                 file.unlink()
-            self.work.rmdir()
+            self.working_folder.rmdir()
 
 
 @contextmanager
@@ -203,21 +205,29 @@ def freeze_source_database() -> Iterator[Callable[[], bool]]:
             "原数据库尚未升级，请先运行 mulin migrate。 The source is not up to date: run mulin migrate first."
         )
 
-    if connection.vendor == "sqlite":
-        connection.ensure_connection()
-        # SQLite's data_version changes when another connection commits, so a connection of its own watches it.
-        with closing(sqlite3.connect(str(connection.settings_dict["NAME"]), timeout=20)) as watcher:
-            initial_version = watcher.execute("PRAGMA data_version").fetchone()
-            connection.connection.execute("BEGIN DEFERRED")
-            try:
-                # A deferred transaction takes its snapshot at the first read.
-                connection.connection.execute("SELECT 1 FROM django_migrations LIMIT 1").fetchall()
-                yield lambda: bool(watcher.execute("PRAGMA data_version").fetchone() == initial_version)
-            finally:
-                connection.connection.execute("ROLLBACK")
+    freeze = _freeze_sqlite_database if connection.vendor == "sqlite" else _freeze_postgres_database
+    with freeze() as is_source_unchanged:
+        yield is_source_unchanged
 
-        return
 
+@contextmanager
+def _freeze_sqlite_database() -> Iterator[Callable[[], bool]]:
+    """Read from one snapshot; writers are not kept out, so the yielded function checks for them."""
+    connection.ensure_connection()
+    # SQLite's data_version changes when another connection commits, so a connection of its own watches it.
+    with closing(sqlite3.connect(str(connection.settings_dict["NAME"]), timeout=20)) as watcher:
+        initial_version = watcher.execute("PRAGMA data_version").fetchone()
+        connection.connection.execute("BEGIN DEFERRED")
+        try:
+            # A deferred transaction takes its snapshot at the first read.
+            connection.connection.execute("SELECT 1 FROM django_migrations LIMIT 1").fetchall()
+            yield lambda: bool(watcher.execute("PRAGMA data_version").fetchone() == initial_version)
+        finally:
+            connection.connection.execute("ROLLBACK")
+
+
+@contextmanager
+def _freeze_postgres_database() -> Iterator[Callable[[], bool]]:
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET LOCAL lock_timeout = '5s'")
         tables = ", ".join(f'"{model._meta.db_table}"' for model in copying.list_models_to_copy())

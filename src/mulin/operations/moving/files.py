@@ -10,7 +10,7 @@ from mulin.core.storage.copying import copy_files
 from mulin.core.storage.filesystem import DurableFileSystemStorage
 from mulin.operations.moving import destinations
 from mulin.operations.moving.target import MoveProgress, NotMoved
-from mulin.operations.server_reports import FOLDER
+from mulin.operations.server_reports import FOLDER as SERVER_REPORTS_FOLDER
 from mulin.operations.serving import peer_checks
 
 ATTACHMENT = re.compile(r"[0-9a-f]{2}/[0-9a-f]{32}\..*")  # the path under which an attachment is stored
@@ -44,12 +44,10 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
 
     with destinations.freeze_source_database() as is_source_unchanged:
         attachment_paths = set(Attachment.objects.values_list("path", flat=True))
+        # The servers' reports belong to the running servers, and are not moved.
+        stored_names = [file.name for file in source.list_files() if not file.name.startswith(SERVER_REPORTS_FOLDER)]
         # A photo without a row was erased since an earlier run, and must not come back.
-        names = [
-            file.name
-            for file in source.list_files()
-            if not file.name.startswith(FOLDER) and not _is_erased_attachment(file.name, attachment_paths)
-        ]
+        names = [name for name in stored_names if not _is_erased_attachment(name, attachment_paths)]
         copy_files(names, source, target, progress)
         if not is_source_unchanged():
             raise still_running_error

@@ -105,7 +105,10 @@ def run_one_process(bind: str, on_ready: Callable[[], None]) -> None:
 
 
 def run_serve_command(args: argparse.Namespace) -> int:
-    """Wait for the database and disk, then keep a web server and a worker running until told to stop."""
+    """Wait for the database and disk, then keep a web server and a worker running until told to stop.
+
+    The supervisor starts this command again for its web child, with its own process id in `--web-of`.
+    """
     args.bind = args.bind or os.environ.get("MULIN_BIND") or DEFAULT_BIND
     _require_valid_port(args.bind)
     workers = args.workers or sizes.get_web_process_count()
@@ -128,9 +131,14 @@ def run_serve_command(args: argparse.Namespace) -> int:
         run_one_process(args.bind, lambda: announce_ready(args.bind))
         return 0
 
+    return _become_supervisor(args.bind, workers)
+
+
+def _become_supervisor(bind: str, workers: int) -> int:
+    """Replace this process with a supervisor of the web server and the worker; this never returns."""
     mulin_command = [sys.executable, "-m", "mulin"]
     pid = str(os.getpid())
-    web_command = [*mulin_command, "serve", "--bind", args.bind, "--workers", str(workers), "--web-of", pid]
+    web_command = [*mulin_command, "serve", "--bind", bind, "--workers", str(workers), "--web-of", pid]
     work_command = [*mulin_command, "work", "--of", pid]
     children = json.dumps([web_command, work_command])
     # the same process goes on without Django, whose memory it does not need for watching two children
@@ -139,8 +147,9 @@ def run_serve_command(args: argparse.Namespace) -> int:
 
 def run_work_command(args: argparse.Namespace) -> int:
     """Run the background worker until told to stop."""
-    if args.of:
-        operating_system.exit_with_parent(args.of)
+    supervisor_pid = args.of  # 0 if the worker was started on its own
+    if supervisor_pid:
+        operating_system.exit_with_parent(supervisor_pid)
     startup.wait_until_ready(static=False)
     from mulin.core.db import shared_cache
     from mulin.operations.serving import worker
@@ -150,8 +159,8 @@ def run_work_command(args: argparse.Namespace) -> int:
     presence = WorkerPresence()
     if conflict := presence.join_servers():
         sys.stderr.write(f"{conflict}\n")
-        is_supervised = bool(args.of)
-        return supervisor.STOP_ALL if is_supervised else 2
+        return supervisor.STOP_ALL if supervisor_pid else 2
+
     stop = worker.install_stop_handlers()
     worker.run_worker_loop(stop, presence)
     return 0

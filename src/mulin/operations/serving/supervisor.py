@@ -29,10 +29,10 @@ class SupervisedProcess:
 
     command: Sequence[str]
     process: subprocess.Popen[bytes] | None = None
-    began: float = 0
-    pause: float = 0
-    due: float = 0
-    refused: bool = False
+    began: float = 0  # when it was last started, by the monotonic clock
+    pause: float = 0  # the seconds of waiting after its last death; 0 if it has not died yet
+    due: float = 0  # when it is to be started again
+    refused: bool = False  # it ended with `STOP_ALL`
 
     def poll_or_start(self, now: float) -> None:
         """Check whether the process has died, or start it if its restart is due."""

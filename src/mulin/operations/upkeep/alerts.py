@@ -96,16 +96,16 @@ class AlertSender:
     """A sender of operator alerts that remembers which ones this worker has sent today."""
 
     def __init__(self) -> None:
-        self.minutes = 0
+        self.minutes_awake = 0
         self.last_call: datetime | None = None
-        self.sent_on: dict[tuple[str, str], date] = {}
+        self.sent_on: dict[tuple[str, str], date] = {}  # (address, problem) -> the day it was last sent
 
     def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
         """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
         has_slept = self.last_call is not None and now - self.last_call > SLEEP_GAP
         self.last_call = now
-        self.minutes = 1 if has_slept else self.minutes + 1
-        is_check_due = self.minutes % CHECK_INTERVAL_MINUTES == 0
+        self.minutes_awake = 1 if has_slept else self.minutes_awake + 1
+        is_check_due = self.minutes_awake % CHECK_INTERVAL_MINUTES == 0
         if not is_check_due or not _list_destinations():
             return
 
@@ -115,17 +115,22 @@ class AlertSender:
 
         problems = [_("服务器时间突然快了一天以上，请校准。")] if clock_jumped else list_grave_problems(now)
         today = to_local_date(now)
-        for (gateway, to, prefix), problem in product(_list_destinations(), problems):
-            if self.sent_on.get((to, problem)) == today:
-                continue
+        for destination, problem in product(_list_destinations(), problems):
+            self._send_once_a_day(destination, problem, today)
 
-            text = f"{prefix}{problem}"
-            key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:_ALERT_KEY_LENGTH]
-            try:
-                if not _was_alert_sent(key):
-                    gateway.send(to=to, text=text, key=key)
-                    _mark_alert_sent(key)
-            except Exception:  # whatever one gateway raises, the other recipients are still told
-                log.exception("an alert was not sent")
-            else:
-                self.sent_on[to, problem] = today
+    def _send_once_a_day(self, destination: _Destination, problem: str, today: date) -> None:
+        """Send an alert unless this worker or another server has sent it today."""
+        gateway, to, prefix = destination
+        if self.sent_on.get((to, problem)) == today:
+            return
+
+        text = f"{prefix}{problem}"
+        key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:_ALERT_KEY_LENGTH]
+        try:
+            if not _was_alert_sent(key):
+                gateway.send(to=to, text=text, key=key)
+                _mark_alert_sent(key)
+        except Exception:  # whatever one gateway raises, the other recipients are still told
+            log.exception("an alert was not sent")
+        else:
+            self.sent_on[to, problem] = today

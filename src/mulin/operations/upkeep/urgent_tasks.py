@@ -21,18 +21,23 @@ _TASK_HASH_LENGTH = 40
 
 def _list_urgent_tasks(top_path: str, now: datetime) -> list[tasks.Task]:
     """List everybody's urgent tasks; a failed night is sent as an alarm, which waits for the morning."""
-    everybody = Viewer(ref=SYSTEM.ref, name=SYSTEM.name, grants=tuple(Grant(verb, top_path) for verb in PERMISSIONS))
-    names = [kind.name for kind in tasks.list_task_types() if kind.urgent and kind.name != FAILED_NIGHT]
-    return [task for name in names for task in tasks.list_open_tasks(everybody, now=now, only=name)]
+    all_grants = tuple(Grant(verb, top_path) for verb in PERMISSIONS)
+    all_seeing_viewer = Viewer(ref=SYSTEM.ref, name=SYSTEM.name, grants=all_grants)
+    type_names = [kind.name for kind in tasks.list_task_types() if kind.urgent and kind.name != FAILED_NIGHT]
+    return [task for name in type_names for task in tasks.list_open_tasks(all_seeing_viewer, now=now, only=name)]
 
 
 def _build_sent_key(task: tasks.Task) -> str:
+    """Return the key under which an announced task is remembered, in the table of used form tokens."""
     task_hash = hashlib.sha256(f"{task.kind.name} {task.key} {task.due}".encode()).hexdigest()
     return f"robot:{task_hash[:_TASK_HASH_LENGTH]}"
 
 
 def announce_new_urgent_tasks(now: datetime) -> None:
-    """Send one text about the urgent tasks that the group has not heard of, by day and night; raise OSError."""
+    """Send one text about the urgent tasks that the group has not heard of, by day and night.
+
+    If sending raises OSError, the tasks are not marked as announced, so the next call tries again.
+    """
     robot = find_group_robot()
     if robot is None:
         return
