@@ -101,7 +101,7 @@ def _build_workbook(blocks: Sequence[Block]) -> bytes:
     sheet.title = "表1"
     width = tables[0].width
     last_row = 0
-    pending_lines: list[str] = []
+    pending_lines: list[str] = []  # the text since the last table; it is written above the next one, on its sheet
 
     for block in blocks:
         if isinstance(block, str):

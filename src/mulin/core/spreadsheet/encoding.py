@@ -61,7 +61,7 @@ def _detect_utf16_without_bom(data: bytes) -> str:
     odd_bytes = start[1::2]
     for encoding, low_bytes, high_bytes in (("utf-16-le", even_bytes, odd_bytes), ("utf-16-be", odd_bytes, even_bytes)):
         separator_count = sum(
-            byte in _SEPARATOR_BYTES and not high_byte for byte, high_byte in zip(low_bytes, high_bytes, strict=False)
+            byte in _SEPARATOR_BYTES and high_byte == 0 for byte, high_byte in zip(low_bytes, high_bytes, strict=False)
         )
         # A NUL beside a separator may stand in any text, so such pairs must outnumber the misplaced separators.
         misplaced_count = sum(byte in _SEPARATOR_BYTES for byte in high_bytes)

@@ -47,13 +47,10 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
         if data.startswith((_OLD_EXCEL, _BARE_EXCEL)):
             return _open_legacy_workbook(data)
 
-        has_utf16_mark = data.startswith((b"\xff\xfe", b"\xfe\xff"))
-        encoding = "utf-16" if has_utf16_mark else "latin-1"
-        start = data[:3000].decode(encoding, "replace")
-        start = start.removeprefix("ï»¿")  # the mark of UTF-8
-        if markup.is_excel_2003_xml(start):
+        opening_text = _decode_opening_text(data)
+        if markup.is_excel_2003_xml(opening_text):
             return markup.open_excel_2003_xml(data)
-        if markup.is_html_document(start):
+        if markup.is_html_document(opening_text):
             return markup.open_html_tables(data)
     except BadTable:
         raise
@@ -61,6 +58,13 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
         raise BadTable(get_damaged_file_message()) from error
 
     return [SheetSource("", hidden=False, grid=partial(text.parse_csv_grid, decode_unknown_encoding(data)))]
+
+
+def _decode_opening_text(data: bytes) -> str:
+    """Decode the start of a file well enough to recognise XML or HTML tags in it."""
+    has_utf16_mark = data.startswith((b"\xff\xfe", b"\xfe\xff"))
+    encoding = "utf-16" if has_utf16_mark else "latin-1"
+    return data[:3000].decode(encoding, "replace").removeprefix("ï»¿")  # the mark of UTF-8, read as Latin-1
 
 
 def get_damaged_file_message() -> str:

@@ -12,10 +12,11 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 # (3), 3, 3栏, (7)=(5)-(6), and -3, which is what a spreadsheet makes of a typed (3)
 _COLUMN_NUMBER = re.compile(r"[(\[-]?(\d{1,3})[)\]]?栏?(?:=[\d()+\-*/×÷]{1,60})?")
-_COLUMN_LABEL = re.compile(r"\(?[甲乙丙丁戊]\)?|[栏列][次号]|序号|[-—/]+")
+_COLUMN_LABEL = re.compile(r"\(?[甲乙丙丁戊]\)?|[栏列][次号]|序号|[-—/]+")  # in place of a number: (甲), 栏次, a dash
+# A hint on filling in: 必填, (选填项), 请选择…
 _INSTRUCTION = re.compile(r"\(?(?:[必选]填|非必填|可不填)项?\b.*|\(?(?:请|下拉)(?:填写|选择|输入).*", re.DOTALL)
-_NUMBER_HEAD = re.compile(r".{0,4}[序编]号|序|行[号次]|序列号|排序|no|id|#|")
-_ROW_NUMBER = re.compile(r"[A-Za-z-]{0,6}\d{1,5}(?:\.0|[.、])?")
+_NUMBER_HEAD = re.compile(r".{0,4}[序编]号|序|行[号次]|序列号|排序|no|id|#|")  # also matches an empty heading
+_ROW_NUMBER = re.compile(r"[A-Za-z-]{0,6}\d{1,5}(?:\.0|[.、])?")  # 12, 12.0, 12、 or GH-012
 _PLACE_HEAD = re.compile(r"(?:所[属在])?(?:省|市|区县?|县|街道|乡镇|镇街?|社区|村居?|行政村|小区|网格)(?:名称)?")
 _EMPTY_FORMULA_RESULT = re.compile(r"0(?:\.0+)?|[-—/]+|#[A-Z/0!?]+")  # what the formulas of an empty row show
 
@@ -56,23 +57,23 @@ class UnfilledRowDetector:
         names = {column: cell.text for line in heads for column, cell in enumerate(line.cells) if cell.text}
         names.setdefault(0, "")  # the first column may number the rows without having a heading
         keys = {column: normalize_heading(name) for column, name in names.items()}
-        self._numbers = {column for column, key in keys.items() if _NUMBER_HEAD.fullmatch(key)}
-        self._places = {column for column, key in keys.items() if _PLACE_HEAD.fullmatch(key)}
+        self._number_columns = {column for column, key in keys.items() if _NUMBER_HEAD.fullmatch(key)}
+        self._place_columns = {column for column, key in keys.items() if _PLACE_HEAD.fullmatch(key)}
 
     def is_place_column(self, column: int) -> bool:
         """Return whether a column names the sub-district or community, which forms come prefilled with."""
-        return column in self._places
+        return column in self._place_columns
 
     def is_unfilled_row(self, line: SheetRow, filled: Sequence[int], last_entry: SheetRow | None) -> bool:
         """Return whether a row, whose non-empty columns are `filled`, is a numbered but unfilled row."""
         first_column, *other_columns = filled
-        if first_column not in self._numbers or not _ROW_NUMBER.fullmatch(line.cells[first_column].text):
+        if first_column not in self._number_columns or not _ROW_NUMBER.fullmatch(line.cells[first_column].text):
             return False
 
         texts_above = {column: cell.text for column, cell in enumerate(last_entry.cells)} if last_entry else {}
         for column in other_columns:
             text = line.cells[column].text
-            is_copied_place = column in self._places and text == texts_above.get(column)
+            is_copied_place = column in self._place_columns and text == texts_above.get(column)
             if not _EMPTY_FORMULA_RESULT.fullmatch(text) and not is_copied_place:
                 return False
         return True

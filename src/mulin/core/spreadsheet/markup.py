@@ -58,20 +58,20 @@ def _read_html_grid(root: Any, max_rows: int) -> RawGrid:
     for row_number, row in enumerate(rows, start=1):
         line: dict[int, SheetCell] = {}
         column = 0
-        for column_element in row.iterchildren("td", "th"):
+        for cell_element in row.iterchildren("td", "th"):
             while covered_until_row.get(column, 0) >= row_number:
                 column += 1
 
-            row_span = _read_span_attribute(column_element, "rowspan")
-            column_span = _read_span_attribute(column_element, "colspan")
+            row_span = _read_span_attribute(cell_element, "rowspan")
+            column_span = _read_span_attribute(cell_element, "colspan")
             if row_span > 1 or column_span > 1:
                 last_row = row_number + row_span - 1
                 last_column = column + column_span - 1
                 grid.merged.append(MergedArea(row_number, column, last_row, last_column))
                 covered_until_row.update(dict.fromkeys(range(column, last_column + 1), last_row))
 
-            line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(column_element))
-            hidden_surplus[column] += 1 if _is_html_element_hidden(column_element) else -1
+            line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(cell_element))
+            hidden_surplus[column] += 1 if _is_html_element_hidden(cell_element) else -1
             column += column_span
 
         _append_grid_row(grid, row_number, line, hidden=_is_html_element_hidden(row))
@@ -79,15 +79,19 @@ def _read_html_grid(root: Any, max_rows: int) -> RawGrid:
             break
 
     grid.hidden_columns = {column for column, surplus in hidden_surplus.items() if surplus > 0}
+    _record_hidden_html_columns(grid, root)
+    return grid
 
+
+def _record_hidden_html_columns(grid: RawGrid, root: Any) -> None:
+    """Record the columns that a <col> element hides."""
     for table in root.iter("table"):
         column = 0
         for column_element in table.xpath("col|colgroup/col"):
+            span = _read_span_attribute(column_element, "span")
             if _is_html_element_hidden(column_element):
-                grid.hide_columns(column, _read_span_attribute(column_element, "span"))
-            column += _read_span_attribute(column_element, "span")
-
-    return grid
+                grid.hide_columns(column, span)
+            column += span
 
 
 def _is_html_element_hidden(element: Any) -> bool:
@@ -123,7 +127,7 @@ def _append_grid_row(grid: RawGrid, row_number: int, line: dict[int, SheetCell],
     if not filled_columns:
         return
     if max(filled_columns) >= MAX_COLUMNS:
-        grid.far = grid.far or row_number
+        grid.far = grid.far or row_number  # the first row that is too wide
 
     width = min(max(filled_columns) + 1, MAX_COLUMNS)
     grid.lines.append(SheetRow(row_number, tuple(line.get(column, cells.EMPTY) for column in range(width))))
@@ -151,34 +155,38 @@ def _build_xml_sheet_reader(sheet: Any) -> Any:
     return lambda max_rows: _read_xml_grid(sheet, max_rows)
 
 
-def _read_xml_grid(sheet: Any, max_rows: int) -> RawGrid:
-    grid = RawGrid()
-    column = 0  # counted from 1, as in the file; the grid counts from 0
+def _record_hidden_xml_columns(grid: RawGrid, sheet: Any) -> None:
+    column_number = 0  # counted from 1, as in the file; the grid counts from 0
     for column_element in sheet.iter(f"{_OFFICE}Column"):
-        column = int(column_element.get(f"{_OFFICE}Index") or column + 1)
+        column_number = int(column_element.get(f"{_OFFICE}Index") or column_number + 1)
         extra_columns = int(column_element.get(f"{_OFFICE}Span", 0))
         if column_element.get(f"{_OFFICE}Hidden") == "1":
-            grid.hide_columns(column - 1, extra_columns + 1)
-        column += extra_columns
+            grid.hide_columns(column_number - 1, extra_columns + 1)
+        column_number += extra_columns
+
+
+def _read_xml_grid(sheet: Any, max_rows: int) -> RawGrid:
+    grid = RawGrid()
+    _record_hidden_xml_columns(grid, sheet)
 
     row_number = 0
     for row in sheet.iter(f"{_OFFICE}Row"):
         row_number = int(row.get(f"{_OFFICE}Index") or row_number + 1)  # no Index unless rows were skipped
         line: dict[int, SheetCell] = {}
-        column = 0
+        column_number = 0  # counted from 1, as in the file
         for cell in row.iterchildren(f"{_OFFICE}Cell"):
-            column = int(cell.get(f"{_OFFICE}Index") or column + 1)
+            column_number = int(cell.get(f"{_OFFICE}Index") or column_number + 1)
+            column = column_number - 1  # the grid counts from 0
             merged_across = int(cell.get(f"{_OFFICE}MergeAcross", 0))
             merged_down = int(cell.get(f"{_OFFICE}MergeDown", 0))
             if merged_across or merged_down:
-                grid.merged.append(
-                    MergedArea(row_number, column - 1, row_number + merged_down, column - 1 + merged_across)
-                )
-            if (value_element := cell.find(f"{_OFFICE}Data")) is not None:
-                line[column - 1] = _build_xml_cell(
-                    "".join(value_element.itertext()), value_element.get(f"{_OFFICE}Type", "String")
-                )
-            column += merged_across
+                grid.merged.append(MergedArea(row_number, column, row_number + merged_down, column + merged_across))
+
+            value_element = cell.find(f"{_OFFICE}Data")
+            if value_element is not None:
+                text = "".join(value_element.itertext())
+                line[column] = _build_xml_cell(text, value_element.get(f"{_OFFICE}Type", "String"))
+            column_number += merged_across
 
         _append_grid_row(grid, row_number, line, hidden=row.get(f"{_OFFICE}Hidden") == "1")
         if len(grid.lines) >= max_rows:

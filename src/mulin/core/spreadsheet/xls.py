@@ -54,8 +54,8 @@ def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, max_rows: int) -> R
         while row and row[-1] is cells.EMPTY:
             row.pop()
 
-        if any(sheet.row_values(index, MAX_COLUMNS)):
-            grid.far = grid.far or index + 1
+        if any(sheet.row_values(index, start_colx=MAX_COLUMNS)):
+            grid.far = grid.far or index + 1  # the first row that is too wide
         if not row:
             continue
         if len(grid.lines) >= max_rows:
@@ -70,7 +70,8 @@ def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, max_rows: int) -> R
 
 def _read_xls_cell(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, column: int) -> SheetCell:
     cell = _convert_xls_value(book, sheet, row, column)
-    font = book.font_list[book.xf_list[sheet.cell_xf_index(row, column)].font_index]
+    style = book.xf_list[sheet.cell_xf_index(row, column)]
+    font = book.font_list[style.font_index]
     return cells.flag_struck_through(cell) if font.struck_out else cell
 
 

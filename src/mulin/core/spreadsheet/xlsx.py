@@ -33,21 +33,21 @@ class XlsxReader:
 
     def __init__(self, data: bytes, most_unpacked: int) -> None:
         self._zip = zipfile.ZipFile(io.BytesIO(data))
-        self._names = {name.replace("\\", "/").lower(): name for name in self._zip.namelist()}
+        self._member_names = {name.replace("\\", "/").lower(): name for name in self._zip.namelist()}
         picture_folders = ("xl/media/", "xl\\media\\")
         # A small file may unpack to a huge size, so the declared sizes are checked before anything is read.
         members = [member for member in self._zip.infolist() if not member.filename.startswith(picture_folders)]
         if sum(member.file_size for member in members) > most_unpacked:
             raise BadTable(_("该 Excel 文件解压后过大，请另存一份只含名单的文件后重新上传。"))
 
-        self._epoch: datetime = WINDOWS_EPOCH
-        self._texts: list[SheetCell] | None = None
-        self._formats: list[str] = []
-        self._struck: set[str] = set()  # numbers of styles, as cells name them
-        self._seen: dict[str, SheetCell] = {}
+        self._epoch: datetime = WINDOWS_EPOCH  # `list_worksheets` reads the workbook's own
+        self._shared_strings: list[SheetCell] | None = None
+        self._formats: list[str] = []  # the number format of each style
+        self._struck_styles: set[str] = set()  # the numbers of the struck-through styles, as cells name them
+        self._text_cell_cache: dict[str, SheetCell] = {}
 
     def _open_zip_member(self, name: str) -> Any:
-        return self._zip.open(self._names[name.lower()])
+        return self._zip.open(self._member_names[name.lower()])
 
     def _stream_elements(self, name: str, *tags: str) -> Iterator[Any]:
         """Yield the matching elements of an XML member one at a time, freeing each before the next."""
@@ -82,47 +82,48 @@ class XlsxReader:
         return sources
 
     def _load_shared_strings(self) -> list[SheetCell]:
-        if self._texts is None:
-            has_shared_strings = "xl/sharedstrings.xml" in self._names
+        if self._shared_strings is None:
+            has_shared_strings = "xl/sharedstrings.xml" in self._member_names
             elements = self._stream_elements("xl/sharedStrings.xml", "si") if has_shared_strings else ()
-            self._texts = [cells.build_text_cell(_extract_rich_text(element)) for element in elements]
-        return self._texts
+            self._shared_strings = [cells.build_text_cell(_extract_rich_text(element)) for element in elements]
+        return self._shared_strings
 
-    def _load_number_formats(self) -> list[str]:
-        if not self._formats and "xl/styles.xml" in self._names:
-            own_formats: dict[int, str] = {}
-            struck_font_ids: set[str] = set()
-            for element in self._stream_elements("xl/styles.xml", "numFmts", "fonts", "cellXfs"):
-                if element.tag.endswith("numFmts"):
-                    own_formats = {
-                        int(number_format.get("numFmtId")): number_format.get("formatCode", "")
-                        for number_format in element
-                    }
-                elif element.tag.endswith("fonts"):
-                    struck_font_ids = {str(number) for number, font in enumerate(element) if _is_struck_through(font)}
-                else:
-                    self._struck = {
-                        str(number) for number, style in enumerate(element) if style.get("fontId") in struck_font_ids
-                    }
-                    format_ids = [int(style.get("numFmtId", "0")) for style in element]
-                    self._formats = [
-                        cells.resolve_number_format(format_id, own_formats.get(format_id, ""))
-                        for format_id in format_ids
-                    ]
+    def _load_styles(self) -> None:
+        """Fill `_formats` and `_struck_styles` from the workbook's styles, unless that is done."""
+        if self._formats or "xl/styles.xml" not in self._member_names:
+            return
 
-        return self._formats
+        own_formats: dict[int, str] = {}
+        struck_font_ids: set[str] = set()
+        for element in self._stream_elements("xl/styles.xml", "numFmts", "fonts", "cellXfs"):
+            if element.tag.endswith("numFmts"):
+                own_formats = {
+                    int(number_format.get("numFmtId")): number_format.get("formatCode", "") for number_format in element
+                }
+            elif element.tag.endswith("fonts"):
+                struck_font_ids = {str(number) for number, font in enumerate(element) if _is_struck_through(font)}
+            else:  # cellXfs: the styles, each of which names a font and a number format from above
+                self._struck_styles = {
+                    str(number) for number, style in enumerate(element) if style.get("fontId") in struck_font_ids
+                }
+                format_ids = [int(style.get("numFmtId", "0")) for style in element]
+                self._formats = [
+                    cells.resolve_number_format(format_id, own_formats.get(format_id, "")) for format_id in format_ids
+                ]
 
     def _read_sheet_grid(self, path: str, max_rows: int) -> RawGrid:
         grid = RawGrid()
         row_number = 0
         texts = self._load_shared_strings()
-        formats = self._load_number_formats()
+        self._load_styles()
+        formats = self._formats
 
         for element in self._stream_elements(path, "row", "mergeCell", "col"):
             if not element.tag.endswith("row"):
                 _record_sheet_layout(grid, element)
                 continue
 
+            # "r" is a row's number or a cell's reference, such as B7; without it, each follows the one before.
             row_number = int(element.get("r") or row_number + 1)
             row: list[SheetCell] = []
             column = -1
@@ -132,13 +133,13 @@ class XlsxReader:
                 if sheet_cell is cells.EMPTY:
                     continue
                 if column >= MAX_COLUMNS:
-                    grid.far = grid.far or row_number
+                    grid.far = grid.far or row_number  # the first row that is too wide
                     break
 
                 while len(row) < column:
                     row.append(cells.EMPTY)
 
-                is_struck = self._struck and cell.get("s") in self._struck
+                is_struck = self._struck_styles and cell.get("s") in self._struck_styles  # "s" is its style
                 row.append(cells.flag_struck_through(sheet_cell) if is_struck else sheet_cell)
 
             if row:
@@ -174,12 +175,12 @@ class XlsxReader:
         if kind == "d":
             return cells.build_date_cell(datetime.fromisoformat(value))
 
-        cell = self._seen.get(value)
+        cell = self._text_cell_cache.get(value)
         if cell is None:
             text = unescape(value) if "_x" in value else value  # _x000D_ stands for a control character
             cell = cells.build_text_cell(text)
-            if len(self._seen) < _CELL_CACHE_SIZE:
-                self._seen[value] = cell
+            if len(self._text_cell_cache) < _CELL_CACHE_SIZE:
+                self._text_cell_cache[value] = cell
 
         return cell
 
@@ -205,7 +206,7 @@ def _read_value_and_formula(cell: Any) -> tuple[str | None, str | None]:
         tag = child.tag
         if tag.endswith("}v"):
             value = child.text
-        elif tag.endswith("}is"):
+        elif tag.endswith("}is"):  # an inline string
             value = _extract_rich_text(child)
         elif tag.endswith("}f"):
             formula = child.text or ""
@@ -227,6 +228,7 @@ _COLUMN_INDEX_CACHE: dict[str, int] = {}
 
 
 def _parse_column_index(ref: str) -> int:
+    """Return the column of a cell reference, counted from 0: "B7" gives 1."""
     letters = ref.rstrip("0123456789")
     if letters not in _COLUMN_INDEX_CACHE:
         column = 0
@@ -240,6 +242,7 @@ def _parse_column_index(ref: str) -> int:
 
 
 def _parse_merged_range(ref: str) -> MergedArea:
+    """Parse a range such as "A1:C2", or a single cell."""
     first, _colon, last = ref.partition(":")
     last = last or first
     top, bottom = (int(corner.lstrip("ABCDEFGHIJKLMNOPQRSTUVWXYZ")) for corner in (first, last))

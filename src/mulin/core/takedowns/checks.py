@@ -14,8 +14,8 @@ from mulin.core.takedowns.models import KIND, Takedown
 from mulin.core.takedowns.rewriting import compute_sha256
 
 
-def _verify_takedowns() -> Iterator[int | Finding]:
-    """Compare every mask and every take-down in force with the entries that record them."""
+def _replay_takedown_entries() -> tuple[dict[str, str], dict[int, str]]:
+    """Return what the register records: each mask's digest by entry number, and each take-down's ground in force."""
     recorded_masks: dict[str, str] = {}
     recorded_grounds: dict[int, str] = {}
     entries = Entry.objects.filter(thread__kind=KIND, verb__in=(TAKEN_DOWN, RESTORED)).order_by("seq")
@@ -26,6 +26,12 @@ def _verify_takedowns() -> Iterator[int | Finding]:
             recorded_grounds[facts["takedown"]] = facts["ground"]
         else:
             recorded_grounds.pop(facts["takedown"], None)
+    return recorded_masks, recorded_grounds
+
+
+def _verify_takedowns() -> Iterator[int | Finding]:
+    """Compare every mask and every take-down in force with the entries that record them."""
+    recorded_masks, recorded_grounds = _replay_takedown_entries()
 
     for mask in EntryMask.objects.select_related("entry__thread").iterator():
         entry = mask.entry
@@ -34,9 +40,9 @@ def _verify_takedowns() -> Iterator[int | Finding]:
             yield Finding(entry.thread.number, f"第 {entry.seq} 条显示的内容与隐去记录不一致")
         elif not differs_only_in_text(json.loads(entry.payload), json.loads(mask.payload)):
             yield Finding(entry.thread.number, f"第 {entry.seq} 条被隐去的不只是文字")
-        yield 1
+        yield 1  # progress: one mask is checked
 
-    for seq, digest in recorded_masks.items():
+    for seq, digest in recorded_masks.items():  # those left have no stored mask
         if digest:  # an empty digest records that the mask was removed
             yield Finding(f"#{seq}", f"第 {seq} 条隐去的文字重新显示，但没有恢复记录")
 

@@ -12,6 +12,7 @@ FEWEST_OTHER_SIGNS = 2  # that hidden words must have beside their dates and cou
 _FIGURES = r"(?<![\d.])\d{1,7}(?:[.,]\d+)*"
 _NUMERALS = r"[〇零一二两三四五六七八九十百千万半]+"
 _NUMBER = rf"(?:{_FIGURES}|{_NUMERALS})"
+# Such as 2026-11-03, 11月3日前, 9:30, 300元, 三个工作日内 or 星期五
 _DATE_OR_COUNT = re.compile(
     # A day of the last century is somebody's birthday, not a deadline.
     r"(?P<birthday>19\d\d\s*[年./-]\s*\d\d?\s*[月./-](?:\s*\d\d?[日号]?)?)"

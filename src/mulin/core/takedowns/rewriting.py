@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from datetime import datetime
+from typing import Any
 
 from django.db.models import Model
 from django.utils.translation import gettext as _
@@ -83,6 +84,16 @@ def _reindex_rows(rows: Collection[Model]) -> None:
         search.refresh_search_index(kind.name, sorted({row.pk for row in rows}))
 
 
+def _save_columns(threads: Collection[Thread], changes: list[tuple[StoredText, Any]]) -> dict[str, str]:
+    """Save the columns' new values; return each digest that this changed, old to new."""
+    columns = [column for column, _value in changes]
+    old_digests = _list_digests(threads, columns)
+    for column, value in changes:
+        _save_column(column, value)
+    new_digests = _list_digests(threads, columns)
+    return {old: new for old, new in zip(old_digests, new_digests, strict=True) if old != new}
+
+
 def rewrite_thread_texts(
     threads: Collection[Thread], stored: ThreadTexts, get_rewrite: Callable[[int], Rewrite], *, now: datetime
 ) -> RewriteResult:
@@ -95,11 +106,7 @@ def rewrite_thread_texts(
     changed_columns = [column for column, _value in changes]
 
     # A digest of the old text would no longer match its row, and would let a guess at the hidden words be tested.
-    old_digests = _list_digests(threads, changed_columns)
-    for column, value in changes:
-        _save_column(column, value)
-    new_digests = _list_digests(threads, changed_columns)
-    digests: Mapping[str, str] = {old: new for old, new in zip(old_digests, new_digests, strict=True) if old != new}
+    digests = _save_columns(threads, changes)
 
     result = RewriteResult(
         thread_ids={column.thread_id for column in changed_columns},

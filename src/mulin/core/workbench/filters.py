@@ -203,7 +203,10 @@ class FilterForm(forms.Form):
         return values
 
     def filter_rows(self, rows: Rows, but: Filter | None = None) -> Rows:
-        """Apply the filters; invalid input gives no rows, so that nobody mistakes all rows for the result."""
+        """Apply all filters except `but`.
+
+        Invalid input gives no rows, so that nobody mistakes all rows for the result.
+        """
         if not self.is_valid():
             return rows.none() if isinstance(rows, QuerySet) else []
         for list_filter, _fields in self.filters:
