@@ -51,10 +51,10 @@ def _list_contact_history(person: Person, viewer: Viewer, limit: int) -> Iterato
     for record in records:
         url = reverse("people:undo_call", args=[record.uuid]) if record.source == CALL_SOURCE else ""
         yield HistoryItem(
-            record.at,
-            record.get_channel_display(),
-            record.get_finding_display(),
-            stands=names.get(record.actor, ""),
+            at=record.at,
+            what=record.get_channel_display(),
+            text=record.get_finding_display(),
+            stands=names.get(record.actor, ""),  # the item's status line shows who made the contact
             url=url,
             icon="phone" if record.channel == Channel.CALL else "door-open",
         )
@@ -111,7 +111,7 @@ def register_contact_record() -> None:
         "contacts",
         gettext_lazy("走访记录"),
         lines=_list_personal_data_rows,
-        fates=lambda person: [ErasureOutcome(_select_workers_contacts(person))],
+        fates=lambda person: [ErasureOutcome(_select_workers_contacts(person))],  # what an erasure would delete
         erase=_erase_contacts,
         covers=["people.ContactRecord"],
         rank=57,

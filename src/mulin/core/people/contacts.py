@@ -46,7 +46,7 @@ def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRe
 
     ContactRecord.objects.bulk_create(added)
     ContactRecord.objects.bulk_update(changed, _REPLACED_FIELDS)
-    removed = list(stored.values())
+    removed = list(stored.values())  # those that no new record has claimed
     if removed:
         ContactRecord.objects.filter(pk__in=[contact.pk for contact in removed]).delete()
 

@@ -19,6 +19,8 @@ from mulin.core.people import life_events, merging
 from mulin.core.people.life_events import DepartureContext, DepartureUndoContext, OnDeparture, PersonLink
 from mulin.core.people.models import Departure, Person, Vacancy
 
+# `Departure.done` holds, as JSON by handler name, what is needed to undo a departure: the old values of updated rows,
+# the handler's own notes, and the notifications that were sent.
 STEPS = "steps"
 NOTES = "notes"
 NEWS = "news"
@@ -50,20 +52,23 @@ def run_departure_handlers(person: Person, *, by: Viewer, now: datetime, died: b
     departure = Departure.objects.create(person=person, died=died, noted_at=now)
     undo_data = {}
     for name, handler in life_events.list_life_event_handlers().items():
-        if handler.end is not None:
-            context = _build_departure_context(person, died=died, by=by, now=now)
-            handler.end(context)
-            for vacancy in context.vacancies:
-                vacancy.departure = departure
-            Vacancy.objects.bulk_create(context.vacancies)
+        if handler.end is None:
+            continue
 
-            news = []
-            for people, text, retraction, subject in context.news:
-                reference = _notify_affected_people(people, text, now)
-                news.append((reference, retraction, subject))
+        context = _build_departure_context(person, died=died, by=by, now=now)
+        handler.end(context)  # leaves its steps, notes, news and vacancies in the context
 
-            if context.steps or context.notes or news:
-                undo_data[name] = {STEPS: context.steps, NOTES: context.notes, NEWS: news}
+        for vacancy in context.vacancies:
+            vacancy.departure = departure
+        Vacancy.objects.bulk_create(context.vacancies)
+
+        sent_news = []
+        for people, text, retraction, subject in context.news:
+            reference = _notify_affected_people(people, text, now)
+            sent_news.append((reference, retraction, subject))
+
+        if context.steps or context.notes or sent_news:
+            undo_data[name] = {STEPS: context.steps, NOTES: context.notes, NEWS: sent_news}
 
     _save_undo_steps(departure, undo_data)
 
@@ -93,6 +98,7 @@ def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) 
     for departure in departures:
         undo_data = json.loads(departure.done)
         for name, handler in life_events.list_life_event_handlers().items():
+            # A `dated` handler writes the departure date, so it is undone and run again, notifying nobody.
             if handler.dated and handler.end is not None and name in undo_data:
                 merging.undo_recorded_steps(undo_data[name][STEPS])
                 context = _build_departure_context(person, died=departure.died, by=by, now=now, quiet=True)
@@ -131,18 +137,22 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
             )
             undo = handler.undo or DepartureUndoContext.restore_updated_rows
             undo(context)
-
-            for reference, retraction, subject in undo_data[name][NEWS]:
-                for messenger in life_events.list_messengers():
-                    # Only people who had already received the first notice are told that it no longer holds.
-                    recipients = messenger.withdraw(reference, now)
-                    if recipients and subject not in context.replaced:
-                        messenger.tell(recipients, reference, retraction, now)
+            _retract_notifications(undo_data[name][NEWS], context.replaced, now)
 
         if mistake:
             departure.vacancies.all().delete()
         departure.delete()
     return warnings
+
+
+def _retract_notifications(sent_news: list[list[str]], replaced_subjects: set[str], now: datetime) -> None:
+    """Withdraw a departure's notifications, and send the retraction unless a successor keeps the subject."""
+    for reference, retraction, subject in sent_news:
+        for messenger in life_events.list_messengers():
+            # Only people who had already received the first notice are told that it no longer holds.
+            recipients = messenger.withdraw(reference, now)
+            if recipients and subject not in replaced_subjects:
+                messenger.tell(recipients, reference, retraction, now)
 
 
 def record_return_of_departed_people(people: Iterable[Person], *, by: Viewer, now: datetime) -> None:
@@ -152,11 +162,12 @@ def record_return_of_departed_people(people: Iterable[Person], *, by: Viewer, no
 
 def find_active_rows_of_departed_people(link: PersonLink, now: datetime) -> QuerySet[Any] | None:
     """Return the rows of a foreign key that are still active though their person left; None if they may stay."""
+    # `link.died` and `link.left` say what becomes of a row after a death and after a move.
     if link.running is None or link.died is not OnDeparture.ENDS:
         return None
 
     has_departed = Q(**{f"{link.column}__left_on__isnull": False, f"{link.column}__merged_into": None})
-    if link.left is not OnDeparture.ENDS:
+    if link.left is not OnDeparture.ENDS:  # only a death ends it
         has_departed &= Q(**{f"{link.column}__in": Departure.objects.filter(died=True).values("person")})
     return link.running(now).filter(has_departed)
 

@@ -106,6 +106,14 @@ def build_too_many_matches_refusal(typed: str) -> Refusal:
     return Refusal(_("与“%(who)s”匹配的居民较多，请输入更完整的姓名或门牌。") % {"who": typed[:_LONGEST_QUOTED_NAME]})
 
 
+def _add_hidden_field_after(form: forms.Form, name: str, answer_field: str) -> None:
+    """Add the field for the answer; hidden, so that an answer already given is sent again if the form returns."""
+    field_names = list(form.fields)
+    form.fields[answer_field] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
+    names_through_question = field_names[: field_names.index(name) + 1]
+    form.order_fields([*names_through_question, answer_field])
+
+
 def resolve_person_or_ask(form: forms.Form, name: str, candidates: Sequence[Person], *, sure: bool) -> Person:
     """Return the person a submitted form field means, out of the candidates; if uncertain, the form asks.
 
@@ -119,11 +127,7 @@ def resolve_person_or_ask(form: forms.Form, name: str, candidates: Sequence[Pers
         raise build_too_many_matches_refusal(typed)
 
     namesakes = [build_namesake_details(person) for person in candidates]
-    field_names = list(form.fields)
-    # Hidden, so that an answer already given is sent again if the form is shown again.
-    form.fields[answer_field] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
-    names_through_question = field_names[: field_names.index(name) + 1]
-    form.order_fields([*names_through_question, answer_field])
+    _add_hidden_field_after(form, name, answer_field)
 
     person = find_chosen_person(form.data.get(answer_field, ""), namesakes)
     if person is not None:

@@ -26,7 +26,7 @@ def parse_number_range(value: str) -> tuple[int | None, int | None] | None:
     if not match or not any(match.groups()):
         return None
     low, high = match.groups()
-    return int(low) if low else None, int(high) if high else None
+    return (int(low) if low else None), (int(high) if high else None)
 
 
 def parse_date_range(value: str) -> tuple[date | None, date | None] | None:

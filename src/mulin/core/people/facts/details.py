@@ -48,13 +48,13 @@ def build_detail_fact(
         criterion = None
 
     return Fact(
-        key or column,
-        label,
-        fact_type,
-        headings,
-        build_column_loader(column),
-        criterion,
-        choices,
+        key=key or column,
+        label=label,
+        type=fact_type,
+        headings=headings,
+        load=build_column_loader(column),
+        criterion=criterion,
+        choices=choices,
         column=column,
         of_anybody=True,
         verbatim=fact_type is FactType.TEXT,

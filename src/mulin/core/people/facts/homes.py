@@ -19,15 +19,17 @@ from mulin.core.spreadsheet import vocabulary
 
 def _load_place_names(context: FactContext) -> dict[int, dict[str, str]]:
     """Return, for each person, the names of the places that contain their home, by kind of place."""
-    prefixes_by_path = {path: list_path_prefixes(path) for path in {person.place_path for person in context.people}}
-    paths = {path for prefixes in prefixes_by_path.values() for path in prefixes}
+    home_paths = {person.place_path for person in context.people}
+    prefixes_by_home = {home_path: list_path_prefixes(home_path) for home_path in home_paths}
+    all_prefixes = {prefix for prefixes in prefixes_by_home.values() for prefix in prefixes}
 
-    places = Place.objects.filter(path__in=paths) if len(paths) <= MOST_KEYS else Place.objects.all()
+    places = Place.objects.filter(path__in=all_prefixes) if len(all_prefixes) <= MOST_KEYS else Place.objects.all()
     kind_and_name_by_path = {path: (kind, name) for path, kind, name in places.values_list("path", "kind", "name")}
-    names_by_home = {
-        path: dict(kind_and_name_by_path[prefix] for prefix in prefixes if prefix in kind_and_name_by_path)
-        for path, prefixes in prefixes_by_path.items()
-    }
+
+    names_by_home = {}
+    for home_path, prefixes in prefixes_by_home.items():
+        kinds_and_names = [kind_and_name_by_path[prefix] for prefix in prefixes if prefix in kind_and_name_by_path]
+        names_by_home[home_path] = dict(kinds_and_names)
     return {person.pk: names_by_home[person.place_path] for person in context.people}
 
 
@@ -121,6 +123,7 @@ def _build_lives_in_grid_condition(value: str, context: FactContext) -> Conditio
 
 
 _ADDRESS = (*vocabulary.ADDRESS, *vocabulary.RESIDENCE, "联系地址", "门牌")
+# `on_walls` says how a value is masked on a list that is posted in public.
 FACTS = (
     Fact(
         "address",

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext_lazy
 
@@ -66,37 +66,39 @@ def get_member_sort_key(person: Person) -> tuple[int, date, int]:
     return relation_rank, born, person.pk
 
 
-def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
+def _list_residents_at_same_doors(context: FactContext) -> QuerySet[Person]:
+    """Return the visible residents at the doors of the context's people; of their communities if those are many."""
     people = context.people
     can_list_places = len(people) <= MOST_KEYS
     near = Q(place__in={person.place_id for person in people}) if can_list_places else context.communities
-    residents = gate.filter_visible(
-        list_current_residents(context.named_day).filter(near, place__kind=Kind.DOOR), context.viewer, "list"
-    )
+    residents = list_current_residents(context.named_day).filter(near, place__kind=Kind.DOOR)
+    return gate.filter_visible(residents, context.viewer, "list").exclude(birth_date__gt=context.day)
 
-    members = defaultdict[HouseholdKey | None, list[Person]](list)
-    doors = set()
-    for person in residents.exclude(birth_date__gt=context.day):
-        members[build_household_key(person.household_id, person.place_id, Kind.DOOR)].append(person)
-        doors.add(person.place_id)
 
-    chosen = defaultdict[HouseholdKey, list[Person]](list)
-    without_household = []
-    for person in people:
-        place_kind = Kind.DOOR if person.place_id in doors else ""
+def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
+    members_by_key = defaultdict[HouseholdKey | None, list[Person]](list)
+    door_ids = set()
+    for resident in _list_residents_at_same_doors(context):
+        members_by_key[build_household_key(resident.household_id, resident.place_id, Kind.DOOR)].append(resident)
+        door_ids.add(resident.place_id)
+
+    chosen_by_key = defaultdict[HouseholdKey, list[Person]](list)
+    rows_without_household = []
+    for person in context.people:
+        place_kind = Kind.DOOR if person.place_id in door_ids else ""  # known without loading the place
         key = build_household_key(person.household_id, person.place_id, place_kind)
-        if key and person in members[key]:
-            chosen[key].append(person)
+        if key and person in members_by_key[key]:
+            chosen_by_key[key].append(person)
         else:
-            without_household.append(HouseholdRow([person], [person], has_door=False))
+            rows_without_household.append(HouseholdRow(members=[person], chosen=[person], has_door=False))
 
-    households = [
-        HouseholdRow(sorted(members[key], key=get_member_sort_key), sorted(chosen_members, key=get_member_sort_key))
-        for key, chosen_members in chosen.items()
-    ]
-    return sorted(
-        [*households, *without_household], key=lambda row: (build_natural_sort_key(row.head.place_path), row.head.pk)
-    )
+    household_rows = []
+    for key, chosen in chosen_by_key.items():
+        members = sorted(members_by_key[key], key=get_member_sort_key)
+        household_rows.append(HouseholdRow(members=members, chosen=sorted(chosen, key=get_member_sort_key)))
+
+    all_rows = [*household_rows, *rows_without_household]
+    return sorted(all_rows, key=lambda row: (build_natural_sort_key(row.head.place_path), row.head.pk))
 
 
 def group_households(

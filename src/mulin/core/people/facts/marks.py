@@ -108,7 +108,7 @@ def _load_mark_names_per_resident(context: FactContext) -> dict[int, Value]:
     names = defaultdict[int, list[str]](list)
     for code, kind in context.load_once(load_visible_resident_mark_kinds).items():
         for pk, in_force in _load_whether_residents_have_mark(code, context).items():
-            mark_names = names[pk]
+            mark_names = names[pk]  # also for a mark that has ended, so that the person is in the result
             if in_force and kind.is_flag:
                 mark_names.append(kind.name)
     return {pk: "、".join(mark_names) or None for pk, mark_names in names.items()}
@@ -140,11 +140,11 @@ def _read_phone(text: str) -> str | None:
 
 
 def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
+    """Yield a custom column's one fact, or a flag's two: whether it applies, and its detail text."""
     key = f"{PREFIX}.{kind.code}"
     offered_column = mark_kinds.OFFERED_COLUMNS.get(kind.name)
     offered_headings = offered_column.headings if offered_column else ()
     names = (kind.name, *HEADINGS.get(kind.code, offered_headings))
-    questions = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
 
     build_fact = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
     criterion = build_flag_criterion(partial(_build_community_mark_filter, kind))
@@ -153,22 +153,16 @@ def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     if not kind.is_flag:
         read = _read_phone if kind.type == MarkKind.Type.PHONE else None
         internal = kind.code in INTERNAL_KINDS
-
         yield build_fact(key, kind.title, FactType.TEXT, names, load_details, criterion, read=read, internal=internal)
         return
 
-    yield build_fact(
-        key,
-        kind.title,
-        FactType.YES_NO,
-        (*names, *questions),
-        partial(_load_whether_residents_have_mark, kind.code),
-        criterion,
-    )
-    headings = DETAIL_HEADINGS.get(kind.code, (f"{kind.name}情况", f"{kind.name}类别"))
-    yield build_fact(
-        f"{key}.detail", _("%(mark)s：具体情况") % {"mark": kind.title}, FactType.TEXT, headings, load_details
-    )
+    questions = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
+    load_flags = partial(_load_whether_residents_have_mark, kind.code)
+    yield build_fact(key, kind.title, FactType.YES_NO, (*names, *questions), load_flags, criterion)
+
+    detail_label = _("%(mark)s：具体情况") % {"mark": kind.title}
+    detail_headings = DETAIL_HEADINGS.get(kind.code, (f"{kind.name}情况", f"{kind.name}类别"))
+    yield build_fact(f"{key}.detail", detail_label, FactType.TEXT, detail_headings, load_details)
 
 
 def list_mark_facts() -> list[Fact]:
