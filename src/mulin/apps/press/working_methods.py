@@ -59,7 +59,7 @@ def describe_working_method_entry(line: EntryData) -> tuple[str, str]:
 
 
 def _verify_working_methods() -> Iterator[int | Finding]:
-    """Compare each working method's state and content with its register entries."""
+    """Compare each method's state and content with its register entries; yield the faults, and 1 for each method."""
     events_by_thread: dict[int, list[tuple[str, str]]] = defaultdict(list)
     entries = Entry.objects.filter(thread__kind=KIND).order_by("seq").values_list("thread_id", "verb", SHOWN_PAYLOAD)
     for thread_id, verb, payload in entries.iterator():

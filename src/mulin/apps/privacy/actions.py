@@ -58,7 +58,8 @@ def create_compliance_sheet(
 
     approvers = queries.list_staff_with_permission({SET_RULES_PERMISSION}, to_local_date(now)).keys() - {by.ref}
     # Nobody on a sheet's staff list may approve it, so at least one approver must stay off the list.
-    require(not approvers or approvers - set(staff), _("所有审批人都在名单中。请留出一位审批人，并为其另行填表。"))
+    approvers_off_the_list = approvers - set(staff)
+    require(not approvers or approvers_off_the_list, _("所有审批人都在名单中。请留出一位审批人，并为其另行填表。"))
 
     facts = canon.to_canonical_json(queries.compute_compliance_sheet_statistics(kind, year, staff))
     token = f"sheet:{key}" if key else ""

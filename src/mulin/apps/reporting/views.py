@@ -40,7 +40,7 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
         report = actions.create_mandatory_report(by=viewer, now=timezone.now(), **form.cleaned_data)
         return reverse("reporting:report", args=[report.uuid])
 
-    if viewer.grants:
+    if viewer.grants:  # staff get the form in a staff page; a helper gets the plain page below
         back_page = "reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "desk"
         back_url = reverse(back_page)
         action = Action(

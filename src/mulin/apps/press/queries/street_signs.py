@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import uuid
 from collections.abc import Sequence
 from datetime import datetime
@@ -38,21 +39,25 @@ class OutdatedSign(NamedTuple):
 
 
 def _compute_nearest_facilities(walking_map: WalkingMap, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
-    """Compute the nearest facility for every daily need at one walking pace, cached for each map version."""
+    """Compute the nearest facility for every daily need at one walking pace, cached for each map version.
+
+    Also returns, for each need, the indexes of its candidates in `walking_map.facilities`. A route's `facility` is a
+    position in that list of candidates, or negative if none is within reach.
+    """
 
     def search_walking_network() -> tuple[reach.Reach, dict[str, list[int]]]:
         walker = reach.walkers()[pace]
-        numbers: dict[str, list[int]] = {need.code: [] for need in walking_map.needs}
-        for number, facility in enumerate(walking_map.facilities):
+        indexes_by_need: dict[str, list[int]] = {need.code: [] for need in walking_map.needs}
+        for index, facility in enumerate(walking_map.facilities):
             is_inaccessible = walker.wheels and facility.step_free == StepFree.NO
-            if facility.need in numbers and not is_inaccessible:
-                numbers[facility.need].append(number)
+            if facility.need in indexes_by_need and not is_inaccessible:
+                indexes_by_need[facility.need].append(index)
 
         places = {
-            code: walking_map.places.take(np.array(need_numbers, np.int64)) for code, need_numbers in numbers.items()
+            need: walking_map.places.take(np.array(indexes, np.int64)) for need, indexes in indexes_by_need.items()
         }
         cost = reach.costs(walking_map.net, walker)
-        return reach.nearest(cost, places, limit_s=MAX_WALK_MINUTES * 60), numbers
+        return reach.nearest(cost, places, limit_s=MAX_WALK_MINUTES * 60), indexes_by_need
 
     return walking_map.memoize(("sign", pace), search_walking_network)
 
@@ -64,15 +69,17 @@ def _compute_arrow_direction(walking_map: WalkingMap, route: reach.Route, headin
     return None if bearing is None else identity.turn(bearing, heading)
 
 
-def _assess_step_free_route(walking_map: WalkingMap, door: reach.Snap, need: str, number: int, turn: int) -> str:
+def _assess_step_free_route(
+    walking_map: WalkingMap, start: reach.Snap, need: str, facility_index: int, turn_from_north: int
+) -> str:
     """Return "yes" if a wheelchair can follow the arrow to the facility, "no" if not, "" if unknown."""
-    wheelchair_reach, numbers = _compute_nearest_facilities(walking_map, WHEELS)
-    route = reach.explain(wheelchair_reach, door, need)
+    wheelchair_reach, indexes_by_need = _compute_nearest_facilities(walking_map, WHEELS)
+    route = reach.explain(wheelchair_reach, start, need)
 
-    facility = walking_map.facilities[number]
-    is_same_facility = route.facility >= 0 and numbers[need][route.facility] == number
+    facility = walking_map.facilities[facility_index]
+    is_same_facility = route.facility >= 0 and indexes_by_need[need][route.facility] == facility_index
     reaches_step_free_door = is_same_facility and facility.step_free == StepFree.YES
-    if reaches_step_free_door and _compute_arrow_direction(walking_map, route, heading=0) == turn:
+    if reaches_step_free_door and _compute_arrow_direction(walking_map, route, heading=0) == turn_from_north:
         return "yes"
 
     return "no" if facility.step_free == StepFree.NO else ""
@@ -80,20 +87,20 @@ def _assess_step_free_route(walking_map: WalkingMap, door: reach.Snap, need: str
 
 def compute_sign_arrows(walking_map: WalkingMap, spot: SignPosition, needs: Sequence[str]) -> tuple[Arrow, ...]:
     """Compute arrows to the nearest facility of each need within twenty minutes at an older person's pace."""
-    door = reach.snap(walking_map.net, [spot.lon_e7], [spot.lat_e7])
-    walking_reach, numbers = _compute_nearest_facilities(walking_map, OLD)
+    start = reach.snap(walking_map.net, [spot.lon_e7], [spot.lat_e7])  # where the sign joins the network
+    walking_reach, indexes_by_need = _compute_nearest_facilities(walking_map, OLD)
 
     arrows = []
     for need in needs:
-        if need not in numbers:
+        if need not in indexes_by_need:
             continue
 
-        route = reach.explain(walking_reach, door, need)
+        route = reach.explain(walking_reach, start, need)
         if route.facility < 0:  # none within reach
             continue
 
-        number = numbers[need][route.facility]
-        facility = walking_map.facilities[number]
+        facility_index = indexes_by_need[need][route.facility]
+        facility = walking_map.facilities[facility_index]
         turn_from_north = _compute_arrow_direction(walking_map, route, heading=0)
         if turn_from_north is None:
             continue  # the sign stands at the facility
@@ -101,10 +108,10 @@ def compute_sign_arrows(walking_map: WalkingMap, spot: SignPosition, needs: Sequ
         if route.stairs_m:
             step_free = "no"
         else:
-            step_free = _assess_step_free_route(walking_map, door, need, number, turn_from_north)
+            step_free = _assess_step_free_route(walking_map, start, need, facility_index, turn_from_north)
 
         turn = _compute_arrow_direction(walking_map, route, spot.heading)
-        minutes = max(1, -(-route.seconds // 60))  # rounded up
+        minutes = max(1, math.ceil(route.seconds / 60))
         arrows.append(Arrow(str(facility.uuid), need, facility.name, facility.name_en, turn or 0, minutes, step_free))
 
     return tuple(arrows[:MAX_ARROWS])
@@ -127,6 +134,7 @@ def list_outdated_signs(signs: QuerySet[Sign], now: datetime) -> list[OutdatedSi
     older_signs = (
         signs.filter(state=SignState.STANDING).exclude(network=walking_map.version).order_by("place_path", "pk")
     )
+    # One dict for each map version: by sign, the heading and needs last seen, and the arrows computed from them.
     cached_arrows: dict[uuid.UUID, tuple[str, tuple[Arrow, ...]]] = walking_map.memoize("signs", dict)
 
     outdated_signs = []

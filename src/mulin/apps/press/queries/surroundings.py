@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 import numpy as np
 from numpy.typing import NDArray
@@ -28,58 +28,75 @@ def _classify_map_line(flags: int) -> Course:
     return "path" if flags & reach.Way.FOOTPATH else "way"
 
 
+def _list_nearby_lines(net: reach.Network, sign_point: NDArray[np.float64]) -> list[identity.Line]:
+    """Return each way that has a node within `FAR_M` of the sign."""
+    # `raw.refs` holds the node indexes of all ways, one way after another; each way begins at `raw.start[way]`.
+    raw = net.raw
+    is_node_near: NDArray[np.bool_] = np.all(np.abs(net.xy - sign_point) <= FAR_M, axis=1)
+    near_positions = np.flatnonzero(is_node_near[raw.refs])  # in `raw.refs`
+    # A position belongs to the last way that starts at or before it.
+    way_of_each_position = np.searchsorted(raw.start, near_positions, side="right") - 1
+
+    lines = []
+    for way in np.unique(way_of_each_position).tolist():
+        nodes = raw.refs[raw.start[way] : raw.start[way + 1]]
+        kind = _classify_map_line(int(raw.flags[way]))
+        name = raw.names[int(raw.name[way])]
+        lines.append(identity.Line(kind, _to_metres_from(sign_point, net.xy[nodes]), name))
+    return lines
+
+
+def _list_goals(
+    walking_map: WalkingMap, sign_point: NDArray[np.float64], arrows: Sequence[Arrow]
+) -> list[identity.Goal]:
+    """Return the destination of each arrow whose facility is on the map."""
+    places = walking_map.places
+    facility_indexes = {str(facility.uuid): index for index, facility in enumerate(walking_map.facilities)}
+    goals = []
+    for arrow in arrows:
+        index = facility_indexes.get(arrow.facility)
+        if index is None:
+            continue
+
+        facility_points = walking_map.net.project(places.lon7[[index]], places.lat7[[index]])  # an array of one
+        [position] = _to_metres_from(sign_point, facility_points)
+        goals.append(
+            identity.Goal(
+                at=position,
+                symbol=arrow.need,
+                name=arrow.name,
+                minutes=arrow.minutes,
+                name_en=arrow.name_en,
+                step_free=STEP_FREE_VALUES[arrow.step_free],
+            )
+        )
+    return goals
+
+
+def _to_metres_from(origin: NDArray[np.float64], points: NDArray[np.float64]) -> list[Metres]:
+    return [(float(x), float(y)) for x, y in (points - origin).tolist()]
+
+
 def build_sign_surroundings(
     walking_map: WalkingMap, spot: SignPosition, arrows: Sequence[Arrow]
 ) -> identity.Surroundings:
     """Build a map board's paths, houses, destinations and five-minute walking area for older people."""
     net = walking_map.net
-    raw = walking_map.net.raw
     sign_point: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
-
-    def to_metres_from_sign(points: NDArray[np.float64]) -> list[Metres]:
-        return [(float(x), float(y)) for x, y in (points - sign_point).tolist()]
-
-    is_node_near: NDArray[np.bool_] = np.all(np.abs(net.xy - sign_point) <= FAR_M, axis=1)
-    near_refs = np.flatnonzero(is_node_near[raw.refs])
-    # A way's points are the `refs` from its `start` on, so a ref belongs to the last way that starts at or before it.
-    near_ways = np.unique(np.searchsorted(raw.start, near_refs, side="right") - 1)
-
-    lines = []
-    for way in near_ways.tolist():
-        points = net.xy[raw.refs[raw.start[way] : raw.start[way + 1]]]
-        kind = _classify_map_line(int(raw.flags[way]))
-        lines.append(identity.Line(kind, to_metres_from_sign(points), raw.names[int(raw.name[way])]))
-
-    houses = to_metres_from_sign(net.project(walking_map.doors.lon7, walking_map.doors.lat7))
-    facility_numbers = {str(facility.uuid): number for number, facility in enumerate(walking_map.facilities)}
-    goals = []
-    for arrow in arrows:
-        if (number := facility_numbers.get(arrow.facility)) is not None:
-            facility_point = net.project(walking_map.places.lon7[[number]], walking_map.places.lat7[[number]])
-            [position] = to_metres_from_sign(facility_point)
-            goals.append(
-                identity.Goal(
-                    at=position,
-                    symbol=arrow.need,
-                    name=arrow.name,
-                    minutes=arrow.minutes,
-                    name_en=arrow.name_en,
-                    step_free=STEP_FREE_VALUES[arrow.step_free],
-                )
-            )
-
+    houses = _to_metres_from(sign_point, net.project(walking_map.doors.lon7, walking_map.doors.lat7))
     return identity.Surroundings(
-        lines=lines,
+        lines=_list_nearby_lines(net, sign_point),
         houses=[(x, y) for x, y in houses if abs(x) <= FAR_M and abs(y) <= FAR_M],
-        goals=goals,
-        reached=_compute_walking_area(walking_map, spot, to_metres_from_sign),
+        goals=_list_goals(walking_map, sign_point, arrows),
+        reached=_compute_walking_area(walking_map, spot, sign_point),
         reached_minutes=MINUTES,
     )
 
 
 def _compute_walking_area(
-    walking_map: WalkingMap, spot: SignPosition, to_metres: Callable[[NDArray[np.float64]], list[Metres]]
+    walking_map: WalkingMap, spot: SignPosition, sign_point: NDArray[np.float64]
 ) -> list[list[Metres]]:
+    """Return the outlines of the area that an older person reaches from the sign in `MINUTES`."""
     door = reach.snap(walking_map.net, [spot.lon_e7], [spot.lat_e7])
     if door.edge[0] < 0:  # the sign is too far from any way
         return []
@@ -90,7 +107,9 @@ def _compute_walking_area(
     polygons = [shape] if shape.geom_type == "Polygon" else list(getattr(shape, "geoms", []))
     rings = []
     for polygon in polygons:
-        degrees: NDArray[np.int64] = np.rint(np.array(polygon.exterior.coords)[:, :2] * 1e7).astype(np.int64)
-        rings.append(to_metres(walking_map.net.project(degrees[:, 0], degrees[:, 1])))
+        degrees = np.array(polygon.exterior.coords)[:, :2]  # longitude and latitude of each corner
+        corners_e7: NDArray[np.int64] = np.rint(degrees * 1e7).astype(np.int64)
+        corners = walking_map.net.project(corners_e7[:, 0], corners_e7[:, 1])
+        rings.append(_to_metres_from(sign_point, corners))
 
     return rings

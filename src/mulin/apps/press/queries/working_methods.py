@@ -88,7 +88,7 @@ def list_working_method_statistics(
     method: Method, today: date, keys: Sequence[str] | None = None
 ) -> list[MethodFigure]:
     """Return a working method's statistics: computed now if it is local, as imported if it is from outside."""
-    if method.home:
+    if method.home:  # empty for a local method
         return [
             MethodFigure(imported.key, imported.name, imported.value, date.fromisoformat(imported.day))
             for imported in method.figures
@@ -130,9 +130,9 @@ class ResultsTable:
 
 def build_statistics_comparison_table(methods: Sequence[Method], today: date) -> ResultsTable:
     """Tabulate the same statistics for related working methods, with None where a place does not count one."""
-    keys = list(dict.fromkeys(key for method in methods for key in method.card.figures))
+    wanted_keys = list(dict.fromkeys(key for method in methods for key in method.card.figures))
     figures_by_method = [
-        (method, {figure.key: figure for figure in list_working_method_statistics(method, today, keys)})
+        (method, {figure.key: figure for figure in list_working_method_statistics(method, today, wanted_keys)})
         for method in methods
     ]
 
@@ -141,13 +141,13 @@ def build_statistics_comparison_table(methods: Sequence[Method], today: date) ->
     for _method, by_key in figures_by_method:
         for key, figure in by_key.items():
             titles.setdefault(key, figure.title)
-    keys = [key for key in keys if key in titles]
+    column_keys = [key for key in wanted_keys if key in titles]
 
     rows = []
     for method, by_key in figures_by_method:
         values = {key: figure.value for key, figure in by_key.items()}
-        rows.append((method, [values.get(key) for key in keys]))
-    return ResultsTable([titles[key] for key in keys], rows)
+        rows.append((method, [values.get(key) for key in column_keys]))
+    return ResultsTable([titles[key] for key in column_keys], rows)
 
 
 def list_changes_from_original(method: Method) -> list[ComparisonRow]:

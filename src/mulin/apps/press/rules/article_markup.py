@@ -25,9 +25,9 @@ from mulin.apps.press.rules.blocks import Block, Facts, Heading, LiveFigure, Par
 from mulin.core import parsing
 from mulin.core.refusals import Refusal
 
-MARKED = re.compile(r"【\s*([^【】]{1,12}?)\s*】\s*(.*)")
-POINT = re.compile(r"(?:[·•●]|[-*]\s)\s*(.+)")
-PHOTO = re.compile(r"照片\s*(\d{1,3})")
+MARKED = re.compile(r"【\s*([^【】]{1,12}?)\s*】\s*(.*)")  # 【时间】周三: the groups are the tag and the text
+POINT = re.compile(r"(?:[·•●]|[-*]\s)\s*(.+)")  # · 物业买了灯: the group is the text
+PHOTO = re.compile(r"照片\s*(\d{1,3})")  # the tag 照片1: the group is the number
 FORMER_FIGURE_TITLES = {
     "办完的承诺": "delivered",
     "单位办结的次数": "delivered",
@@ -130,7 +130,7 @@ def _parse_markup_line(line: str, vocabulary: MarkupVocabulary) -> Block:
         return Picture(int(photo[1]), text)
     if tag == FIGURE:
         return _parse_live_statistic_markup(text, vocabulary)
-    if tag == HEADING or not text:
+    if tag == HEADING or not text:  # a tag alone on its line is a heading too
         return Heading(text or tag)
     if tag == QUOTE:
         return _parse_quote(text)

@@ -23,12 +23,12 @@ NUMBER = re.compile(
 HASH = re.compile(r"(?=[0-9a-f]*[a-f])[0-9a-f]{16}|(?:校验码|末尾是)\W*[0-9A-Z]{4}")
 SPEECH_REPLACEMENTS = (  # how it is written, and how it is said
     (r"https?://[!-~]+", "纸上印的网址"),
-    (r"(?<![\d-])(\d{4})-(\d\d?)-(\d\d?)(?![\d-])", r"\1年\2月\3日"),
-    (r"(:\d\d) ?[-–—~] ?(?=\d)", r"\1到"),
-    (r"(\d):00", r"\1点"),
-    (r"(\d):(\d\d)", r"\1点\2分"),
-    (r"([\d.]+) ?[%％]", r"百分之\1"),
-    (r"(?<![\d.第])2(?=[件次个位户天点家处]|小时)", "两"),
+    (r"(?<![\d-])(\d{4})-(\d\d?)-(\d\d?)(?![\d-])", r"\1年\2月\3日"),  # 2026-10-9
+    (r"(:\d\d) ?[-–—~] ?(?=\d)", r"\1到"),  # the dash in 8:00-11:30
+    (r"(\d):00", r"\1点"),  # 8:00
+    (r"(\d):(\d\d)", r"\1点\2分"),  # 11:30
+    (r"([\d.]+) ?[%％]", r"百分之\1"),  # 12.25%
+    (r"(?<![\d.第])2(?=[件次个位户天点家处]|小时)", "两"),  # 2次, but not 12次 or 第2次
 )
 PACE = 200  # characters a minute over a loudspeaker
 UNITS = ("", "十", "百", "千")
@@ -50,7 +50,7 @@ def spell_chinese_number(number: int) -> str:
 
     words = ""
     skipped_zero = False
-    for power in range(3, -1, -1):
+    for power in (3, 2, 1, 0):  # from the thousands to the ones
         digit = number // 10**power % 10
         if digit:
             if skipped_zero and words:
@@ -120,7 +120,7 @@ def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[
         script = "\n".join([heading, *paragraphs, *table_sentences])
 
         exact_seconds = 60 * len(script) / PACE
-        seconds = max(10, 10 * round(exact_seconds / 10))
+        seconds = max(10, 10 * round(exact_seconds / 10))  # to the nearest ten
         parts.append(f"【{order}，约{seconds}秒】\n{script}\n（停顿）")
 
     parts.append(f"本期内容播报完毕。如需再听一遍或有意见建议，请到社区窗口。{name}，下期再见。")

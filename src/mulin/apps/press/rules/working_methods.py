@@ -134,6 +134,7 @@ class ComparisonRow(NamedTuple):
 def _pair_original_and_copied_steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[ComparisonRow]:
     """Pair a copied working method's steps with the original's, by new number or, if removed, the old."""
     opcodes = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
+    # Each opcode is a stretch of old steps and the stretch of new ones that stands for it; either may be the shorter.
     for _tag, old_start, old_end, new_start, new_end in opcodes:
         for old_index, new_index in zip_longest(range(old_start, old_end), range(new_start, new_end)):
             old_step = "" if old_index is None else old[old_index]
