@@ -24,7 +24,7 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import tasks
 
 PERMISSION = "meeting.call"
-NEVER = datetime(2000, 1, 1, tzinfo=UTC)
+NEVER = datetime(2000, 1, 1, tzinfo=UTC)  # stands for the last meeting of a body that has never met
 TITLES = {"assembly": _("召开村民会议"), "delegates": _("召开代表会议"), "appraisal": _("组织民主评议")}
 
 
@@ -39,15 +39,17 @@ def _list_demands_awaiting_meeting(viewer: Viewer, _now: datetime) -> QuerySet[D
 def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
     """Return the viewer's communities, each with a task key that holds its meeting intervals and its code.
 
+    The intervals travel in the key to `_compute_regular_meeting_task_deadline`, which is given only the task.
     The sub-district office gets no such tasks; it has one overview instead.
     """
-    # The sub-district's own path has a single slash.
-    paths = [grant.path for grant in viewer.grants if grant.verb == PERMISSION and grant.path.count("/") > 1]
+    granted_paths = [grant.path for grant in viewer.grants if grant.verb == PERMISSION]
+    paths = [path for path in granted_paths if path.count("/") > 1]  # the sub-district's own path has a single slash
     if not paths:
         return Place.objects.none()
 
     communities = list_communities().filter(path__in=paths)
-    procedure_code = Case(*(When(kind=kind, then=Value(code)) for kind, code in rules.PROCEDURES[body].items()))
+    code_by_place_kind = rules.PROCEDURES[body]
+    procedure_code = Case(*(When(kind=kind, then=Value(code)) for kind, code in code_by_place_kind.items()))
     is_in_force = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
     subdistrict_months = _build_meeting_interval_subquery(ProcedureVersion.objects.filter(is_in_force), "facts")
     community_months = _build_meeting_interval_subquery(
@@ -55,18 +57,19 @@ def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: dat
     )
 
     # The key reads "<sub-district's months>,<community's months>:<place code>".
-    return communities.alias(procedure=procedure_code).alias(
-        task=Concat(subdistrict_months, Value(","), community_months, Value(":"), "code", output_field=TextField())
-    )
+    task_key = Concat(subdistrict_months, Value(","), community_months, Value(":"), "code", output_field=TextField())
+    return communities.alias(procedure=procedure_code).alias(task=task_key)
 
 
 def _build_meeting_interval_subquery(versions: QuerySet[Any], column: str) -> Subquery:
+    """Build the subquery of `every_months` in the newest version, whose `column` holds JSON as text."""
     newest = versions.alias(json=Cast(column, JSONField())).order_by("-starts_on")
     return Subquery(newest.values(n=KT("json__every_months"))[:1])
 
 
 def _compute_regular_meeting_task_deadline(task: tasks.Task, today: date) -> tasks.Task | None:
     """Replace a task's last-meeting date with the next meeting's deadline; None if this period has had one."""
+    # The key is "6,3:<place code>" for intervals of 6 and 3 months; an interval that is not set is empty.
     intervals, _colon, code = task.key.partition(":")
     months = min((int(interval) for interval in intervals.split(",") if interval), default=0)
     if not months:

@@ -73,8 +73,9 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         return rules.apply_mediation_entry(self.state, entry)
 
     def project_entry(self, entry: EntryData, _before: rules.MediationState, /) -> None:
+        """Save the case's new phase and deadline, and bring its meeting and notifications up to date."""
         case = self.case
-        old_phase = self.case.phase
+        old_phase = case.phase
         case.phase = self.state.phase
         case.due_on = self.state.due_on
         case.save()
@@ -142,20 +143,23 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         action_arguments: dict[str, Any] = {"number": meeting.thread.number, "by": SYSTEM, "now": self.writer.now}
         record_mediation_consent(given=self.state.public, **action_arguments)
 
-        has_private_consent = self.state.agreed != self.state.openly
+        has_private_consent = self.state.agreed != self.state.openly  # a party agreed, but not to a public meeting
         is_declined = self.state.outcome == "ended" or has_private_consent
         if is_declined and meeting.state != Meeting.State.OPEN:
             meetings.cancel_meeting(reason="不公开调解", **action_arguments)
 
     def _cancel_outdated_notifications(self, text: str, *, everybody: bool) -> None:
-        """Cancel pending consent requests that a party has answered, and promises of a session already held."""
+        """Cancel the pending notifications with this text: all of them, or else only those that no longer apply.
+
+        A consent request no longer applies once its party has agreed, nor the promise of a session once one was held.
+        """
         notifications = Notification.objects.filter(about=self.case.thread.number, text=text)
-        if not everybody:
-            notifications = notifications.filter(
-                person__in=self.case.parties.filter(order__in=self.state.agreed).values("person")
-            )
-        if everybody or self.case.phase == "asking" or self.state.session_on:
+        if everybody:
             delivery_records.expire_pending_notifications(notifications, self.writer.now)
+        elif self.case.phase == "asking" or self.state.session_on:
+            agreed_people = self.case.parties.filter(order__in=self.state.agreed).values("person")
+            outdated_notifications = notifications.filter(person__in=agreed_people)
+            delivery_records.expire_pending_notifications(outdated_notifications, self.writer.now)
 
     def _notify_parties(self) -> None:
         with translation.override("zh-hans"):

@@ -118,11 +118,12 @@ def _parse_event_date(fact: Fact, earliest: date | None, today: date) -> date:
 
 def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationState:
     this_party = {fact["party"]}
-    require(this_party <= state.parties and fact["answer"] in ANSWERS, _("名单中没有此人。"))
+    require(fact["party"] in state.parties and fact["answer"] in ANSWERS, _("名单中没有此人。"))
     if fact["answer"] == "no":
         return replace(state, agreed=state.agreed - this_party, openly=state.openly - this_party, outcome="ended")
-    public_consents = state.openly | this_party if fact["answer"] == "public" else state.openly - this_party
-    return replace(state, agreed=state.agreed | this_party, openly=public_consents)
+    if fact["answer"] == "public":
+        return replace(state, agreed=state.agreed | this_party, openly=state.openly | this_party)
+    return replace(state, agreed=state.agreed | this_party, openly=state.openly - this_party)
 
 
 def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
@@ -189,7 +190,9 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
         state.phase in ALLOWED_IN.get(line.verb, ()),
         _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASES[state.phase]},
     )
-    return _STEPS[line.verb](replace(state, moved_on=to_local_date(line.at)), line.payload)
+    # The steps read `moved_on` as today's date.
+    dated_state = replace(state, moved_on=to_local_date(line.at))
+    return _STEPS[line.verb](dated_state, line.payload)
 
 
 def compute_mediation_state(entries: Iterable[EntryData]) -> MediationState:

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import MapFile
 from mulin.apps.nearby.queries.map_clipping import list_place_and_facility_coordinates, measure_map_extent
-from mulin.apps.nearby.rules.map_layout import LABEL_FONT_SIZE, Frame, Spot, place_street_labels
+from mulin.apps.nearby.rules.map_layout import LABEL_FONT_SIZE, Frame, Metres, Spot, place_street_labels
 from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core.places import walking_network
 from mulin.engines import reach
@@ -33,17 +33,22 @@ class MapPreview(NamedTuple):
     outside: int
 
 
+def _do_labels_overlap(label: tuple[str, int, int], other: tuple[str, int, int]) -> bool:
+    """Return whether two centred labels, each a text with its x and y, are too close; a character is one em wide."""
+    text, x, y = label
+    other_text, other_x, other_y = other
+    half_widths = LABEL_FONT_SIZE * (len(text) + len(other_text)) / 2
+    return abs(y - other_y) <= 2 * LABEL_FONT_SIZE and abs(x - other_x) <= half_widths
+
+
 def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
     """Draw the place names that do not overlap an earlier one."""
     drawn_labels: list[tuple[str, int, int]] = []
     for text, (x, y) in labels:
-        has_room = all(
-            abs(y - other_y) > 2 * LABEL_FONT_SIZE
-            or abs(x - other_x) > LABEL_FONT_SIZE * (len(text) + len(other_text)) / 2
-            for other_text, other_x, other_y in drawn_labels
-        )
+        label = (text, x, y)
+        has_room = not any(_do_labels_overlap(label, other) for other in drawn_labels)
         if has_room and len(drawn_labels) < MAX_LABELS:
-            drawn_labels.append((text, x, y))
+            drawn_labels.append(label)
 
     texts = format_html_join("", '<text x="{1}" y="{2}">{0}</text>', drawn_labels)
     template = (
@@ -54,7 +59,31 @@ def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
 
 def _draw_path(path_data: str, *, colour: str, width: int) -> SafeString:
     """Draw a solid line with round ends."""
-    return format_html(map_svg.STROKE, colour, width, "none", "round", path_data)
+    dashes = "none"
+    return format_html(map_svg.STROKE, colour, width, dashes, "round", path_data)
+
+
+def _trace_ways(
+    network: reach.RawWays, node_metres: list[Metres], frame: Frame
+) -> tuple[str, str, list[tuple[str, list[Metres]]]]:
+    """Return the SVG path data of the waters and of the other ways except walls, and each named way's course."""
+    water_lines: list[str] = []
+    way_lines: list[str] = []
+    streets = []
+    for way, flags in enumerate(network.flags.tolist()):
+        # `refs` holds the nodes of all ways one after another, and `start` where each way's begin.
+        nodes = network.refs[network.start[way] : network.start[way + 1]].tolist()
+        course = [node_metres[node] for node in nodes]
+        distinct_points = list(dict.fromkeys(map(frame.to_drawing_units, course)))
+        if len(distinct_points) > 1 and not flags & reach.Way.WALL:
+            lines = water_lines if flags & reach.Way.WATER else way_lines
+            lines.append("M" + "L".join(f"{x} {y}" for x, y in distinct_points))
+
+        name_index = int(network.name[way])
+        if name := network.names[name_index]:
+            streets.append((name, course))
+
+    return "".join(water_lines), "".join(way_lines), streets
 
 
 def build_map_preview(map_file: MapFile) -> MapPreview:
@@ -65,33 +94,22 @@ def build_map_preview(map_file: MapFile) -> MapPreview:
     middle_lat = (south + north) // 2
     middle = (middle_lon, middle_lat)
     # Coordinates are in ten-millionths of a degree.
-    scale = np.array(metres_per_degree(np.array(middle_lat / 1e7))) / 1e7
+    metres_per_unit = np.array(metres_per_degree(np.array(middle_lat / 1e7))) / 1e7  # eastwards and northwards
 
     def to_local_metres(points: object) -> list[tuple[float, float]]:
         offsets = np.array(points).reshape(-1, 2) - middle  # one row of longitude and latitude for each point
-        return [(x, y) for x, y in (offsets * scale).tolist()]
+        return [(x, y) for x, y in (offsets * metres_per_unit).tolist()]
 
     [(half_width, half_height)] = to_local_metres([(east, north)])
-    frame = Frame(x=0, y=0, half=max(half_width, half_height, 100) * 1.05)
+    frame = Frame(x=0, y=0, half=max(half_width, half_height, 100) * 1.05)  # at least 100 m, with a margin of 5 %
     node_metres = to_local_metres(np.stack([network.lon7, network.lat7], axis=1))
+    water_path, way_path, streets = _trace_ways(network, node_metres, frame)
 
-    water_lines: list[str] = []
-    way_lines: list[str] = []
-    streets = []
-    for way, flags in enumerate(network.flags.tolist()):
-        nodes = network.refs[network.start[way] : network.start[way + 1]].tolist()
-        course = [node_metres[node] for node in nodes]
-        drawing_points = list(dict.fromkeys(map(frame.to_drawing_units, course)))
-        if len(drawing_points) > 1 and not flags & reach.Way.WALL:
-            lines = water_lines if flags & reach.Way.WATER else way_lines
-            lines.append("M" + "L".join(f"{x} {y}" for x, y in drawing_points))
-        if name := network.names[int(network.name[way])]:
-            streets.append((name, course))
-
-    settlements = [(name, to_local_metres([(lon, lat)])[0]) for name, lon, lat in json.loads(map_file.settlements)]
-    labels = [
-        (name, frame.to_drawing_units(point)) for name, point in settlements if frame.contains_point(point, beyond=0.9)
-    ]
+    labels = []
+    for name, lon, lat in json.loads(map_file.settlements):
+        [point] = to_local_metres([(lon, lat)])
+        if frame.contains_point(point, beyond=0.9):  # within the inner nine tenths
+            labels.append((name, frame.to_drawing_units(point)))
     labels += [(label.text, (label.x, label.y)) for label in place_street_labels(frame, streets)]
 
     positioned = to_local_metres(list_place_and_facility_coordinates())
@@ -99,8 +117,8 @@ def build_map_preview(map_file: MapFile) -> MapPreview:
 
     dot_path = "".join(f"M{x} {y}h1" for x, y in dots)
     parts = [
-        _draw_path("".join(water_lines), colour="#7fb2c9", width=3),
-        _draw_path("".join(way_lines), colour="#9c8f76", width=2),
+        _draw_path(water_path, colour="#7fb2c9", width=3),
+        _draw_path(way_path, colour="#9c8f76", width=2),
         _draw_path(dot_path, colour=map_svg.WARM, width=9),
         _draw_labels(labels),
     ]

@@ -28,7 +28,8 @@ IMAGE_WIDTHS = (280, 560)  # pixels of the picture on a phone and on a desk: the
 MIN_HALF_WIDTH = 60
 MAX_HALF_WIDTH = 3000
 DEFAULT_HALF_WIDTH = 250
-DEGREES = re.compile(r"\d\.\d|\d{3}\s*[,，]")  # 3 12 is a door, though it could be read as degrees
+# Finds degrees, as in "120.15" or "120,"; "3 12" is a door, though it could be read as degrees.
+DEGREES = re.compile(r"\d\.\d|\d{3}\s*[,，]")
 
 
 @dataclass
@@ -85,12 +86,16 @@ class MapPicker:
             self.half = max(MIN_HALF_WIDTH, min(MAX_HALF_WIDTH, half_width))
             return True
 
-        if data.get("zoom") == "same":
+        if data.get("zoom") == "same":  # the button that only shows the typed position
             return True
         if data.get("undo"):
             self.points = self.points[:-1]
             return True
 
+        return self._apply_click(data)
+
+    def _apply_click(self, data: Mapping[str, str]) -> bool:
+        """Take the point clicked on the map image of either width; return whether that image sent the form."""
         for image_width in IMAGE_WIDTHS:
             click = [data.get(f"spot{image_width}.{axis}", "") for axis in "xy"]
             if click == ["0", "0"]:  # Enter on the map makes the browser send its corner, which is no click
@@ -109,9 +114,13 @@ def compute_map_centre(ground: WalkingMap, place: Place | None) -> Point:
     if place and place.lon_e7 is not None and place.lat_e7 is not None:
         return place.lon_e7, place.lat_e7
 
-    building_indexes = [index for path, index in ground.number.items() if place and path.startswith(place.path)]
-    if building_indexes:
-        return int(np.median(ground.doors.lon7[building_indexes])), int(np.median(ground.doors.lat7[building_indexes]))
+    if place:
+        building_indexes = [index for path, index in ground.number.items() if path.startswith(place.path)]
+        if building_indexes:
+            longitudes = ground.doors.lon7[building_indexes]
+            latitudes = ground.doors.lat7[building_indexes]
+            return int(np.median(longitudes)), int(np.median(latitudes))
+
     return int(ground.net.origin[0]), int(ground.net.origin[1])
 
 
@@ -124,4 +133,4 @@ def build_map_picker(
     is_valid_width = typed_half_width.isdecimal() and MIN_HALF_WIDTH <= int(typed_half_width) <= MAX_HALF_WIDTH
     half_width = int(typed_half_width) if is_valid_width else DEFAULT_HALF_WIDTH
     chosen_points = parse_map_points(data["points"]) if "points" in data else points
-    return MapPicker(ground, centres[0], half_width, chosen_points or [], many)
+    return MapPicker(ground, middle=centres[0], half=half_width, points=chosen_points or [], many=many)

@@ -32,23 +32,29 @@ from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 def _prefill_wanted_rooms_from_poll(
     source_form: PrioritySourceForm, viewer: Viewer
 ) -> tuple[dict[str, Any], list[str]]:
-    """Return the wanted rooms from a survey or meeting result, and that result's options that are not rooms."""
+    """Return the wanted rooms from a survey or meeting result, and that result's options that are not rooms.
+
+    Both are empty if the form is invalid or a refusal becomes its error.
+    """
     if source_form.is_valid():
         with refusal_as_form_error(source_form, "number"):
             number = source_form.cleaned_data["number"]
             results = priorities.list_budget_results(number, viewer)
             require(results, _("该编号下没有可用的多选结果。问卷须已公布，会议议题须已登记结果。"))
-            parsed_results = [room_wishes.derive_room_priorities_from_poll(result.rows) for result in results]
-            names = _("、").join(str(kind.name) for kind in ROOMS.values())
-            require(
-                any(rooms for rooms, _unknown_options in parsed_results),
-                _("该结果的选项中不含以下任何一种功能室：%(names)s。") % {"names": names},
-            )
+
             # Of several results, take the one that names the most rooms.
-            wanted_rooms, unknown_options = max(parsed_results, key=lambda pair: len(pair[0]))
+            parsed_results = [room_wishes.derive_room_priorities_from_poll(result.rows) for result in results]
+            wanted_rooms, unknown_options = max(parsed_results, key=_count_named_rooms)
+            names = _("、").join(str(kind.name) for kind in ROOMS.values())
+            require(wanted_rooms, _("该结果的选项中不含以下任何一种功能室：%(names)s。") % {"names": names})
             return {**wanted_rooms, "source": number}, unknown_options
 
     return {}, []
+
+
+def _count_named_rooms(parsed_result: tuple[dict[str, int], list[str]]) -> int:
+    rooms, _unknown_options = parsed_result
+    return len(rooms)
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
