@@ -7,7 +7,10 @@ from tests.engines.reach.towns import SOUTH, WEST
 
 
 def write_extract(path, nodes, ways):
-    """A small extract; nodes are (id, east, north, tags), ways (id, refs, tags)."""
+    """Write a small extract; nodes are (id, east, north, tags), ways (id, node ids, tags).
+
+    `east` and `north` count from the corner (WEST, SOUTH), in ten-millionths of a degree.
+    """
     writer = osmium.SimpleWriter(str(path))
     for number, east, north, tags in nodes:
         place = ((WEST + east) / 1e7, (SOUTH + north) / 1e7)
@@ -33,9 +36,9 @@ def extract(tmp_path):
     ways = [
         (10, [1, 2, 3], {"highway": "footway", "name": "河边"}),
         (11, [3, 4], {"highway": "steps"}),
-        (12, [4, 6], {"highway": "motorway"}),
-        (13, [4, 6, 99], {"highway": "residential", "surface": "gravel"}),
-        (14, [6, 7], {"highway": "service", "access": "private"}),
+        (12, [4, 6], {"highway": "motorway"}),  # not for walking
+        (13, [4, 6, 99], {"highway": "residential", "surface": "gravel"}),  # node 99 is not in the extract
+        (14, [6, 7], {"highway": "service", "access": "private"}),  # closed to walkers
         (15, [6, 8], {"highway": "service", "access": "private", "foot": "yes"}),
         (20, [4, 6, 7, 4], {"building": "yes", "name": "一号楼"}),
     ]
@@ -111,4 +114,4 @@ def test_progress_is_reported(tmp_path):
     progress_counts = []
     reach.read_osm(path, progress=progress_counts.append)
 
-    assert progress_counts == [1000, 2000]
+    assert progress_counts == [1000, 2000]  # after every thousand of the 2,001 ways

@@ -14,6 +14,7 @@ from tests.engines.reach.towns import SOUTH, WEST, generate_town, scatter_points
 WALKERS = reach.walkers()
 PATH = Way.FOOTPATH
 STAIRS = Way.FOOTPATH | Way.STEPS
+ONLY_NEED = 0  # the index of the need in a search for just one
 
 
 def name_position(net, segment, along_mm):
@@ -37,8 +38,30 @@ def assert_connected_and_open(cost, pieces):
         assert end not in shut_points
 
 
+def assert_route_agrees_with_search(nearest, door, goal, time_ms, first_junction):
+    """The route from `door` to `goal`, traced and explained, takes the `time_ms` that the search found."""
+    cost = nearest.cost
+    pieces = trace_route_segments(nearest, ONLY_NEED, door, goal, first_junction)
+    # An offset is the walk between a point and its nearest way.
+    door_offset_ms = compute_times_to_edge_ends(cost, door).offset_ms[0]
+    goal_offset_ms = compute_times_to_edge_ends(cost, goal).offset_ms[0]
+
+    assert sum_walking_ms(cost, pieces) + (door_offset_ms + goal_offset_ms) == time_ms
+    assert_connected_and_open(cost, pieces)
+
+    route = reach.explain(nearest, door, "a")
+    assert route.seconds == math.ceil(int(time_ms) / 1000)
+    assert route.points[0] == (int(door.lon7[0]), int(door.lat7[0]))
+    assert route.points[-1] == (int(goal.lon7[0]), int(goal.lat7[0]))
+
+    summed_metres = sum(leg.metres for leg in route.legs) + route.off_m
+    rounding_metres = len(route.legs) + 2  # every figure is in whole metres
+    assert abs(summed_metres - route.metres) <= rounding_metres
+
+
 @pytest.mark.parametrize("seed", range(20))
 def test_traced_route_is_connected_and_takes_the_computed_time(seed):
+    # The four walkers take turns, and every other town gets a link between two random places.
     net = generate_town(seed)
     cost = reach.costs(net, list(WALKERS.values())[seed % 4])
     if seed % 2:
@@ -46,37 +69,22 @@ def test_traced_route_is_connected_and_takes_the_computed_time(seed):
         cost = reach.link(cost, ends.take([0]), ends.take([1]))
 
     doors = scatter_points(net, seed, count=15)
-    points = scatter_points(net, seed + 5, count=3)
-    nearest = reach.nearest(cost, {"a": points}, limit_s=2400)
-    need_index = 0
+    goals = scatter_points(net, seed + 5, count=3)
+    nearest = reach.nearest(cost, {"a": goals}, limit_s=2400)
     door_access = compute_times_to_edge_ends(cost, doors)
-    times, facilities, first_nodes = compute_home_to_facility_times(nearest, need_index, doors, door_access)
+    times, goal_indexes, first_junctions = compute_home_to_facility_times(nearest, ONLY_NEED, doors, door_access)
 
-    route_count = 0
-    for door_index in range(len(doors)):
-        if facilities[door_index] < 0:
-            continue
+    doors_in_reach = np.flatnonzero(goal_indexes >= 0).tolist()  # the others have -1
+    assert doors_in_reach
 
-        door = doors.take([door_index])
-        goal = points.take([facilities[door_index]])
-        pieces = trace_route_segments(nearest, need_index, door, goal, int(first_nodes[door_index]))
-        door_offset = compute_times_to_edge_ends(cost, door).offset_ms[0]
-        goal_offset = compute_times_to_edge_ends(cost, goal).offset_ms[0]
-        offsets = door_offset + goal_offset
-
-        assert sum_walking_ms(cost, pieces) + offsets == times[door_index]
-        assert_connected_and_open(cost, pieces)
-
-        route = reach.explain(nearest, door, "a")
-        assert route.seconds == math.ceil(int(times[door_index]) / 1000)
-        assert route.points[0] == (int(door.lon7[0]), int(door.lat7[0]))
-        assert route.points[-1] == (int(goal.lon7[0]), int(goal.lat7[0]))
-        summed_metres = sum(leg.metres for leg in route.legs) + route.off_m
-        assert abs(summed_metres - route.metres) <= len(route.legs) + 2
-
-        route_count += 1
-
-    assert route_count == (facilities >= 0).sum() > 0
+    for door_index in doors_in_reach:
+        assert_route_agrees_with_search(
+            nearest,
+            door=doors.take([door_index]),
+            goal=goals.take([goal_indexes[door_index]]),
+            time_ms=times[door_index],
+            first_junction=int(first_junctions[door_index]),
+        )
 
 
 def build_street(spots=None, flags=(PATH, STAIRS, PATH)):
@@ -131,10 +139,11 @@ def test_legs_name_their_turns():
         (build_street(flags=(0, int(Way.NO_WHEELS), 0)), "wheelchair", "unfit", "轮椅"),
         (build_street(flags=(0, 0, int(Way.CLOSED))), "adult", "works", "封闭"),
     ],
+    ids=["stairs", "kerb", "narrow_barrier", "shut_barrier", "way_unfit_for_wheels", "road_works"],
 )
 def test_what_is_in_the_way_is_named(net, walker, kind, words):
     route = explain_route(net, walker)
-    assert route.facility == -1
+    assert route.facility == -1  # none is reached
     assert route.obstacle.kind == kind
     assert words in route.sentence
     assert WEST <= route.obstacle.lon7 <= WEST + 30_000
@@ -160,7 +169,7 @@ def test_a_need_without_facilities_and_a_door_off_the_network_are_named():
 
 
 def test_a_gate_that_is_closed_now_is_named():
-    gate = reach.Gate((WEST + 15_000, SOUTH), hours=((0, 60),))
+    gate = reach.Gate((WEST + 15_000, SOUTH), hours=((0, 60),))  # open in the week's first 60 minutes only
     net = reach.build(build_street(flags=(PATH, PATH, PATH)).raw, [gate])
     door = reach.snap(net, [WEST], [SOUTH])
     shop = reach.snap(net, [WEST + 30_000], [SOUTH])

@@ -4,7 +4,7 @@ import pytest
 from mulin.engines import reach
 from tests.engines.reach.towns import SOUTH, WEST, cap_times, compute_times_with_networkx, generate_town, scatter_points
 
-WALKERS = list(reach.walkers().values())
+WALKERS = list(reach.walkers().values())  # adult, old, wheelchair, pram
 
 
 def assert_equals_full_computation(delta, cost, sources, limit):
@@ -104,17 +104,24 @@ def test_a_link_is_what_networkx_says(seed):
 
     assert (times <= times_without_link).all()
 
-    # Through the link: to its one end, over it, from its other end; the link ends on the ways, without any offset.
+    # The same times by networkx, in the town without the link. Each table has a row for each start.
     direct = compute_times_with_networkx(base_cost, doors, points)
     to_link = compute_times_with_networkx(base_cost, doors, ends)
     from_link = compute_times_with_networkx(base_cost, ends, points)
-    offset_ms = (ends.offset_mm * 1000 // base_cost.walker.speed_mm_s).sum()
-    link_ms = 1
+
+    # Through the link: to its one end, over it, and on from its other end. A column plus a row gives a table of doors
+    # by points.
     one_way = to_link[:, [0]] + from_link[[1]]
     other_way = to_link[:, [1]] + from_link[[0]]
-    through = np.minimum(one_way, other_way) + link_ms - offset_ms
-    expected_times = cap_times(np.minimum(direct, through).min(axis=1), limit_s=600)
-    assert np.abs(times[:, 0].astype(float) - expected_times).max() <= 1
+    link_ms = 1
+    # Those times include the walk between each end and its way, but the link lies on the ways themselves.
+    offset_ms = (ends.offset_mm * 1000 // base_cost.walker.speed_mm_s).sum()
+    through_link = np.minimum(one_way, other_way) + link_ms - offset_ms
+
+    fastest_by_door = np.minimum(direct, through_link).min(axis=1)
+    expected_times = cap_times(fastest_by_door, limit_s=600)
+    errors_ms = np.abs(times[:, 0].astype(float) - expected_times)
+    assert errors_ms.max() <= 1
 
 
 def test_only_what_changes_is_touched():
@@ -130,7 +137,9 @@ def test_only_what_changes_is_touched():
     need_b = 1
     assert len(delta.nodes[need_b]) == 0
     assert delta.reach().time_ms[need_b] is nearest.time_ms[need_b]
-    assert (delta.time_ms[need_a] < nearest.time_ms[need_a][delta.nodes[need_a]]).all()
+    changed_junctions = delta.nodes[need_a]
+    old_times = nearest.time_ms[need_a][changed_junctions]
+    assert (delta.time_ms[need_a] < old_times).all()
 
 
 def test_a_new_gate_shortens_the_way_and_a_closed_one_cuts_it():
@@ -149,7 +158,7 @@ def test_a_new_gate_shortens_the_way_and_a_closed_one_cuts_it():
     assert with_gate.seconds(door).item() == pytest.approx(22.2 / 0.8, abs=1)  # at 0.8 m/s
 
     with_way_closed = reach.what_if(nearest, cost=reach.closed(cost, [0])).reach()
-    assert with_way_closed.seconds(door).tolist() == [[-1]]
+    assert with_way_closed.seconds(door).tolist() == [[-1]]  # out of reach
 
 
 def test_unknown_facility_need_network_or_place_is_refused():

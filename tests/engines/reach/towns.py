@@ -39,9 +39,8 @@ def _generate_bend(rng, start_point, end_point):
     return lon7 + int(rng.integers(-400, 400)), lat7 + int(rng.integers(-400, 400))
 
 
-def generate_town(seed, size=6, *, hills=True, walls=True):
-    """A crooked grid with missing streets, bent streets, stairs, ramps, gates, kerbs and heights."""
-    rng = np.random.default_rng(seed)
+def _generate_grid_points(rng, size, *, hills, walls):
+    """Return size × size points, row by row from the south-west, each a little off its place in the grid."""
     points = []
     for number in range(size * size):
         y, x = divmod(number, size)
@@ -56,41 +55,60 @@ def generate_town(seed, size=6, *, hills=True, walls=True):
         if hills and rng.random() < 0.8:
             point["height_cm"] = int(rng.integers(0, 400))
         points.append(point)
+    return points
+
+
+def _add_bends(rng, points, start, end):
+    """Append up to two bends between the points `start` and `end` to `points`, and return their ids."""
+    bend_ids = []
+    bend_count = int(rng.integers(0, 3))
+    for _ in range(bend_count):
+        bend_id = len(points)
+        lon7, lat7 = _generate_bend(rng, points[start], points[end])
+        points.append({"id": bend_id, "lon7": lon7, "lat7": lat7})
+        bend_ids.append(bend_id)
+    return bend_ids
+
+
+def generate_town(seed, size=6, *, hills=True, walls=True):
+    """A crooked grid with missing and bent streets; `hills` adds heights, `walls` stairs, gates, kerbs and the like."""
+    rng = np.random.default_rng(seed)
+    points = _generate_grid_points(rng, size, hills=hills, walls=walls)
 
     ways = []
     way_flags = _MIXED_WAYS if walls else _PLAIN_WAYS
     for start in range(size * size):
         y, x = divmod(start, size)
-        east_neighbour = start + 1 if x + 1 < size else None
-        north_neighbour = start + size if y + 1 < size else None
-        for end in (east_neighbour, north_neighbour):
-            if end is None or rng.random() < 0.2:
+        neighbours = []
+        if x + 1 < size:
+            neighbours.append(start + 1)  # to the east
+        if y + 1 < size:
+            neighbours.append(start + size)  # to the north
+
+        for end in neighbours:
+            is_street_missing = rng.random() < 0.2
+            if is_street_missing:
                 continue
-
-            line = [start]
-            bend_count = int(rng.integers(0, 3))
-            for _ in range(bend_count):
-                number = len(points)
-                lon7, lat7 = _generate_bend(rng, points[start], points[end])
-                points.append({"id": number, "lon7": lon7, "lat7": lat7})
-                line.append(number)
-
-            ways.append({"points": [*line, end], "flags": int(rng.choice(way_flags)), "name": f"{y}路"})
+            bend_ids = _add_bends(rng, points, start, end)
+            ways.append({"points": [start, *bend_ids, end], "flags": int(rng.choice(way_flags)), "name": f"{y}路"})
 
     return reach.build(reach.from_tables(points, ways))
 
 
 def scatter_points(net, seed, count, spread=500):
-    """Random points, most of them near ways."""
+    """Return `count` random points, each up to `spread` off a random place on a random segment."""
     rng = np.random.default_rng(seed)
-    segment = rng.integers(0, len(net.seg_a), count)
-    share = rng.random(count)
+    segments = rng.integers(0, len(net.seg_a), count)
+    shares_along = rng.random(count)
 
-    raw = net.raw
-    a = net.seg_a[segment]
-    b = net.seg_b[segment]
-    lon7 = raw.lon7[a] + (share * (raw.lon7[b] - raw.lon7[a])).astype(int) + rng.integers(-spread, spread + 1, count)
-    lat7 = raw.lat7[a] + (share * (raw.lat7[b] - raw.lat7[a])).astype(int) + rng.integers(-spread, spread + 1, count)
+    def scatter_coordinate(coordinate_by_point):
+        starts = coordinate_by_point[net.seg_a[segments]]
+        ends = coordinate_by_point[net.seg_b[segments]]
+        on_segments = starts + (shares_along * (ends - starts)).astype(int)
+        return on_segments + rng.integers(-spread, spread + 1, count)
+
+    lon7 = scatter_coordinate(net.raw.lon7)
+    lat7 = scatter_coordinate(net.raw.lat7)
     return reach.snap(net, lon7, lat7)
 
 
@@ -107,38 +125,53 @@ class _Foot(NamedTuple):
     to_start_ms: int
     offset_ms: int  # between the point and the foot
 
+    @property
+    def to_end_ms(self):
+        return self.ahead_ms - self.from_start_ms
+
+    @property
+    def from_end_ms(self):
+        return self.back_ms - self.to_start_ms
+
 
 def compute_times_with_networkx(cost, doors, points):
-    """(D, F) milliseconds by networkx over the uncontracted segments; infinite where there is no way."""
+    """Return the milliseconds from each door (rows) to each point (columns), infinite where there is no way.
+
+    networkx searches the uncontracted segments, with a node added for each point and for one door at a time.
+    """
     graph = _build_segment_graph(cost)
     table = np.full((len(doors), len(points)), np.inf)
     goals = [_find_foot(cost, points, number) for number in range(len(points))]
     for number, goal in enumerate(goals):
         if goal:
             _add_arc(graph, goal.start, ("goal", number), goal.from_start_ms + goal.offset_ms)
-            _add_arc(graph, goal.end, ("goal", number), goal.back_ms - goal.to_start_ms + goal.offset_ms)
+            _add_arc(graph, goal.end, ("goal", number), goal.from_end_ms + goal.offset_ms)
 
     for door_index in range(len(doors)):
         door = _find_foot(cost, doors, door_index)
         if not door:
             continue
 
-        graph.add_node("door")
-        _add_arc(graph, "door", door.start, door.to_start_ms + door.offset_ms)
-        _add_arc(graph, "door", door.end, door.ahead_ms - door.from_start_ms + door.offset_ms)
-        for number, goal in enumerate(goals):
-            if goal and goal.segment == door.segment:
-                if goal.along_mm >= door.along_mm:
-                    direct_ms = goal.from_start_ms - door.from_start_ms
-                else:
-                    direct_ms = door.to_start_ms - goal.to_start_ms
-                _add_arc(graph, "door", ("goal", number), direct_ms + door.offset_ms + goal.offset_ms)
-
+        _add_door(graph, door, goals)
         ms_by_node = nx.single_source_dijkstra_path_length(graph, "door", weight="ms")
         table[door_index] = [ms_by_node.get(("goal", number), np.inf) for number in range(len(points))]
         graph.remove_node("door")
 
     return table
+
+
+def _add_door(graph, door, goals):
+    """Add the node "door", with arcs to both ends of its segment and to the goals on that segment."""
+    graph.add_node("door")
+    _add_arc(graph, "door", door.start, door.to_start_ms + door.offset_ms)
+    _add_arc(graph, "door", door.end, door.to_end_ms + door.offset_ms)
+    for number, goal in enumerate(goals):
+        if goal and goal.segment == door.segment:
+            if goal.along_mm >= door.along_mm:
+                direct_ms = goal.from_start_ms - door.from_start_ms
+            else:
+                direct_ms = door.to_start_ms - goal.to_start_ms
+            _add_arc(graph, "door", ("goal", number), direct_ms + door.offset_ms + goal.offset_ms)
 
 
 def _add_arc(graph, a, b, ms):
@@ -176,6 +209,7 @@ def _compute_partial_ms(segment_ms, part_mm, length_mm):
 
 
 def _find_foot(cost, snapped, number):
+    """Return the foot of the snapped point with this index, or None if it is off the network."""
     if snapped.edge[number] < 0:
         return None
 

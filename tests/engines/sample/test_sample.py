@@ -99,9 +99,20 @@ def test_few_answers_are_never_called_sure() -> None:
 
 
 def generate_table(seed: int) -> np.ndarray:
+    """Return a table of 2 to 5 rows and columns, with counts below 40 of which about half are raised by 20."""
     rng = np.random.default_rng(seed)
     shape = rng.integers(2, 6, 2)
     return np.asarray(rng.integers(0, 40, shape) + rng.integers(0, 2, shape) * 20)
+
+
+def build_total_equations(hidden_cells: np.ndarray, shape: tuple[int, int]) -> list[list[int]]:
+    """Return an equation for each row of the table and then each column, with a 1 for each hidden cell in it."""
+    row_count, column_count = shape
+    row_equations = [[int(cell_row == row) for cell_row, _column in hidden_cells] for row in range(row_count)]
+    column_equations = [
+        [int(cell_column == column) for _row, cell_column in hidden_cells] for column in range(column_count)
+    ]
+    return row_equations + column_equations
 
 
 @pytest.mark.parametrize("seed", range(120))
@@ -123,18 +134,18 @@ def test_no_hidden_cell_can_be_worked_out_from_the_totals(seed: int) -> None:
     if not len(hidden_cells):
         return
 
-    # One equation for each row and column: its hidden cells sum to what the published total leaves over.
-    rows = [[int(cell_row == row) for cell_row, _column in hidden_cells] for row in range(table.shape[0])]
-    columns = [[int(cell_column == column) for _row, cell_column in hidden_cells] for column in range(table.shape[1])]
+    # In each row and column, the hidden cells sum to what the published total leaves over.
+    equations = build_total_equations(hidden_cells, table.shape)
     hidden_counts = table * hidden
-    totals = [*hidden_counts.sum(axis=1), *hidden_counts.sum(axis=0)]
-    assert all(part == 0 or part >= 10 for part in totals)
+    hidden_totals = [*hidden_counts.sum(axis=1), *hidden_counts.sum(axis=0)]
+    assert all(total == 0 or total >= 10 for total in hidden_totals)
 
+    # A linear program finds the least and the most that each hidden cell could hold under those equations.
     for index in range(len(hidden_cells)):
         objective = np.zeros(len(hidden_cells))
         objective[index] = 1
-        smallest_value = linprog(objective, A_eq=[*rows, *columns], b_eq=totals, bounds=(0, None)).fun
-        largest_value = -linprog(-objective, A_eq=[*rows, *columns], b_eq=totals, bounds=(0, None)).fun
+        smallest_value = linprog(objective, A_eq=equations, b_eq=hidden_totals, bounds=(0, None)).fun
+        largest_value = -linprog(-objective, A_eq=equations, b_eq=hidden_totals, bounds=(0, None)).fun
         assert largest_value - smallest_value >= 1 - 1e-6
 
 
@@ -153,37 +164,54 @@ def test_hidden_list_entries_are_several_and_sum_to_at_least_ten(seed: int) -> N
         assert sum(hidden) >= 10
 
 
+def minimise_for_weights(base: np.ndarray, margins: list[tuple[np.ndarray, np.ndarray]]) -> np.ndarray:
+    """Return the weights, with a mean of 1, that meet the margins and are nearest to `base` in Kullback's sense.
+
+    A margin is each person's group and each group's size. Such weights are the base weights times one factor for
+    each group that the person is in. The optimiser looks for the logarithms of those factors (the dual problem).
+    """
+    count = len(base)
+    # A row for each person and a column for each group, with 1 where the person belongs to it.
+    membership = np.hstack([np.eye(len(sizes))[groups] for groups, sizes in margins])
+    target_totals = np.concatenate([count * sizes / sizes.sum() for _groups, sizes in margins])
+    scaled_base = base * count / base.sum()
+
+    def apply_factors(log_factors: np.ndarray) -> np.ndarray:
+        return scaled_base * np.exp(membership @ log_factors)
+
+    def compute_value_and_gradient(log_factors: np.ndarray) -> tuple[float, np.ndarray]:
+        weights = apply_factors(log_factors)
+        value = float(weights.sum() - log_factors @ target_totals)
+        gradient = membership.T @ weights - target_totals  # zero when every group has its total
+        return value, gradient
+
+    first_guess = np.zeros(len(target_totals))
+    solution = minimize(compute_value_and_gradient, first_guess, jac=True, method="BFGS", options={"gtol": 1e-10})
+    return apply_factors(solution.x)
+
+
 @pytest.mark.parametrize("seed", range(20))
 def test_raking_finds_the_weights_that_a_direct_minimisation_finds(seed: int) -> None:
-    """Nearest to the base weights in Kullback's sense under the margins: the dual problem, solved by another method."""
     rng = np.random.default_rng(seed)
     count = 120
     base = rng.integers(1, 4, count)
     ages = rng.integers(0, 3, count)
     places = rng.integers(0, 2, count)
     population_margins = [(ages, np.array([30, 45, 25])), (places, np.array([55, 45]))]
+    expected = minimise_for_weights(base, population_margins)
+
+    # The engine takes the same margins with texts for the groups.
     margins = []
     for groups, sizes in population_margins:
         size_by_group = {str(group): int(size) for group, size in enumerate(sizes)}
         margins.append(([str(group) for group in groups], size_by_group))
     weighting = sample.weigh([int(value) for value in base], margins)
 
-    # A row for each person and a column for each group, with 1 where the person belongs to it.
-    design = np.hstack([np.eye(len(sizes))[groups] for groups, sizes in population_margins])
-    target_totals = np.concatenate([count * sizes / sizes.sum() for _groups, sizes in population_margins])
-    start = base * count / base.sum()
-
-    def dual(multipliers: np.ndarray) -> tuple[float, np.ndarray]:
-        weights = start * np.exp(design @ multipliers)
-        return float(weights.sum() - multipliers @ target_totals), design.T @ weights - target_totals
-
-    best_multipliers = minimize(dual, np.zeros(len(target_totals)), jac=True, method="BFGS", options={"gtol": 1e-10}).x
-    expected = start * np.exp(design @ best_multipliers)
-
-    is_extreme = (expected < 0.25) | (expected > 4)
+    is_extreme = (expected < 0.25) | (expected > 4)  # the engine trims these
     assert weighting.trimmed == int(is_extreme.sum())
     if not weighting.trimmed:
-        assert np.abs(np.array(weighting.weights) / 1e6 - expected).max() < 1e-4
+        weights = np.array(weighting.weights) / 1e6  # from millionths
+        assert np.abs(weights - expected).max() < 1e-4
 
     coefficient = np.std(weighting.weights) / np.mean(weighting.weights)
     assert abs(weighting.design_permille / 1000 - (1 + coefficient**2)) < 1e-3  # Kish 1992, the other way of writing it
@@ -196,7 +224,7 @@ def test_contradictory_margins_terminate_and_report_the_deviation() -> None:
     weighting = sample.weigh([1] * 10, [(ages, {"old": 60, "young": 40}), (areas, {"north": 40, "south": 60})])
 
     assert weighting.off_permille >= 100
-    assert sum(weighting.weights) == 10_000_000
+    assert sum(weighting.weights) == 10_000_000  # ten answers with a mean weight of 1, in millionths
 
 
 @pytest.mark.parametrize(("population", "sample_size"), [(120, 90), (400, 100), (100_000, 100)])
@@ -220,13 +248,16 @@ def test_ninety_five_of_a_hundred_intervals_hold_the_truth_of_two_unequal_strata
     truth = 1000 * (small_stratum.sum() + large_stratum.sum()) / (len(small_stratum) + len(large_stratum))
     weights = [120] * 100 + [3000] * 100
     unsampled_ppm = [166_667] * 100 + [966_667] * 100  # 20 of 120, and 2,900 of 3,000
+
     covering_intervals = 0
     for _turn in range(600):
-        answers = [*rng.choice(small_stratum, 100, replace=False), *rng.choice(large_stratum, 100, replace=False)]
-        estimate = sample.share(weights, [bool(answer) for answer in answers], unsampled_ppm)
+        drawn = [*rng.choice(small_stratum, 100, replace=False), *rng.choice(large_stratum, 100, replace=False)]
+        answers = [bool(answer) for answer in drawn]
+        estimate = sample.share(weights, answers, unsampled_ppm)
         covering_intervals += estimate.low <= truth <= estimate.high
 
-    assert 560 <= covering_intervals <= 595
+    assert 560 <= covering_intervals <= 595  # 95% would be 570
 
-    uncorrected_estimate = sample.share(weights, [bool(answer) for answer in answers])
+    # The last turn's answers give a wider interval without the correction.
+    uncorrected_estimate = sample.share(weights, answers)
     assert uncorrected_estimate.high - uncorrected_estimate.low > estimate.high - estimate.low

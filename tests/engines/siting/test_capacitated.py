@@ -30,7 +30,7 @@ def test_no_other_sites_and_no_other_sharing_cost_less(seed):
     cost, people = generate_walk_times(seed, n=8, m=6)
     rng = np.random.default_rng(seed)
     capacity = rng.integers(people.sum() // 4, people.sum() // 2, 6)
-    constraints = {"p": 4, "fixed": [1]}
+    constraints = {"p": 4, "fixed": [1]}  # open four of the six sites, site 1 among them
     plan = siting.capacitated(cost, people, capacity, **constraints)
     choices = list_choices(m=6, **constraints)
     best = min(compute_transport_cost(cost, people, capacity, choice) for choice in choices)
@@ -42,6 +42,7 @@ def test_no_other_sites_and_no_other_sharing_cost_less(seed):
     forged_plan = replace(plan, lower_bound=plan.value + 1)
     assert not siting.verify_capacitated(cost, people, capacity, forged_plan, **constraints)
 
+    # The first door's people are each sent one site further.
     forged_flow = plan.flow.copy()
     forged_flow[0] = np.roll(forged_flow[0], 1)
     if (forged_flow != plan.flow).any():
@@ -55,7 +56,8 @@ def test_opening_costs_decide_how_many():
     free_plan = siting.capacitated(cost, people, capacity, opening=[0] * 5)
 
     assert len(costly_plan.sites) == 1
-    assert free_plan.value == int(people @ cost.min(axis=1))
+    cost_at_nearest_sites = int(people @ cost.min(axis=1))
+    assert free_plan.value == cost_at_nearest_sites
     assert free_plan.proven
     assert siting.verify_capacitated(cost, people, capacity, costly_plan, opening=[10**6] * 5)
 
@@ -70,25 +72,34 @@ def test_insufficient_capacity_is_refused_with_figures():
         siting.capacitated(cost, demand=[10], capacity=[9, 6, 2], p=2)
 
 
-def test_classic_warehouse_instance_is_solved():
-    """cap71 where its file is given, else a made-up one whose best answer is tried out."""
-    folder = os.environ.get("MULIN_DATA")
-    if not folder:
-        cost, people = generate_walk_times(9, n=6, m=4)
-        capacity = np.full(4, 70)
-        opening = np.array([900, 4000, 500, 7000])
-        plan = siting.capacitated(cost, people, capacity, opening=opening)
-        choices = [choice for p in range(1, 5) for choice in list_choices(m=4, p=p)]
-        total_costs = [
-            compute_transport_cost(cost, people, capacity, choice) + int(opening[choice].sum()) for choice in choices
-        ]
-        assert plan.value == min(total_costs)
-        return
+def check_made_up_instance():
+    """The plan costs as little as the best of all choices of one to four sites."""
+    cost, people = generate_walk_times(9, n=6, m=4)
+    capacity = np.full(4, 70)
+    opening = np.array([900, 4000, 500, 7000])
+    total_costs = []
+    for site_count in range(1, 5):
+        for choice in list_choices(m=4, p=site_count):
+            opening_cost = int(opening[choice].sum())
+            total_costs.append(compute_transport_cost(cost, people, capacity, choice) + opening_cost)
 
-    words = iter((Path(folder) / "siting" / "cap71.txt").read_text().split())
+    plan = siting.capacitated(cost, people, capacity, opening=opening)
+
+    assert plan.value == min(total_costs)
+
+
+def check_cap71(path):
+    """The file gives two counts, each site's capacity and opening cost, then each customer's demand and costs."""
+    words = iter(path.read_text().split())
     site_count = int(next(words))
     customer_count = int(next(words))
-    capacity, opening = np.array([[float(next(words)), float(next(words))] for _ in range(site_count)]).T
+
+    capacity = []
+    opening = []
+    for _ in range(site_count):
+        capacity.append(float(next(words)))
+        opening.append(float(next(words)))
+
     demand = []
     cost = []
     for _ in range(customer_count):
@@ -98,6 +109,16 @@ def test_classic_warehouse_instance_is_solved():
     people = np.array(demand)
     # Costs are given for the whole demand: per head they are fractions, taken to a millionth.
     cost_per_head = np.rint(np.array(cost) / people[:, None] * 1e6).astype(np.int64)
-    plan = siting.capacitated(cost_per_head, people, capacity.astype(int), opening=np.rint(opening * 1e6).astype(int))
+    opening_millionths = np.rint(np.array(opening) * 1e6).astype(int)
+    plan = siting.capacitated(cost_per_head, people, np.array(capacity).astype(int), opening=opening_millionths)
 
     assert plan.value / 1e6 == pytest.approx(932615.75, abs=0.1)
+
+
+def test_classic_warehouse_instance_is_solved():
+    """The benchmark cap71 where its file is given, else a made-up instance."""
+    folder = os.environ.get("MULIN_DATA")
+    if folder:
+        check_cap71(Path(folder) / "siting" / "cap71.txt")
+    else:
+        check_made_up_instance()

@@ -1,3 +1,5 @@
+"""The search for the p best of m sites for n doors: its lower bounds, and its exchanges of one site for another."""
+
 import numpy as np
 import pytest
 
@@ -23,8 +25,8 @@ SCALE = 16  # prices and bounds count in this fraction of a unit of cost
 def test_lagrangian_bound_never_exceeds_the_optimum(seed, kernel):
     cost, people = generate_walk_times(seed, n=10, m=7)
     p = 3
-    task = build_median_problem(cost, p, people)
-    cost_by_choice = {tuple(choice): task.compute_total_cost(choice) for choice in list_choices(m=7, p=p)}
+    problem = build_median_problem(cost, p, people)
+    cost_by_choice = {tuple(choice): problem.compute_total_cost(choice) for choice in list_choices(m=7, p=p)}
     best = min(cost_by_choice.values())
 
     # At any prices, with all sites free, and with site 0 forced in and site 1 out.
@@ -34,27 +36,27 @@ def test_lagrangian_bound_never_exceeds_the_optimum(seed, kernel):
     rng = np.random.default_rng(seed)
     for status, optimum in ((all_free, best), (two_forced, best_with_two_forced)):
         for price in (rng.integers(0, 50_000, 10), np.zeros(10, np.int64)):
-            gains = compute_lagrangian_site_gains(task.cost, price, SCALE)
+            gains = compute_lagrangian_site_gains(problem.cost, price, SCALE)
             assert compute_lagrangian_bound(price, gains, status, p) <= optimum * SCALE
 
     # At the prices that the ascent finds.
     start_prices = np.zeros(10, np.int64)
     ascent = run_subgradient_ascent(
-        task, all_free.copy(), start_prices, ROOT_SETTINGS, upper=best, scale=SCALE, kernel=kernel
+        problem, all_free.copy(), start_prices, ROOT_SETTINGS, upper=best, scale=SCALE, kernel=kernel
     )
 
-    gains = compute_lagrangian_site_gains(task.cost, ascent.price, SCALE)
+    gains = compute_lagrangian_site_gains(problem.cost, ascent.price, SCALE)
     assert ascent.bound == compute_lagrangian_bound(ascent.price, gains, all_free, p)
     assert ascent.bound <= best * SCALE
 
-    # With a target above the best, what is fixed away must really cost that much.
+    # With a target above the best, no choice that costs less than the target may be ruled out.
     target = best + 200
-    fixed = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, all_free, p, target * SCALE)
+    new_status = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, all_free, p, target * SCALE)
     for choice, total_cost in cost_by_choice.items():
         if total_cost < target:
-            assert all(fixed[site] != OUT for site in choice)
-            assert all(site in choice for site in np.flatnonzero(fixed == IN))
-    assert (fixed == FREE).sum() + (fixed == IN).sum() >= p
+            assert all(new_status[site] != OUT for site in choice)
+            assert all(site in choice for site in np.flatnonzero(new_status == IN))
+    assert (new_status == FREE).sum() + (new_status == IN).sum() >= p
 
 
 @pytest.mark.parametrize("seed", range(10))
@@ -63,28 +65,30 @@ def test_exchanges_are_exact(seed):
     fixed_site = 2
     for chosen in (np.array([fixed_site]), np.array([fixed_site, 4, 6])):
         p = len(chosen)
-        task = build_median_problem(cost, p, people, fixed=[fixed_site])
-        profit = compute_swap_savings(task, chosen)
+        problem = build_median_problem(cost, p, people, fixed=[fixed_site])
+        savings = compute_swap_savings(problem, chosen)
         for position in range(p):
             for site in range(9):
                 is_forbidden_swap = site in chosen or chosen[position] == fixed_site
                 if is_forbidden_swap:
-                    assert profit[position, site] < -(10**15)
+                    assert savings[position, site] < -(10**15)  # so low that it is never picked
                     continue
                 exchanged = chosen.copy()
                 exchanged[position] = site
-                assert profit[position, site] == task.compute_total_cost(chosen) - task.compute_total_cost(exchanged)
+                assert savings[position, site] == problem.compute_total_cost(chosen) - problem.compute_total_cost(
+                    exchanged
+                )
 
 
 @pytest.mark.parametrize("kernel", [True, False])
 def test_search_ends_where_no_exchange_helps(kernel):
     for seed in range(5):
         cost, people = generate_walk_times(seed, n=60, m=25)
-        task = build_median_problem(cost, p=4, weight=people, fixed=[3], forbidden=[1])
-        chosen = run_local_search(task, rounds=5, kernel=kernel)
+        problem = build_median_problem(cost, p=4, weight=people, fixed=[3], forbidden=[1])
+        chosen = run_local_search(problem, rounds=5, kernel=kernel)
 
         assert len(np.unique(chosen)) == 4
-        assert 3 in task.sites[chosen]
-        assert 1 not in task.sites[chosen]
-        assert compute_swap_savings(task, chosen).max() <= 0
-        assert (chosen == run_local_search(task, rounds=5, kernel=kernel)).all()
+        assert 3 in problem.sites[chosen]
+        assert 1 not in problem.sites[chosen]
+        assert compute_swap_savings(problem, chosen).max() <= 0
+        assert (chosen == run_local_search(problem, rounds=5, kernel=kernel)).all()

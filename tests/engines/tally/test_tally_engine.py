@@ -25,14 +25,16 @@ class Decision(NamedTuple):
 
 
 def decide_vote(posts, rules=None, turnout=FULL_TURNOUT, **facts):
-    """Decide a vote of 41 papers given as {post: (seats, {name: votes})}; "c" is the chair and "m" the members."""
+    """Decide a vote of 41 papers given as {post: (seats, {name: votes})}."""
     rules = rules or Rules()
-    ballot = Ballot(tuple(Post(key, seats, tuple(votes)) for key, (seats, votes) in posts.items()))
-    lines = [
-        Line(key, name, yes=yes_votes, no=0, blank=41 - yes_votes, void=0)
-        for key, (_seats, votes) in posts.items()
-        for name, yes_votes in votes.items()
-    ]
+    ballot_posts = []
+    lines = []
+    for post, (seats, votes_by_name) in posts.items():
+        ballot_posts.append(Post(post, seats, names=tuple(votes_by_name)))
+        for name, votes in votes_by_name.items():
+            lines.append(Line(post, name, yes=votes, no=0, blank=41 - votes, void=0))
+
+    ballot = Ballot(tuple(ballot_posts))
     sums = Sums(papers=41, void=0, void_posts=dict.fromkeys(posts, 0), lines=tuple(lines))
     result = tally.decide(ballot, rules, sums, turnout, **facts)
     next_ballot = tally.second_vote(ballot, rules, result, women=facts.get("women", ()))
@@ -47,13 +49,21 @@ def test_meetings_count_with_the_same_share():
 @pytest.mark.parametrize(
     ("rules", "marks", "counts_as"),
     [
-        (Rules(), "oo-ox", "??-ox"), (Rules(too_many=Voids.BALLOT), "oo-ox", "?????"),
-        (Rules(), "o?-ox", "o?-ox"), (Rules(unclear=Voids.POST), "o?-ox", "??-ox"),
-        (Rules(unclear=Voids.BALLOT), "o?-ox", "?????"), (Rules(), "-ooo-", "-ooo-"),
-        (Rules(twice=Twice.HIGHER), "-ooo-", "-o?o-"), (Rules(twice=Twice.LINES), "-ooo-", "-??o-"),
-        (Rules(twice=Twice.POSTS), "-ooo-", "?????"), (Rules(twice=Twice.BALLOT), "-ooo-", "?????"),
+        # Two votes for the one chair.
+        (Rules(), "oo-ox", "??-ox"),
+        (Rules(too_many=Voids.BALLOT), "oo-ox", "?????"),
+        # An unclear mark for the chair.
+        (Rules(), "o?-ox", "o?-ox"),
+        (Rules(unclear=Voids.POST), "o?-ox", "??-ox"),
+        (Rules(unclear=Voids.BALLOT), "o?-ox", "?????"),
+        # Votes for B both as the chair and as a member.
+        (Rules(), "-ooo-", "-ooo-"),
+        (Rules(twice=Twice.HIGHER), "-ooo-", "-o?o-"),
+        (Rules(twice=Twice.LINES), "-ooo-", "-??o-"),
+        (Rules(twice=Twice.POSTS), "-ooo-", "?????"),
+        (Rules(twice=Twice.BALLOT), "-ooo-", "?????"),
     ],
-)  # fmt: skip
+)
 def test_faulty_marks_void_what_the_rules_say(rules, marks, counts_as):
     assert tally.effective(TWO_POSTS, rules, Reading(marks)).marks == counts_as
 
@@ -61,10 +71,13 @@ def test_faulty_marks_void_what_the_rules_say(rules, marks, counts_as):
 @pytest.mark.parametrize(
     ("write_ins", "marks", "votes"),
     [
-        (WriteIns.FREE, "--o--", 1), (WriteIns.FREE, "o-oo-", 0), (WriteIns.NEVER, "--ox-", 0),
-        (WriteIns.AFTER_AGAINST, "--o--", 0), (WriteIns.AFTER_AGAINST, "--ox-", 1),
+        pytest.param(WriteIns.FREE, "--o--", 1, id="free_with_a_seat_left"),
+        pytest.param(WriteIns.FREE, "o-oo-", 0, id="free_but_one_vote_too_many"),
+        pytest.param(WriteIns.NEVER, "--ox-", 0, id="never"),
+        pytest.param(WriteIns.AFTER_AGAINST, "--o--", 0, id="without_the_needed_vote_against"),
+        pytest.param(WriteIns.AFTER_AGAINST, "--ox-", 1, id="with_the_needed_vote_against"),
     ],
-)  # fmt: skip
+)
 def test_write_in_counts_only_where_the_rules_allow(write_ins, marks, votes):
     reading = Reading(marks, written=(("member", "Z"),))
 
@@ -91,7 +104,7 @@ def test_a_reading_of_another_ballot_is_refused(reading):
 
 def test_sums_that_do_not_add_up_are_refused():
     with pytest.raises(ValueError, match="do not add up"):
-        Sums(papers=41, void=0, void_posts={"m": 0}, lines=(Line("m", "A", yes=30, no=5, blank=5, void=0),))
+        Sums(papers=41, void=0, void_posts={"member": 0}, lines=(Line("member", "A", yes=30, no=5, blank=5, void=0),))
 
 
 def test_two_typists_readings_are_reconciled():
@@ -130,11 +143,11 @@ def test_two_typists_readings_are_reconciled():
     ],
 )
 def test_a_void_vote_elects_nobody_and_is_repeated(turnout, fault):
-    reasons, result, next_ballot = decide_vote({"m": (1, {"A": 41, "B": 0})}, turnout=turnout)
+    reasons, result, next_ballot = decide_vote({"member": (1, {"A": 41, "B": 0})}, turnout=turnout)
 
     assert result.faults == (fault,)
     assert reasons == "A:vote_void B:vote_void"
-    assert next_ballot.vote == 1
+    assert next_ballot.vote == 1  # the first vote again, not a second one
 
 
 @pytest.mark.parametrize(
@@ -143,22 +156,24 @@ def test_a_void_vote_elects_nobody_and_is_repeated(turnout, fault):
 def test_the_majority_is_taken_of_its_base(base, needed):
     turnout = Turnout(due=50, present=46, issued=44, returned=41)
 
-    reasons, result, _next_ballot = decide_vote({"m": (2, {"A": needed, "B": needed - 1})}, Rules(base=base), turnout)
+    reasons, result, _next_ballot = decide_vote(
+        {"member": (2, {"A": needed, "B": needed - 1})}, Rules(base=base), turnout
+    )
 
     assert reasons == "A:elected B:too_few_votes"
     assert result.needed == needed
 
 
 def test_only_the_tied_stand_again():
-    reasons, _result, next_ballot = decide_vote({"m": (2, {"A": 30, "B": 22, "C": 22, "D": 21})})
+    reasons, _result, next_ballot = decide_vote({"member": (2, {"A": 30, "B": 22, "C": 22, "D": 21})})
     assert reasons == "A:elected B:tied C:tied D:outvoted"
-    assert next_ballot.posts == (Post("m", seats=1, names=("B", "C"), held=("A",)),)
+    assert next_ballot.posts == (Post("member", seats=1, names=("B", "C"), held=("A",)),)
 
 
-@pytest.mark.parametrize(("votes", "complete"), [(14, True), (13, False)])
+@pytest.mark.parametrize(("votes", "complete"), [(14, True), (13, False)])  # of 41 papers
 def test_a_third_is_enough_in_the_second_vote(votes, complete):
     rules = Rules(second_majority=Share(1, 3))
-    next_ballot = decide_vote({"m": (2, {"A": 30, "B": 20, "C": 9, "D": 9, "E": 8})}, rules).next_ballot
+    next_ballot = decide_vote({"member": (2, {"A": 30, "B": 20, "C": 9, "D": 9, "E": 8})}, rules).next_ballot
 
     assert next_ballot.posts[0].names == ("B", "C", "D")
 
@@ -179,7 +194,7 @@ def test_a_third_is_enough_in_the_second_vote(votes, complete):
     ],
 )
 def test_one_seat_is_reserved_for_a_woman(womens_votes, reasons, standing_again):
-    posts = {"m": (2, {"A": 30, "B": 25, **womens_votes})}
+    posts = {"member": (2, {"A": 30, "B": 25, **womens_votes})}
 
     decision = decide_vote(posts, Rules(women=1), women="WX")
 
@@ -191,51 +206,51 @@ def test_one_seat_is_reserved_for_a_woman(womens_votes, reasons, standing_again)
 
 
 def test_a_woman_in_the_chair_frees_the_seat():
-    decision = decide_vote({"c": (1, {"W": 30}), "m": (1, {"A": 30})}, Rules(women=1), women="W")
+    decision = decide_vote({"chair": (1, {"W": 30}), "member": (1, {"A": 30})}, Rules(women=1), women="W")
     assert decision.result.complete
 
 
 def test_of_relatives_the_higher_post_stays_then_more_votes():
-    posts = {"c": (1, {"A": 21}), "m": (2, {"B": 40, "C": 30, "D": 25, "E": 22})}
+    posts = {"chair": (1, {"A": 21}), "member": (2, {"B": 40, "C": 30, "D": 25, "E": 22})}
     decision = decide_vote(posts, relatives=[("A", "B"), ("D", "C")])
     assert decision.reasons == "A:elected B:relative C:elected D:relative E:elected"
 
 
 def test_level_relatives_are_tied_for_one_seat():
-    reasons, _result, next_ballot = decide_vote({"m": (2, {"A": 30, "B": 30, "C": 22})}, relatives=[("A", "B")])
+    reasons, _result, next_ballot = decide_vote({"member": (2, {"A": 30, "B": 30, "C": 22})}, relatives=[("A", "B")])
     assert reasons == "A:tied_relatives B:tied_relatives C:elected"
     assert next_ballot.posts[0].seats == 1
 
 
 def test_votes_are_carried_down_only_by_rule():
-    posts = {"c": (1, {"A": 25, "B": 15}), "m": (1, {"A": 3, "B": 10, "C": 22})}
+    posts = {"chair": (1, {"A": 25, "B": 15}), "member": (1, {"A": 3, "B": 10, "C": 22})}
     without_rule = decide_vote(posts)
     carried_down = decide_vote(posts, Rules(twice=Twice.HIGHER, carry_down=True))
 
-    assert without_rule.result.seated == {"c": ("A",), "m": ("C",)}
-    assert carried_down.result.seated == {"c": ("A",), "m": ("B",)}  # B's 15 + 10 beat C's 22
+    assert without_rule.result.seated == {"chair": ("A",), "member": ("C",)}
+    assert carried_down.result.seated == {"chair": ("A",), "member": ("B",)}  # B's 15 + 10 beat C's 22
 
 
 def test_a_member_who_wins_the_chair_later_leaves_her_seat():
-    next_ballot = decide_vote({"c": (1, {"A": 20, "B": 20}), "m": (1, {"B": 30, "C": 5})}).next_ballot
+    next_ballot = decide_vote({"chair": (1, {"A": 20, "B": 20}), "member": (1, {"B": 30, "C": 5})}).next_ballot
     sums = tally.count(next_ballot, Rules(), [Reading("-o")] * 41)
     result = tally.decide(next_ballot, Rules(), sums, FULL_TURNOUT)
 
-    assert (result.seated, result.open_seats) == ({"c": ("B",), "m": ()}, {"c": 0, "m": 1})
+    assert (result.seated, result.open_seats) == ({"chair": ("B",), "member": ()}, {"chair": 0, "member": 1})
     assert [outcome.name for outcome in result.vacated] == ["B"]
 
 
 def draw_ballot(rng):
     """Draw a ballot of seven lines, on which at most one person is struck out."""
-    chair = Post("c", seats=1, names=tuple(rng.sample("ABCD", 2)))
-    members = Post("m", seats=3, names=tuple(rng.sample("ABCDEFG", 5)))
+    chair = Post("chair", seats=1, names=tuple(rng.sample("ABCD", 2)))
+    members = Post("member", seats=3, names=tuple(rng.sample("ABCDEFG", 5)))
     struck_count = rng.randrange(2)
     return Ballot((chair, members), struck=frozenset(rng.sample("ABCDEFG", struck_count)))
 
 
 def draw_paper(rng):
     marks = "".join(rng.choices("ox-?", weights=[8, 2, 9, 1], k=7))
-    write_ins = (("m", "Z"),) if rng.random() < 0.2 else ()
+    write_ins = (("member", "Z"),) if rng.random() < 0.2 else ()
     return Reading(marks, write_ins)
 
 
@@ -263,7 +278,7 @@ def test_random_votes_keep_the_invariants():
         names = [outcome.name for outcome in result.elected]
         assert len(set(names)) == len(names)
         assert not any(set(pair) <= set(names) for pair in relatives)
-        assert all(0 <= result.tied_seats[key] <= result.open_seats[key] for key in ("c", "m"))
+        assert all(0 <= result.tied_seats[key] <= result.open_seats[key] for key in ("chair", "member"))
         if result.complete and rules.women:
             assert set(names) & set(women)
 

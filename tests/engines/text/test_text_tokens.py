@@ -26,8 +26,9 @@ def matches_tsquery(text: str, tsquery: str) -> bool:
     """Evaluate the subset of the tsquery language that `query` writes, on positions as PostgreSQL counts them."""
     terms = index_terms(text).split()
     for part in tsquery.split(" & "):
+        # A part is a phrase of quoted lexemes, or one lexeme with ":*" for a prefix.
         lexemes = re.findall(r"'([a-z]+)'", part)
-        if part.endswith(":*"):  # a prefix; any other part is a phrase
+        if part.endswith(":*"):
             is_match = any(term.startswith(lexemes[0]) for term in terms)
         else:
             length = len(lexemes)
@@ -104,6 +105,18 @@ def test_no_two_characters_share_a_spelling() -> None:
         ("路灯坏了，没人修", "了，没"),
         ("a-b_c 100%", "b_c 0%"),
         ("x" * 50_000 + "尾巴", "尾巴"),
+    ],
+    ids=[
+        "inside",
+        "last_character",
+        "full_width_letters",
+        "full_width_digits",
+        "rare_character",
+        "rarer_character",
+        "emoji",
+        "across_a_comma",
+        "sql_wildcards",
+        "end_of_a_long_text",
     ],
 )
 def test_substring_is_found(text: str, search_text: str) -> None:

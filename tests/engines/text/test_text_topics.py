@@ -118,7 +118,9 @@ def test_the_same_messages_give_the_same_topics() -> None:
     assert topics(all_messages) == topics(all_messages)
 
 
-@pytest.mark.parametrize("text", ["", "😀", "\ud800", "\0", "路" * 50_000])
+@pytest.mark.parametrize(
+    "text", ["", "😀", "\ud800", "\0", "路" * 50_000], ids=["empty", "emoji", "lone_surrogate", "nul", "very_long"]
+)
 def test_hostile_messages_are_grouped_all_the_same(text: str) -> None:
     messages = [Message(text, "甲", DAY), Message("路灯坏了", "乙", DAY), Message(text, "丙", DAY, title=text)]
 
