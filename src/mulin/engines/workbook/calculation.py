@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from dataclasses import dataclass
 from decimal import Decimal
 
 from mulin.engines.workbook.copies import RawValue
@@ -18,6 +19,7 @@ Result = str | Decimal | bool
 
 def iter_existing_cells_in_range(sheet: Sheet, area: Area) -> Iterator[tuple[int, int]]:
     """Yield the cells of an area that exist in the file, without walking a whole empty column."""
+    # The added rows (`sheet.copies`) are not among `sheet.cells`; they all have the same columns.
     copied_rows = sheet.copies.values if sheet.copies else {}
     copied_columns = sheet.copies.styles if sheet.copies else {}
     is_small_area = area.bottom - area.top < len(sheet.cells) + len(copied_rows)
@@ -33,31 +35,42 @@ def iter_existing_cells_in_range(sheet: Sheet, area: Area) -> Iterator[tuple[int
                 yield row, column
 
 
+@dataclass
+class _ReadBudget:
+    """How many more cells the formulas of all sheets together may read."""
+
+    cells_left: int
+
+
 class _Calculation:
     """The evaluator of one sheet's formulas, which computes each formula once, on demand."""
 
-    def __init__(self, sheet: Sheet, others: dict[str, _Calculation], budget: list[int]) -> None:
+    def __init__(self, sheet: Sheet, calculations_by_name: dict[str, _Calculation], budget: _ReadBudget) -> None:
         self.sheet = sheet
-        self.others = others
-        self.budget = budget  # cells left to read; a one-item list, so that all sheets share it
-        self.listed = {(row, column): formula for row, column, formula in sheet.list_formulas()}
-        self.formulas: dict[tuple[int, int], tuple[Element, int]] = {}  # with the row that the element stands in
+        self.calculations_by_name = calculations_by_name
+        self.budget = budget
+        self.formulas_in_xml = {(row, column): formula for row, column, formula in sheet.list_formulas()}
+
+        # By cell: its formula's element, and the row that the element stands in. The added rows have no elements
+        # of their own, and use those of the row that they copy.
+        self.formulas: dict[tuple[int, int], tuple[Element, int]] = {}
         if copies := sheet.copies:
             for row in copies.values:
                 for column, formula in copies.formulas.items():
                     self.formulas[row, column] = (formula, copies.after)
 
-        for (row, column), formula in self.listed.items():
+        for (row, column), formula in self.formulas_in_xml.items():
             self.formulas[row, column] = (formula, row)
 
+        # A compiled formula takes how many rows below its element it is computed.
         self.compiled: dict[Element, Callable[[int], Result] | None] = {}
         self.results: dict[tuple[int, int], RawValue] = {}
 
     def get_sheet_calculation(self, sheet: str) -> _Calculation:
         """Return the formula evaluator of the named worksheet, or raise `NoResultError` if there is none."""
-        if sheet.casefold() not in self.others:
+        if sheet.casefold() not in self.calculations_by_name:
             raise NoResultError
-        return self.others[sheet.casefold()]
+        return self.calculations_by_name[sheet.casefold()]
 
     def read_one(self, sheet: str, row: int, column: int) -> RawValue:
         """Return one cell's value, computing its formula if it has one."""
@@ -70,23 +83,24 @@ class _Calculation:
         """Yield the values of an area's cells that exist in the file."""
         calculation = self.get_sheet_calculation(sheet) if sheet else self
         for row, column in iter_existing_cells_in_range(calculation.sheet, area):
-            self.budget[0] -= 1
-            if self.budget[0] < 0:
+            self.budget.cells_left -= 1
+            if self.budget.cells_left < 0:
                 raise NoResultError
-            yield calculation.read_one("", row, column)
+            yield calculation.read_one("", row, column)  # "" is that calculation's own sheet
 
-    def compute_cell(self, key: tuple[int, int]) -> Result:
-        if key not in self.results:
-            self.results[key] = None  # a formula that refers to itself finds no result
-            formula, formula_row = self.formulas[key]
+    def compute_cell(self, position: tuple[int, int]) -> Result:
+        """Return the result of the formula at a row and column, or raise `NoResultError`."""
+        if position not in self.results:
+            self.results[position] = None  # a formula that refers to itself finds no result
+            formula, formula_row = self.formulas[position]
             if formula not in self.compiled:
-                is_normal = formula.get("t", "normal") == "normal"
+                is_normal = formula.get("t", "normal") == "normal"  # not, say, an array formula
                 self.compiled[formula] = compile_formula(formula.text or "", formula_row, self) if is_normal else None
             if compute := self.compiled[formula]:
-                row, _column = key
-                self.results[key] = compute(row - formula_row)
+                row, _column = position
+                self.results[position] = compute(row - formula_row)
 
-        result = self.results[key]
+        result = self.results[position]
         if result is None:
             raise NoResultError
 
@@ -99,8 +113,8 @@ class _Calculation:
                 self.compute_cell(position)
 
             result = self.results[position]
-            if position in self.listed:
-                cell = self.listed[position].getparent()
+            if position in self.formulas_in_xml:
+                cell = self.formulas_in_xml[position].getparent()
                 clear_cell(cell)
                 if result is not None:
                     store_cell_value(cell, result)
@@ -115,7 +129,7 @@ class _Calculation:
 def recompute_all_formulas(sheets: list[Sheet]) -> list[str]:
     """Replace every stored formula result, which may be stale, and return the cells left without one."""
     calculations: dict[str, _Calculation] = {}
-    budget = [MOST_CELLS_READ]
+    budget = _ReadBudget(cells_left=MOST_CELLS_READ)
     for sheet in sheets:
-        calculations[sheet.name.casefold()] = _Calculation(sheet, others=calculations, budget=budget)
+        calculations[sheet.name.casefold()] = _Calculation(sheet, calculations_by_name=calculations, budget=budget)
     return [cell for calculation in calculations.values() for cell in calculation.store_results()]

@@ -42,14 +42,14 @@ class CopiedRows:
 
     def __init__(self, model: Element, count: int, styles: dict[int, int], formulas: dict[int, Element]) -> None:
         self.model = model
-        self.after = int(model.get("r"))
+        self.after = int(model.get("r"))  # the number of the template row
         self.first = self.after + 1
         self.last = self.after + count
-        self.styles = styles
-        self.formulas = formulas
+        self.styles = styles  # by column
+        self.formulas = formulas  # by column
         self.values: dict[int, dict[int, RawValue]] = {row: {} for row in range(self.first, self.last + 1)}
-        self.restyled: dict[int, dict[int, int]] = {}
-        self.heights: dict[int, str] = {}
+        self.restyled: dict[int, dict[int, int]] = {}  # by row and column, the styles that differ from `styles`
+        self.heights: dict[int, str] = {}  # by row, where it differs from the template's
         # A name with "{" belongs to another namespace.
         self.attributes = {
             name: value for name, value in model.attrib.items() if name not in {"r", "hidden"} and "{" not in name
@@ -73,37 +73,31 @@ class CopiedRows:
         return re.sub(r"<(/?)", rf"<\1{self.model.prefix}:", text)
 
     def _serialize_rows(self) -> Iterator[str]:
-        formulas = {column: build_formula_copier(element.text or "") for column, element in self.formulas.items()}
-        # Each column's `style` closes the quotes of the cell's `r` attribute and adds the `s` attribute.
-        default_columns = [
-            (column, format_column_letters(column), f'" s="{style}"') for column, style in sorted(self.styles.items())
-        ]
+        copiers = {column: build_formula_copier(element.text or "") for column, element in self.formulas.items()}
+        default_columns = _prepare_columns(self.styles)
         default_attributes = self._format_row_attributes(row=0)  # no row has this number, so none has its height
         is_special = _NEEDS_ESCAPING_OR_PRESERVING.search
 
         for row, values in self.values.items():
             number = str(row)
-            columns = default_columns
-            if row in self.restyled:
-                styles = sorted((self.styles | self.restyled[row]).items())
-                columns = [(column, format_column_letters(column), f'" s="{style}"') for column, style in styles]
-
+            columns = _prepare_columns(self.styles | self.restyled[row]) if row in self.restyled else default_columns
             attributes = self._format_row_attributes(row) if row in self.heights else default_attributes
             yield f'<row r="{number}"{attributes}>'
             for column, letter, style in columns:
                 value = values.get(column)
-                if column in formulas:
-                    formula = self._serialize_formula(row, column, formulas[column](row - self.after))
-                    yield f'<c r="{letter}{number}{style}{_serialize_formula_result_xml(value, formula)}</c>'
+                if column in copiers:
+                    formula_text = copiers[column](row - self.after)
+                    formula = self._serialize_formula(row, column, formula_text)
+                    yield f'<c r="{letter}{number}" {style}{_serialize_formula_result_xml(value, formula)}</c>'
                 elif value is None:
-                    yield f'<c r="{letter}{number}{style}/>'
+                    yield f'<c r="{letter}{number}" {style}/>'
                 elif not isinstance(value, str):
-                    yield f'<c r="{letter}{number}{style}{_serialize_formula_result_xml(value, "")}</c>'
+                    yield f'<c r="{letter}{number}" {style}{_serialize_formula_result_xml(value, formula="")}</c>'
                 elif is_special(value):
                     text = f'<t xml:space="preserve">{escape(escape_cell_text(value))}</t>'
-                    yield f'<c r="{letter}{number}{style} t="inlineStr"><is>{text}</is></c>'
+                    yield f'<c r="{letter}{number}" {style} t="inlineStr"><is>{text}</is></c>'
                 else:
-                    yield f'<c r="{letter}{number}{style} t="inlineStr"><is><t>{value}</t></is></c>'
+                    yield f'<c r="{letter}{number}" {style} t="inlineStr"><is><t>{value}</t></is></c>'
 
             yield "</row>"
 
@@ -113,7 +107,13 @@ class CopiedRows:
         return f"<f>{escape(text)}</f>"
 
 
+def _prepare_columns(styles: dict[int, int]) -> list[tuple[int, str, str]]:
+    """Return each column's number, letters and style attribute, from left to right."""
+    return [(column, format_column_letters(column), f's="{style}"') for column, style in sorted(styles.items())]
+
+
 def _serialize_formula_result_xml(value: RawValue, formula: str) -> str:
+    """Return the end of a cell's opening tag, with its type, followed by its formula (if any) and value."""
     if value is None:
         return f">{formula}"
     kind, text = serialize_cell_value(value)

@@ -23,13 +23,14 @@ class SheetView:
 
     def __init__(self, sheet: Sheet) -> None:
         self.sheet = sheet
-        self.last = max(sheet.cells, default=0)
+        self.last = max(sheet.cells, default=0)  # the last row
         self._values: dict[int, dict[int, Value]] = {}
 
     def read_row(self, row: int) -> dict[int, Value]:
         """Return a worksheet row's entered values by column, with whole numbers as int and merges only once."""
         if row not in self._values:
-            values = self._values[row] = {}
+            values: dict[int, Value] = {}
+            self._values[row] = values
             for column, element in self.sheet.cells.get(row, {}).items():
                 if not len(element) or column > MAX_COLUMNS_READ:
                     continue
@@ -66,7 +67,8 @@ class SheetView:
     def is_ruled(self, row: int, columns: Iterable[int]) -> bool:
         """Return whether most of a row's cells in the given columns have borders."""
         areas = {self.find_area(row, column) for column in columns}
-        return 2 * sum(self.sheet.read_style(area.top, area.left).ruled for area in areas) > len(areas)
+        ruled_count = sum(self.sheet.read_style(area.top, area.left).ruled for area in areas)
+        return 2 * ruled_count > len(areas)
 
     def is_hidden(self, row: int) -> bool:
         """Return whether a row is hidden."""
@@ -99,7 +101,8 @@ class SheetView:
                 text = self.read_text(row, column)
                 starts_here = area.top == row and area.left == column
                 if starts_here and column <= MAX_COLUMNS_READ and (text or framed):
-                    text = "=" if self.sheet.has_formula(row, column) else text
+                    if self.sheet.has_formula(row, column):
+                        text = "="
                     visible_area = area._replace(bottom=min(area.bottom, self.last))
                     fields.append(FormCell(format_cell_reference(row, column), visible_area, text, framed))
 

@@ -16,8 +16,8 @@ CHART_FORMULA = "{http://schemas.openxmlformats.org/drawingml/2006/chart}f"
 EXCEL_2006 = "{http://schemas.microsoft.com/office/excel/2006/main}"  # the newer drop-downs and conditional formats
 RULE_FORMULAS = (f"{MAIN}formula", f"{MAIN}formula1", f"{MAIN}formula2", f"{EXCEL_2006}f")
 GROWING_RANGE_TAGS = (f"{MAIN}autoFilter", f"{MAIN}sortState", f"{MAIN}sortCondition", f"{MAIN}table")
-_VML_ROW = re.compile(rb"(<(?:\w+:)?Row>)\s*(\d+)")
-_VML_ANCHOR = re.compile(rb"(<(?:\w+:)?Anchor>)\s*(\d+(?:\s*,\s*\d+){7})")
+_VML_ROW = re.compile(rb"(<(?:\w+:)?Row>)\s*(\d+)")  # as in <x:Row>4
+_VML_ANCHOR = re.compile(rb"(<(?:\w+:)?Anchor>)\s*(\d+(?:\s*,\s*\d+){7})")  # as in <x:Anchor>1, 15, 3, 2, 3, 15, 7, 4
 # Positions among the eight numbers of a VML anchor.
 _ANCHOR_TOP_ROW = 2
 _ANCHOR_BOTTOM_ROW = 6
@@ -92,7 +92,7 @@ def _shift_merged_areas(sheet: Sheet, insertion: RowInsertion) -> None:
     for merge in list(merges):
         area = parse_cell_range(merge.get("ref"))
         merge.set("ref", str(insertion.move_area(area, stretch=False)))
-        if area.top == area.bottom == insertion.after:
+        if area.top == area.bottom == insertion.after:  # a merge within the copied row is repeated in each copy
             for row in range(area.top + 1, area.top + insertion.count + 1):
                 etree.SubElement(merges, merge.tag, ref=str(area._replace(top=row, bottom=row)))
 

@@ -94,11 +94,10 @@ class OfficePackage:
         """Delete the ZIP parts of one kind that a part links to, with their relationships and content types."""
         for relationship_id, target in self.list_related(name, kind).items():
             del self.parts[target]
-            for root, attribute, value in (
-                (self.parse(_get_ooxml_relationships_path(name)), "Id", relationship_id),
-                (self.parse(CONTENT_TYPES), "PartName", f"/{target}"),
-            ):
-                root[:] = [child for child in root if child.get(attribute) != value]
+            relationships = self.parse(_get_ooxml_relationships_path(name))
+            content_types = self.parse(CONTENT_TYPES)
+            relationships[:] = [child for child in relationships if child.get("Id") != relationship_id]
+            content_types[:] = [child for child in content_types if child.get("PartName") != f"/{target}"]
 
     def remove_link(self, name: str, link: Element) -> None:
         """Delete the outside address that a part's hyperlink stood for, unless another link of the part has it."""
@@ -116,7 +115,7 @@ class OfficePackage:
         buffer = io.BytesIO()
         with zipfile.ZipFile(buffer, "w") as file:
             for name, data in self.parts.items():
-                root = self._trees.get(name)
+                root = self._trees.get(name)  # None for a part that was never parsed
                 xml = None if root is None else etree.tostring(root, encoding="UTF-8", standalone=True)
                 if xml and gaps and name in gaps:
                     xml = xml.replace(etree.tostring(etree.PI(ADDED_ROWS_MARKER)), gaps[name].encode(), 1)

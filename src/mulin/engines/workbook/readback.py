@@ -90,17 +90,18 @@ def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime
     for _event, row in rows:
         number_text = row.get("r")
         number = int(number_text)
-        if number <= last_number:
+        if number <= last_number:  # the rows must ascend
             raise ReadBackError(f"A{number}")
 
         last_number = number
         unseen_rows.discard(number)
         cells = {cell.get("r"): cell for cell in row.iterchildren(CELL)} if number in expected else {}
         for column, value in expected.get(number, {}).items():
-            cell = cells.get(format_column_letters(column) + number_text)
+            reference = format_column_letters(column) + number_text
+            cell = cells.get(reference)
             stored = None if cell is None else _read_saved_cell_value(cell, strings)
             if stored != value and not _matches_expected_value(stored, value, epoch):
-                raise ReadBackError(format_column_letters(column) + number_text)
+                raise ReadBackError(reference)
 
         # lxml frees an element at once only if nothing refers to it.
         cells = {}
@@ -110,10 +111,15 @@ def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime
     if unseen_rows:
         raise ReadBackError(f"A{min(unseen_rows)}")
 
-    for merge in rows.root.iterfind(f"{MAIN}mergeCells/{MAIN}mergeCell"):
+    _check_no_value_hidden_by_merge(rows.root, expected, last_row=last_number)
+
+
+def _check_no_value_hidden_by_merge(root: Element, expected: ExpectedCells, *, last_row: int) -> None:
+    """Raise `ReadBackError` for a value in a merged area's other cells; only the first cell is shown."""
+    for merge in root.iterfind(f"{MAIN}mergeCells/{MAIN}mergeCell"):
         area = parse_cell_range(merge.get("ref"))
-        for number in range(area.top, min(area.bottom, last_number) + 1):
-            for column, value in expected.get(number, {}).items():
-                is_first_cell = number == area.top and column == area.left
-                if value is not None and not is_first_cell and area.contains_cell(number, column):
-                    raise ReadBackError(f"{format_column_letters(column)}{number}")
+        for row in range(area.top, min(area.bottom, last_row) + 1):
+            for column, value in expected.get(row, {}).items():
+                is_first_cell = row == area.top and column == area.left
+                if value is not None and not is_first_cell and area.contains_cell(row, column):
+                    raise ReadBackError(f"{format_column_letters(column)}{row}")

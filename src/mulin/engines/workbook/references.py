@@ -12,9 +12,11 @@ LAST_ROW = 1_048_576
 LAST_COLUMN = 16_384
 _CELL = r"\$?[A-Z]{1,3}\$?\d{1,7}"
 _RANGE = rf"{_CELL}(?::{_CELL})?|\$?\d{{1,7}}:\$?\d{{1,7}}|\$?[A-Z]{{1,3}}:\$?[A-Z]{{1,3}}"
+# A range with its sheet, if it names one: B7, $A$1:K10, 3:3, 标准!C:C or 'My sheet'!A1
 REFERENCE = rf"(?:(?P<sheet>'(?:[^']|'')+'|[\w.\[\]]+)!)?(?P<range>{_RANGE})(?![\w(.!])"
 # Texts, table columns and other words are matched first or whole, so that nothing inside them is taken for a reference.
 _FORMULA_TOKEN = re.compile(rf'"(?:[^"]|"")*"|{REFERENCE}|\[[^\]]*\]|[\w.]+')
+# One end of a range, such as $A$1, K10, 3 or C; a $ makes its column or row fixed
 _CORNER = re.compile(r"(?P<fixed_column>\$(?=[A-Z]))?(?P<column>[A-Z]*)(?P<fixed_row>\$)?(?P<row>\d*)")
 
 
@@ -157,18 +159,20 @@ def move_formula_in_list(formula: str, rows: int, listed: range) -> str:
 def build_formula_copier(formula: str) -> Callable[[int], str]:
     """Return a function that acts as `copy_formula` for one formula that is copied down many times.
 
+    The formula is parsed once into a format string, with a placeholder for each relative row: F4 becomes F{}.
+
     Examples
     --------
     >>> build_formula_copier('F4&"{F4}"&SUM($I$4:I4)')(2)
     'F6&"{F4}"&SUM($I$4:I6)'
 
     """
-    rows: list[int] = []
+    relative_rows: list[int] = []
 
     def replace_relative_row_with_placeholder(corner: re.Match[str]) -> str:
         if corner["fixed_row"] or not corner["row"]:
             return corner[0]
-        rows.append(int(corner["row"]))
+        relative_rows.append(int(corner["row"]))
         return corner[0].removesuffix(corner["row"]) + "{}"
 
     def replace_rows_with_placeholders(_sheet: str, text: str) -> str:
@@ -176,7 +180,7 @@ def build_formula_copier(formula: str) -> Callable[[int], str]:
 
     escaped_formula = formula.replace("{", "{{").replace("}", "}}")
     template = _rewrite_formula_cell_references(escaped_formula, replace_rows_with_placeholders)
-    return lambda down: template.format(*[min(LAST_ROW, row + down) for row in rows])
+    return lambda down: template.format(*[min(LAST_ROW, row + down) for row in relative_rows])
 
 
 def detect_relative_rows_in_range(text: str) -> tuple[bool, bool]:

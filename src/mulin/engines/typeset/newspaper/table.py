@@ -76,21 +76,21 @@ def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable |
 
     """
     total_share = sum(column.share for column in table.columns)
-    edges = []
+    edges = []  # each column's left edge and the width of its text
     left = 0.0
     for column in table.columns:
-        column_width = (width + INSET) * column.share / total_share
-        edges.append((left, column_width - INSET))
-        left += column_width
+        width_with_inset = (width + INSET) * column.share / total_share
+        edges.append((left, width_with_inset - INSET))
+        left += width_with_inset
 
-    if min(column_width for _, column_width in edges) < MIN_COLUMN_CHARS * TABLE_FONT_SIZE:
+    if min(text_width for _left, text_width in edges) < MIN_COLUMN_CHARS * TABLE_FONT_SIZE:
         return None
 
     def wrap_row(cells: Sequence[str]) -> tuple[tuple[str, ...], ...]:
         wrapped_cells = []
-        for text, (_left, column_width) in zip(cells, edges, strict=True):
-            measure = int(column_width / TABLE_FONT_SIZE)
-            lines = break_into_lines(join_lines_with_spaces(text), measure, indent=0, widths=widths)
+        for text, (_left, text_width) in zip(cells, edges, strict=True):
+            chars_per_line = int(text_width / TABLE_FONT_SIZE)
+            lines = break_into_lines(join_lines_with_spaces(text), chars_per_line, indent=0, widths=widths)
             wrapped_cells.append(lines or ("",))
         return tuple(wrapped_cells)
 
