@@ -24,18 +24,20 @@ OTHER_SERVER_WAIT = timedelta(hours=1)  # for the server that holds the newest s
 HOURS = [(time(2, 0), BACKUP), (time(3, 30), DRILL)]
 
 
+def _create_and_copy_backup(work: JobRun, backup_settings: status.BackupSettings) -> creation.BackupResult:
+    backup = creation.create_backup_set(
+        BackupFolder(backup_settings.root), backup_settings.rule, now=work.now(), recipient=backup_settings.recipient
+    )
+    copies.copy_backup_to_mirrors(backup, backup_settings, now=work.now())
+    return backup
+
+
 def run_backup_job(work: JobRun) -> None:
     """Create and copy the nightly backup set; a retry after a kill discards the partial set."""
     try:
         backup_settings = status.read_backup_settings()
         with work.keep_lease_alive():
-            backup = creation.create_backup_set(
-                BackupFolder(backup_settings.root),
-                backup_settings.rule,
-                now=work.now(),
-                recipient=backup_settings.recipient,
-            )
-            copies.copy_backup_to_mirrors(backup, backup_settings, now=work.now())
+            backup = _create_and_copy_backup(work, backup_settings)
             status.publish_backup_status(work.now())
     except Unusable as error:
         raise Refusal(str(error)) from error
@@ -54,21 +56,15 @@ def run_restore_drill_job(work: JobRun) -> None:
     try:
         backup_settings = status.read_backup_settings()
         latest_backup = status.find_latest_backup()
-        other_server_id = latest_backup.server_id if latest_backup else ""
-        if other_server_id:
+        other_server_id = latest_backup.server_id if latest_backup else ""  # empty for a set on this server
+        if other_server_id:  # leave the drill to the server that holds the newest set, for a while
             may_still_wait = work.now() - work.job.asked_at < OTHER_SERVER_WAIT
             if may_still_wait and peer_checks.is_server_running(other_server_id):
                 raise ForAnotherServer
 
         with work.keep_lease_alive():
             if other_server_id:  # the newest set is on an unreachable server, so make one here
-                backup = creation.create_backup_set(
-                    BackupFolder(backup_settings.root),
-                    backup_settings.rule,
-                    now=work.now(),
-                    recipient=backup_settings.recipient,
-                )
-                copies.copy_backup_to_mirrors(backup, backup_settings, now=work.now())
+                _create_and_copy_backup(work, backup_settings)
             drill = restore_drill.run_restore_drill(BackupFolder(backup_settings.root), now=work.now())
             status.publish_backup_status(work.now())
     except Unusable as error:

@@ -37,13 +37,13 @@ def _sign_in_as_staff(client: Any) -> str:
     from mulin.core.access.models import Login, SecondFactor
 
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True).annotate(roles=Count("role_grants"))
-    login = staff.filter(roles__gt=0).order_by("-roles", "pk").first()
+    login = staff.filter(roles__gt=0).order_by("-roles", "pk").first()  # the one with the most roles
     if login is None:
         return ""
 
     password = secrets.token_urlsafe(16)
     login.set_password(password)
-    login.first_until = None
+    login.first_until = None  # so that it does not count as an initial password
     login.save()
 
     response = client.post("/in/staff/", {"username": login.username, "password": password})
@@ -57,11 +57,30 @@ def _sign_in_as_staff(client: Any) -> str:
     return str(login.uuid) if "_auth_user_id" in client.session else ""
 
 
+def _open_one_page_per_app(client: Any) -> tuple[dict[str, str], list[str]]:
+    """Try each app's pages until one opens; return that page's address by app, and the server errors met."""
+    from django.urls import get_resolver  # settings first
+
+    opened_pages: dict[str, str] = {}
+    problems = []
+    for owner, address in _list_parameterless_urls(get_resolver()):
+        if owner in opened_pages or "/out/" in address or "/demo/" in address:  # /out/ is the sign-out
+            continue
+        status = client.get(address).status_code
+        if status == 200:
+            opened_pages[owner] = address
+        elif status >= 500:
+            problems.append(f"{address} 出错（{status}）。 The page fails.")
+
+    return opened_pages, problems
+
+
 def run_smoke_test() -> dict[str, Any]:
     """Sign in and open one page per app; return whether sign-in worked, the pages opened and the errors."""
     from django.conf import settings  # settings first
     from django.test import Client
-    from django.urls import get_resolver
+
+    from mulin.core.access.models import Login
 
     host = next((name.lstrip(".") for name in settings.ALLOWED_HOSTS if name != "*"), "testserver")
     client = Client(raise_request_exception=False, SERVER_NAME=host)
@@ -72,24 +91,14 @@ def run_smoke_test() -> dict[str, Any]:
     problems: list[str] = []
     if client.get("/").status_code != 200:
         problems.append("首页无法打开。 The home page does not open.")
-    from mulin.core.access.models import Login
 
     login_uuid = _sign_in_as_staff(client)
     staff_with_roles = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False)
     if not login_uuid and staff_with_roles.exists():
         problems.append("工作人员无法登录。 No worker can sign in.")
 
-    opened_pages: dict[str, str] = {}
-    for owner, address in _list_parameterless_urls(get_resolver()):
-        if owner in opened_pages or "/out/" in address or "/demo/" in address:
-            continue
-        status = client.get(address).status_code
-        if status == 200:
-            opened_pages[owner] = address
-        elif status >= 500:
-            problems.append(f"{address} 出错（{status}）。 The page fails.")
-
-    return {"signed_in": bool(login_uuid), "pages": opened_pages, "wrong": problems}
+    opened_pages, page_problems = _open_one_page_per_app(client)
+    return {"signed_in": bool(login_uuid), "pages": opened_pages, "wrong": problems + page_problems}
 
 
 def main() -> int:

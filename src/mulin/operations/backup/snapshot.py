@@ -127,9 +127,9 @@ class PostgresSnapshot:
         exclusions = [f"--exclude-table-data={self.schema}.{table}" for table in EXCLUDED_TABLES]
         command = [
             locate_postgres_tool("pg_dump"),
-            "-Fc",
+            "-Fc",  # the custom format, for pg_restore
             "-Z",
-            "1",
+            "1",  # the fastest compression
             "--no-owner",
             "--no-privileges",
             "--lock-wait-timeout=20s",
@@ -155,6 +155,7 @@ class PostgresSnapshot:
 
 
 def _parse_postgres_version_from_path(program: Path) -> list[int]:
+    """Return the version in a path such as /usr/lib/postgresql/15/bin/pg_dump."""
     return [int(part) for part in re.findall(r"[0-9]+", program.parent.parent.name)]
 
 

@@ -134,15 +134,19 @@ def is_backup_mirrored(to: BackupSettings, backup: BackupSummary) -> bool:
 
 def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
     """Return the last readable backup made in a folder or, without a folder, by any server."""
-    if root is None:
-        local_root = read_backup_settings().root
-        backups = [find_latest_backup(local_root)]
-        backups += [
-            _parse_other_server_backup_status(report, BackupFolder(local_root))
-            for report in server_reports.load_other_server_reports()
-        ]
-        return max(filter(None, backups), key=lambda backup: backup.at, default=None)
+    if root is not None:
+        return _summarize_last_made_set(root)
 
+    local_root = read_backup_settings().root
+    backups = [_summarize_last_made_set(local_root)]
+    backups += [
+        _parse_other_server_backup_status(report, BackupFolder(local_root))
+        for report in server_reports.load_other_server_reports()
+    ]
+    return max(filter(None, backups), key=lambda backup: backup.at, default=None)
+
+
+def _summarize_last_made_set(root: Path) -> BackupSummary | None:
     backup_folder = BackupFolder(root)
     try:
         sets = backup_folder.list_complete_sets()
@@ -173,13 +177,17 @@ def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
 
 def find_latest_restore_drill(root: Path | None = None) -> DrillResult | None:
     """Return the last restore drill of a folder or, without a folder, of any server."""
-    if root is None:
-        drills = [find_latest_restore_drill(read_backup_settings().root)]
-        drills += [
-            _parse_restore_drill_result(report.get("drill")) for report in server_reports.load_other_server_reports()
-        ]
-        return max(filter(None, drills), key=lambda drill: drill.at, default=None)
+    if root is not None:
+        return _read_restore_drill_result(root)
 
+    drills = [_read_restore_drill_result(read_backup_settings().root)]
+    drills += [
+        _parse_restore_drill_result(report.get("drill")) for report in server_reports.load_other_server_reports()
+    ]
+    return max(filter(None, drills), key=lambda drill: drill.at, default=None)
+
+
+def _read_restore_drill_result(root: Path) -> DrillResult | None:
     try:
         return _parse_restore_drill_result(json.loads((root / DRILL).read_bytes()))
     except (OSError, ValueError):

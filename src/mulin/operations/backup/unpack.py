@@ -33,6 +33,8 @@ def unpack_backup(
 ) -> int:
     """Open, restore and verify a backup set; return exit status 0 if all matches, 1 if anything differs.
 
+    `step` prints a line of progress, and `refuse` a line on something that differs.
+
     Raises
     ------
     Unusable
