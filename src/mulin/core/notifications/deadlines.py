@@ -39,8 +39,9 @@ def compute_response_deadline(
 ) -> datetime:
     """Return the moment at which a notified person's time allowance ends.
 
-    The last day is one on which `place` is open. `latest` is the time of the event itself, which no deadline
-    outlasts. To compute many deadlines, pass the same `open_days`.
+    `rung` means that a worker tells the person by telephone. The last day is one on which `place` is open.
+    `latest` is the time of the event itself, which no deadline outlasts. To compute many deadlines, pass the same
+    `open_days`.
     """
     open_days = open_days or OpenDays()
     told_on = to_local_date(told_at)

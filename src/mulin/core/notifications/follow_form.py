@@ -47,6 +47,21 @@ class FollowButtonState:
     done: bool = False
 
 
+def _follow_thread(request: Request, thread: Thread, person: Person, *, going_on: bool) -> None:
+    """Have a person follow a matter or sign up for a meeting, and say so on the page."""
+    is_meeting = thread.kind == "meeting"
+    if is_meeting:
+        refusal = _("会议已开始或已取消。")
+        success = _("已为%(name)s报名，如改期会另行通知。")
+    else:
+        refusal = _("这件事已结案。")
+        success = _("已关注，有进展会通知%(name)s。")
+
+    require(going_on, refusal)
+    following.follow_thread(thread=thread, person=person, comes=is_meeting, by=request.viewer, now=timezone.now())
+    messages.success(request, success % {"name": person.name})
+
+
 def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> FollowButtonState:
     """Process the form to follow or unfollow a thread and return the button's state; following needs it open.
 
@@ -68,13 +83,7 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
                 following.unfollow_thread(thread=thread, person=person, by=viewer)
                 messages.success(request, _("已取消关注，不再通知%(name)s。") % {"name": person.name})
             else:
-                require(going_on, _("会议已开始或已取消。") if is_meeting else _("这件事已结案。"))
-                following.follow_thread(thread=thread, person=person, comes=is_meeting, by=viewer, now=timezone.now())
-                message = (
-                    _("已为%(name)s报名，如改期会另行通知。") if is_meeting else _("已关注，有进展会通知%(name)s。")
-                )
-                messages.success(request, message % {"name": person.name})
-
+                _follow_thread(request, thread, person, going_on=going_on)
             return FollowButtonState(form, is_meeting, going_on, done=True)
 
     offers_unfollow = going_on or "followed" in request.GET

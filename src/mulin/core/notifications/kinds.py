@@ -61,6 +61,23 @@ def list_reworded_kinds() -> list[str]:
     return [kind.name for kind in _kinds.values() if kind.reword]
 
 
+def _reword_notifications(kind: NotificationKind, notifications: list[Notification], now: datetime) -> set[int]:
+    """Give notifications of one kind their wording as of now, and return the ids of those that have become stale."""
+    if kind.reword is None or not notifications:
+        return set()
+
+    notifications_by_id = {notification.pk: notification for notification in notifications}
+    stale_ids = set()
+    for notification_id, wording in kind.reword(list(notifications_by_id.values()), now).items():
+        if wording is None:
+            stale_ids.add(notification_id)
+        else:
+            notification = notifications_by_id[notification_id]
+            notification.text = wording.text
+            notification.short = wording.short.serialize_fields() if wording.short else {}
+    return stale_ids
+
+
 def refresh_notification_wording(rows: Iterable[Notification], now: datetime) -> list[Notification]:
     """Update each pending notification's text as of now, without saving; return those that are not stale."""
     rows = list(rows)
@@ -72,23 +89,11 @@ def refresh_notification_wording(rows: Iterable[Notification], now: datetime) ->
     }
 
     for name in sorted({notification.kind for notification in pending_notifications}):
-        reword = get_notification_kind(name).reword
-        if reword is None:
-            continue
-
-        notifications_by_id = {
-            notification.pk: notification
+        current_of_kind = [
+            notification
             for notification in pending_notifications
             if notification.kind == name and notification.pk not in stale_ids
-        }
-        if not notifications_by_id:
-            continue
-
-        for notification_id, wording in reword(list(notifications_by_id.values()), now).items():
-            if wording is None:
-                stale_ids.add(notification_id)
-            else:
-                notifications_by_id[notification_id].text = wording.text
-                notifications_by_id[notification_id].short = wording.short.serialize_fields() if wording.short else {}
+        ]
+        stale_ids |= _reword_notifications(get_notification_kind(name), current_of_kind, now)
 
     return [notification for notification in rows if notification.pk not in stale_ids]

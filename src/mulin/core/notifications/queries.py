@@ -65,7 +65,8 @@ def list_recipients_to_call_or_visit(viewer: Viewer, way: str = "") -> QuerySet[
     """List the recipients awaiting a call or visit in the viewer's places, each by their first register number.
 
     Those tried least come first, then those waiting longest. A registered person is one row, however many
-    reports they made.
+    reports they made. A row has the recipient's key (`who`), the channel (`way`), the `first` register number, the
+    oldest message's time (`since`), the most attempts (`tried`) and the messages without an address (`lost`).
     """
     ways = [way] if way else list(MANUAL_CHANNELS)
     notifications = Notification.objects.filter(RECIPIENT_NOT_DEPARTED, done_at=None, way__in=ways).filter(
@@ -88,27 +89,14 @@ def build_recipient_rows(
     This takes two more queries, plus the apps' contact lookups.
     With `now`, the messages are worded as of that moment and stale ones are left out.
     """
-    numbers = [row["first"] for row in rows]
-    # `who` is a person's key, or for somebody without a record the register number.
-    person_ids = [row["who"] for row in rows if row["who"] != row["first"]]
-    is_to_recipients = Q(number__in=numbers) | Q(person__in=person_ids)
-    if viewer is not None:  # a sub-district's unit can have pending messages in several communities
-        is_to_recipients &= build_worker_scope_filter(viewer)
-
-    messages_by_recipient: dict[tuple[str, str], list[Notification]] = {}
-    pending_messages = list(
-        Notification.objects.filter(is_to_recipients, done_at=None, way__in=MANUAL_CHANNELS).order_by("pk")
-    )
+    pending_messages = _list_pending_messages_for_rows(rows, viewer)
     current_messages = kinds.refresh_notification_wording(pending_messages, now) if now else pending_messages
+    messages_by_recipient: dict[tuple[str, str], list[Notification]] = {}
     for message in current_messages:
         who = str(message.person_id or message.number)
         messages_by_recipient.setdefault((who, message.way), []).append(message)
 
-    contacts: dict[str, Contact] = {}
-    apps_by_number = {message.number: message.app for message in pending_messages if message.number in numbers}
-    for app in sorted(set(apps_by_number.values())):
-        contacts |= resolve_contacts(app, [number for number in apps_by_number if apps_by_number[number] == app])
-
+    contacts = _resolve_contacts_by_number(pending_messages, [row["first"] for row in rows])
     return [
         RecipientRow(
             number=row["first"],
@@ -122,6 +110,26 @@ def build_recipient_rows(
         for row in rows
         if row["first"] in contacts and (row["who"], row["way"]) in messages_by_recipient
     ]
+
+
+def _list_pending_messages_for_rows(rows: list[dict[str, Any]], viewer: Viewer | None) -> list[Notification]:
+    numbers = [row["first"] for row in rows]
+    # `who` is a person's key, or for somebody without a record the register number.
+    person_ids = [row["who"] for row in rows if row["who"] != row["first"]]
+    is_to_recipients = Q(number__in=numbers) | Q(person__in=person_ids)
+    if viewer is not None:  # a sub-district's unit can have pending messages in several communities
+        is_to_recipients &= build_worker_scope_filter(viewer)
+    return list(Notification.objects.filter(is_to_recipients, done_at=None, way__in=MANUAL_CHANNELS).order_by("pk"))
+
+
+def _resolve_contacts_by_number(messages: list[Notification], numbers: list[str]) -> dict[str, Contact]:
+    """Ask the app that sent each number's messages how to reach the recipient; each app is asked once."""
+    apps_by_number = {message.number: message.app for message in messages if message.number in numbers}
+    contacts: dict[str, Contact] = {}
+    for app in sorted(set(apps_by_number.values())):
+        app_numbers = [number for number, sender in apps_by_number.items() if sender == app]
+        contacts |= resolve_contacts(app, app_numbers)
+    return contacts
 
 
 def has_pending_messages(viewer: Viewer, number: str) -> bool:

@@ -63,24 +63,21 @@ def resend_to_corrected_phone(
     What went there counts as never delivered, so no time to answer has started. Text messages use the number on
     the roll; where the right one is another (`by_text_message` is False), a worker calls instead.
     """
-    phone_notifications = [
-        notification for notification in notifications if notification.way in {Channel.CALL, Channel.SMS}
+    misdirected = [
+        notification
+        for notification in notifications
+        if notification.way in {Channel.CALL, Channel.SMS} and notification.outcome in {Outcome.TOLD, Outcome.SENT}
     ]
-    misdirected_notifications = [
-        notification for notification in phone_notifications if notification.outcome in {Outcome.TOLD, Outcome.SENT}
-    ]
-    replaced_notifications = [
-        *misdirected_notifications,
-        *(notification for notification in notifications if notification.done_at is None),
-    ]
-    Notification.objects.filter(pk__in=[notification.pk for notification in replaced_notifications]).update(
-        done_at=now, outcome=Outcome.LAPSED
-    )
+    pending = [notification for notification in notifications if notification.done_at is None]
+    replaced = sorted([*misdirected, *pending], key=lambda notification: notification.pk)
+    replaced_ids = [notification.pk for notification in replaced]
+    Notification.objects.filter(pk__in=replaced_ids).update(done_at=now, outcome=Outcome.LAPSED)
 
-    copies = [
-        Notification(person=addressee.person, **{name: getattr(notification, name) for name in _CONTENT_FIELDS})
-        for notification in sorted(replaced_notifications, key=lambda notification: notification.pk)
-    ]
+    copies = []
+    for notification in replaced:
+        content = {name: getattr(notification, name) for name in _CONTENT_FIELDS}
+        copies.append(Notification(person=addressee.person, **content))
+
     actions.set_notification_channels_and_times([(addressee, notification) for notification in copies], now)
     for notification in copies:
         if notification.way == Channel.SMS and not by_text_message:

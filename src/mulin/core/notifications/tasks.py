@@ -33,8 +33,8 @@ def _list_most_urgent_notification(viewer: Viewer, _now: datetime) -> QuerySet[N
     A call is due the next day, or sooner if the message would go stale.
     """
     next_day = F("ready_at") + A_DAY
-    day_before_expiry = Coalesce(F("stale_at") - A_DAY, next_day)
-    due_at = Greatest("ready_at", Least(next_day, day_before_expiry))
+    day_before_expiry = Coalesce(F("stale_at") - A_DAY, next_day)  # not every message expires
+    due_at = Greatest("ready_at", Least(next_day, day_before_expiry))  # but never before it is ready
     most_urgent_id = (
         _list_pending_calls_and_visits(viewer).annotate(due_at=due_at).order_by("due_at", "pk").values("pk")[:1]
     )

@@ -1,7 +1,8 @@
 """State transitions during a sitting: arriving, leaving, recusal, the chair, opening and adjourning.
 
 Each event has its own time, which may be earlier than the time of its entry: a recorder's device may
-have been offline.
+have been offline. A `Seat` is one person's attendance, and `state.broken` lists the sittings that were
+adjourned for lack of a quorum.
 """
 
 from __future__ import annotations
@@ -57,9 +58,9 @@ def apply_attendee_signed_in(state: MeetingState, entry: MeetingEntry) -> Meetin
 
     require(payload["seat"] not in state.seats, _("此人已签到。"))
     seat = Seat(
-        payload["capacity"],
-        payload["office"],
-        came_at,
+        capacity=payload["capacity"],
+        office=payload["office"],
+        came_at=came_at,
         # A sign-in entered late for an adjourned sitting ends when that sitting did.
         left_at=adjourned_at,
         unit=payload.get("unit", ""),
@@ -83,7 +84,7 @@ def _find_meeting_sitting_at_time(state: MeetingState, at: datetime) -> tuple[in
 
 
 def _require_voter_not_yet_signed_in(state: MeetingState, seat: Seat) -> None:
-    if not seat.listed:
+    if not seat.listed:  # `listed` is the attendee's line on the roll
         return
     require(seat.listed in state.roll, _("名单中没有此人。"))
     sitting_seats = (other_seat for other_seat in state.seats.values() if other_seat.sitting == seat.sitting)
@@ -113,7 +114,7 @@ def apply_attendee_signed_out(state: MeetingState, entry: MeetingEntry) -> Meeti
     require(seat.left_at is None or left_before_adjournment, _("此人已签退。"))
 
     present_since = seat.came_at
-    if seat.away:
+    if seat.away:  # earlier absences, each as the times of leaving and of returning
         _last_left_at, present_since = seat.away[-1]
     require(present_since <= left_at, _("签退时间不能早于签到时间。"))
     return replace(state, seats={**state.seats, payload["seat"]: replace(seat, left_at=left_at)})
@@ -175,12 +176,12 @@ def apply_sitting_adjourned(state: MeetingState, entry: MeetingEntry) -> Meeting
     require(began_at is not None and at >= began_at, _("会议尚未开始。"))
     assert began_at is not None  # noqa: S101  asked just above
 
-    require(describe_missing_quorum(procedure, state, at), _("在场人数已达法定人数，无需改期。"))
+    quorum_shortfall = describe_missing_quorum(procedure, state, at)
+    require(quorum_shortfall, _("在场人数已达法定人数，无需改期。"))
+
     headcount = compute_headcount_at(procedure, state, at)
-    require(
-        (headcount.entitled, headcount.counted) == (payload["entitled"], payload["present"]),
-        _("在场人数有误，请核对。"),
-    )
+    is_headcount_right = (headcount.entitled, headcount.counted) == (payload["entitled"], payload["present"])
+    require(is_headcount_right, _("在场人数有误，请核对。"))
 
     seats = dict(state.seats)
     for seat_uuid, seat in state.sitting_seats.items():

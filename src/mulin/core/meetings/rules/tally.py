@@ -114,30 +114,35 @@ def require_plausible_tally(procedure: Procedure, tally: MotionTally) -> None:
 
 def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) -> tuple[bool, str]:
     """Check a homeowners' vote: turnout by owners and floor area, majority by area (Civil Code, article 278)."""
-    area = sum(count.area for count in tally.counts)
-    area_yes = sum(count.area_yes for count in tally.counts)
+    voted_area = sum(count.area for count in tally.counts)
+    area_in_favour = sum(count.area_yes for count in tally.counts)
+    total_area = tally.area
+
+    # For the messages; `least(n)` is the smallest part of n that reaches a share.
     areas = {
-        "all": tally.area,
-        "area": area,
-        "yes": area_yes,
-        "quorum": quorum.least(tally.area),
-        "needed": majority.least(area),
+        "all": total_area,
+        "area": voted_area,
+        "yes": area_in_favour,
+        "quorum": quorum.least(total_area),
+        "needed": majority.least(voted_area),
     }
     params = {name: Decimal(hundredths) / 100 for name, hundredths in areas.items()}
     params["people"] = Decimal(quorum.least(tally.entitled))
 
-    require(0 < area <= tally.area, _("请填写参与表决的面积，不能超过全体业主的 %(all)s 平方米。") % params)
+    require(0 < voted_area <= total_area, _("请填写参与表决的面积，不能超过全体业主的 %(all)s 平方米。") % params)
     # Nobody in favour means no area in favour, and everybody in favour means all the area.
-    agree_on_none = (area_yes == 0) == (tally.yes == 0)
-    agree_on_all = (area_yes == area) == (tally.yes == tally.returned)
-    require(0 <= area_yes <= area and agree_on_none and agree_on_all, _("赞成面积与票数不符，请重新核算。"))
+    agree_on_none = (area_in_favour == 0) == (tally.yes == 0)
+    agree_on_all = (area_in_favour == voted_area) == (tally.yes == tally.returned)
+    area_fits_votes = 0 <= area_in_favour <= voted_area and agree_on_none and agree_on_all
+    require(area_fits_votes, _("赞成面积与票数不符，请重新核算。"))
 
-    has_quorum = quorum.reached(tally.returned, tally.entitled) and quorum.reached(area, tally.area)
+    has_quorum = quorum.reached(tally.returned, tally.entitled) and quorum.reached(voted_area, total_area)
     summary = _("；参与表决面积 %(area)s 平方米，赞成 %(yes)s 平方米，通过需 %(needed)s 平方米")
     if not has_quorum:
         summary += _("；参与比例不足，至少需 %(people)s 人、%(quorum)s 平方米")
 
-    return has_quorum and majority.reached(area_yes, area), summary % params
+    passed = has_quorum and majority.reached(area_in_favour, voted_area)
+    return passed, summary % params
 
 
 def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVerdict:

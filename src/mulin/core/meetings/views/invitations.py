@@ -25,7 +25,7 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     meeting = get_managed_meeting_or_404(request, number)
     by = request.viewer
     now = timezone.now()
-    units = list_groups_in_meeting_area(meeting).filter(answers=True)
+    units = list_groups_in_meeting_area(meeting).filter(answers=True)  # those to which matters can be assigned
 
     def send_invitation(form: MeetingInvitationForm) -> str:
         actions.invite_to_meeting(number=number, by=by, now=now, **form.cleaned_data)

@@ -60,14 +60,18 @@ class TemplateGateway(ABC):
 
 
 class Account:
-    """A provider's credentials and templates, read from the settings that begin with `prefix`."""
+    """A provider's credentials and templates, read from the settings that begin with `prefix`.
+
+    The general template (`NEWS`) is required; another kind has its own only if a setting names it.
+    """
 
     def __init__(self, prefix: str) -> None:
         self.id, self.secret = read_credentials(prefix)
-        self.templates = {str(TemplateKind.NEWS): _read_message_template_settings(prefix, "")}
-        for form in set(TemplateKind) - {TemplateKind.NEWS}:
-            if any(settings.MULIN_GATEWAYS.get(f"{prefix}_{name}_{form.name}") for name in ("TEMPLATE", "VARIABLES")):
-                self.templates[form] = _read_message_template_settings(prefix, f"_{form.name}")
+        self.templates = {str(TemplateKind.NEWS): _read_message_template_settings(prefix, suffix="")}
+        for kind in set(TemplateKind) - {TemplateKind.NEWS}:
+            setting_names = (f"{prefix}_TEMPLATE_{kind.name}", f"{prefix}_VARIABLES_{kind.name}")
+            if any(settings.MULIN_GATEWAYS.get(name) for name in setting_names):
+                self.templates[kind] = _read_message_template_settings(prefix, suffix=f"_{kind.name}")
 
         self.template = self.templates[TemplateKind.NEWS].code
         self.variables = self.templates[TemplateKind.NEWS].variables
@@ -82,7 +86,7 @@ class Account:
         fitted_message = template_filling.fit_message_to_template(
             message, {TemplateKind.NEWS: general_template}, is_within_limit, opens_link=False
         )
-        if message.whole and not fitted_message.whole:
+        if message.whole and not fitted_message.whole:  # `whole`: nothing of the text was left out
             raise UndeliverableError("the template cannot carry the message")
         return template_filling.fill_template_variables(fitted_message, general_template, is_within_limit)
 
@@ -132,10 +136,13 @@ class FittingGateway(TemplateGateway):
         now = timezone.now()
 
         def build_message(piece: str, suffix: str = "") -> Message:
+            """Fit a piece of the alarm as a template's news, or as its title if only there it fits whole."""
             as_news = self.fit(build_text_message(to, piece, key + suffix, now))
             alarm = ShortMessage("", TemplateKind.ALARM, title=piece.removesuffix("。"))
             as_title = self.fit(build_text_message(to, piece, key + suffix, now, alarm))
-            return as_title if as_title.whole and not as_news.whole else as_news
+            if as_title.whole and not as_news.whole:
+                return as_title
+            return as_news
 
         text = UNSENDABLE.sub("（略）", text)
         pieces = [text]
@@ -155,7 +162,7 @@ def request_provider_json(
         try:
             response = urlopen(Request(url, body, dict(headers or {})), timeout=TIMEOUT)  # noqa: S310 - fixed hosts
         except HTTPError as error:
-            response = error
+            response = error  # it can be read like a response
         with response:
             return dict(json.load(response))
     except (HTTPException, ValueError, TypeError) as error:
