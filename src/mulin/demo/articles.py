@@ -1,4 +1,13 @@
-"""A year of demo newspaper articles: written by workers, reviewed by secretaries and corrected publicly."""
+"""A year of demo newspaper articles: written by workers, reviewed by secretaries and corrected publicly.
+
+Besides its content, an article's TOML row may have these keys:
+
+- `until`: its last day, as a day of the demo year or a weekday such as 周四.
+- `shown`: the key of the story whose resident is recognisable in its last photo.
+- `regret`: the days after which that resident withdraws the consent.
+- `before`: a correct passage of the text, and the wrong one that is published first; `correction` then mends it.
+- `withdraw`: the reason for which it is withdrawn after publication.
+"""
 
 from __future__ import annotations
 
@@ -28,9 +37,9 @@ FOLDER = Path(__file__).with_suffix("")
 WEEKDAYS = "一二三四五六日"
 PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
 FIGURE_KEY = re.compile("(?<=【数字】)[a-z]+")  # the files name a figure by its key, as its title may be reworded
-WRITTEN = timedelta(hours=16, minutes=40)
+WRITTEN_AT = timedelta(hours=16, minutes=40)  # on the day before publication
 REVIEWED_AT = timedelta(hours=8, minutes=35)
-LATER = timedelta(hours=30)
+CHANGED_AFTER = timedelta(hours=30)  # from the review to a correction or withdrawal
 NEXT_WEEK = timedelta(days=7)
 
 
@@ -72,7 +81,7 @@ def fill_article_placeholders(text: str, published: date) -> str:
 def fill_figure_titles(text: str, vocabulary: article_markup.MarkupVocabulary) -> str:
     """Replace the keys of an article's figures with the titles by which an author names them."""
     titles = {key: title for title, key in vocabulary.figures.items()}
-    return FIGURE_KEY.sub(lambda key: titles[key[0]], text)
+    return FIGURE_KEY.sub(lambda match: titles[match.group()], text)
 
 
 class ArticleSeeder:
@@ -86,18 +95,18 @@ class ArticleSeeder:
         if code:
             self.place = stage.ground.communities[code]
             self.writer = stage.cast.get_worker(code, turn)
-            self.reader = stage.cast.viewers[f"{code.lower()}-secretary"]
+            self.reviewer = stage.cast.viewers[f"{code.lower()}-secretary"]
         else:
             self.place = stage.ground.street
             self.writer = stage.cast.get_office_member(1)
-            self.reader = stage.cast.get_office_member(0)
+            self.reviewer = stage.cast.get_office_member(0)
 
     def build_content(self, **overrides: str) -> ArticleContent:
         """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
         raw = {**self.raw, **overrides}
         until = raw.get("until")
         last_day: date | None = None
-        if isinstance(until, str):
+        if isinstance(until, str):  # a weekday
             last_day = compute_next_weekday(until, self.day)
         elif until:
             last_day = get_demo_date(self.stage.today, until)
@@ -136,7 +145,7 @@ class ArticleSeeder:
 
     def seed_article(self) -> Iterator[datetime]:
         """Write the article in the afternoon, review it the next morning, then apply any later changes."""
-        now = start_of_day(self.day) - timedelta(days=1) + WRITTEN
+        now = start_of_day(self.day) - timedelta(days=1) + WRITTEN_AT
         step = self.raw.get("step", "")  # where the article stops: "review", "draft", "scheduled", or "" if published
 
         yield now
@@ -156,12 +165,12 @@ class ArticleSeeder:
         yield now
         self.stage.done += 1
         if step == "draft":
-            article_review.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
+            article_review.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reviewer, now=now)
             return
 
         scheduled_for = now + NEXT_WEEK if step else None
-        article_review.approve_article(uuid=article.uuid, by=self.reader, now=now, on=scheduled_for)
-        yield from self._seed_changes_after_publication(article, self.reader, now + LATER)
+        article_review.approve_article(uuid=article.uuid, by=self.reviewer, now=now, on=scheduled_for)
+        yield from self._seed_changes_after_publication(article, self.reviewer, now + CHANGED_AFTER)
 
     def _seed_changes_after_publication(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:
         """Correct or withdraw the article, or withdraw a photo consent, if the TOML row says so."""

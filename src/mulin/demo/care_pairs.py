@@ -34,21 +34,21 @@ from mulin.demo.staff import WORKERS
 PARTY_HELPER_COUNT = 100
 VOLUNTEER_COUNT = 1000
 PILOT_COMMUNITIES = ("GH", "YX", "XZ")  # the communities that began first
-NAMED = 12  # the demo day on which the contacts are appointed
-BEGUN = FIRST_ROUND - 7  # the day on which the pilots enrol party members
-JOINED = YEAR - 30  # the day on which the pilots enrol volunteers
-EVERYWHERE = YEAR - 18  # the day on which the other communities begin
-ANSWERED = 3  # days until the letters are back
-AGREED = 4  # days from then until the first visits are agreed on
+CONTACTS_APPOINTED_DAY = 12  # like the days below, counted from the beginning of the demo's year
+PILOT_PARTY_ENROLMENT_DAY = FIRST_ROUND - 7
+PILOT_VOLUNTEER_ENROLMENT_DAY = YEAR - 30
+OTHERS_ENROLMENT_DAY = YEAR - 18  # the communities that are no pilots begin
+DAYS_UNTIL_ANSWERS = 3  # until the letters are back
+DAYS_UNTIL_FIRST_VISITS = 4  # from then until the first visits are agreed on
 EARLIEST_LEAVING_DAY = 45
 CONTACT_REQUEST_DAY = YEAR - 60  # residents ask a contact to get in touch
 SLOW_COMMUNITIES = {"HT", "PP"}  # where a contact request took three days to answer
-OLD = 75
-RETIRED = 66
-ABLE = range(20, 72)
-MOST = 3  # at most one resident in so many helps, and one is helped
-URGENT = 5  # one new pair in so many began at once and has had a visit; the others began yesterday
-FACES = 1  # helpers per branch with a portrait, besides those paired with a card holder
+OLD_AGE = 75
+RETIREMENT_AGE = 66
+HELPER_AGES = range(20, 72)
+RESIDENTS_PER_HELPER = 3  # at most one resident in so many helps, and one is helped
+PAIRS_PER_URGENT_PAIR = 5  # one new pair in so many began at once and has had a visit; the others began yesterday
+PORTRAITS_PER_BRANCH = 1  # helpers with a portrait, besides those paired with a card holder
 PARTY_PAIRS = Q(helper__kind="party")
 CONSENT_WORDING = "为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。"
 
@@ -58,7 +58,7 @@ def seed_care_pairs(stage: DemoContext, communities: set[str]) -> Iterator[Itera
     people_by_community: dict[str, list[Person]] = {}
     for (home, _name), person in stage.people.items():
         if person.birth_year:
-            code, _space, _door = home.partition(" ")
+            code, _space, _door = home.partition(" ")  # a home is a community's code and a door
             people_by_community.setdefault(code, []).append(person)
 
     codes = sorted(people_by_community)
@@ -67,9 +67,11 @@ def seed_care_pairs(stage: DemoContext, communities: set[str]) -> Iterator[Itera
     volunteer_counts = apportion_total(VOLUNTEER_COUNT, sizes)
     for index, code in enumerate(codes):
         if code in communities:
-            limit = len(people_by_community[code]) // MOST
+            people = people_by_community[code]
+            limit = len(people) // RESIDENTS_PER_HELPER
             helper_counts = {"party": min(party_counts[index], limit), "volunteer": min(volunteer_counts[index], limit)}
-            yield PairingSeeder(stage, code, index, people_by_community[code], helper_counts).run_scheduled_actions()
+            seeder = PairingSeeder(stage, community=code, turn=index, people=people, helper_counts=helper_counts)
+            yield seeder.run_scheduled_actions()
 
     yield seed_office_care_tasks(stage)
 
@@ -138,28 +140,31 @@ class PairingSeeder(VisitScheduler):
     """The seeder of one community's helpers, people in need and pairs."""
 
     def __init__(
-        self, stage: DemoContext, community: str, turn: int, people: list[Person], wanted: dict[str, int]
+        self, stage: DemoContext, community: str, turn: int, people: list[Person], helper_counts: dict[str, int]
     ) -> None:
+        """Schedule the community's year; `turn` is its number, which staggers its times against the others'."""
         super().__init__(stage, stage.ground.communities[community].path, stage.cast.get_worker(community, 0))
         self.community = community
-        self.wanted = wanted
+        self.helper_counts = helper_counts  # by kind of helper
         self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
-        self.free = self.chance.sample(people, len(people))  # those who neither help nor are helped yet, shuffled
-        self.schedule_on_day(NAMED, time(9, turn), self._appoint_resident_contact_staff)
+        self.unassigned = self.chance.sample(people, len(people))  # those who neither help nor are helped yet, shuffled
+
+        self.schedule_on_day(CONTACTS_APPOINTED_DAY, time(9, turn), self._appoint_resident_contact_staff)
         self.schedule_on_day(CONTACT_REQUEST_DAY + turn, time(10), self._seed_contact_request)
         if community in PILOT_COMMUNITIES:
-            self.schedule_on_day(BEGUN, time(14, turn), partial(self._enrol_participants, ["party"]))
-            self.schedule_on_day(JOINED, time(14, turn), partial(self._enrol_participants, ["volunteer"]))
+            self._schedule_enrolment(PILOT_PARTY_ENROLMENT_DAY, turn, kinds=["party"])
+            self._schedule_enrolment(PILOT_VOLUNTEER_ENROLMENT_DAY, turn, kinds=["volunteer"])
             self.schedule_on_day(LAST_ROUND, time(9, turn), partial(self.arrange_visit_round, PARTY_PAIRS, last=True))
         else:
-            self.schedule_on_day(
-                EVERYWHERE + turn % 2, time(14, turn), partial(self._enrol_participants, ["party", "volunteer"])
-            )
+            self._schedule_enrolment(OTHERS_ENROLMENT_DAY + turn % 2, turn, kinds=["party", "volunteer"])
 
         if community == PILOT_COMMUNITIES[0]:
             self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
-        else:  # the visitor's community alone keeps yesterday's findings for this morning
+        else:  # only the first pilot, which the demo's visitor sees, keeps yesterday's findings for this morning
             self.schedule_on_day(YEAR - 1, time(17, turn), self.finish_follow_ups)
+
+    def _schedule_enrolment(self, day: int, turn: int, kinds: Sequence[str]) -> None:
+        self.schedule_on_day(day, time(14, turn), partial(self._enrol_participants, kinds))
 
     def _appoint_resident_contact_staff(self, now: datetime) -> None:
         """Appoint the community worker and grid worker whom residents can contact; some of the latter get no photo."""
@@ -183,7 +188,8 @@ class PairingSeeder(VisitScheduler):
 
     def _seed_contact_request(self, now: datetime) -> None:
         """Seed a resident's request for a call, answered after five hours or, in slow communities, three days."""
-        person = next((candidate for candidate in self.free if self._compute_age(candidate) > RETIRED), None)
+        retired_people = (person for person in self.unassigned if self._compute_age(person) > RETIREMENT_AGE)
+        person = next(retired_people, None)
         if person is None:  # a small town, where everybody old has a helper
             return
 
@@ -205,12 +211,10 @@ class PairingSeeder(VisitScheduler):
         """Take up to `count` unassigned people, trying the age conditions in order."""
         taken: dict[int, Person] = {}
         for age_condition in age_conditions:
-            candidates = [
-                person for person in self.free if person.pk not in taken and age_condition(self._compute_age(person))
-            ]
-            taken |= {person.pk: person for person in candidates[: count - len(taken)]}
-
-        self.free = [person for person in self.free if person.pk not in taken]
+            candidates = [person for person in self.unassigned if age_condition(self._compute_age(person))]
+            missing_count = count - len(taken)
+            taken |= {person.pk: person for person in candidates[:missing_count]}
+            self.unassigned = [person for person in self.unassigned if person.pk not in taken]
         return list(taken.values())
 
     def _choose_helpers_and_recipients(self, kind: str) -> tuple[list[Person], list[Person]]:
@@ -222,18 +226,23 @@ class PairingSeeder(VisitScheduler):
             viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community
         }
         # Card holders come first: they can see their pair online.
-        self.free.sort(key=lambda person: str(person.uuid) not in card_holder_uuids)
+        self.unassigned.sort(key=lambda person: str(person.uuid) not in card_holder_uuids)
 
-        helpers = self._take_people_by_age(self.wanted[kind] + spare_count, lambda age: age in ABLE)
+        helpers = self._take_people_by_age(self.helper_counts[kind] + spare_count, lambda age: age in HELPER_AGES)
         recipient_count = len(helpers) - spare_count
         if kind == "party":
-            recipients = self._take_people_by_age(recipient_count, lambda age: age >= OLD, lambda age: age >= RETIRED)
-            # A card holder both helps and is helped.
+            recipients = self._take_people_by_age(
+                recipient_count, lambda age: age >= OLD_AGE, lambda age: age >= RETIREMENT_AGE
+            )
+            # A card holder both helps and is helped, in the place of one of the first recipients.
             card_holders = [person for person in helpers if str(person.uuid) in card_holder_uuids]
             recipients[: len(card_holders)] = card_holders
         else:
             recipients = self._take_people_by_age(
-                recipient_count, lambda age: age >= RETIRED, lambda age: age >= ABLE.stop, lambda age: age > 16
+                recipient_count,
+                lambda age: age >= RETIREMENT_AGE,
+                lambda age: age >= HELPER_AGES.stop,
+                lambda age: age > 16,
             )
 
         return helpers, recipients
@@ -258,8 +267,8 @@ class PairingSeeder(VisitScheduler):
 
     def _build_helper_offer(self, kind: str, today: date) -> HelperOffer:
         return HelperOffer(
-            kind,
-            today + timedelta(days=366),
+            kind=kind,
+            trained_until=today + timedelta(days=366),
             skills=self.chance.sample(list(NEEDS), 4),
             dialects=["local", "mandarin"],
             slots=self.chance.choice([(), (), ("week-pm", "weekend"), ("evening", "weekend", "week-am")]),
@@ -292,15 +301,15 @@ class PairingSeeder(VisitScheduler):
     def _build_needs_assessment(self, person: Person, today: date) -> AssessmentInput:
         """Build random needs: company and daily help for older people, lessons and paperwork for others."""
         rng = self.chance
-        is_retired = self._compute_age(person) >= RETIRED
+        is_retired = self._compute_age(person) >= RETIREMENT_AGE
         usual_needs = (
             ["company", "errands", "clinic", "phone", "cleaning", "washing"] if is_retired else ["lessons", "papers"]
         )
-        risk_levels = [2, 2, 3, 3, 4] if self._compute_age(person) >= OLD else [1, 1, 2]
+        risk_levels = [2, 2, 3, 3, 4] if self._compute_age(person) >= OLD_AGE else [1, 1, 2]
         return AssessmentInput(
             needs=rng.sample(usual_needs, 2),
             risk=rng.choice(risk_levels),
-            every=30,
+            every=30,  # days between visits
             expires_on=today + timedelta(days=rng.randint(350, 366)),
             tips=rng.sample(list(TIPS), rng.randint(0, 2)) if is_retired else (),
             slots=rng.choice([(), (), (), tuple(SLOTS)[:2]]),
@@ -315,10 +324,11 @@ class PairingSeeder(VisitScheduler):
         pairs = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
         self.stage.done += 2
 
-        is_before_volunteers = to_local_date(now) < get_demo_date(self.stage.today, JOINED)
-        if self.community != PILOT_COMMUNITIES[0] and not is_before_volunteers:
-            pairs = pairs[: math.ceil(len(pairs) / URGENT)]
-        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_agreed_care_pairs, run, pairs))
+        # Outside the first pilot, only the urgent few of the recent pairs begin now; the office starts the rest.
+        is_recent = to_local_date(now) >= get_demo_date(self.stage.today, PILOT_VOLUNTEER_ENROLMENT_DAY)
+        if is_recent and self.community != PILOT_COMMUNITIES[0]:
+            pairs = pairs[: math.ceil(len(pairs) / PAIRS_PER_URGENT_PAIR)]
+        self.schedule_at(now + timedelta(days=DAYS_UNTIL_ANSWERS), partial(self._start_agreed_care_pairs, run, pairs))
 
     def _start_agreed_care_pairs(self, run: Run, pairs: Sequence[Pair], now: datetime) -> None:
         """Record the pairs' agreement and schedule their first visits."""
@@ -326,7 +336,7 @@ class PairingSeeder(VisitScheduler):
         if self.community in PILOT_COMMUNITIES:
             self._add_helper_photos(run, now)
             self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)  # some took the place of others
-        self.schedule_at(now + timedelta(days=AGREED), partial(self.arrange_visit_round, Q(run=run)))
+        self.schedule_at(now + timedelta(days=DAYS_UNTIL_FIRST_VISITS), partial(self.arrange_visit_round, Q(run=run)))
 
     def _add_helper_photos(self, run: Run, now: datetime) -> None:
         """Add photos of some party helpers, who agree to show them to the people they visit."""
@@ -334,7 +344,7 @@ class PairingSeeder(VisitScheduler):
         pairs = run.pairs.filter(PARTY_PAIRS, helper__photo=None).select_related("person", "helper__person")
         for index, pair in enumerate(pairs.order_by("pk")):
             has_card_holder = card_holder_uuids & {str(pair.person.uuid), str(pair.helper.person.uuid)}
-            if index < FACES or has_card_holder:
+            if index < PORTRAITS_PER_BRANCH or has_card_holder:
                 portraits.set_portrait(
                     row=pair.helper,
                     photo=render_portrait(pair.helper.person.name),

@@ -42,7 +42,8 @@ def serve_list(
         return save_posted_cells(list_request)
     if name or request.method == "POST":
         return _serve_list_action(list_request, name, context)
-    if listing.export and "save" in request.GET:
+    wants_export = "save" in request.GET
+    if listing.export and wants_export:
         response = export_rows(list_request, listing.export)
         if response:
             return response

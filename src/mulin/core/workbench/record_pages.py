@@ -103,18 +103,23 @@ def serve_record(
     if record.dated:
         correction = build_date_correction_action(record.dated, cast("Request", request).viewer)
         if correction:
-            actions = {**actions, CORRECT_DAY: replace(correction, in_menu=CORRECT not in actions)}
+            # A record with a correction page of its own links to this action from there, not from the menu.
+            has_correction_page = CORRECT in actions
+            actions = {**actions, CORRECT_DAY: replace(correction, in_menu=not has_correction_page)}
 
-    if name or request.method == "POST":
-        if name not in actions:
-            raise Http404
-        if request.method == "POST" or actions[name].offered:
-            return serve_action(request, record, actions[name], name)
-        messages.warning(
-            request, _("当前无法“%(action)s”，可能已由同事处理，请查看最新状态。") % {"action": actions[name].label}
-        )
-        return redirect(record.url)
-    return render_record(request, record, actions, next_step=next_step, links=links)
+    is_posted = request.method == "POST"
+    if not name and not is_posted:
+        return render_record(request, record, actions, next_step=next_step, links=links)
+    if name not in actions:
+        raise Http404
+
+    # A form that was sent is served even if the action is no longer offered: the rules then refuse it.
+    action = actions[name]
+    if is_posted or action.offered:
+        return serve_action(request, record, action, name)
+
+    messages.warning(request, _("当前无法“%(action)s”，可能已由同事处理，请查看最新状态。") % {"action": action.label})
+    return redirect(record.url)
 
 
 def render_record(

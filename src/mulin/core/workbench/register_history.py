@@ -15,11 +15,11 @@ from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.record_pages import TimelineItem
 
 
-def _describe_money_sums(line: EntryData) -> str:
+def _describe_money_sums(entry: EntryData) -> str:
     """Describe a money entry's income and expenses separately; a reversal is shown without its sign."""
     sums: dict[str, int] = {}
     for label, incoming in ((_("收入"), True), (_("支出"), False)):
-        total = sum(money_line["fen"] for money_line in line.payload["lines"] if money_line["in"] == incoming)
+        total = sum(line["fen"] for line in entry.payload["lines"] if line["in"] == incoming)
         sums[label] = abs(total)
     return " · ".join(f"{label} {amounts.format_amount(fen)}" for label, fen in sums.items() if fen)
 
@@ -36,23 +36,24 @@ def build_register_timeline(
 
     `titles` gives the staff wording and the icon of an entry type; without one, the public register's is used.
     """
-    lines = [line for line in parse_entry_rows(thread.entries.order_by("-seq")[:limit]) if keep is None or keep(line)]
-    names = actor_names.get_public_actor_names(line.actor for line in lines)
+    newest_entries = parse_entry_rows(thread.entries.order_by("-seq")[:limit])
+    entries = [entry for entry in newest_entries if keep is None or keep(entry)]
+    names = actor_names.get_public_actor_names(entry.actor for entry in entries)
 
     timeline = []
-    for line in lines:
-        if line.verb == money.VERB:
-            title, _detail = money.describe_money_entry(line)
+    for entry in entries:
+        if entry.verb == money.VERB:
+            title, _detail = money.describe_money_entry(entry)
             icon = "piggy-bank"
-            text = _describe_money_sums(line)
-        elif line.verb == DAY_CORRECTED:
-            title, text = entry_text.describe_entry(thread.kind, line)
+            text = _describe_money_sums(entry)
+        elif entry.verb == DAY_CORRECTED:
+            title, text = entry_text.describe_entry(thread.kind, entry)
             icon = "calendar-days"
         else:
-            staff_title, icon = titles.get(line.verb, ("", "check"))
+            staff_title, icon = titles.get(entry.verb, ("", "check"))
             title = str(staff_title)
             if not title:
-                title, _detail = entry_text.describe_entry(thread.kind, line)
-            text = describe(line) if describe else ""
-        timeline.append(TimelineItem(line.at, title, who=names.get(line.actor, ""), text=text, icon=icon))
+                title, _detail = entry_text.describe_entry(thread.kind, entry)
+            text = describe(entry) if describe else ""
+        timeline.append(TimelineItem(entry.at, title, who=names.get(entry.actor, ""), text=text, icon=icon))
     return timeline

@@ -80,23 +80,27 @@ class _BranchRecords:
     today: date
 
     def count_quarter(self, code: str, quarter: Period) -> QuarterCount:
-        """Count one cell. An interval is due once it has begun; a half-year or year in its last quarter."""
+        """Count one cell for the kind of meeting `code`.
+
+        The rules ask for one meeting in every interval of so many months. An interval is counted in the quarter of its
+        last month, and only once it has begun.
+        """
         event_days = [event.day for event in self.events if code in event.counts_as]
         due_count = 0
         empty_months = []
 
         for month in (add_months(quarter.first, offset) for offset in range(3)):
-            interval = getattr(_get_rules_on(self.rule_versions, month), code)  # in months
-            interval_start = add_months(month, 1 - interval)
-            ends_interval = month.month % interval == 0
-            if not ends_interval or interval_start > self.today:
+            interval_months = getattr(_get_rules_on(self.rule_versions, month), code)  # the rules have a field per kind
+            is_last_month_of_interval = month.month % interval_months == 0
+            interval_start = add_months(month, -(interval_months - 1))
+            if not is_last_month_of_interval or interval_start > self.today:
                 continue
 
             month_end = last_day_of_month(month)
             body_count = _count_bodies(code, self.memberships, min(month_end, self.today))
             due_count += body_count
 
-            is_due_monthly = body_count > 0 and interval == 1
+            is_due_monthly = body_count > 0 and interval_months == 1
             was_held = any(interval_start <= day <= month_end for day in event_days)
             if is_due_monthly and not was_held:
                 empty_months.append(month.month)
@@ -118,9 +122,10 @@ def build_party_year(branch: Group, year: int, viewer: Viewer, today: date) -> l
 
     rows = []
     for code, label in party_rules.LABELS.items():
-        interval = str(party_rules.INTERVALS[getattr(latest_rules, code)])
+        interval_months = getattr(latest_rules, code)
+        interval_label = str(party_rules.INTERVALS[interval_months])
         if code == PartyForm.SUBGROUP:
-            interval = _("每组%(interval)s") % {"interval": interval}
+            interval_label = _("每组%(interval)s") % {"interval": interval_label}
         counts = [records.count_quarter(code, quarter) if quarter.first <= today else None for quarter in quarters]
-        rows.append(PartyYearRow(str(label), interval, counts))
+        rows.append(PartyYearRow(str(label), interval_label, counts))
     return rows

@@ -44,6 +44,7 @@ def list_events(query: EventQuery) -> list[Event]:
     writeups = {
         (writeup.thread_id, writeup.order): writeup for writeup in Writeup.objects.filter(thread__in=thread_ids)
     }
+    # A thread may hold several events, told apart by `order`; a file's role is "log-<kind>-<order>".
     files_by_thread = defaultdict(list)
     for file in Attachment.objects.filter(thread__in=thread_ids, role__startswith="log-").order_by("pk"):
         files_by_thread[file.thread_id].append(file)
@@ -55,7 +56,7 @@ def list_events(query: EventQuery) -> list[Event]:
 
 
 def list_events_by_key(keys: Collection[str], viewer: Viewer) -> list[Event]:
-    """Return those of the events with these keys that the viewer may see."""
+    """Return those of the events with these keys ("<thread number>/<order>") that the viewer may see."""
     numbers = set()
     for key in keys:
         number, _slash, _order = key.partition("/")
@@ -106,7 +107,10 @@ def list_absentees(event: Event, details: EventDetails, members: Sequence[Member
 
     Nobody is called absent if some of those who came were only counted.
     """
-    if not is_for_whole_branch(event) or not details.attendees or event.headcount > len(details.attendees):
+    if not is_for_whole_branch(event) or not details.attendees:
+        return []
+    has_unnamed_attendees = event.headcount > len(details.attendees)
+    if has_unnamed_attendees:
         return []
 
     present_people = {attendee.person for attendee in details.attendees}
@@ -119,6 +123,7 @@ def list_absentees(event: Event, details: EventDetails, members: Sequence[Member
 
 
 def _is_likely_same_event(event: Event, facts: EventFacts) -> bool:
+    """Return whether an event has the same title, or on the same day a similar title or the same time and category."""
     event_title = build_name_key(event.title)
     new_title = build_name_key(facts.title)
     if event_title == new_title:
@@ -126,7 +131,8 @@ def _is_likely_same_event(event: Event, facts: EventFacts) -> bool:
     if event.day != to_local_date(facts.starts_at):
         return False
 
-    is_same_slot = event.clock is not None and (event.starts_at, event.category) == (facts.starts_at, facts.category)
+    has_known_time = event.clock is not None
+    is_same_slot = has_known_time and event.starts_at == facts.starts_at and event.category == facts.category
     contains_other = event_title in new_title or new_title in event_title
     if is_same_slot or contains_other:
         return True
@@ -172,11 +178,11 @@ def compose_group_post(event: Event) -> str:
     else:
         day_part = "晚上"
 
-    endings = {Category.PARTY_DAY: "主题党日活动", Category.SERVICE: "志愿服务活动", Category.ACTIVITY: "活动"}
-    ending = endings.get(event.category, "")
-    verb = "开展" if ending else "召开"
-    if event.title.endswith(("活动", "讲座")):
-        ending = ""
+    # An activity is "carried out" (开展) and its kind named after the title; a meeting is "convened" (召开).
+    activity_kinds = {Category.PARTY_DAY: "主题党日活动", Category.SERVICE: "志愿服务活动", Category.ACTIVITY: "活动"}
+    verb = "开展" if event.category in activity_kinds else "召开"
+    title_names_its_kind = event.title.endswith(("活动", "讲座"))
+    ending = "" if title_names_its_kind else activity_kinds.get(event.category, "")
 
     organiser = event.group.name if event.group else event.place.name
     attendance = f"，{event.headcount}人参加" if event.headcount else ""

@@ -15,6 +15,7 @@ from mulin.core.records.sealed_texts import register_erasure_listener
 from mulin.core.worklog.models import Note
 from mulin.core.worklog.sources import Attendee, EventFacts
 
+# Matches the opening of "居民贺敏反映路灯不亮" or "贺敏：路灯不亮", with 贺敏 as the name.
 _SPEAKER = re.compile(r"(?:居民|党员)?(?P<name>.{2,6}?)\s*(?:反映|建议|提出|提议|认为|表示|希望|说|[：:])")
 _OPENING_LENGTH = 12  # characters at the start of a point in which 建议 marks it as an idea
 

@@ -17,14 +17,15 @@ from mulin.core.worklog.sources import PARTY_DAY, Event, EventQuery
 def _list_summary_events(scope: SummaryScope) -> list[Event]:
     query = EventQuery(viewer=scope.viewer, first_day=scope.first_day, last_day=scope.last_day, path=scope.path)
     events = queries.list_events(query)
-    if not scope.own_work:
-        return events
+    return _filter_own_events(events, scope.viewer.ref) if scope.own_work else events
 
-    # An event is the work of whoever first closed it or took its roll, or else of whoever wrote it up.
+
+def _filter_own_events(events: list[Event], worker_ref: str) -> list[Event]:
+    """Keep a worker's events: an event belongs to whoever first closed it or took its roll, or else wrote it up."""
     entries = Entry.objects.filter(thread__in={event.thread for event in events}, verb__in=("closed", "roll_taken"))
     first_recorders = {}
     for thread_id, payload, actor in entries.order_by("-seq").values_list("thread", "payload", "actor"):
-        order = json.loads(payload).get("order", 0)
+        order = json.loads(payload).get("order", 0)  # which of the thread's events
         first_recorders[thread_id, order] = actor  # latest first, so that the earliest stays
 
     def get_recorder(event: Event) -> str:
@@ -32,7 +33,7 @@ def _list_summary_events(scope: SummaryScope) -> list[Event]:
             return first_recorder
         return event.writeup.recorded_by if event.writeup else ""
 
-    return [event for event in events if get_recorder(event) == scope.viewer.ref]
+    return [event for event in events if get_recorder(event) == worker_ref]
 
 
 def _count_attendance(events: Sequence[Event]) -> int:
@@ -58,14 +59,16 @@ def _describe_events(events: Sequence[Event], verb: str, noun: str) -> list[str]
 
 
 def _describe_party_work(events: Sequence[Event]) -> SummaryPart:
+    # `counts_as` lists the kinds of party work that an event counts as.
     counts = Counter(code for event in events for code in event.counts_as)
-    meetings = "、".join(
-        f"{form.label}{counts[form]}次" for form in PartyForm if counts[form] and form != PartyForm.LECTURE
-    )
+    meeting_forms = [form for form in PartyForm if counts[form] and form != PartyForm.LECTURE]
+    meetings = "、".join(f"{form.label}{counts[form]}次" for form in meeting_forms)
     other_meeting_count = sum(not event.counts_as for event in events)
+
+    # A clause appears unless its count is 0, and `{}` stands for the count.
     sentences = join_counted_clauses(
         (counts[PARTY_DAY], "开展主题党日活动{}场"),
-        (len(meetings), f"召开{meetings}"),  # the length only decides whether the clause appears
+        (len(meeting_forms), f"召开{meetings}"),
         (counts[PartyForm.LECTURE], "讲党课{}次"),
         (other_meeting_count, "召开其他党内会议{}次"),
         (_count_attendance(events), "共{}人次参加"),

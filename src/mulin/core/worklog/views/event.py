@@ -84,7 +84,7 @@ def _build_delete_action(request: Request, event: Event) -> Action:
     return Action(
         _("删除"),
         delete_event,
-        offered=not event.own_url,
+        offered=not event.own_url,  # only an event that was planned in Mulin has a page of its own
         note=_("该记录及其参加人员、照片和签到表将一并删除，不可恢复。已转的诉求不受影响。"),
         success=_("已删除。"),
         button=_("确认删除"),
@@ -123,6 +123,7 @@ def show_event(request: Request, number: str, order: int) -> HttpResponse:
     if action_name == "files":
         hold_posted_uploads(request)
 
+    # Other apps add actions and links to an event's page.
     registered_entries = build_registered_actions(request, event)
     record = Record(
         title=event.title,

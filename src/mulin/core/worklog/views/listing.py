@@ -78,7 +78,8 @@ def _list_columns(*, with_places: bool) -> list[Column]:
     ]
 
 
-def _filter_lacking_files(events: Sequence[Event], _ticked: object = None) -> list[Event]:
+def _filter_lacking_files(events: Sequence[Event], _chosen_values: object = None) -> list[Event]:
+    """Keep the events that lack a file; a `ChoiceFilter` also passes the chosen values, which do not matter here."""
     return [event for event in events if event.lacks_photos or event.lacks_sheet]
 
 
@@ -126,6 +127,15 @@ def _build_download_action(request: Request, events: Sequence[Event], period: Pe
     )
 
 
+def _build_tabs(list_request: ListRequest, selected_events: Sequence[Event]) -> list[ListTab]:
+    incomplete_events = _filter_lacking_files(selected_events)
+    # The positional arguments of `build_url` are the parameters that it drops.
+    return [
+        ListTab(_("全部"), list_request.build_url("lacking", "sort")),
+        ListTab(_("材料待补"), list_request.build_url("sort", lacking="1"), len(incomplete_events)),
+    ]
+
+
 @declare_page_access(verb=queries.PERMISSION, post=True)
 def list_work_log(request: Request) -> HttpResponse:
     """List the events of a period with what their files lack, and pack them on request."""
@@ -151,17 +161,12 @@ def list_work_log(request: Request) -> HttpResponse:
         empty=_("该时段暂无记录"),
     )
 
+    # The tabs and the download depend on the filtered rows, so they are added to the listing afterwards.
     list_request = ListRequest(request, listing)
     selected_events = list(list_request.select_rows(events))
-    incomplete_events = _filter_lacking_files(selected_events)
-    # The positional arguments of `build_url` are the parameters that it drops.
-    tabs = [
-        ListTab(_("全部"), list_request.build_url("lacking", "sort")),
-        ListTab(_("材料待补"), list_request.build_url("sort", lacking="1"), len(incomplete_events)),
-    ]
-    listing = replace(
-        listing, views=tabs, actions={"download": _build_download_action(request, selected_events, period)}
-    )
+    tabs = _build_tabs(list_request, selected_events)
+    download_action = _build_download_action(request, selected_events, period)
+    listing = replace(listing, views=tabs, actions={"download": download_action})
 
     period_links = []
     for name in SHOWN_PERIODS:

@@ -51,8 +51,10 @@ def _save_writeup_form(request: Request, form: WriteupForm) -> str:
     cleaned_data = form.cleaned_data
     facts = form.build_facts()
 
-    is_repeated = Once.objects.filter(key=cleaned_data["key"]).exists()
-    if form.event is None and not cleaned_data["is_new"] and not is_repeated:
+    was_form_sent_before = Once.objects.filter(key=cleaned_data["key"]).exists()
+    # With `is_new`, the user has answered that this is none of the similar events.
+    may_be_duplicate = form.event is None and not cleaned_data["is_new"]
+    if may_be_duplicate and not was_form_sent_before:
         form.duplicates = queries.list_likely_duplicates(facts, viewer)
         require(not form.duplicates, _("已有相似记录，请先确认是否为同一场。"))
 
@@ -66,7 +68,8 @@ def _save_writeup_form(request: Request, form: WriteupForm) -> str:
         now=timezone.now(),
     )
     _report_unmatched_names(request, form)
-    return reverse("worklog:event", args=event_key.split("/"))
+    number_and_order = event_key.split("/")
+    return reverse("worklog:event", args=number_and_order)
 
 
 def serve_writeup_form(request: Request, subject: ActionSubject, *, name: str = "", **form_kwargs: Any) -> HttpResponse:
@@ -88,7 +91,7 @@ def serve_writeup_form(request: Request, subject: ActionSubject, *, name: str = 
         return serve_action(request, subject, action, name)
 
     form = build_form(request.POST)
-    form.errors.clear()
+    form.errors.clear()  # the user has not asked to save yet
     if request.headers.get("HX-Request") == "true":
         return render(request, "worklog/attendee_choices.html", {"form": form})
     return render_action(request, subject, action, name, form)
