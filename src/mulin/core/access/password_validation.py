@@ -68,7 +68,8 @@ def is_predictable_password(password: str) -> bool:
         return True
 
     alphanumeric = re.sub(r"[\W_]", "", text)
-    period = (alphanumeric + alphanumeric).find(alphanumeric, 1)  # the length after which it repeats itself
+    # A text is found again in its double after the length of its repeated part: "abab" in "abababab" after 2.
+    period = (alphanumeric + alphanumeric).find(alphanumeric, 1)
     repeats_itself = 0 < period <= len(alphanumeric) // 2
     if repeats_itself and period <= _LONGEST_REPEATED_PART:
         return True

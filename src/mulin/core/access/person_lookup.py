@@ -54,6 +54,21 @@ def name_matches_typed_text(name: str, typed: str) -> bool:
     return build_name_key(typed) in build_name_key(name)
 
 
+def _find_namesakes(typed: str, viewer: Viewer) -> tuple[list[Person], bool]:
+    """Return the residents with exactly the typed name, and whether they also fit the door, if one was typed."""
+    name, namesakes = queries.find_people_by_typed_name(typed, viewer)
+    if namesakes:
+        return namesakes, True
+
+    has_typed_door = name and build_name_key(name) != build_name_key(typed)
+    if not has_typed_door:
+        return [], False
+
+    # Nobody of that name lives at the typed door, so offer those who live elsewhere.
+    _name, namesakes_elsewhere = queries.find_people_by_typed_name(name, viewer)
+    return namesakes_elsewhere, False
+
+
 def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -> tuple[list[Person], bool]:
     """Return the people a typed text may mean (one more than are shown), and whether the match is certain."""
     card = find_scanned_or_typed_card(typed)
@@ -62,15 +77,10 @@ def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -
         holders = list(visible_people.select_related("place"))
         return holders, bool(holders)
 
-    name, namesakes = queries.find_people_by_typed_name(typed, viewer)
-    is_certain = bool(namesakes)
-    has_typed_door = name and build_name_key(name) != build_name_key(typed)
-    if not namesakes and has_typed_door:
-        # Nobody of that name lives at the typed door, so offer those who live elsewhere.
-        _name, namesakes = queries.find_people_by_typed_name(name, viewer)
-    namesakes = [person for person in namesakes if person.place_path.startswith(within)]
-    if namesakes:
-        return namesakes, is_certain
+    namesakes, is_certain = _find_namesakes(typed, viewer)
+    local_namesakes = [person for person in namesakes if person.place_path.startswith(within)]
+    if local_namesakes:
+        return local_namesakes, is_certain
 
     matches = queries.search_people(typed, viewer=viewer, within=within) if typed.strip() else Person.objects.none()
     people = list(matches[: MOST + 1])

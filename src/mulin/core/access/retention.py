@@ -63,7 +63,10 @@ def _register_transient_rows(
     name: str, title: Text, *, days: int, due: Callable[[datetime, int], QuerySet[Any]]
 ) -> None:
     """Register rows that are not needed after use, and are simply deleted."""
-    retention.register(RetentionCategory(name, title, days, _LEAST_NEEDED, due, retention.delete_rows))
+    category = RetentionCategory(
+        name=name, title=title, days=days, source=_LEAST_NEEDED, due=due, remove=retention.delete_rows
+    )
+    retention.register(category)
 
 
 def register_retention() -> None:
@@ -88,7 +91,7 @@ def register_retention() -> None:
             source=_LEAST_NEEDED,
             due=_list_expired_rate_limit_counters,
             remove=retention.delete_rows,
-            most=1,
+            most=1,  # the most days that can be set
         )
     )
 

@@ -34,13 +34,16 @@ def _get_current_roles_queryset(today: date) -> QuerySet[RoleGrant, tuple[str, s
 def build_login_viewer(
     login: Login, *, today: date, slips: frozenset[str] = frozenset(), powers: bool = True
 ) -> Viewer:
-    """Build a login's `Viewer` with today's permissions; without `powers`, with no roles or units."""
+    """Build a login's `Viewer` with today's permissions; without `powers`, with no roles or units.
+
+    `slips` are the numbers of the receipts whose secret was shown in this visit.
+    """
     roles = list(_get_current_roles_queryset(today).filter(login=login)) if powers else []
     return _build_viewer(login, roles, slips=slips, powers=powers)
 
 
 def _list_role_verbs(role: str) -> tuple[str, ...]:
-    if role == "secretary" and is_community_alone():
+    if role == "secretary" and is_community_alone():  # one community runs the installation by itself
         return (*ROLES[role].verbs, *SECRETARY_ALONE)
     return ROLES[role].verbs
 
@@ -112,12 +115,13 @@ def _build_request_viewer(request: HttpRequest) -> Viewer:
     user = request.user
     now = timezone.now()
     if user.is_authenticated:
-        if not sessions.is_session_expired(request, user, now=now):
+        if sessions.is_session_expired(request, user, now=now):
+            auth.logout(request)
+        else:
             is_privileged = sessions.is_privileged_session(request, user)
             return build_login_viewer(
                 user, today=to_local_date(now), slips=_get_report_receipts_in_session(request), powers=is_privileged
             )
-        auth.logout(request)
 
     receipts = _get_report_receipts_in_session(request)
     return Viewer(slips=receipts) if receipts else ANONYMOUS

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from difflib import SequenceMatcher
 
+# A phrase with the punctuation after it, such as "灯坏了，"; or punctuation alone, at the start of a line.
 PHRASE = re.compile(r"[^，。！？；：、\s]+[，。！？；：、\s]*|[，。！？；：、\s]+")
 MIN_LINE_SIMILARITY = 0.4  # less similar lines are shown one after the other, not merged
 

@@ -73,10 +73,14 @@ def download_card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
     place_path = issued_card.person.place_path
     if what == "card":
         card_document = paper.build_card_document(issued_card, build_card_qr_code_url(request, token))
-        return paper.render_pdf_or_explain("card", "card", card_document, place_path, discloses=disclosure)
+        return paper.render_pdf_or_explain(
+            name="card", kind="card", piece=card_document, place_path=place_path, discloses=disclosure
+        )
 
     letter = paper.build_pin_letter(issued_card, pin)
-    return paper.render_pdf_or_explain("letter", "letter", letter, place_path, discloses=disclosure)
+    return paper.render_pdf_or_explain(
+        name="letter", kind="letter", piece=letter, place_path=place_path, discloses=disclosure
+    )
 
 
 @declare_page_access(verb="card.issue", post=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from itertools import groupby
 
 from django.contrib import messages
@@ -43,8 +44,14 @@ def print_initial_passwords(request: Request) -> HttpResponse:
     if request.method != "POST":
         by_workplace = groupby(sorted(printed_logins, key=get_workplace_name), key=get_workplace_name)
         places = [(name, list(workplace_logins)) for name, workplace_logins in by_workplace]
-        context = {"new": unprinted_logins, "places": places, "form": form, "at_once": actions.BATCH_SIZE, "now": now}
-        context["again"] = IdempotentForm(auto_id="again-%s")
+        context = {
+            "new": unprinted_logins,
+            "places": places,
+            "form": form,
+            "again": IdempotentForm(auto_id="again-%s"),  # the form for reprinting
+            "at_once": actions.BATCH_SIZE,
+            "now": now,
+        }
         return render(request, "access/slips.html", context)
 
     reprint_workplace = request.POST.get("again")
@@ -55,19 +62,23 @@ def print_initial_passwords(request: Request) -> HttpResponse:
 
     with refusal_as_message(request):
         if form.is_valid() and logins_to_print:
-            key = form.cleaned_data["key"]
-            issued_passwords = actions.issue_initial_passwords(
-                logins_to_print[: actions.BATCH_SIZE], by=viewer, now=now, key=key
-            )
-            slips = [_build_password_printout_context(request, login, password) for login, password in issued_passwords]
-            login_uuids = [login.uuid for login, _password in issued_passwords]
-            disclosure = Disclosure(login_uuids, "login", gettext_noop("打印第一次的密码"))
-            context = {"slips": slips, "left": len(logins_to_print) - len(issued_passwords)}
-            return render_printout(request, "access/slips_sheet.html", context, discloses=disclosure)
+            return _issue_and_print_passwords(request, logins_to_print, key=form.cleaned_data["key"], now=now)
 
         messages.warning(request, _("没有待打印的密码。如刚才未打印成功，请在下方重新打印。"))
 
     return redirect("access:slips")
+
+
+def _issue_and_print_passwords(request: Request, logins: list[Login], *, key: str, now: datetime) -> HttpResponse:
+    """Issue passwords for the first batch of these logins, and return the sheet to print."""
+    batch = logins[: actions.BATCH_SIZE]
+    issued_passwords = actions.issue_initial_passwords(batch, by=request.viewer, now=now, key=key)
+
+    slips = [_build_password_printout_context(request, login, password) for login, password in issued_passwords]
+    login_uuids = [login.uuid for login, _password in issued_passwords]
+    disclosure = Disclosure(login_uuids, "login", gettext_noop("打印第一次的密码"))
+    context = {"slips": slips, "left": len(logins) - len(issued_passwords)}
+    return render_printout(request, "access/slips_sheet.html", context, discloses=disclosure)
 
 
 def _build_password_printout_context(request: Request, login: Login, password: str) -> dict[str, object]:

@@ -75,8 +75,8 @@ def ask_second_factor_code(request: Request) -> HttpResponse:
     if login is None:
         return redirect("access:door")
 
-    factor = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first()
-    must_replace_password = login.first_until is not None
+    factor = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first()  # a confirmed one first
+    must_replace_password = login.first_until is not None  # only an initial password has an expiry
     if factor is None or must_replace_password:
         return redirect("access:door")
 
@@ -89,16 +89,17 @@ def ask_second_factor_code(request: Request) -> HttpResponse:
         with refusal_as_form_error(form, "code"):
             return _finish_sign_in(request, login, form, now)
 
+    is_setting_up_paper = not factor.confirmed and "paper" in request.GET
+    new_sheet = _find_new_sheet(request, login) if is_setting_up_paper else None
+    if new_sheet:
+        return _render_sheet(request, new_sheet, form, reverse("access:second"))
+
     context: dict[str, Any] = {"form": form, "login": login}
     if factor.confirmed:
         form.fields["code"].widget.attrs["autofocus"] = True
         context["has_app"] = factor.name != SecondFactor.PAPER_ONLY
         context["sheet"] = _find_sheet_in_use(login)
     else:
-        new_sheet = _find_new_sheet(request, login) if "paper" in request.GET else None
-        if new_sheet:
-            return _render_sheet(request, new_sheet, form, reverse("access:second"))
-
         context["qr"] = qr.render_qr_svg(factor.config_url, _("验证器绑定二维码"))
         context["secret"] = factor.written_key
 

@@ -55,22 +55,29 @@ def sign_in_with_password(request: Request, kind: str) -> HttpResponse:
 
 
 def _continue_sign_in(request: Request, login: Login, *, onward: str, now: datetime) -> HttpResponse:
-    """Redirect to the next sign-in step (new password, second factor), or complete the sign-in."""
-    if login.first_until is not None:
+    """Redirect to the next sign-in step (new password, second factor), or complete the sign-in.
+
+    `onward` is the address that the user asked for.
+    """
+    has_initial_password = login.first_until is not None
+    if has_initial_password:
         pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
         return redirect("access:new_password")
 
-    if login.kind == Login.Kind.STAFF:
-        factor = SecondFactor.objects.filter(user=login, confirmed=True).first()
-        if factor and remembered_computers.is_computer_remembered(request, login, factor):
-            return complete_sign_in(request, login, method=sessions.PASSWORD, onward=onward, factor=factor)
-        if factor or settings.MULIN_MODE != "demo":  # the demo does not make anybody set one up
-            if factor is None:
-                actions.start_second_factor_setup(login)
-            pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
-            return redirect("access:second")
+    if login.kind != Login.Kind.STAFF:
+        return complete_sign_in(request, login, method=sessions.PASSWORD, onward=onward)
 
-    return complete_sign_in(request, login, method=sessions.PASSWORD, onward=onward)
+    factor = SecondFactor.objects.filter(user=login, confirmed=True).first()
+    if factor and remembered_computers.is_computer_remembered(request, login, factor):
+        return complete_sign_in(request, login, method=sessions.PASSWORD, onward=onward, factor=factor)
+
+    if factor is None:
+        if settings.MULIN_MODE == "demo":  # the demo does not make anybody set one up
+            return complete_sign_in(request, login, method=sessions.PASSWORD, onward=onward)
+        actions.start_second_factor_setup(login)
+
+    pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
+    return redirect("access:second")
 
 
 def complete_sign_in(

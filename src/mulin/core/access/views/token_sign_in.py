@@ -51,12 +51,13 @@ def _move_token_to_session(request: Request, session_key: str, purpose: str, url
 @never_cache
 def sign_in_with_card(request: Request) -> HttpResponse:
     """Show and process the sign-in form for a scanned or typed neighbour card and its PIN."""
-    clean_url_redirect = _move_token_to_session(request, CARD, "card", "access:card")
+    clean_url_redirect = _move_token_to_session(request, session_key=CARD, purpose="card", url_name="access:card")
     if clean_url_redirect is not None:
         return clean_url_redirect
 
     macs = request.session.get(CARD)
-    form = CardSignInForm(request.POST or None, read=bool(macs), initial={"next": request.GET.get("next", "")})
+    was_scanned = bool(macs)  # then the form does not ask for the card's number
+    form = CardSignInForm(request.POST or None, read=was_scanned, initial={"next": request.GET.get("next", "")})
     if form.is_valid():
         cleaned_data = form.cleaned_data
         now = timezone.now()
@@ -76,14 +77,15 @@ def sign_in_with_card(request: Request) -> HttpResponse:
             request.session[sessions.CARD_SHOWN] = str(card.uuid) if card else None
             return response
 
-    return render(request, "access/card.html", {"form": form, "read": bool(macs)}, status=get_form_status_code(request))
+    context = {"form": form, "read": was_scanned}
+    return render(request, "access/card.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, post=True)
 @never_cache
 def sign_in_with_link(request: Request) -> HttpResponse:
     """Sign in with a one-time link; only the POST uses it up, so a link preview does no harm."""
-    clean_url_redirect = _move_token_to_session(request, LINK, "link", "access:link")
+    clean_url_redirect = _move_token_to_session(request, session_key=LINK, purpose="link", url_name="access:link")
     if clean_url_redirect is not None:
         return clean_url_redirect
 

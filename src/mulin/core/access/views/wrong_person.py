@@ -45,15 +45,19 @@ def serve_record_reassignment_page(
     form: type[CorrectPersonForm] = CorrectPersonForm,
     instead: Link | None = None,
 ) -> HttpResponse:
-    """Serve the form that moves a record filed under the wrong person; `instead` links to another remedy."""
+    """Serve the form that moves a record filed under the wrong person.
+
+    `what` quotes the record, `was` names the person who has it now, and `then` lists the effects of the move.
+    `instead` links to another remedy.
+    """
 
     def reassign_to_chosen_person(submitted_form: forms.Form) -> None:
         person = resolve_person_field(submitted_form, "who", request.viewer)
         move(person, submitted_form)
         messages.success(request, _("已更正为%(name)s。") % {"name": person.name})
 
-    then = [*then, _("本次更正将记入公开台账，只记编号，不记姓名。")]
-    context = {"what": what, "was": was, "then": then, "instead": instead}
+    effects = [*then, _("本次更正将记入公开台账，只记编号，不记姓名。")]
+    context = {"what": what, "was": was, "then": effects, "instead": instead}
     action = Action(
         label,
         reassign_to_chosen_person,
@@ -62,6 +66,7 @@ def serve_record_reassignment_page(
         button=_("确认更正"),
         intro="access/wrong_person_intro.html",
     )
+    # The subject takes a function that returns the context.
     subject = replace(subject, facts="access/wrong_person_facts.html", context=context.copy)
     return serve_action(request, subject, action)
 
