@@ -16,17 +16,22 @@ from mulin.engines.ledger.transfers import (
 )
 
 
+def _is_main_row(row: Row) -> bool:
+    """Return whether a row is the command's own; those that the engine adds, such as surplus, have keys like key#1."""
+    return "#" not in row.key
+
+
 def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
     kind = TRANSFERS.get(row.kind)
-    is_main_row = "#" not in row.key
     is_reversible_kind = kind is not None and kind.reversible
-    if not (is_main_row and is_reversible_kind and row.phase in {"posted", "settled"}):
+    has_moved_minutes = row.phase in {"posted", "settled"}
+    if not (_is_main_row(row) and is_reversible_kind and has_moved_minutes):
         return Refused("not_reversible")
     if row.number in draft.reversed_by:
         return Refused("reversed", f"row={draft.reversed_by[row.number]}")
-    if not matches_referenced_row(command, row.dst, row.src, row.minutes):
+    if not matches_referenced_row(command, src=row.dst, dst=row.src, minutes=row.minutes):  # the way back
         return Refused("differs")
-    if command.approved_by in {"", command.made_by}:
+    if command.approved_by in {"", command.made_by}:  # a second person must approve
         return Refused("not_approved")
 
     for command_row in iter_command_rows(draft.rows, row.first):
@@ -39,13 +44,12 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
 def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     """Move a journal row's minutes back; the debt account lends any minutes the payer no longer has."""
     draft = writer.draft
-    payer = row.dst or 0
+    payer = row.dst or 0  # only an account command has no `dst`
     receiver = row.src
     minutes = row.minutes
-    # Rows that the engine added to a command, such as surplus, have keys of the form key#1.
-    is_main_row = "#" not in row.key
+    is_main_row = _is_main_row(row)
 
-    room = draft.accounts[payer].room
+    room = draft.accounts[payer].room  # the minutes that may still leave the account; None without a limit
     if room is not None and room < minutes:
         if "debt" not in draft.roles:
             return Refused("no_account", "kind=debt")

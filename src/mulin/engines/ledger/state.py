@@ -107,6 +107,7 @@ class LedgerDraft:
         self.services = dict(state.services)
         self.number = state.number
         self.head = state.head
+        # The number of the only account of each singleton kind.
         self.roles: dict[str, int] = {
             account.kind: account.id for account in self.accounts.values() if account.kind in {"issue", "debt"}
         }
@@ -118,12 +119,13 @@ class LedgerDraft:
 
     def roll_back_to(self, savepoint: tuple[int, int, str]) -> None:
         """Undo every change made to the draft since a savepoint."""
-        undo_length, number, self.head = savepoint
-        for row_number in range(number + 1, self.number + 1):
+        undo_length, saved_number, saved_head = savepoint
+        self.head = saved_head
+        for row_number in range(saved_number + 1, self.number + 1):
             row = self.rows.pop(row_number)
             del self.keys[row.key]
 
-        self.number = number
+        self.number = saved_number
         while len(self._undo) > undo_length:
             table, key, old_value = self._undo.pop()
             if old_value is _ABSENT:
@@ -179,7 +181,7 @@ class LedgerDraft:
 
         if row.settles is not None:
             self.set_with_undo(self.settled_by, row.settles, row.number)
-            if row.phase != "settled":
+            if row.phase != "settled":  # the reservation was voided or has expired
                 self._allow_visit_to_earn_again(self.rows[row.settles])
 
         if row.visit is not None:
@@ -197,12 +199,12 @@ class LedgerDraft:
 
     def _allow_visit_to_earn_again(self, row: Row) -> None:
         """Release the visit of a reversed, voided or expired row, so that the visit can earn again."""
-        origin = row if row.settles is None else self.rows[row.settles]
+        origin = row if row.settles is None else self.rows[row.settles]  # the visit stands on the reservation
         if origin.visit is None:
             return
 
         usage = self.visits.get(origin.visit)
-        if usage is not None and usage.turn == origin.turn:
+        if usage is not None and usage.turn == origin.turn:  # the visit has not been posted again since
             self.set_with_undo(self.visits, origin.visit, VisitUsage(usage.turn, in_effect=False))
 
         helper = origin.helper or ""

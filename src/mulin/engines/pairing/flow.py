@@ -28,7 +28,9 @@ class MinCostFlow:
     def add_arc(self, tail: int, head: int, capacity: int, cost: int) -> int:
         """Add an arc to the flow network and return its number."""
         number = len(self._head)
-        for start, end, free_capacity, price in ((tail, head, capacity, cost), (head, tail, 0, -cost)):
+        forward_arc = (tail, head, capacity, cost)
+        reverse_arc = (head, tail, 0, -cost)  # sending along it takes flow back
+        for start, end, free_capacity, price in (forward_arc, reverse_arc):
             self._arcs_from[start].append(len(self._head))
             self._head.append(end)
             self._free_capacity.append(free_capacity)

@@ -9,51 +9,69 @@ from mulin.engines.pairing.dual_prices import EdgeArrays, compute_dual_prices
 from mulin.engines.pairing.problem import Ints, Problem
 
 
-def _match_households_to_slots(problem: Problem, cost: Ints) -> Ints:
-    """Return the best pairs, matching each household to a helper's slot or to a column meaning "unserved".
+def _build_slot_matrix(problem: Problem, cost: Ints, slots_by_helper: Ints) -> scipy.sparse.csr_array:
+    """Build the matching's weights: a row for each household, a column for each slot, then the "unserved" columns.
 
-    Fewer edges do not help: on 50,000 helpers and 20,000 households the 14 nearest edges of each household took
-    as long as all 42, and with fewer the prices asked for more edges and a second matching.
+    The slots are numbered helper by helper. Each household has an "unserved" column of its own.
     """
     household_count = len(problem.households)
-    load_costs = np.array(problem.load_cost, np.int64)
-    slots = np.minimum(problem.capacity, np.bincount(problem.cols, minlength=len(problem.helpers)))
-    first_slot = np.concatenate(([0], np.cumsum(slots)))
+    first_slot = np.concatenate(([0], np.cumsum(slots_by_helper)))  # by helper, and the total at the end
     slot_count = int(first_slot[-1])
 
-    # Each edge is repeated once for every slot of its helper.
-    copies = slots[problem.cols]
-    edge = np.repeat(np.arange(len(problem.rows)), copies)
-    slot = np.arange(len(edge)) - np.repeat(np.cumsum(copies) - copies, copies)  # 0, 1, ... among an edge's copies
+    # An edge gives one entry for every slot of its helper. Two edges with 2 and 3 slots give
+    # entry_edge = [0, 0, 1, 1, 1] and entry_load = [0, 1, 0, 1, 2]: the helper's first, second ... household.
+    entries_by_edge = slots_by_helper[problem.cols]
+    first_entry_by_edge = np.cumsum(entries_by_edge) - entries_by_edge
+    entry_edge = np.repeat(np.arange(len(problem.rows)), entries_by_edge)
+    entry_load = np.arange(len(entry_edge)) - np.repeat(first_entry_by_edge, entries_by_edge)
+    entry_helper = problem.cols[entry_edge]
 
-    # The matrix has a column for every slot, followed by an "unserved" column for every household.
-    household_rows = np.arange(household_count)
-    row = np.concatenate((problem.rows[edge], household_rows))
-    column = np.concatenate((first_slot[problem.cols[edge]] + slot, slot_count + household_rows))
-    # The matching wants weights above 0: one second and the lowest cost more on every edge, which moves no optimum.
+    households = np.arange(household_count)
+    rows = np.concatenate((problem.rows[entry_edge], households))
+    columns = np.concatenate((first_slot[entry_helper] + entry_load, slot_count + households))
+
+    # The matching wants weights above 0. Raising all of them by the same amount moves no optimum.
     lowest_cost = min(0, int(cost.min())) if len(cost) else 0
-    slot_weights = cost[edge] + load_costs[slot] - lowest_cost + 1
+    load_costs = np.array(problem.load_cost, np.int64)
+    slot_weights = cost[entry_edge] + load_costs[entry_load] - lowest_cost + 1
     unserved_weights = problem.risk * problem.unmet - lowest_cost + 1
-    weight = np.concatenate((slot_weights, unserved_weights))
+    weights = np.concatenate((slot_weights, unserved_weights))
 
-    matrix = scipy.sparse.csr_array(
-        (weight.astype(np.float64), (row, column)), shape=(household_count, slot_count + household_count)
+    return scipy.sparse.csr_array(
+        (weights.astype(np.float64), (rows, columns)), shape=(household_count, slot_count + household_count)
     )
-    matched_row, matched_column = scipy.sparse.csgraph.min_weight_full_bipartite_matching(matrix)
 
-    # Turn the matched slots back into edges, looked up by a key made of household and helper.
-    slot_helper = np.repeat(np.arange(len(problem.helpers)), slots)
-    is_real_slot = matched_column < slot_count
-    matched_households = matched_row[is_real_slot].astype(np.int64)
-    matched_helpers = slot_helper[matched_column[is_real_slot]]
+
+def _find_edges(problem: Problem, households: Ints, helpers: Ints) -> Ints:
+    """Return the edge of each pair of a household and a helper, searched by one number made of the two."""
     key_base = max(1, len(problem.helpers))
-    keys = problem.rows * key_base + problem.cols
-    matched_keys = matched_households * key_base + matched_helpers
+    edge_keys = problem.rows * key_base + problem.cols
+    pair_keys = households * key_base + helpers
 
-    is_sorted = (np.diff(keys) > 0).all()
-    order = np.arange(len(keys)) if is_sorted else np.argsort(keys)
-    matched_edges: Ints = order[np.searchsorted(keys[order], matched_keys)].astype(np.int64)
-    return matched_edges
+    is_sorted = (np.diff(edge_keys) > 0).all()
+    edges_by_key = np.arange(len(edge_keys)) if is_sorted else np.argsort(edge_keys)
+    positions = np.searchsorted(edge_keys[edges_by_key], pair_keys)
+    edges: Ints = edges_by_key[positions].astype(np.int64)
+    return edges
+
+
+def _match_households_to_slots(problem: Problem, cost: Ints) -> Ints:
+    """Return the edges of the best pairs; a helper has one slot for each household that she may take.
+
+    All candidate edges go into the matching, because fewer do not help: on 50,000 helpers and 20,000 households the 14
+    nearest edges of each household took as long as all 42, and with fewer the prices asked for more edges and a second
+    matching.
+    """
+    edges_by_helper = np.bincount(problem.cols, minlength=len(problem.helpers))
+    slots_by_helper = np.minimum(problem.capacity, edges_by_helper)
+    matrix = _build_slot_matrix(problem, cost, slots_by_helper)
+    matched_rows, matched_columns = scipy.sparse.csgraph.min_weight_full_bipartite_matching(matrix)
+
+    helper_by_slot = np.repeat(np.arange(len(problem.helpers)), slots_by_helper)
+    is_served = matched_columns < len(helper_by_slot)
+    households = matched_rows[is_served].astype(np.int64)
+    helpers = helper_by_slot[matched_columns[is_served]]
+    return _find_edges(problem, households, helpers)
 
 
 def solve_matching(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:

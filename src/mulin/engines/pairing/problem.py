@@ -124,7 +124,7 @@ class Problem:
         return reduced_problem
 
     def _are_edges_distinct(self) -> bool:
-        keys = self.rows * max(1, len(self.helpers)) + self.cols
+        keys = self.rows * max(1, len(self.helpers)) + self.cols  # one number for each household and helper
         return bool((np.diff(np.sort(keys)) > 0).all())  # several times quicker than np.unique
 
     @cached_property
@@ -146,8 +146,8 @@ class Problem:
     def unmet(self) -> int:
         """Return the base penalty for a missing helper, above all other costs together, so coverage comes first.
 
-        With weights r*M a cover of greatest weight is lexicographically greatest over the risk classes, because
-        the sets that can be covered together are the independent sets of a matroid.
+        A household's penalty is its risk times this. That covers as many as possible of risk 4, then of risk 3 and so
+        on, because the sets of households that can be covered together form a matroid, where the greedy choice is best.
         """
         if not len(self.cost):
             return 1
@@ -158,6 +158,7 @@ class Problem:
         """Return the penalty for a household's `unit`-th missing helper (from 0); losing the last costs most."""
         risk = int(self.risk[household])
         wanted = int(self.demand[household])
+        # Where some want several helpers, being left with none costs more than any other missing helper.
         any_wants_several = self.wanted is not None and bool((self.demand > 1).any())
         is_last_helper = unit == wanted - 1 and any_wants_several
         weight = risk + RISK_CLASSES if is_last_helper else risk

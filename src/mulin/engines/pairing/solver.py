@@ -14,9 +14,11 @@ FLOAT64_EXACT_LIMIT = 2**53
 
 def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
     """Assign helpers one at a time by shortest augmenting paths, the highest-risk households first."""
+    # To begin with, a helper costs her first load, and a household the least of its penalty and its edges.
     helper_price = np.full(len(problem.helpers), problem.load_cost[0], np.int64)
     household_price = problem.risk * problem.unmet
-    np.minimum.at(household_price, problem.rows, cost + helper_price[problem.cols])
+    edge_prices = cost + helper_price[problem.cols]
+    np.minimum.at(household_price, problem.rows, edge_prices)
 
     network = ResidualNetwork(problem, cost, household_price, helper_price)
     for household in np.argsort(-problem.risk, kind="stable").tolist():
@@ -79,8 +81,8 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
     # SciPy's matching assigns exactly one column per row, so any other demand needs the Python solver.
     has_other_demand = problem.wanted is not None and bool((problem.demand != 1).any())
     cost = discount_costs_of_current_pairs(problem, stability)
-    # SciPy computes in float64.
-    exceeds_float64 = 2 * RISK_CLASSES * problem.unmet * max(1, problem.units) >= FLOAT64_EXACT_LIMIT
+    highest_penalty = 2 * RISK_CLASSES * problem.unmet  # the most that `Problem.unmet_cost` returns
+    exceeds_float64 = highest_penalty * max(1, problem.units) >= FLOAT64_EXACT_LIMIT  # SciPy computes in float64
     is_beyond_csgraph = has_other_demand or exceeds_float64
     if backend == "csgraph" and is_beyond_csgraph:
         raise ValueError("csgraph pairs each household with one helper, and sums below 2**53 seconds")

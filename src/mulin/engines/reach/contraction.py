@@ -1,8 +1,9 @@
 """Graph contraction: each run of segments between two real junctions becomes one edge.
 
-Every step (segment) has two half-edges, 2 i and 2 i + 1, one per direction. At a point with exactly two steps the walk
-goes on along the other one, which gives each half-edge a successor; pointer doubling (list ranking) then finds, in
-about log2(longest chain) rounds of whole-array operations, the last half-edge of every chain and the rank within it.
+Every segment i has two half-edges, one per direction: 2 i from its a to its b, and 2 i + 1 back. So `half ^ 1` is the
+same segment in the other direction, and `half >> 1` is the segment's number. At a point with exactly two segments the
+walk goes on along the other one, which gives each half-edge a successor. Pointer doubling (list ranking) then finds, in
+about log2(longest chain) rounds of whole-array operations, the last half-edge of every chain and the steps to it.
 """
 
 from __future__ import annotations
@@ -56,67 +57,82 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
     ([2], [0], [1, 0], [True, False])
 
     """
-    size = len(a)
-    # `half ^ 1` is the same segment in the other direction, and `half >> 1` the segment's number.
-    tail = np.stack([a, b], axis=1).ravel()  # the point at which each half-edge starts
-    successor = np.arange(2 * size)  # the last half-edge of a chain is its own successor
-    segments_at_point = np.bincount(tail, minlength=len(keep))
-    through_points = np.flatnonzero((segments_at_point == 2) & ~keep)
+    tail = np.stack([a, b], axis=1).ravel()  # (2 S,) the point at which each half-edge starts
+    successor = _link_half_edges(tail, keep)
+    chain_end, steps_to_end, ring_halves = _compute_half_edge_chain_positions(successor)
 
-    # Of two half-edges at a point one is written last; their sum gives the other.
-    at_point = np.zeros(len(keep), np.int64)
-    at_point[tail] = successor
-    half_edge_sums = np.bincount(tail, weights=successor, minlength=len(keep))
-    first_half = at_point[through_points]
-    second_half = half_edge_sums[through_points].astype(np.int64) - first_half
-    successor[first_half ^ 1] = second_half
-    successor[second_half ^ 1] = first_half
-
-    last, rank, rings = _compute_half_edge_chain_positions(successor)
     # A ring has no junction at which an edge could end: keep one of its points and contract again.
-    if len(rings):
+    if len(ring_halves):
         keep = keep.copy()
-        ring_segments = np.unique(rings >> 1)
+        ring_segments = np.unique(ring_halves >> 1)
         keep[_pick_one_point_per_closed_loop(a, b, ring_segments, len(keep))] = True
         return contract_segments(a, b, keep)
 
-    # Every chain is found in both directions: keep the one whose last half-edge has the lower number.
-    end_ahead, end_back = last.reshape(size, 2).T
-    forward = end_ahead < end_back
-    chosen_halves = 2 * np.arange(size) + ~forward
+    return _build_chains(tail, chain_end, steps_to_end)
 
-    # Sort by chain, and within a chain by falling distance to its end. An edge starts wherever the chain changes.
-    chain_end = last[chosen_halves]
-    order = np.lexsort((-rank[chosen_halves], chain_end))
-    chain_starts = np.flatnonzero(np.diff(chain_end[order], prepend=-1))
-    start = np.concatenate([chain_starts, [size]])
+
+def _link_half_edges(tail: Ints, keep: Bools) -> Ints:
+    """Return the half-edge on which the walk goes on after each one; the last of a chain is its own successor."""
+    half_edges = np.arange(len(tail))
+    segments_at_point = np.bincount(tail, minlength=len(keep))
+    through_points = np.flatnonzero((segments_at_point == 2) & ~keep)
+
+    # Two half-edges leave a through point. The assignment keeps one of them, and their sum gives the other.
+    one_half_at_point = np.zeros(len(keep), np.int64)
+    one_half_at_point[tail] = half_edges
+    sum_at_point = np.bincount(tail, weights=half_edges, minlength=len(keep))
+    one_half = one_half_at_point[through_points]
+    other_half = sum_at_point[through_points].astype(np.int64) - one_half
+
+    # Whoever arrives along one of the two segments leaves along the other.
+    successor = half_edges.copy()
+    successor[one_half ^ 1] = other_half
+    successor[other_half ^ 1] = one_half
+    return successor
+
+
+def _build_chains(tail: Ints, chain_end: Ints, steps_to_end: Ints) -> Chains:
+    """Put the segments in the order of their chains; the three arrays are by half-edge."""
+    segment_count = len(tail) // 2
+
+    # Every chain is found in both directions: keep the one whose last half-edge has the lower number.
+    forward = chain_end[0::2] < chain_end[1::2]  # (S,)
+    chosen_halves = 2 * np.arange(segment_count) + ~forward  # 2 i if forward, else 2 i + 1
+
+    # Sort by chain, and within a chain by falling distance to its end; the last key sorts first.
+    chain_of_segment = chain_end[chosen_halves]
+    order = np.lexsort((-steps_to_end[chosen_halves], chain_of_segment))
+    starts_chain = np.diff(chain_of_segment[order], prepend=-1) != 0  # -1 is no chain, so the first segment starts one
+    start = np.concatenate([np.flatnonzero(starts_chain), [segment_count]])
 
     ordered_halves = chosen_halves[order]
     first_halves = ordered_halves[start[:-1]]
     last_halves = ordered_halves[start[1:] - 1]
     edge_tails = tail[first_halves]
-    edge_heads = tail[last_halves ^ 1]
-    return Chains(order, forward[order], start, edge_tails, edge_heads)
+    edge_heads = tail[last_halves ^ 1]  # a half-edge ends where its reverse starts
+    return Chains(order=order, forward=forward[order], start=start, tail=edge_tails, head=edge_heads)
 
 
 def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Ints]:
     """Return each half-edge's chain end and its steps to that end, and the half-edges on closed loops."""
-    jump = successor.copy()
-    rank = (successor != np.arange(len(successor))).astype(np.int64)
+    # `ahead` is the half-edge that lies `steps` further on. Each round doubles the steps, until the end is reached.
+    ahead = successor.copy()
+    steps = (successor != np.arange(len(successor))).astype(np.int64)  # 0 at a chain's end, else 1
     previous_unfinished_count = -1
     while True:
-        unfinished = np.flatnonzero(successor[jump] != jump)
-        # A chain with a far half-edge has all the nearer ones too: no progress means only rings are left.
+        unfinished = np.flatnonzero(successor[ahead] != ahead)
+        # Each round finishes some half-edges of every open chain, so no progress means that only rings are left.
         if len(unfinished) == 0 or len(unfinished) == previous_unfinished_count:
-            return jump, rank, unfinished
+            return ahead, steps, unfinished
         previous_unfinished_count = len(unfinished)
-        rank += rank[jump]
-        jump = jump[jump]
+        steps += steps[ahead]
+        ahead = ahead[ahead]
 
 
-def _pick_one_point_per_closed_loop(a: Ints, b: Ints, segments: Ints, points: int) -> Ints:
-    graph = scipy.sparse.coo_array((np.ones(len(segments)), (a[segments], b[segments])), shape=(points, points))
-    _, label = scipy.sparse.csgraph.connected_components(graph, directed=False)
-    ends = np.unique(np.concatenate([a[segments], b[segments]]))
-    _, first_of_each_loop = np.unique(label[ends], return_index=True)
-    return ends[first_of_each_loop]
+def _pick_one_point_per_closed_loop(a: Ints, b: Ints, segments: Ints, point_count: int) -> Ints:
+    links = (a[segments], b[segments])
+    graph = scipy.sparse.coo_array((np.ones(len(segments)), links), shape=(point_count, point_count))
+    _, loop_by_point = scipy.sparse.csgraph.connected_components(graph, directed=False)
+    loop_points = np.unique(np.concatenate(links))
+    _, first_of_each_loop = np.unique(loop_by_point[loop_points], return_index=True)
+    return loop_points[first_of_each_loop]

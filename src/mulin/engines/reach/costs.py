@@ -61,8 +61,10 @@ class Costs:
     def arc_ms(self) -> Times:
         """Return each edge's milliseconds u -> v, then v -> u, shape (2 E,); at least 1, `UNREACHED` if blocked."""
         net = self.net
-        start = self.net.seg_start
-        total = np.concatenate([np.diff(self.sum_ahead[start]), np.diff(self.sum_back[start])])
+        # An edge's time is the difference of the running sums at its first segment and at the next edge's.
+        forward_ms = np.diff(self.sum_ahead[net.seg_start])
+        backward_ms = np.diff(self.sum_back[net.seg_start])
+        total = np.concatenate([forward_ms, backward_ms])
         is_edge_shut = self.shut[net.u] | self.shut[net.v]
         total[np.concatenate([is_edge_shut, is_edge_shut])] = BLOCKED
         return np.where(total < UNREACHED, np.maximum(total, 1), UNREACHED).astype(np.int32)
@@ -80,10 +82,12 @@ class Costs:
         return self._min_over_parallel_arcs(reversed_arc_ms)
 
     def _min_over_parallel_arcs(self, arc_ms: Times) -> Times:
+        """Return the least time in each slot of the sparse graph; parallel edges share a slot."""
         topology = self.net.topology
         if not len(topology.first):
             return np.empty(0, np.int32)
-        return np.minimum.reduceat(arc_ms[topology.arcs], topology.first)
+        ms_in_slot_order = arc_ms[topology.arcs]
+        return np.minimum.reduceat(ms_in_slot_order, topology.first)  # `first` is where each slot's arcs begin
 
     @cached_property
     def goal_graph(self) -> scipy.sparse.csr_array:
@@ -108,9 +112,10 @@ class Costs:
         def compute_partial_ms(whole_ms: Ints) -> Ints:
             # Any millimetre of a blocked segment costs more than a day, so that entering it gives no way through.
             blocked_ms = np.where(along_mm >= length, BLOCKED, BLOCKED // length * along_mm)
-            # A blocked segment counts as 0 here, so that the product cannot overflow.
-            open_ms = np.minimum(whole_ms, BLOCKED) % BLOCKED * along_mm // length
-            return np.where(whole_ms >= BLOCKED, blocked_ms, open_ms)
+            is_blocked = whole_ms >= BLOCKED
+            passable_ms = np.minimum(whole_ms, BLOCKED) % BLOCKED  # 0 if blocked, so that the product cannot overflow
+            open_ms = passable_ms * along_mm // length
+            return np.where(is_blocked, blocked_ms, open_ms)
 
         return compute_partial_ms(self.ahead[segment]), compute_partial_ms(self.back[segment])
 
@@ -179,7 +184,8 @@ def compute_flat_ground_walking_times(
 
 
 def _compute_crossing_delays(net: Network, walker: Walker, flags: Ints) -> Ints:
-    wait = np.zeros(len(net.raw.spot), np.int64)
+    """Return each segment's milliseconds of waiting: on a footpath, half the wait at each of its two points."""
+    wait = np.zeros(len(net.raw.spot), np.int64)  # by point
     for key, kind in (("signals", Spot.SIGNALS), ("marked", Spot.MARKED), ("unmarked", Spot.UNMARKED)):
         wait[(net.raw.spot & kind) > 0] += walker.crossing_ms.get(key, 0)
     wait[(net.raw.spot & Spot.KERB) > 0] += walker.kerb_ms or 0
@@ -194,8 +200,10 @@ def _compute_slope_factors(
     height_a = net.raw.height_cm[net.seg_a]
     height_b = net.raw.height_cm[net.seg_b]
     has_grade = (height_a != NO_HEIGHT) & (height_b != NO_HEIGHT) & ~steps
+    rise_mm = (height_b - height_a) * 10.0
     # 1 cm over 1 mm is a survey error, not a wall: grades are taken over at least a metre.
-    grade = np.where(has_grade, (height_b - height_a) * 10.0 / np.maximum(net.length_mm, 1000), 0.0)
+    run_mm = np.maximum(net.length_mm, 1000)
+    grade = np.where(has_grade, rise_mm / run_mm, 0.0)
     limit = np.inf if walker.max_grade_permille is None else walker.max_grade_permille / 1000
 
     factors = []

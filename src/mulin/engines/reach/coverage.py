@@ -80,5 +80,7 @@ def circle(seconds: ArrayLike, weights: ArrayLike, limit_s: int = 600) -> Circle
 
     served = (times >= 0) & (times <= limit_s)
     total = int(people.sum())
-    complete = int(people[served.all(axis=1)].sum())
-    return Circle(served=served, people=people @ served, total=total, complete=complete, weights=people)
+    people_by_need = people @ served  # (D,) @ (D, C): the people at the served doors, summed for each need
+    reaches_every_need = served.all(axis=1)
+    complete = int(people[reaches_every_need].sum())
+    return Circle(served=served, people=people_by_need, total=total, complete=complete, weights=people)
