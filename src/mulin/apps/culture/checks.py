@@ -34,7 +34,7 @@ class RegisteredActivity:
 
     occasions: dict[int, RegisteredOccasion] = field(default_factory=dict)
     last: dict[str, Any] = field(default_factory=dict)  # the latest payload of each verb
-    places: tuple[int | None, int] = (None, 0)
+    places: tuple[int | None, int] = (None, 0)  # all places, and how many of them are reserved (`kept`)
 
 
 def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
@@ -66,7 +66,7 @@ def _find_wrong_lottery_results(activity: Activity, tickets: Sequence[sample.Tic
     lots = sign_up_lists.compute_lottery_result(activity, tickets)
     results = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lots, 1)}
 
-    for sign_up in activity.sign_ups.filter(slips__gt=0):
+    for sign_up in activity.sign_ups.filter(slips__gt=0):  # `slips` counts a sign-up's lottery tickets
         rank, won = results[sign_up.code]
         had_offer = sign_up.offer_until is not None
         jumped_queue = not won and sign_up.state == State.IN and not had_offer
@@ -78,23 +78,28 @@ def _find_wrong_lottery_results(activity: Activity, tickets: Sequence[sample.Tic
 
 
 def _find_lottery_inconsistencies(activity: Activity, registered: RegisteredActivity) -> Iterator[str]:
+    """Compare the closed list, the draw and the places given with the register."""
     closing = registered.last.get("sign_up_closed")
     draw = registered.last.get("places_drawn")
     tickets = sign_up_lists.list_lottery_tickets(activity)
-    registered_list = (closing["list"], closing["places"]) if closing else (sample.list_hash([]), 0)
-    if (sample.list_hash(tickets), activity.drawn_for) != registered_list:
+
+    # Until the list is closed, there are no tickets and no places to draw for.
+    registered_hash = closing["list"] if closing else sample.list_hash([])
+    registered_places = closing["places"] if closing else 0
+    if sample.list_hash(tickets) != registered_hash or activity.drawn_for != registered_places:
         yield "报名名单在截止后被修改"
         return
 
-    placed_sign_ups = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
-    day = sign_up_lists.find_sealed_sign_up_closing_day(activity) if draw else None
+    # The draw is seeded with the register's check code of the closing day. Before the draw, all three codes are empty.
+    closing_day = sign_up_lists.find_sealed_sign_up_closing_day(activity) if draw else None
     registered_code = draw["code"] if draw else ""
-    closing_day_code = day.code if day else ""
+    closing_day_code = closing_day.code if closing_day else ""
+    placed_sign_ups = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
     if activity.day_code != registered_code or registered_code != closing_day_code:
         yield "抽签未使用截止日的校验码"
     elif draw:
         yield from _find_wrong_lottery_results(activity, tickets)
-    elif activity.stage != Activity.Stage.FITS and placed_sign_ups.exists():
+    elif activity.stage != Activity.Stage.FITS and placed_sign_ups.exists():  # at FITS no draw is needed
         yield "尚未抽签，但已有人获得名额"
 
     kept_sign_ups = activity.sign_ups.filter(kept=True, state=State.IN)
@@ -119,7 +124,7 @@ def _find_activity_inconsistencies(
 
     for occasion in occasions:
         named_count = vars(occasion)["named"]  # annotated in `_verify_activities`
-        if occasion.came != named_count + occasion.guests:
+        if occasion.came != named_count + occasion.guests:  # `guests` were counted without names
             yield f"第 {occasion.order} 场的点名册和台账里的人数不一致"
 
     if activity.places:
@@ -127,6 +132,7 @@ def _find_activity_inconsistencies(
 
 
 def _verify_activities() -> Iterator[int | checks.Finding]:
+    """Yield each activity's faults, and 1 for each activity checked."""
     registered_by_thread = {
         thread_id: replay_activity_entries(entries)
         for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD))

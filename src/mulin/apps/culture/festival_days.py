@@ -61,9 +61,9 @@ class _OccasionHistory:
 
     def find_hours_as_arranged(self, day: date, seq: int) -> dict[int, Span]:
         """Return a day's scheduled hours as of register entry `seq` or, if it had none, as first scheduled later."""
-        first_seq = max((version_seq for version_seq in self.versions if version_seq < seq), default=0)
-        for version_seq, spans in self.versions.items():
-            if version_seq < first_seq:
+        version_in_force = max((version_seq for version_seq in self.versions if version_seq < seq), default=0)
+        for version_seq, spans in self.versions.items():  # oldest first
+            if version_seq < version_in_force:
                 continue
             if hours := _select_time_spans_on_day(spans, day):
                 return hours
@@ -97,8 +97,9 @@ def _find_disruptive_festival_change(
     """
     day = to_local_date(occasion.starts_at)
     if day in festival.given_up:
-        seq, order = festival.given_up[day]
-        return (Cause.FESTIVAL_DAY, order) if arranged_seq < seq else None
+        given_up_seq, order = festival.given_up[day]
+        was_arranged_before = arranged_seq < given_up_seq
+        return (Cause.FESTIVAL_DAY, order) if was_arranged_before else None
 
     for order, (starts, ends) in festival.find_hours_as_arranged(day, arranged_seq).items():
         overlap = (max(starts, occasion.starts_at), min(ends, occasion.ends_at))
@@ -124,20 +125,19 @@ class FestivalDays:
 
     def __init__(self, activities: Sequence[Activity], dates: Mapping[int, Sequence[Occasion]]) -> None:
         self.dates = dates
-        parts_outside_hours = [
-            (part, part.parent)
-            for part in activities
-            if part.parent and self._list_occasions_outside_festival(part, dates[part.pk])
-        ]
-        self.histories = _load_occasion_histories(
-            {activity.thread_id for pair in parts_outside_hours for activity in pair}
-        )
-        festival_occasions = Occasion.objects.filter(
-            activity__in=[festival.pk for _part, festival in parts_outside_hours]
-        )
-        self.keys = {
-            (activity_id, order): occasion_id
-            for activity_id, order, occasion_id in festival_occasions.values_list("activity", "order", "pk")
+        # Only a part that has a date outside its festival's hours can be affected, so only these histories are loaded.
+        thread_ids = set()
+        festival_ids = []
+        for part in activities:
+            if part.parent and self._list_occasions_outside_festival(part, dates[part.pk]):
+                thread_ids |= {part.thread_id, part.parent.thread_id}
+                festival_ids.append(part.parent.pk)
+
+        self.histories = _load_occasion_histories(thread_ids)
+        festival_occasions = Occasion.objects.filter(activity__in=festival_ids)
+        self._occasion_ids = {
+            (festival_id, order): occasion_id
+            for festival_id, order, occasion_id in festival_occasions.values_list("activity", "order", "pk")
         }
 
     def _list_occasions_outside_festival(self, part: Activity, occasions: Sequence[Occasion]) -> list[Occasion]:
@@ -149,7 +149,10 @@ class FestivalDays:
         ]
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
-        """Yield, for each coming day of a festival's sub-activity, its dependence on the festival; else nothing."""
+        """Yield, for each coming day of a festival's sub-activity, its dependence on the festival; else nothing.
+
+        Each is a copy of `whole` for one day, with an obstacle if the festival has dropped time that the part needs.
+        """
         festival = part.parent
         if festival is None:
             return
@@ -164,10 +167,11 @@ class FestivalDays:
             when = format_brief_time(day)
             for occasion in self._list_occasions_outside_festival(part, part_occasions):
                 arranged_seq = self.histories[part.thread_id].arranged.get(occasion.order, 0)
-                if loss := _find_disruptive_festival_change(self.histories[festival.thread_id], occasion, arranged_seq):
+                loss = _find_disruptive_festival_change(self.histories[festival.thread_id], occasion, arranged_seq)
+                if loss:
                     cause, festival_order = loss
                     obstacle = _build_festival_change_warning(cause, part, festival, when)
-                    festival_occasion_ids.append(self.keys[festival.pk, festival_order])
+                    festival_occasion_ids.append(self._occasion_ids[festival.pk, festival_order])
                     stranded_occasions.append(occasion)
 
             yield replace(

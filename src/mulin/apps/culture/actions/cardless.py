@@ -60,7 +60,7 @@ def find_sign_up_by_receipt(number: str, receipt: SignUpReceipt) -> SignUp | Non
 def choose_sign_up_state(locked: ActivityTransaction, shift: Occasion | None) -> str:
     """Return the state that one more sign-up for the activity or shift would get now."""
     activity = locked.activity
-    if shift or activity.places is None:
+    if shift or activity.places is None:  # no lottery: first come, first served
         seat_count = cardless_review.count_public_seats(activity, shift, locked.writer.now)
         taken_count = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
         is_full = seat_count is not None and taken_count >= seat_count
@@ -75,7 +75,10 @@ def choose_sign_up_state(locked: ActivityTransaction, shift: Occasion | None) ->
 
 
 def resolve_pending_sign_up(locked: ActivityTransaction, sign_up: SignUp, state: str) -> None:
-    """Set a pending sign-up's state, and notify the person if that grants or refuses a place."""
+    """Set a pending sign-up's state, and notify the person if that grants or refuses a place.
+
+    An attendee who enters the lottery or the waiting list gets no message.
+    """
     sign_up.state = state
     sign_up.save(update_fields=["state"])
 
@@ -136,7 +139,7 @@ def sign_up_without_card(
     # The name is part of the token, because going back a page to sign up a spouse sends the same form key.
     token = tokens.compute_mac("sign-up-form", f"{key or secrets.token_hex()}\n{number}\n{order}\n{name}\n{phone}")
     # Derived from the token, so a repeated submission gets the same receipt although only its MAC is stored.
-    secret = canon.compute_check_code(tokens.compute_mac("sign-up-secret", token), 8, 4)  # two groups of four
+    secret = canon.compute_check_code(tokens.compute_mac("sign-up-secret", token), length=8, group=4)
 
     with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as locked:
         if locked.earlier_result is not None:
@@ -157,12 +160,14 @@ def sign_up_without_card(
 
         # Always a new guest: matching the name would reveal who lives here or has signed up.
         guest = guests.create_guest(name=name, phone=phone, place_path=activity.place_path, now=now)
-        consent_fields = {
-            "purpose": Purpose.CONTACT,
-            "subject": number,
-            "wording": formatting.describe_sign_up_consent(),
-        }
-        Consent.objects.create(person=guest, given_at=now, recorded_by=by.ref, **consent_fields)
+        Consent.objects.create(
+            person=guest,
+            given_at=now,
+            recorded_by=by.ref,
+            purpose=Purpose.CONTACT,
+            subject=number,
+            wording=formatting.describe_sign_up_consent(),
+        )
 
         used_codes = set(activity.sign_ups.values_list("code", flat=True))
         receipt = SignUpReceipt(sign_ups.pick_sign_up_code(used_codes), secret)

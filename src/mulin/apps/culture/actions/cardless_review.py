@@ -35,6 +35,7 @@ def may_verify_sign_up_identities(viewer: Viewer, place_path: str) -> bool:
 
 
 def _close_sign_up(locked: ActivityTransaction, sign_up: SignUp, state: str) -> None:
+    """Put a sign-up in a final state; it no longer counts as having `lost` the draw or as `untold` of an offer."""
     sign_up.state = state
     sign_up.lost = False
     sign_up.untold = False
@@ -64,6 +65,7 @@ def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, person
     twin = active_sign_ups.exclude(pk=sign_up.pk).first()
     shift = sign_up.occasion
     if twin:
+        # Only a sign-up made without a card has a `secret_mac`.
         twin_is_as_good = not twin.secret_mac and twin.state in (State.IN, State.OFFERED, sign_up.state)
         keep_twin = sign_up.state == State.PENDING or twin.pk < sign_up.pk or twin_is_as_good
         duplicate = sign_up if keep_twin else twin
@@ -74,25 +76,14 @@ def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, person
 
 
 def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person, resident: Person | None) -> None:
-    by = locked.writer.by
-    now = locked.writer.now
+    """Confirm the `guest` who was created for a sign-up as the `resident`, or with no resident as a guest."""
     person = resident or _find_matching_verified_guest(guest)
     require(not person.left_on, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
-    require(person == guest or guest.guest, _("该报名已合并到居民档案，请刷新页面。"))
+    is_still_guest = guest.guest
+    require(person == guest or is_still_guest, _("该报名已合并到居民档案，请刷新页面。"))
 
     _drop_duplicate_sign_up(locked, sign_up, person)
-    sign_up.person = person
-    sign_up.unchecked = False
-    if not person.guest:
-        sign_up.door = ""
-    sign_up.save(update_fields=["unchecked", "door"])
-    if person != guest:
-        merge_people(keep=person, other=guest, by=by, now=now)
-        locked.activity.refresh_from_db()
-
-    if person.guest:
-        for namesake in guests.list_resident_namesakes(person):
-            record_not_duplicates(one=person, other=namesake, by=by, now=now)
+    _assign_sign_up_to_person(locked, sign_up, guest, person)
 
     if sign_up.state == State.PENDING:
         cardless.resolve_pending_sign_up(locked, sign_up, cardless.choose_sign_up_state(locked, sign_up.occasion))
@@ -101,6 +92,24 @@ def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person
     signed_up_in_time = closes_at and sign_up.signed_at < closes_at
     if signed_up_in_time and not sign_up.occasion:
         paper_sign_ups.add_sign_ups_to_lottery(locked, [sign_up.code])
+
+
+def _assign_sign_up_to_person(locked: ActivityTransaction, sign_up: SignUp, guest: Person, person: Person) -> None:
+    """Mark a sign-up as checked, and merge its guest into the person if they are two records."""
+    by = locked.writer.by
+    now = locked.writer.now
+    sign_up.person = person  # not saved here: the merge repoints the row
+    sign_up.unchecked = False
+    if not person.guest:
+        sign_up.door = ""  # the typed address is kept only for a guest
+    sign_up.save(update_fields=["unchecked", "door"])
+    if person != guest:
+        merge_people(keep=person, other=guest, by=by, now=now)
+        locked.activity.refresh_from_db()
+
+    if person.guest:  # the worker has decided that this is none of the residents of that name
+        for namesake in guests.list_resident_namesakes(person):
+            record_not_duplicates(one=person, other=namesake, by=by, now=now)
 
 
 def confirm_or_decline_unverified_sign_ups(

@@ -78,7 +78,9 @@ def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, is_
     sign_up = matches[0]
     guest = sign_up.person
     if not is_confirmed:
-        is_bare_companion = not sign_up.first and not (guest and guest.phone)
+        # `first` marks the person who speaks for a party; the others are companions.
+        has_phone = guest and guest.phone
+        is_bare_companion = not sign_up.first and not has_phone
         namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
         if not is_bare_companion or namesakes.count() != 1:
             return ""
@@ -102,6 +104,7 @@ def _readdress_guest_notifications(guest: Person, person: Person, now: datetime)
 
 
 def _reassign_attendance(sign_up: SignUp, person: Person) -> None:
+    """Give a sign-up's attendance rows to a person, except on dates where that person has one already."""
     own_presence = Presence.objects.filter(occasion=OuterRef("occasion"), person=person)
     Presence.objects.filter(~Exists(own_presence), sign_up=sign_up).update(person=person)
 

@@ -63,6 +63,7 @@ def notify_admitted_people(locked: ActivityTransaction, sign_ups: Sequence[SignU
 
 
 def _refresh_admission_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+    """Return each message's current wording by its key; None if the place or all coming dates are gone."""
     admitted_sign_ups = SignUp.objects.filter(
         person__in={message.person_id for message in messages}, state=SignUp.State.IN
     )

@@ -97,7 +97,7 @@ def _save_actual_time_and_spot(locked: ActivityTransaction, order: int, past: Pa
 def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity) -> None:
     occasion = locked.get_occasion(order)
     presences_without_person = occasion.presences.filter(person=None)
-    erased_count = presences_without_person.filter(name="").count()
+    erased_count = presences_without_person.filter(name="").count()  # still part of the headcount
 
     # A name that stands for a sign-up is sent as that sign-up, so that its attendance row is kept.
     sign_ups = {
@@ -110,6 +110,7 @@ def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity
         came.append(sign_up or attendee)
 
     expected_sign_ups = list_expected_sign_ups(occasion, names=False)
+    # `excused` holds the numbers of the dates from which a person was excused, such as "1 3".
     excused = [expected for expected in expected_sign_ups if str(order) in expected.excused.split()]
     unnamed_count = max(past.headcount - len(came) - erased_count, 0)
 

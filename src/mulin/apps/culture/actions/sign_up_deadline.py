@@ -24,7 +24,8 @@ MINIMUM_NOTICE = timedelta(hours=1)
 
 def _store_sign_up_deadline(locked: ActivityTransaction, closes_at: datetime) -> None:
     activity = locked.activity
-    activity.closes_at = activity.look_at = closes_at
+    activity.closes_at = closes_at
+    activity.look_at = closes_at  # when the periodic tick must next process the activity
     activity.save(update_fields=["closes_at", "look_at"])
     locked.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": format_chain_timestamp(closes_at)})
 
@@ -37,8 +38,8 @@ def bring_sign_up_deadline_forward(locked: ActivityTransaction, starts: datetime
         return
 
     if to_local_date(starts) <= to_local_date(activity.closes_at):
-        last_hour = start_of_day(to_local_date(starts)) - MINIMUM_NOTICE
-        closes_at = sign_up_period.compute_default_sign_up_deadline(starts, now) or last_hour
+        late_on_day_before = start_of_day(to_local_date(starts)) - MINIMUM_NOTICE
+        closes_at = sign_up_period.compute_default_sign_up_deadline(starts, now) or late_on_day_before
         if closes_at >= now + MINIMUM_NOTICE:
             _store_sign_up_deadline(locked, closes_at)
 

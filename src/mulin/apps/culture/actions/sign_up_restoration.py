@@ -37,22 +37,25 @@ def restore_sign_up(
     if sign_up.occasion:
         return _restore_helper_shift(locked, sign_up)
 
-    if activity.places is None:
+    if activity.places is None:  # no lottery, so only the smallest room limits the seats
         capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
         is_full = capacity and sign_up_lists.compute_sign_up_totals(activity).all >= capacity
         return _save_sign_up_state(sign_up, state=State.GONE if is_full else State.IN)
 
-    if sign_up.kept and sign_up_lists.compute_sign_up_totals(activity).reserved < activity.kept:
+    had_reserved_place = sign_up.kept
+    reserved_place_count = activity.kept
+    if had_reserved_place and sign_up_lists.compute_sign_up_totals(activity).reserved < reserved_place_count:
         return _save_sign_up_state(sign_up, state=State.IN)
 
-    is_in_closed_list = activity.stage == Stage.CLOSED and sign_up.slips
+    has_lottery_tickets = sign_up.slips > 0  # they are given out when the list is closed
+    is_in_closed_list = activity.stage == Stage.CLOSED and has_lottery_tickets
     if activity.stage == Stage.OPEN or is_in_closed_list:  # the draw is still to come
         return _save_sign_up_state(sign_up, state=State.ENTERED, kept=False)
 
-    # It was waiting for a draw, which it has lost or missed meanwhile.
+    # It was waiting for a draw, which it has lost or missed meanwhile. At the stage FITS no draw was needed.
     if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, sign_up):
         state = State.WAITING
-        sign_up.lost = bool(sign_up.slips)
+        sign_up.lost = has_lottery_tickets
 
     if state == State.WAITING:
         for party in _list_parties_newly_offered_seats(activity, offered):
@@ -85,13 +88,13 @@ def _restore_helper_shift(locked: ActivityTransaction, sign_up: SignUp) -> str:
     if shift is None or shift.helpers.filter(state=State.IN).count() >= shift.helpers_wanted:
         return _save_sign_up_state(sign_up, state=State.GONE)
 
-    try:
-        if sign_up.person_id and not shift.cancelled and shift.ends_at > locked.writer.now:
-            availability.require_helpers_available(
-                [availability.BusyPeriod(sign_up.person_id, shift.starts_at, shift.ends_at)]
-            )
-    except Refusal:
-        return _save_sign_up_state(sign_up, state=State.GONE)
+    is_coming = not shift.cancelled and shift.ends_at > locked.writer.now
+    if sign_up.person_id and is_coming:
+        busy_period = availability.BusyPeriod(sign_up.person_id, shift.starts_at, shift.ends_at)
+        try:
+            availability.require_helpers_available([busy_period])
+        except Refusal:
+            return _save_sign_up_state(sign_up, state=State.GONE)
 
     return _save_sign_up_state(sign_up, state=State.IN)
 

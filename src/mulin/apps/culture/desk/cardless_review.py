@@ -48,7 +48,7 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
             request,
             _("已核对 %(done)s 条，剩余 %(left)s 条待核对。") % {"done": decided_count, "left": remaining_count},
         )
-        return request.path if remaining_count else ""
+        return request.path if remaining_count else ""  # stay on this page while some remain
 
     def build_context() -> dict[str, int]:
         person_uuids = [sign_up.person.uuid for sign_up in shown_sign_ups if sign_up.person]

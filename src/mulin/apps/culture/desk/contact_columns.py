@@ -17,7 +17,7 @@ from mulin.core.workbench import Column
 
 def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> list[Column]:
     """Build the address and telephone columns; the telephone is blank if consent to contact was withdrawn."""
-    load_doors = cache(HomeAddressFormatter)
+    get_address_formatter = cache(HomeAddressFormatter)  # built on first use, and only once
 
     @cache
     def list_opted_out_people() -> set[int]:
@@ -33,7 +33,9 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
     def get_address(sign_up: SignUp) -> str:
         if not (sign_up.person and viewer.can("people.edit", sign_up.person.place_path)):
             return ""
-        return sign_up.door if sign_up.person.guest else load_doors().format_address(sign_up.person.place)
+        if sign_up.person.guest:
+            return sign_up.door
+        return get_address_formatter().format_address(sign_up.person.place)
 
     def get_phone_number(sign_up: SignUp) -> str:
         if not (sign_up.person and viewer.can("people.edit", sign_up.person.place_path)):
