@@ -63,7 +63,7 @@ def send_danger_alarm(work: JobRun) -> None:
     whom = SECRETARY if work.facts["to_secretary"] else DUTY
     now = work.now()
     is_sent = False
-    failure: OSError | None = None
+    retryable_error: OSError | None = None
     for recipient in list_alarm_recipients(whom, voice.place_path, to_local_date(now)):
         gateway = backends.find_channel_backend(recipient.way)
         message = backends.fit_message_to_backend(gateway, _build_alarm_message(voice, whom, recipient, now))
@@ -74,13 +74,13 @@ def send_danger_alarm(work: JobRun) -> None:
         except OSError as error:
             log.warning("an alarm was not sent", exc_info=True, extra={"event": "gateway.failed"})
             if not isinstance(error, UndeliverableError):
-                failure = error
+                retryable_error = error
 
     if is_sent:
         with work.step():
             open_dangers.update(alarm_sent_at=now)
-    elif failure:
-        raise failure
+    elif retryable_error:
+        raise retryable_error
 
 
 def escalate_untaken_dangers(*, now: datetime) -> int:

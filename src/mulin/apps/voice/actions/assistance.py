@@ -47,17 +47,17 @@ def _ask_unit_to_assist(locked: MatterTransaction, unit: Group, part: str) -> No
 
 
 def carry_over_assistance(away: MatterTransaction, home: MatterTransaction) -> None:
-    """Ask the units that still assist on a merged matter to do their parts on the matter that absorbs it."""
-    waiting = {uuid for uuid, part in away.state.assistants.items() if not part.done}
+    """Ask the units that still assist on a merged matter (`away`) to do their parts on the one that absorbs it."""
+    waiting_units = {uuid for uuid, part in away.state.assistants.items() if not part.done}
     already_assisting = {uuid for uuid, part in home.state.assistants.items() if not part.done}
-    waiting -= {home.state.holder, *already_assisting}
-    if not waiting or home.state.phase not in LIVE:
+    units_to_ask = waiting_units - {home.state.holder, *already_assisting}
+    if not units_to_ask or home.state.phase not in LIVE:
         return
 
     history = build_thread_history(away.matter.thread)
-    parts = {unit.uuid: unit.part for unit in list_assisting_units(away.matter, history)}
-    for unit in Group.objects.filter(uuid__in=waiting & parts.keys(), ended_on=None).order_by("pk"):
-        _ask_unit_to_assist(home, unit, parts[str(unit.uuid)])
+    part_text_by_unit = {unit.uuid: unit.part for unit in list_assisting_units(away.matter, history)}
+    for unit in Group.objects.filter(uuid__in=units_to_ask & part_text_by_unit.keys(), ended_on=None).order_by("pk"):
+        _ask_unit_to_assist(home, unit, part_text_by_unit[str(unit.uuid)])
 
 
 def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:

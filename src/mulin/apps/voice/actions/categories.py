@@ -117,7 +117,7 @@ def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> L
         Learnt.objects.filter(in_use=True).update(in_use=False, held_by="")
         classifier.in_use = True
         is_newest = classifier is classifiers[0]
-        classifier.held_by = "" if is_newest else by.ref
+        classifier.held_by = "" if is_newest else by.ref  # who pinned it
         classifier.save(update_fields=["in_use", "held_by"])
     shared_cache.drop_cached_value(categories.IN_USE)
     return classifier

@@ -60,7 +60,8 @@ def train_category_classifier(work: JobRun) -> None:
     newest = Learnt.objects.order_by("-version").defer("data").first()
     last_decision = Decision.objects.aggregate(last=Max("pk"))["last"] or 0
     work.report_counters(examples=newest.examples if newest else 0, erased=len(erased_versions))
-    if not erased_versions and newest is not None and newest.last_decision == last_decision:
+    is_up_to_date = newest is not None and newest.last_decision == last_decision
+    if is_up_to_date and not erased_versions:
         return
 
     taxonomy = categories.build_category_keywords(categories.list_categories_on_date(to_local_date(now)))
@@ -69,36 +70,45 @@ def train_category_classifier(work: JobRun) -> None:
         model = train(examples, taxonomy) if len(examples) >= MIN_TRAINING_EXAMPLES else None
 
     with work.step():
-        pinned_versions = Learnt.objects.filter(in_use=True).exclude(held_by="")
+        pinned_versions = Learnt.objects.filter(in_use=True).exclude(held_by="")  # `held_by` is who pinned it
         is_pinned = pinned_versions.exclude(version__in=erased_versions).exists()
         _erase_classifier_versions(Learnt.objects.filter(version__in=erased_versions), now)
         if model is not None:
             next_version = newest.version + 1 if newest else 1
-            _save_classifier_version(model, number=next_version, last=last_decision, now=now, use=not is_pinned)
+            _save_classifier_version(
+                model, version=next_version, last_decision=last_decision, now=now, activate=not is_pinned
+            )
 
-        unused_versions = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")
-        stale_ids = [classifier.pk for classifier in unused_versions[VERSIONS_KEPT:].defer("data")]
-        _erase_classifier_versions(Learnt.objects.filter(pk__in=stale_ids), now)
+        _erase_surplus_versions(now)
         work.report_counters(examples=len(examples))
     shared_cache.drop_cached_value(categories.IN_USE)
+
+
+def _erase_surplus_versions(now: datetime) -> None:
+    """Erase the unused versions beyond the newest `VERSIONS_KEPT`."""
+    unused_versions = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")
+    surplus_ids = [classifier.pk for classifier in unused_versions[VERSIONS_KEPT:].defer("data")]
+    _erase_classifier_versions(Learnt.objects.filter(pk__in=surplus_ids), now)
 
 
 def _erase_classifier_versions(classifiers: QuerySet[Learnt], now: datetime) -> None:
     classifiers.update(data=b"", forgotten_at=now, in_use=False, held_by="")
 
 
-def _save_classifier_version(model: Model, *, number: int, last: int, now: datetime, use: bool) -> Learnt:
+def _save_classifier_version(
+    model: Model, *, version: int, last_decision: int, now: datetime, activate: bool
+) -> Learnt:
     data = model.to_bytes()
-    if use:
+    if activate:
         Learnt.objects.filter(in_use=True).update(in_use=False)
     return Learnt.objects.create(
-        version=number,
+        version=version,
         made_at=now,
         examples=model.examples,
-        last_decision=last,
+        last_decision=last_decision,
         sha256=hashlib.sha256(data).hexdigest(),
         data=data,
-        in_use=use,
+        in_use=activate,
         **_build_classifier_accuracy_fields(model),
     )
 
@@ -112,7 +122,7 @@ def _build_classifier_accuracy_fields(model: Model) -> dict[str, object]:
     if quality is None:
         return {}
 
-    table = {}
+    table = {}  # the confusion matrix, keyed "actual predicted" because a JSON key is a text
     for actual, row in enumerate(quality.table):
         for predicted, count in enumerate(row):
             if count:

@@ -36,7 +36,7 @@ RESTARTING_EVENT_TYPES = frozenset({"asked", "handover_accepted", "reopened", "m
 def create_commitment(
     locked: MatterTransaction, *, name: str, owner: Group, what: str, due: date, **extra_payload: Any
 ) -> None:
-    """Record that a group owes a piece of work on a matter by a date."""
+    """Record that a group owes a piece of work on a matter by a date; `name` is the commitment's uuid."""
     number = locked.matter.thread.number
     now = locked.writer.now
     payload = {"id": name, "owner": str(owner.uuid), "owner_name": owner.name, "what": what, "due": due.isoformat()}
@@ -57,14 +57,14 @@ def create_commitment(
 def _get_first_commitment_day(locked: MatterTransaction, now: datetime) -> date:
     """Return the day on which a matter's responsible unit first named a due date, or today if it has not yet."""
     first_named_at = None
-    before_acceptance = None  # its value at the last acceptance, to go back to if that is undone
+    named_at_before_acceptance = None  # to go back to if the last acceptance is undone
     for entry in locked.writer.list_thread_entries(locked.matter.thread):
         if entry.verb in handovers.ACCEPTANCE_EVENT_TYPES:
-            before_acceptance = first_named_at
+            named_at_before_acceptance = first_named_at
 
         names_own_date = entry.verb in {"promised", "milestone"} and "resolution" not in entry.payload
         if entry.verb == handovers.ACCEPTANCE_UNDONE:
-            first_named_at = before_acceptance
+            first_named_at = named_at_before_acceptance
         elif entry.verb in RESTARTING_EVENT_TYPES:
             first_named_at = None
         elif first_named_at is None and names_own_date:
@@ -110,7 +110,7 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
 
 def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: date, now: datetime) -> None:
     """Add a commitment of the responsible unit, or change the date of its open one with the same wording."""
-    clean_due_date(due, now)
+    clean_due_date(due, now)  # only to refuse an invalid date
     holder = locked.matter.holder
     for promise in locked.state.open_promises:
         if promise.owner == str(holder.uuid) and is_same_wording(promise.what, what):
@@ -123,7 +123,7 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
     late_payload = {"late": True} if is_late else {}
     create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **late_payload)
 
-    if due > latest_allowed:
+    if due > latest_allowed:  # the date that the unit wants becomes a request
         reason = _("已超过办理时限") if is_late else _("超出单位可自行承诺的期限")
         new_promise = locked.state.promises[-1]
         reschedule_commitment(locked, new_promise, due, reason, now)
@@ -178,7 +178,7 @@ def find_extension_request(locked: MatterTransaction, commitment: uuid.UUID | No
     if state.phase is Phase.PLANNED:
         return None
 
-    waiting = [promise for promise in state.open_promises if promise.wanted]
+    waiting = [promise for promise in state.open_promises if promise.wanted]  # `wanted` is the requested date
     if state.proposal and state.open_promises:  # requested before commitments had dates of their own
         waiting = [max(state.open_promises, key=lambda promise: promise.due)]
     if commitment is not None:

@@ -89,6 +89,23 @@ def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: da
     return min(shifted_due, due).isoformat()
 
 
+def _compute_dates_after_pause(locked: MatterTransaction, until: date, now: datetime) -> dict[str, Any]:
+    """Return a pause's payload: the matter's later deadline ("due") and each open commitment's later day ("days")."""
+    state = locked.state
+    if state.own_due is None:
+        return {}
+
+    calendar = _find_working_calendar(get_matter_response_class(locked))
+    extend_deadline = partial(deadlines.extend_deadline_for_pause, at=now, until=until, working=calendar)
+    dates: dict[str, Any] = {"due": extend_deadline(state.own_due).isoformat()}
+    if state.open_promises:
+        dates["days"] = {
+            promise.id: to_deadline_day(extend_deadline(end_of_day(promise.due))).isoformat()
+            for promise in state.open_promises
+        }
+    return dates
+
+
 def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: Viewer, now: datetime) -> Matter:
     """Pause a matter's clock until a date, for a listed reason; the reason, date and actor are public."""
     if reason not in PAUSE_REASONS:
@@ -100,16 +117,7 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
             raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
 
         payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
-        if locked.state.own_due is not None:
-            calendar = _find_working_calendar(get_matter_response_class(locked))
-            extend_deadline = partial(deadlines.extend_deadline_for_pause, at=now, until=until, working=calendar)
-            payload["due"] = extend_deadline(locked.state.own_due).isoformat()
-            if locked.state.open_promises:
-                payload["days"] = {
-                    promise.id: to_deadline_day(extend_deadline(end_of_day(promise.due))).isoformat()
-                    for promise in locked.state.open_promises
-                }
-
+        payload |= _compute_dates_after_pause(locked, until, now)
         locked.apply_entry("paused", payload)
         save_commitment_dates(locked.matter, locked.state)
         return locked.save_and_notify()
@@ -122,30 +130,36 @@ def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
         return locked.save_and_notify()
 
 
+def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> dict[str, Any]:
+    """Return the payload that shortens a pause which ends early: the commitments' "days", or else the matter's "due".
+
+    `unpaused` and `unpaused_due` are the dates as they were without the pause.
+    """
+    state = locked.state
+    if state.paused_at is None or state.paused_until is None or now >= end_of_day(state.paused_until):
+        return {"due": ""}  # nothing to shorten
+
+    calendar = _find_working_calendar(get_matter_response_class(locked))
+    resume_deadline = partial(deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=calendar)
+    matter_due = "" if state.unpaused_due is None else resume_deadline(state.unpaused_due).isoformat()
+    commitment_days = {
+        promise.id: to_deadline_day(resume_deadline(end_of_day(promise.unpaused))).isoformat()
+        for promise in state.open_promises
+        if promise.unpaused
+    }
+    if commitment_days:
+        return {"due": "", "days": commitment_days}
+    return {"due": matter_due}
+
+
 def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None:
     """End the pause of a matter that is already locked; the caller saves it."""
-    state = locked.state
-    payload: dict[str, Any] = {"due": ""}
-    if state.paused_at is not None and state.paused_until is not None and now < end_of_day(state.paused_until):
-        calendar = _find_working_calendar(get_matter_response_class(locked))
-        resume_deadline = partial(
-            deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=calendar
-        )
-        if state.unpaused_due is not None:
-            payload["due"] = resume_deadline(state.unpaused_due).isoformat()
-        if any(promise.unpaused for promise in state.open_promises):
-            payload["due"] = ""
-            payload["days"] = {
-                promise.id: to_deadline_day(resume_deadline(end_of_day(promise.unpaused))).isoformat()
-                for promise in state.open_promises
-                if promise.unpaused
-            }
-
-    locked.apply_entry("resumed", payload)
+    locked.apply_entry("resumed", _compute_dates_after_resuming(locked, now))
     save_commitment_dates(locked.matter, locked.state)
 
 
 def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int]]:
+    """Return the overdue matters that can still be escalated; `told` is how many steps have been taken."""
     # Nobody above a community alone reads this installation, so nobody there can be said to have been told.
     last_step = deadlines.COMMUNITY if is_community_alone() else len(deadlines.STEPS)
     late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=last_step)
@@ -214,6 +228,7 @@ def _get_escalation_threshold_hours(response_class: ResponseClass) -> tuple[int,
 
 
 def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime) -> int:
+    """Tell the next level that a matter is overdue; return the number of steps taken, 1 or 0."""
     state = locked.state
     matter = locked.matter
 

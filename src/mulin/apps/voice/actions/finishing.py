@@ -63,7 +63,8 @@ def finish_matter(
         unit = find_finishing_unit(locked.matter, by)
         promises = _choose_commitments(locked, unit, commitments, by)
         owners = [promise.owner for promise in promises] or [str(unit.uuid)]
-        if by.groups.isdisjoint(owners):
+        is_entered_by_worker = by.groups.isdisjoint(owners)
+        if is_entered_by_worker:
             locked.writer.on_behalf_of = f"unit:{owners[0]}"
         else:
             relayed = None  # a unit cannot date its own report back
@@ -76,7 +77,8 @@ def finish_matter(
 
         payload["text"] = text.strip()
         payload["photos"] = store_public_photos(locked.matter, photos, role="after", now=now)
-        payload["window_ends"] = compute_response_deadline(EVALUATION_WINDOW, now, rung=True).isoformat()
+        window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)  # with its minimum of working days
+        payload["window_ends"] = window_ends.isoformat()
         locked.apply_entry("delivered", {**payload, **NEAREST})
 
         if not promises:
@@ -132,7 +134,7 @@ def _clean_completion_time(locked: MatterTransaction, relayed: RelayedAnswer) ->
 
 
 def _create_unpromised_work(locked: MatterTransaction, unit: Group, done_at: datetime) -> None:
-    work = locked.state.promises[-1]
+    work = locked.state.promises[-1]  # the entry has just added it
     Commitment.with_unpromised.create(
         uuid=work.id,
         matter=locked.matter,

@@ -92,7 +92,10 @@ def record_open311_request(*, service_request: Open311Request, key: ApiKey, now:
             channel=Channel.OPEN311,
             place=coarsen_place_to_building(place),
             where=ProblemLocation(
-                service_request.address[:MAX_LOCATION_LENGTH], spot, service_request.point, for_unit=True
+                words=service_request.address[:MAX_LOCATION_LENGTH],
+                place=spot,
+                point=service_request.point,
+                for_unit=True,
             ),
             kind=VoiceKind.COMPLAINT,
             speaker=Speaker(name=service_request.name, phone=service_request.phone),

@@ -49,7 +49,10 @@ def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> st
 
 
 def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[str] = ()) -> Petition:
-    """Refer a waiting report to the office as a petition, whose deadlines count from the day it was received."""
+    """Refer a waiting report to the office as a petition, whose deadlines count from the day it was received.
+
+    `aside` are the references of the staff who are recused from it.
+    """
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)

@@ -5,7 +5,7 @@ No register entry is written: a version is only ever ended, and records who set 
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from datetime import date, datetime, timedelta
 
 from django.db import transaction
@@ -74,7 +74,7 @@ def add_response_class_version(
 
         response_class = ResponseClass.objects.create(
             code=code,
-            **{name: getattr(version, name) for name in version.__dataclass_fields__},
+            **asdict(version),
             source=source.strip()[:200],
             starts_on=starts_on,
             order=latest.order,

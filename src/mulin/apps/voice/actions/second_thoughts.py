@@ -48,13 +48,13 @@ def _get_own_evaluation(locked: MatterTransaction, voice: Voice) -> Evaluation:
 
 def _build_undo_payload(locked: MatterTransaction, voice: str) -> dict[str, object]:
     """Name the entries that are taken back, so that counts and stories can leave them out."""
-    entries = Entry.objects.filter(thread=locked.thread).order_by("-seq").values_list("seq", flat=True)
-    answers = entries.filter(verb="judged", payload__contains=f'"voice":"{voice}"')
-    verdicts = entries.filter(verb__in=VERDICT_EVENT_TYPES)
+    seqs_latest_first = Entry.objects.filter(thread=locked.thread).order_by("-seq").values_list("seq", flat=True)
+    answer_seqs = seqs_latest_first.filter(verb="judged", payload__contains=f'"voice":"{voice}"')  # it is JSON text
+    verdict_seqs = seqs_latest_first.filter(verb__in=VERDICT_EVENT_TYPES)
     return {
         "voice": voice,
-        "answer_seq": answers.first(),
-        "verdict_seq": verdicts.first() if locked.state.verdict else 0,
+        "answer_seq": answer_seqs.first(),
+        "verdict_seq": verdict_seqs.first() if locked.state.verdict else 0,
         "open_until": (locked.writer.now + TIME_TO_CHOOSE_AGAIN).isoformat(),
     }
 
