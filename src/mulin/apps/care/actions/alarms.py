@@ -1,4 +1,7 @@
-"""The alarm that the contact record raises: somebody needs help, or somebody at risk was not reached."""
+"""The alarm that the contact record raises: somebody needs help, or somebody at risk was not reached.
+
+A search is the follow-up for a resident who has not been found.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from datetime import datetime
 
-from django.db.models import Max, Q
+from django.db.models import Max, Q, QuerySet
 
 from mulin.apps.care.actions.follow_ups import close_obsolete_follow_ups, create_contact_follow_up
 from mulin.apps.care.models import FollowUp
@@ -22,28 +25,39 @@ Kind = FollowUp.Kind
 Result = FollowUp.Result
 
 
-def on_contacts_changed(event: ContactsChanged) -> None:
-    """Raise, end and reopen the urgent follow-ups of the people whose contacts were written or taken back."""
-    people = Person.objects.filter(uuid__in=event.people, left_on=None)
-    contacts = ContactRecord.objects.filter(person__in=people, private=False)
-    successful_contacts = contacts.exclude(finding=Finding.MISSED).values_list("person")
-    last_reached = dict(successful_contacts.annotate(Max("at")))
-    last_reached_by_staff = dict(successful_contacts.exclude(channel=Channel.HELPER).annotate(Max("at")))
-
-    # A helper's finding already has its follow-up, on the pair.
+def _group_findings_by_person(contacts: QuerySet[ContactRecord]) -> defaultdict[int, list[ContactRecord]]:
+    """Return each person's alarming contacts, oldest first; a helper's finding has its follow-up on the pair."""
     findings = defaultdict[int, list[ContactRecord]](list)
     alarming_contacts = contacts.exclude(finding=Finding.REACHED).exclude(channel=Channel.HELPER)
     for contact in alarming_contacts.select_related("person__place").order_by("at", "pk"):
         findings[contact.person_id].append(contact)
+    return findings
 
-    # Lock the people, so that two simultaneous contacts raise only one alarm.
-    list(Person.objects.filter(pk__in=findings).order_by("pk").select_for_update(no_key=True))
 
+def _group_urgent_follow_ups_by_person(people: QuerySet[Person]) -> defaultdict[int, list[FollowUp]]:
+    """Return each person's searches and calls for help, open or done."""
     follow_ups = defaultdict[int, list[FollowUp]](list)
     people_follow_ups = FollowUp.objects.filter(Q(pair__person__in=people) | Q(contact__person__in=people))
     urgent_follow_ups = people_follow_ups.filter(kind__in=(*SEARCHES, Kind.HELP))
     for follow_up in urgent_follow_ups.select_related("pair__person", "contact__person", "visit"):
         follow_ups[follow_up.person.pk].append(follow_up)
+    return follow_ups
+
+
+def on_contacts_changed(event: ContactsChanged) -> None:
+    """Raise, end and reopen the urgent follow-ups of the people whose contacts were written or taken back."""
+    people = Person.objects.filter(uuid__in=event.people, left_on=None)
+    contacts = ContactRecord.objects.filter(person__in=people, private=False)
+
+    # Each of these maps a person's id to the time of the last successful contact.
+    successful_contacts = contacts.exclude(finding=Finding.MISSED).values_list("person")
+    last_reached = dict(successful_contacts.annotate(Max("at")))
+    last_reached_by_staff = dict(successful_contacts.exclude(channel=Channel.HELPER).annotate(Max("at")))
+
+    findings = _group_findings_by_person(contacts)
+    # Lock the people, so that two simultaneous contacts raise only one alarm.
+    list(Person.objects.filter(pk__in=findings).order_by("pk").select_for_update(no_key=True))
+    follow_ups = _group_urgent_follow_ups_by_person(people)
 
     for person_id in sorted({*findings, *follow_ups}):
         searches = [follow_up for follow_up in follow_ups[person_id] if follow_up.kind in SEARCHES]

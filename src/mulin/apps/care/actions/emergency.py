@@ -98,7 +98,12 @@ def find_emergency_reviewers(numbers: Iterable[str]) -> dict[str, Contact]:
         grant = grants.select_related("login").order_by("-place__path", "-pk").first()
         if community is not None and grant is not None:
             phone = choose_duty_phone(community, find_subdistrict())
-            page = reverse("care:glass")
-            reviewers[thread.number] = Contact(grant.login.display_name, community.title, phone, grant.login.uuid, page)
+            reviewers[thread.number] = Contact(
+                name=grant.login.display_name,
+                door=community.title,
+                phone=phone,
+                subject=grant.login.uuid,
+                page=reverse("care:glass"),
+            )
 
     return reviewers

@@ -116,7 +116,7 @@ def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
     notes = []
     with override("zh-hans"):
         for pair in pairs:
-            if pair.first_on and pair.last_on:
+            if pair.first_on and pair.last_on:  # a stand-in's pair; it `covers` that of the absent helper
                 days = {"first": format_short_date(pair.first_on), "last": format_short_date(pair.last_on)}
                 text = _("%(first)s至%(last)s，由%(helper)s替班看望%(name)s。") % (_get_pair_names(pair) | days)
                 people = [pair.person, pair.helper.person]

@@ -80,10 +80,12 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
 
         pairs = list(locked_helper.pairs.filter(state__in=OPEN).select_related("person"))
         community_paths = {get_community_path(pair.person.place_path) for pair in pairs}
-        # Households in several communities need a run for the whole sub-district.
-        subdistrict_code, _slash, _below = helper.person.place_path.partition("/")
-        subdistrict_path = f"{subdistrict_code}/"
-        path = community_paths.pop() if len(community_paths) == 1 else subdistrict_path
+        if len(community_paths) == 1:
+            path = community_paths.pop()
+        else:  # households in several communities need a run for the whole sub-district
+            subdistrict_code, _slash, _below = helper.person.place_path.partition("/")
+            path = f"{subdistrict_code}/"
+
         run = None
         if pairs and by.can(CARE_PERMISSION, path):
             run = create_pairing_run(path=path, by=by, now=now, leaves=locked_helper)
@@ -181,25 +183,30 @@ def _on_departure_undone(event: PersonStayed) -> None:
         involves_person, state=Pair.State.ENDED, ended_at=event.left_at, end__in=[Pair.End.HELPER, Pair.End.HOME]
     )
     for pair in ended_pairs.exclude(has_departed).select_related("helper__person", "person").order_by("pk"):
-        if not _can_restore_pair(pair, event.left_at):
+        if _can_restore_pair(pair, event.left_at):
+            _restore_pair(pair, ended_at=event.left_at, now=event.at)
+        else:
             notices.notify_pair_not_resumed(pair, event.person, event.at)
-            continue
 
-        pair.state = Pair.State.ACTIVE if pair.began_at else Pair.State.PROPOSED
-        pair.end = ""
-        pair.ended_at = None
-        pair.save(update_fields=["state", "end", "ended_at"])
-        if pair.began_at is None:
-            notices.withdraw_pending_notices([pair], event.at)
-            continue
 
-        notices.notify_pair_resumed(pair, event.at)
-        closed_count = follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), event.at)
-        if not closed_count:  # a worker has already passed the wrong news on
-            follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, event.at)
+def _restore_pair(pair: Pair, *, ended_at: datetime, now: datetime) -> None:
+    """Reopen an ended pair; if it had begun, tell both sides and restore its visits."""
+    pair.state = Pair.State.ACTIVE if pair.began_at else Pair.State.PROPOSED
+    pair.end = ""
+    pair.ended_at = None
+    pair.save(update_fields=["state", "end", "ended_at"])
+    if pair.began_at is None:
+        notices.withdraw_pending_notices([pair], now)
+        return
 
-        restored_visits = restore_cancelled_visits(pair, event.left_at, event.at)
-        notices.notify_visits_planned([visit for visit in restored_visits if visit.began_at is None], SYSTEM, event.at)
+    notices.notify_pair_resumed(pair, now)
+    closed_count = follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), now)
+    if not closed_count:  # a worker has already passed the wrong news on
+        follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, now)
+
+    restored_visits = restore_cancelled_visits(pair, ended_at, now)
+    planned_visits = [visit for visit in restored_visits if visit.began_at is None]
+    notices.notify_visits_planned(planned_visits, SYSTEM, now)
 
 
 def _can_restore_pair(pair: Pair, since: datetime) -> bool:
@@ -212,15 +219,18 @@ def _can_restore_pair(pair: Pair, since: datetime) -> bool:
     if open_pairs.filter(taken_over, person=pair.person_id).exists():
         return False
 
-    still_wants_help = Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
-    return still_wants_help and (str(pair.helper.uuid), pair.person_id) not in list_barred_pairings([pair.person_id])
+    if not Assessment.objects.filter(person=pair.person_id, ended_at=None).exists():
+        return False
+
+    barred_pairings = list_barred_pairings([pair.person_id])
+    return (str(pair.helper.uuid), pair.person_id) not in barred_pairings
 
 
 def restore_cancelled_visits(pair: Pair, ended_at: datetime, now: datetime) -> list[Visit]:
     """Restore the visits that a pair's end cancelled; a visit that somebody called off stays cancelled."""
     restored_visits = []
     for visit in pair.visits.filter(pair_ended_at=ended_at, ends_at__gt=now, ended_at=None).order_by("starts_at"):
-        with suppress(Refusal):
+        with suppress(Refusal):  # a visit for which the helper is no longer free stays cancelled
             require_helpers_available([BusyPeriod(pair.helper.person_id, visit.starts_at, visit.ends_at)])
             visit.state = Visit.State.BEGUN if visit.began_at else Visit.State.PLANNED
             visit.pair_ended_at = None
@@ -240,7 +250,7 @@ def _on_people_moved(event: PeopleMoved) -> None:
         helper_building = get_building_path(pair.helper.person.place)
         walk_matrix = compute_walk_seconds([resident_building], [helper_building], event.at)
         walk_seconds = int(walk_matrix[0, 0])
-        pair.walk = walk_seconds if walk_seconds >= 0 else TOO_FAR_S
+        pair.walk = walk_seconds if walk_seconds >= 0 else TOO_FAR_S  # -1 stands for more than half an hour
         pair.walk_guessed = bool(list_unmapped_buildings([resident_building, helper_building], event.at))
         pair.save(update_fields=["walk", "walk_guessed"])
 

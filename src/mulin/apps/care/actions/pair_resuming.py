@@ -59,7 +59,10 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
 
 
 def _prepare_pair_restore(pair: Pair, ended_at: datetime, now: datetime) -> None:
-    """Refuse if an ended pair can no longer be restored; otherwise withdraw its proposed successors."""
+    """Refuse if an ended pair can no longer be restored; otherwise withdraw its proposed successors.
+
+    It may also raise the helper's capacity and set `pair.extra`, which the caller saves.
+    """
     helper = Helper.objects.select_for_update(no_key=True).get(pk=pair.helper_id)
     both_remain = helper.left_at is None and pair.helper.person.left_on is None and pair.person.left_on is None
     needs_help = Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
@@ -74,7 +77,8 @@ def _prepare_pair_restore(pair: Pair, ended_at: datetime, now: datetime) -> None
 
     active_pairs = helper.pairs.filter(state=Pair.State.ACTIVE)
     if active_pairs.count() >= helper.capacity:
-        was_extra_stand_in = pair.last_on and not active_pairs.filter(began_at__gte=ended_at).exists()
+        is_stand_in = pair.last_on is not None
+        was_extra_stand_in = is_stand_in and not active_pairs.filter(began_at__gte=ended_at).exists()
         require(was_extra_stand_in, _("帮扶人已另行结对且户数已满，无法撤销。"))
         # Give back the extra household that the end took from the helper's capacity.
         pair.extra = True

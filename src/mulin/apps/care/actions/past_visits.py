@@ -82,9 +82,9 @@ def _get_booked_or_new_visit(visit: PastVisit, pair: Pair, by: Viewer, now: date
     )
 
     recorded_visits = visits_that_day.exclude(ended_at=None).exclude(state=State.DENIED).exclude(outcome=NOT_MET)
-    # Two visits on one day can be told apart only if both have a length.
-    is_second_visit = visit.minutes and not recorded_visits.filter(began_at=F("ended_at")).exists()
-    require(is_second_visit or not recorded_visits.exists(), _("当天已登记过这次走访。"))
+    visits_without_length = recorded_visits.filter(began_at=F("ended_at"))
+    can_be_told_apart = visit.minutes and not visits_without_length.exists()  # only if all of them have a length
+    require(can_be_told_apart or not recorded_visits.exists(), _("当天已登记过这次走访。"))
 
     ends_at = visit.began_at + timedelta(minutes=visit.minutes or 1)
     booked_visit = visits_that_day.filter(Q(state=State.PLANNED) | Q(lapsed=True)).first()

@@ -30,7 +30,10 @@ _LONGEST_NAME = 120  # characters
 
 
 class VisitLine:
-    """The fields of one line; a day that is left empty repeats the one above."""
+    """The fields of one line, which it adds to `form`; a day that is left empty repeats the one above.
+
+    `people` holds, for the columns "person" and "helper", the residents who match the typed name.
+    """
 
     def __init__(self, form: forms.Form, index: int, viewer: Viewer, day_above: date | None) -> None:
         self.form = form

@@ -96,9 +96,9 @@ class PairsImport:
         return validate_import_rows(sheet, FIELDS, mapped, self._plan_row, progress)
 
     def _find_resident(self, row: ImportRow, name_code: str, door_code: str) -> Person:
-        residents = list(list_residents_by_name(row.text(name_code), self._within))
+        namesakes = list_residents_by_name(row.text(name_code), self._within)
         residents = [
-            person for person in residents if self._by == SYSTEM or self._by.can("care.work", person.place_path)
+            person for person in namesakes if self._by == SYSTEM or self._by.can("care.work", person.place_path)
         ]
         if residents and row.text(door_code):
             residents = narrow_namesakes(residents, row.text(door_code))
@@ -109,18 +109,25 @@ class PairsImport:
             raise Wrong(name_code, _("有多位同名居民，请填写门牌。"))
         return residents[0]
 
+    def _parse_resident(self, row: ImportRow, name_code: str, door_code: str) -> Person | None:
+        """Return the resident whom two columns name; otherwise record the row's fault and return None."""
+        find_resident = partial(self._find_resident, row, name_code, door_code)
+        return row.parse_field(name_code, otherwise=None, clean=find_resident)
+
     def _parse_optional(self, row: ImportRow, code: str, parse: Callable[[str], Any]) -> dict[str, Any]:
+        """Return `{code: value}` for a filled cell and `{}` for an empty one, so that the pair's default applies."""
         text = row.text(code)
         if not text:
             return {}
-        return {code: row.parse_field(code, None, parse, text)}
+        return {code: row.parse_field(code, otherwise=None, clean=partial(parse, text))}
 
     def _plan_row(self, row: ImportRow) -> str:
+        """Plan a row's pair; return "new", "same" if there is nothing to do, or "" for a row with faults."""
         if row.text(ENDED):
             return "same"
 
-        helper = row.parse_field("helper", None, self._find_resident, row, "helper", "helper_door")
-        person = row.parse_field("name", None, self._find_resident, row, "name", "door")
+        helper = self._parse_resident(row, "helper", "helper_door")
+        person = self._parse_resident(row, "name", "door")
         details = self._parse_optional(row, "since", parsing.parse_typed_date)
         for code, parser in self._choices.items():
             details |= self._parse_optional(row, code, parser.parse_choice)
@@ -138,8 +145,8 @@ class PairsImport:
             helper=helper, person=person, consent_wording=str(CONSENT_WORDING), **details
         )
         added_load = sum(other_pair.helper == helper for other_pair in self._pairs)
-        validate = partial(existing_pairs.validate_existing_pair, added_load=added_load)
-        row.parse_field("helper", None, validate, pair, to_local_date(self._now))
+        validate = partial(existing_pairs.validate_existing_pair, pair, to_local_date(self._now), added_load=added_load)
+        row.parse_field("helper", otherwise=None, clean=validate)  # records a refusal as that column's fault
         if row.faults:
             return ""
 
