@@ -47,6 +47,20 @@ def do_relations_still_hold(people: Sequence[Person], household: Household | Non
     return _is_whole_household(people)
 
 
+def _save_person_at_new_home(
+    person: Person, place: Place, household: Household | None, *, relation: str, now: datetime
+) -> None:
+    """Save a resident's place, household and relation, and record the values that they replace."""
+    before = former_values.read_tracked_values(person)
+    person.place = place
+    person.place_path = place.path
+    person.household = household
+    person.relation = relation
+    person.save(update_fields=["place", "place_path", "household", "relation"])
+    former_values.record_corrections(person, before, now)
+    former_values.record_corrected_field(person.pk, former_values.HOUSEHOLD, now)
+
+
 def relocate_people(
     people: Sequence[Person], place: Place, household: Household | None, relations: Mapping[int, str], now: datetime
 ) -> None:
@@ -61,15 +75,9 @@ def relocate_people(
     moved_uuids = [str(person.uuid) for person in people if person.place_id != place.pk]
 
     for person in people:
-        before = former_values.read_tracked_values(person)
-        person.place = place
-        person.place_path = place.path
-        person.household = household
         old_relation = person.relation if keeps_relations else ""
-        person.relation = relations.get(person.pk, old_relation)
-        person.save(update_fields=["place", "place_path", "household", "relation"])
-        former_values.record_corrections(person, before, now)
-        former_values.record_corrected_field(person.pk, former_values.HOUSEHOLD, now)
+        relation = relations.get(person.pk, old_relation)
+        _save_person_at_new_home(person, place, household, relation=relation, now=now)
 
     RecordReview.objects.filter(person__in=people).delete()
     reviews.review_households(old_household_ids, now)

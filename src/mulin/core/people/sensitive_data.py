@@ -64,17 +64,20 @@ def _erase_person_from_data_handovers(person: Person, by: Viewer, now: datetime)
     return ErasureResult(deleted_count)
 
 
-def _resolve_sensitive_merge_conflicts(merge: MergeContext) -> None:
-    """Refuse to merge differing identity numbers; of two current tags of a kind, keep the later reviewed."""
+def _require_same_identity_number(merge: MergeContext) -> None:
     numbers = [
         encryption.decrypt_identity_number(stored_number)
         for stored_number in IdentityNumber.objects.filter(person__in=(merge.kept, merge.other))
     ]
     if len(numbers) > 1:
-        require(
-            None not in numbers, _("两份档案均有身份证号，但因密钥不符无法比对。请先重新登记或删除无法读取的号码。")
-        )
+        are_readable = None not in numbers
+        require(are_readable, _("两份档案均有身份证号，但因密钥不符无法比对。请先重新登记或删除无法读取的号码。"))
         require(len(set(numbers)) == 1, _("两份档案的身份证号不同，不能合并。如号码有误，请先更正。"))
+
+
+def _resolve_sensitive_merge_conflicts(merge: MergeContext) -> None:
+    """Refuse to merge differing identity numbers; of two current tags of a kind, keep the later reviewed."""
+    _require_same_identity_number(merge)
 
     kept_marks = {mark.kind: mark for mark in merge.kept.marks.filter(ends_on=None)}
     for mark in merge.other.marks.filter(ends_on=None, kind__in=kept_marks).order_by("pk"):

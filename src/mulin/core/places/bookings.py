@@ -71,7 +71,8 @@ def find_room_by_name(text: str, path: str, day: date) -> Facility | None:
 
     local_rooms = [room for room in matching_rooms if room.place_path.startswith(path)]
     candidates = local_rooms or matching_rooms
-    if len({room.place_path for room in candidates}) != 1:
+    candidate_paths = {room.place_path for room in candidates}
+    if len(candidate_paths) != 1:  # unknown, or the name is used at several places
         return None
     return min(candidates, key=lambda room: room.pk)
 

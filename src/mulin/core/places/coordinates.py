@@ -66,7 +66,8 @@ def _is_within_china(lon: float, lat: float) -> bool:
 
 
 def _sum_sine_terms(x: float, terms: tuple[tuple[float, float], ...]) -> float:
-    return sum(height * sin(x * pi * turns) for height, turns in terms) * 2 / 3
+    """Sum the sine waves of GCJ-02's formula; each term is an amplitude and a frequency."""
+    return sum(amplitude * sin(x * pi * frequency) for amplitude, frequency in terms) * 2 / 3
 
 
 def _compute_gcj02_offset(lon: float, lat: float) -> tuple[float, float]:
@@ -90,7 +91,7 @@ def _compute_gcj02_offset(lon: float, lat: float) -> tuple[float, float]:
 
 
 def _convert_bd09_to_gcj02(lon: float, lat: float) -> tuple[float, float]:
-    """Convert a point from Baidu's BD-09 to GCJ-02."""
+    """Convert a point from Baidu's BD-09 to GCJ-02; the constants are those that define BD-09."""
     x = lon - 0.0065
     y = lat - 0.006
     radius = hypot(x, y) - 0.00002 * sin(y * TURN)

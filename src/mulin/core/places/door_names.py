@@ -9,7 +9,7 @@ from mulin.core.places.normalization import build_name_key
 
 LONGEST = 80
 _TWO_LETTERS_OR_DIGITS = re.compile(r"[0-9A-Za-z]{2}")
-_UP_TO_BUILDING_WORD = re.compile(r"^.*?(?:号楼|[幢栋棟座组队#])-?")
+_UP_TO_BUILDING_WORD = re.compile(r"^.*?(?:号楼|[幢栋棟座组队#])-?")  # the 7栋 of 7栋2单元201
 
 
 def _would_run_together(building: str, door_part: str) -> bool:
@@ -37,6 +37,24 @@ def _is_address_of_door(name: str, code: str, building_code: str) -> bool:
     return parsed_address is not None and (parsed_address.building, parsed_address.code) == (building_code, code)
 
 
+def _strip_former_building_name(name: str, former: str, building: str) -> str | None:
+    """Return a door's name after its building's former name; None if it lacks that or has the new name already."""
+    if not former or former == building:
+        return None
+
+    # Where the new name contains the former one, a door that has the new name may seem to begin with the former too.
+    if former in building and name.startswith(building):
+        return None
+    return _strip_building_name(name, former)
+
+
+def _join_building_and_door(building: str, door_part: str) -> str:
+    """Join the two parts of a door's name; where that is too long, the building's part is shortened first."""
+    separator = "-" if _would_run_together(building, door_part) else ""
+    room_for_building = max(LONGEST - len(separator + door_part), 0)
+    return f"{building[:room_for_building]}{separator}{door_part}"[:LONGEST]
+
+
 def derive_door_name(name: str, code: str, building: str, building_code: str, *, former: str = "") -> str:
     """Return a door's name with its building's name in front; `former` is the building's previous name.
 
@@ -47,11 +65,8 @@ def derive_door_name(name: str, code: str, building: str, building_code: str, *,
     >>> derive_door_name("敬老楼门卫室", "M", "颐养楼", "J", former="敬老楼")
     '颐养楼门卫室'
     """
-    after_former = _strip_building_name(name, former) if former else None
-    # Where the new name contains the former one, a door that has the new name may seem to begin with the former too.
-    has_extended_name = former in building and name.startswith(building)
-    is_already_renamed = former == building or has_extended_name
-    if after_former is not None and not is_already_renamed:
+    after_former = _strip_former_building_name(name, former, building)
+    if after_former is not None:
         door_part = after_former
     elif _names_building(name, building):
         return name
@@ -62,9 +77,6 @@ def derive_door_name(name: str, code: str, building: str, building_code: str, *,
     else:
         door_part = name
 
-    if not build_name_key(door_part):
+    if not build_name_key(door_part):  # nothing is left that tells the door from others
         door_part = code
-
-    separator = "-" if _would_run_together(building, door_part) else ""
-    room_for_building = max(LONGEST - len(separator + door_part), 0)
-    return f"{building[:room_for_building]}{separator}{door_part}"[:LONGEST]
+    return _join_building_and_door(building, door_part)

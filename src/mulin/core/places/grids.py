@@ -5,8 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
-from functools import cached_property, reduce
-from operator import or_
+from functools import cached_property
 from typing import Any
 
 from django.db.models import Q, QuerySet
@@ -24,7 +23,7 @@ from mulin.core.places.queries import COMMUNITIES, coarsen_place_to_building, ge
 
 NO_GRID = "none"  # in a query, in place of a grid's uuid
 MOST_PATHS = 200  # in one condition; SQLite limits its depth
-_NUMBERED_GRID_NAME = re.compile(r"(?:网格)?第?0*(\d+)号?(?:网格)?")
+_NUMBERED_GRID_NAME = re.compile(r"(?:网格)?第?0*(?P<number>\d+)号?(?:网格)?")  # 第1网格, 网格01, 1号网格
 
 
 def normalize_grid_name(name: str) -> str:
@@ -48,7 +47,7 @@ def normalize_grid_name(name: str) -> str:
     key = convert_chinese_numerals(build_name_key(name))[:80]
     number_match = _NUMBERED_GRID_NAME.fullmatch(key)
     if number_match:
-        return number_match[1]
+        return number_match["number"]
     return key.removesuffix("网格") or key
 
 
@@ -102,25 +101,29 @@ def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
 def describe_grid_area(places: Iterable[Place]) -> str:
     """Describe a grid's places for residents (桂花新村 1幢至14幢); doors are private, so their building is named."""
     places_by_compound = defaultdict[Place | None, list[Place]](list)
-    partial_names = dict[str, None]()
+    partial_names = dict[str, None]()  # an ordered set
     for place in sorted(places, key=lambda place: build_natural_sort_key(place.path)):
         public_place = coarsen_place_to_building(place)
         compound = public_place.parent
-        if compound and compound.kind in COMMUNITIES:
+        if compound and compound.kind in COMMUNITIES:  # the place lies directly in its community
             compound = None
 
         if public_place == place:
             places_by_compound[compound].append(place)
-        else:
-            name = f"{compound or ''} {public_place}".strip()
+        else:  # a door, so the grid has only a part of its building
+            name = _prefix_with_compound(compound, str(public_place))
             partial_names[_("%(place)s（部分）") % {"place": name}] = None
 
     whole_names = []
     for compound, compound_places in places_by_compound.items():
         ranges = _("、").join(_describe_building_ranges(compound_places))
-        whole_names.append(f"{compound or ''} {ranges}".strip())
+        whole_names.append(_prefix_with_compound(compound, ranges))
 
     return _("；").join([*whole_names, *partial_names])
+
+
+def _prefix_with_compound(compound: Place | None, text: str) -> str:
+    return f"{compound or ''} {text}".strip()
 
 
 def select_places_with_grid() -> QuerySet[Any]:
@@ -169,8 +172,11 @@ class GridMap:
         if value == NO_GRID or has_exceptions or len(own_paths) > MOST_PATHS:
             return build_within_grid_condition(value, column)
 
-        is_own_door = Q((f"{column}__in", sorted(own_paths.difference(area_paths))))
-        return reduce(or_, (Q((f"{column}__below", path)) for path in area_paths), is_own_door)
+        door_paths = sorted(own_paths.difference(area_paths))
+        condition = Q((f"{column}__in", door_paths))
+        for area_path in area_paths:
+            condition |= Q((f"{column}__below", area_path))
+        return condition
 
     def find_grid(self, path: str) -> Grid | None:
         """Return the grid in which a place path lies, or None."""

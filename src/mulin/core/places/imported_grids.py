@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from django.db.models import Q
@@ -28,8 +28,20 @@ class GridAssignment:
     moved: list[GridPlace] = field(default_factory=list)
 
 
+def _find_partly_listed_buildings(buildings: list[Place], listed_places: Iterable[Place]) -> set[int | None]:
+    """Return the ids of the buildings that have an inhabited door which the list does not name."""
+    is_inhabited = Q(people__isnull=False, people__left_on=None, people__merged_into=None)
+    inhabited_doors = Place.objects.filter(is_inhabited, parent__in=buildings).values_list("parent", "pk").distinct()
+    listed_ids = {place.pk for place in listed_places}
+    return {building_id for building_id, door_id in inhabited_doors if door_id not in listed_ids}
+
+
 def _choose_places_to_assign_to_grids(grids_by_place: Mapping[Place, Grid], grid_map: GridMap) -> dict[Place, Grid]:
-    """Assign a whole building to a grid if that equals assigning its flats, or if it has no grid yet."""
+    """Assign a whole building to a grid if that equals assigning its flats, or if it has no grid yet.
+
+    Such a building gets the grid of most of its listed doors. A door is assigned by itself if its grid is
+    not the building's, or if it was assigned by itself before.
+    """
     assignments = {place: grid for place, grid in grids_by_place.items() if place.kind != Kind.DOOR}
     doors_by_building = defaultdict[Place, dict[Place, Grid]](dict)
     for door, grid in grids_by_place.items():
@@ -40,18 +52,12 @@ def _choose_places_to_assign_to_grids(grids_by_place: Mapping[Place, Grid], grid
         else:
             assignments[door] = grid
 
-    is_inhabited = Q(people__isnull=False, people__left_on=None, people__merged_into=None)
-    inhabited_doors = (
-        Place.objects.filter(is_inhabited, parent__in=list(doors_by_building)).values_list("parent", "pk").distinct()
-    )
-    listed_ids = {door.pk for door in grids_by_place}
-    partly_listed_ids = {building_id for building_id, door_id in inhabited_doors if door_id not in listed_ids}
-
+    partly_listed_ids = _find_partly_listed_buildings(list(doors_by_building), grids_by_place)
     for building, doors in doors_by_building.items():
         building_grid = assignments.get(building) or grid_map.find_grid(building.path)
         follows_its_doors = building_grid is None or building.pk not in partly_listed_ids
         if building not in assignments and follows_its_doors:
-            building_grid, _door_count = Counter(doors.values()).most_common(1)[0]
+            [(building_grid, _door_count)] = Counter(doors.values()).most_common(1)
             assignments[building] = building_grid
 
         for door, grid in doors.items():
@@ -90,11 +96,12 @@ def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssign
     chosen_grids = _choose_places_to_assign_to_grids(grids_by_place, GridMap())
     links = {link.place_id: link for link in GridPlace.objects.filter(place__in=list(chosen_grids))}
     for place, grid in chosen_grids.items():
-        if place.pk not in links:
+        link = links.get(place.pk)
+        if link is None:
             assignment.links.append(GridPlace(grid=grid, place=place))
-        elif links[place.pk].grid_id != grid.pk:
-            links[place.pk].grid = grid
-            assignment.moved.append(links[place.pk])
+        elif link.grid_id != grid.pk:
+            link.grid = grid
+            assignment.moved.append(link)
 
     return assignment
 

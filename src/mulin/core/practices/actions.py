@@ -28,6 +28,15 @@ def list_features_switched_together(practice: Practice, *, on: bool) -> list[Pra
     return [practice, *(feature for feature in features if feature.requires == practice.code)]
 
 
+def _needs_switching(switches: state.FeatureSwitches, code: str, path: str, *, on: bool) -> bool:
+    """Return whether a feature is not yet in the wanted state at a place, or is set otherwise somewhere within it."""
+    # A feature needs switching off as long as it is on anywhere within the place.
+    is_on = switches.is_on(code, path) if on else switches.is_on_within(code, path)
+    settings_by_path = switches.settings.get(code, {})
+    differs_below = any(value != on and set_path.startswith(path) for set_path, value in settings_by_path.items())
+    return is_on != on or differs_below
+
+
 def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: datetime) -> None:
     """Switch a feature on or off for one community, or for the sub-district with all its communities."""
     require_permission_at(by, VERB, place.path)
@@ -36,14 +45,11 @@ def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: dateti
         raise Refusal(_("该功能不能在此启用或停用。"))
 
     switches = state.load_feature_switches()
-    # A feature needs switching off as long as it is on anywhere within the place.
-    is_on = switches.is_on if on else switches.is_on_within
-    codes = []
-    for feature in list_features_switched_together(practice, on=on):
-        settings_by_path = switches.settings.get(feature.code, {})
-        differs_below = any(value != on and path.startswith(place.path) for path, value in settings_by_path.items())
-        if is_on(feature.code, place.path) != on or differs_below:
-            codes.append(feature.code)
+    codes = [
+        feature.code
+        for feature in list_features_switched_together(practice, on=on)
+        if _needs_switching(switches, feature.code, place.path, on=on)
+    ]
 
     if codes:
         _record_feature_switch(codes, place, on=on, by=by, now=now)

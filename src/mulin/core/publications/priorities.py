@@ -83,6 +83,11 @@ def _join_sentences(sentences: Sequence[str]) -> str:
 
 
 def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
+    """Say what an option lacked to be chosen.
+
+    `ticks_missing` is in votes, `shares_missing` is what its supporters' shares fell short of its cost, and
+    `money_missing` what the remaining money does. Each is 0 where it does not apply.
+    """
     parts = []
     if line.ticks_missing > 0:
         message = ngettext("再多 %(n)s 票即可入选。", "再多 %(n)s 票即可入选。", line.ticks_missing)
