@@ -22,26 +22,28 @@ UNRELATED_MESSAGES = 300
 Row = TypeVar("Row")
 
 
-def _build_trials(options: Options) -> dict[str, RepeatSet]:
-    """Return the trials by name: long messages with few and with many open matters, and short everyday ones."""
-    everyday = repeat_data.build_everyday_set()
+def _load_repeat_sets(options: Options, everyday: RepeatSet) -> dict[str, RepeatSet]:
+    """Return the sets of long messages, real or generated, each under the prefix of its trials' names."""
     if options.data:
         file = text_data.get_benchmark_messages_folder(options) / "messages_hot_topics.xlsx"
         messages = text_data.read_topic_test_messages_xlsx(file)
-        patterns = {"": repeat_data.FRESH_COMPLAINTS, "tuning_": repeat_data.TUNING_COMPLAINTS}
-        sets = {
-            prefix: repeat_data.find_repeated_complaints(messages, complaint_patterns)
-            for prefix, complaint_patterns in patterns.items()
+        return {
+            "": repeat_data.find_repeated_complaints(messages, repeat_data.FRESH_COMPLAINTS),
+            "tuning_": repeat_data.find_repeated_complaints(messages, repeat_data.TUNING_COMPLAINTS),
         }
-    else:
-        generated = text_data.generate_topic_messages()
-        planted = repeat_data.find_repeated_complaints(generated, text_data.SYNTHETIC_PATTERNS)
-        # The other generated messages repeat each other's subjects, so they cannot serve as unrelated ones.
-        sets = {"": replace(planted, unrelated=[complaint.first for complaint in everyday.complaints])}
 
+    generated = text_data.generate_topic_messages()
+    planted = repeat_data.find_repeated_complaints(generated, text_data.SYNTHETIC_PATTERNS)
+    # The other generated messages repeat each other's subjects, so they cannot serve as unrelated ones.
+    return {"": replace(planted, unrelated=[complaint.first for complaint in everyday.complaints])}
+
+
+def _build_trials(options: Options) -> dict[str, RepeatSet]:
+    """Return the trials by name: long messages with few and with many open matters, and short everyday ones."""
+    everyday = repeat_data.build_everyday_set()
     other_count = MANY_OTHER_MATTERS // 10 if options.quick else MANY_OTHER_MATTERS
     trials = {}
-    for prefix, repeat_set in sets.items():
+    for prefix, repeat_set in _load_repeat_sets(options, everyday).items():
         unrelated = _take_evenly(repeat_set.unrelated, UNRELATED_MESSAGES)
         trials[f"{prefix}few"] = RepeatSet(repeat_set.complaints, other_matters=[], unrelated=unrelated)
         other_matters = _take_evenly(repeat_set.other_matters, other_count)

@@ -38,14 +38,15 @@ def run(options: Options) -> Iterator[Figure]:
 
     first_readings, second_readings, rulings = _generate_two_typists_ballot_readings()
     rounds = 3 if options.quick else 9
-    timing = time_callables_in_alternation(
+    timings = time_callables_in_alternation(
         rounds, ours=lambda: _count_ballots_and_allocate_seats(first_readings, second_readings, rulings)
-    )["ours"]
+    )
     note = f"{len(set(first_readings.values())):,} different sheets, {len(rulings)} decided by the scrutineer"
-    yield Figure("count5000.cpu_s", timing.cpu_s, "s", rounds, target=0.1, note=note)
+    yield Figure("count5000.cpu_s", timings["ours"].cpu_s, "s", rounds, target=0.1, note=note)
 
 
 def _count_poll_votes(poll: Poll) -> dict[str, int]:
+    """Count a budget poll as one post with a seat for every project, so that a ballot may tick them all."""
     ballot = tally.Ballot((tally.Post("project", len(poll.costs), tuple(poll.costs)),))
     readings = []
     for ticks in poll.ballots:
@@ -59,7 +60,9 @@ def _count_poll_votes(poll: Poll) -> dict[str, int]:
 def _generate_two_typists_ballot_readings() -> tuple[dict[int, tally.Reading], ...]:
     """Generate two typists' readings of random ballots, with every fiftieth wrong, and the rulings on those."""
     rng = np.random.default_rng(0)
-    marks = ["".join(row) for row in rng.choice(list("ox-?"), (SHEETS, 12), p=[0.42, 0.2, 0.37, 0.01])]
+    # One mark for each of the 12 names on `BALLOT`: for, against, blank or unreadable.
+    mark_rows = rng.choice(list("ox-?"), size=(SHEETS, 12), p=[0.42, 0.2, 0.37, 0.01])
+    marks = ["".join(row) for row in mark_rows]
 
     first_readings = {}
     second_readings = {}
@@ -70,11 +73,18 @@ def _generate_two_typists_ballot_readings() -> tuple[dict[int, tally.Reading], .
 
     rulings = {number: first_readings[number] for number in range(50, SHEETS + 1, 50)}
     for number in rulings:
-        second_readings[number] = tally.Reading(first_readings[number].marks[::-1])
+        reversed_marks = first_readings[number].marks[::-1]
+        second_readings[number] = tally.Reading(reversed_marks)
     return first_readings, second_readings, rulings
 
 
-def _count_ballots_and_allocate_seats(*readings: dict[int, tally.Reading]) -> tally.Result:
-    sums = tally.count(BALLOT, RULES, tally.reconcile(BALLOT, *readings).agreed.values())
+def _count_ballots_and_allocate_seats(
+    first_readings: dict[int, tally.Reading],
+    second_readings: dict[int, tally.Reading],
+    rulings: dict[int, tally.Reading],
+) -> tally.Result:
+    agreed_readings = tally.reconcile(BALLOT, first_readings, second_readings, rulings).agreed
+    sums = tally.count(BALLOT, RULES, agreed_readings.values())
     turnout = tally.Turnout(due=SHEETS, present=SHEETS, issued=SHEETS, returned=SHEETS)
+    # Each letter is a candidate's name.
     return tally.decide(BALLOT, RULES, sums, turnout, women="DH", relatives=[("E", "F")])

@@ -81,6 +81,7 @@ def read_labelled_csv(path: Path) -> list[Example]:
     if "label" not in headings or headings.isdisjoint({"title", "detail", "text"}):
         raise Missing(f"{path} 要有表头 label 和 title、detail、text 之一")
 
+    # A `text` column stands for the title if its texts are mostly short, and otherwise for the detail.
     texts_are_titles = statistics.median(len(row.get("text") or "") for row in rows) <= 40
     examples = []
     for row in rows:
@@ -109,8 +110,8 @@ def _read_xlsx_rows_below_heading(path: Path) -> list[tuple[Any, ...]]:
 def read_topic_test_messages_xlsx(path: Path) -> list[Message]:
     """Read messages from an XLSX file with the columns number, user, title, time and details."""
     messages = []
+    time_format = "%Y/%m/%d %H:%M:%S"
     for _number, user, title, time_cell, detail, *_others in _read_xlsx_rows_below_heading(path):
-        time_format = "%Y/%m/%d %H:%M:%S"
         moment = time_cell if isinstance(time_cell, datetime) else datetime.strptime(str(time_cell), time_format)  # noqa: DTZ007
         messages.append(Message(" ".join(str(detail).split()), str(user), moment, str(title).strip()))
     return messages
@@ -135,7 +136,9 @@ def generate_shuffled_messages(originals: Sequence[Message], count: int) -> list
         place = rng.choice(places)
         original = rng.choice(originals)
         text = "。".join(rng.choice(sentences) for _ in range(5))
-        messages.append(Message(place + text, f"u{rng.randrange(60_000)}", original.time, place + original.title[3:]))
+        user = f"u{rng.randrange(60_000)}"
+        title = place + original.title[3:]  # the place replaces the first three characters
+        messages.append(Message(place + text, user, original.time, title))
 
     return messages
 

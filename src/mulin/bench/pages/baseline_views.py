@@ -51,7 +51,8 @@ _templates: dict[str, Template] = {}
 def _render_baseline_page(template: str, **context: Any) -> HttpResponse:
     compiled = _templates.get(template)
     if compiled is None:
-        compiled = _templates[template] = Template(template)
+        compiled = Template(template)
+        _templates[template] = compiled
     return HttpResponse(compiled.render(Context(context)))
 
 

@@ -91,6 +91,7 @@ def add_random_transcribed_ballots(election: Election, ballot_count: int) -> Non
     rng = random.Random(ballot_count)
     missing_numbers = range(table.sheets.count() + 1, ballot_count + 1)
     ballots = ((number, _generate_random_ballot_votes(rng)) for number in missing_numbers)
+    # `first` and `second` are the two typists' readings of a ballot.
     Sheet.objects.bulk_create(
         Sheet(table=table, number=number, first=marks, second=marks, agreed=marks) for number, marks in ballots
     )
@@ -99,9 +100,11 @@ def add_random_transcribed_ballots(election: Election, ballot_count: int) -> Non
 def show_baseline_voter_list(row: Election, request: HttpRequest) -> HttpResponse:
     """Return one page of voters as plain text, as a baseline for the real page."""
     page = Paginator(row.voters.select_related("person__place").order_by("-pk"), 25).get_page(request.GET.get("page"))
-    return HttpResponse(
-        "".join(f"{voter.name}{voter.person and voter.person.place.name}" for voter in page), content_type="text/plain"
-    )
+    lines = []
+    for voter in page:
+        address = voter.person.place.name if voter.person else None
+        lines.append(f"{voter.name}{address}")
+    return HttpResponse("".join(lines), content_type="text/plain")
 
 
 def show_baseline_vote_counting_page(row: Election, _request: HttpRequest) -> HttpResponse:
@@ -114,7 +117,8 @@ def _time_ballot_save(seat: Seat, number: int) -> float:
     """Return the CPU milliseconds taken to save one ballot, and roll the save back."""
     with transaction.atomic():
         cpu_start = time.process_time()
-        counting.record_typed_ballots(seat=seat, readings={number: Reading("o-o-ooooo---")}, now=timezone.now())
+        reading = Reading("o-o-ooooo---")  # a vote for the first head, the first deputy and five members
+        counting.record_typed_ballots(seat=seat, readings={number: reading}, now=timezone.now())
         cpu_seconds = time.process_time() - cpu_start
         transaction.set_rollback(True)
     return cpu_seconds * 1e3
@@ -130,8 +134,11 @@ def bench_ballot_saving() -> Iterator[Figure]:
         empty_seat = typists.get(table__election=empty_election)
         full_seat = typists.get(table__election=full_election)
 
-        turns = [(_time_ballot_save(empty_seat, 1), _time_ballot_save(full_seat, MANY)) for _ in range(SAVES)]
-        first_times, last_times = zip(*turns, strict=True)
+        first_times = []
+        last_times = []
+        for _ in range(SAVES):
+            first_times.append(_time_ballot_save(empty_seat, number=1))
+            last_times.append(_time_ballot_save(full_seat, number=MANY))
         first_ms = statistics.median(first_times)
         last_ms = statistics.median(last_times)
         # The two large elections exist only for this measurement.
@@ -141,9 +148,9 @@ def bench_ballot_saving() -> Iterator[Figure]:
         "ballot_save.cpu_ms",
         round(last_ms, 2),
         "ms",
-        SAVES,
+        rounds=SAVES,
         peer="the first ballot",
         peer_value=round(first_ms, 2),
         note="the 5,000th",
     )
-    yield Figure("ballot_save.ratio_to_first", round(last_ms / first_ms, 2), "×", SAVES, target=1.2)
+    yield Figure("ballot_save.ratio_to_first", round(last_ms / first_ms, 2), "×", rounds=SAVES, target=1.2)

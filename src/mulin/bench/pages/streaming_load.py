@@ -139,6 +139,26 @@ def _wait_for_servers(folder: Path, port: int, cookies: str) -> ProxyClient:
     raise Missing(f"Caddy and Mulin did not answer within {STARTUP_TIMEOUT_SECONDS} s.")
 
 
+@contextmanager
+def _run_mulin_behind_caddy(caddy: str) -> Iterator[ProxyClient]:
+    """Start both servers with a film in a temporary folder, and yield a signed-in client once they answer."""
+    with ExitStack() as stack:
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
+        films = folder / "films"
+        mulin_port = find_free_port(FIRST_PORT)
+        cookies = _create_staff_session_cookies()
+        proxy_port = find_free_port(mulin_port + 1)
+
+        films.mkdir()
+        (films / FILM).write_bytes(os.urandom(FILM_BYTES))
+        (folder / "Caddyfile").write_text(build_local_caddyfile(films, proxy_port, mulin_port), encoding="utf-8")
+
+        stack.enter_context(_run_background_process(sys.executable, "-c", SERVE, f"{LOOPBACK}:{mulin_port}"))
+        caddy_env = {"XDG_DATA_HOME": str(folder), "XDG_CONFIG_HOME": str(folder)}
+        stack.enter_context(_run_background_process(caddy, "run", "--config", str(folder / "Caddyfile"), **caddy_env))
+        yield _wait_for_servers(folder, proxy_port, cookies)
+
+
 def bench_film_streaming(rounds: int) -> Iterator[Figure]:
     """Time the desk page with and without streaming phones, on a database that already has a community.
 
@@ -156,22 +176,7 @@ def bench_film_streaming(rounds: int) -> Iterator[Figure]:
     idle_times = list[float]()
     loaded_times = list[float]()
     rates = list[float]()
-    with ExitStack() as stack:
-        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
-        films = folder / "films"
-        mulin_port = find_free_port(FIRST_PORT)
-        cookies = _create_staff_session_cookies()
-        proxy_port = find_free_port(mulin_port + 1)
-
-        films.mkdir()
-        (films / FILM).write_bytes(os.urandom(FILM_BYTES))
-        (folder / "Caddyfile").write_text(build_local_caddyfile(films, proxy_port, mulin_port), encoding="utf-8")
-
-        stack.enter_context(_run_background_process(sys.executable, "-c", SERVE, f"{LOOPBACK}:{mulin_port}"))
-        caddy_env = {"XDG_DATA_HOME": str(folder), "XDG_CONFIG_HOME": str(folder)}
-        stack.enter_context(_run_background_process(caddy, "run", "--config", str(folder / "Caddyfile"), **caddy_env))
-        client = _wait_for_servers(folder, proxy_port, cookies)
-
+    with _run_mulin_behind_caddy(caddy) as client:
         for _round in range(rounds):
             idle_times += [client.time_desk_page() for _page in range(PAGES)]
             stop = threading.Event()
@@ -187,5 +192,7 @@ def bench_film_streaming(rounds: int) -> Iterator[Figure]:
     idle_ms = statistics.median(idle_times)
     loaded_ms = statistics.median(loaded_times)
     note = f"the desk page: {idle_ms:.0f} ms alone, {loaded_ms:.0f} ms beside {PHONES} phones"
-    yield Figure("phones30.longer_ms", round(loaded_ms - idle_ms, 1), "ms", len(loaded_times), target=100, note=note)
+    yield Figure(
+        "phones30.longer_ms", round(loaded_ms - idle_ms, 1), "ms", rounds=len(loaded_times), target=100, note=note
+    )
     yield Figure("phones30.slowest_mbit_s", round(min(rates), 2), "Mbit/s", rounds, target=0.95, at_most=False)

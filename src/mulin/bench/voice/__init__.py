@@ -73,7 +73,7 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
     )
 
     generator = VoiceGenerator(seed=SEED, now=now)
-    points_by_name: dict[str, list[tuple[int, float]]] = {}
+    costs_by_subject: dict[str, list[tuple[int, float]]] = {}  # (size, cost), from the smallest size up
     for size in sizes:
         cpu_start = get_cpu_seconds()
         for added_count in generator.add_voices(size - Voice.objects.count()):
@@ -96,18 +96,22 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
             base_name, _at, _size_label = figure.name.partition("@")
             if figure.value and base_name.endswith(("p95_ms", "cpu_s")):
                 subject, _dot, _measure = base_name.rpartition(".")
-                points_by_name.setdefault(subject, []).append((size, figure.value))
+                costs_by_subject.setdefault(subject, []).append((size, figure.value))
 
-    for name, points in points_by_name.items():
-        smallest_size, first_value = points[0]
-        largest_size, last_value = points[-1]
-        # The slope on a log-log scale: 0 is constant cost, 1 is linear growth.
-        slope = math.log(last_value / first_value) / math.log(largest_size / smallest_size)
-        yield Figure(
-            f"growth_exponent.{name}",
-            round(slope, 2),
-            note=f"{format_voice_count_label(smallest_size)} to {format_voice_count_label(largest_size)}; 1 is linear",
-        )
+    for subject, costs in costs_by_subject.items():
+        yield _compute_growth_exponent(subject, costs)
+
+
+def _compute_growth_exponent(subject: str, costs: list[tuple[int, float]]) -> Figure:
+    """Return the slope of cost against size on a log-log scale: 0 is constant cost, 1 is linear growth."""
+    smallest_size, first_cost = costs[0]
+    largest_size, last_cost = costs[-1]
+    slope = math.log(last_cost / first_cost) / math.log(largest_size / smallest_size)
+    return Figure(
+        f"growth_exponent.{subject}",
+        round(slope, 2),
+        note=f"{format_voice_count_label(smallest_size)} to {format_voice_count_label(largest_size)}; 1 is linear",
+    )
 
 
 def bench_voices_at_current_size(size: int, options: Options) -> Iterator[Figure]:
@@ -121,7 +125,7 @@ def bench_voices_at_current_size(size: int, options: Options) -> Iterator[Figure
     queries = search_queries.generate_search_queries(list(texts.values()), query_count)
 
     yield from search_queries.bench_search_speed(queries, size_label, SEARCH_MS[options.database])
-    step = 2 if size <= MILLION // 10 else 20
+    step = 2 if size <= MILLION // 10 else 20  # each of these queries scans every text
     yield from search_queries.bench_search_accuracy(queries[::step], texts, size_label)
     intake_count = 60 if options.quick else 300
     yield counter_work.bench_voice_intake(size_label, intake_count)

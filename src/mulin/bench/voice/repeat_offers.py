@@ -57,11 +57,9 @@ def bench_repeat_offers(name: str, trial: RepeatSet) -> list[Figure]:
         def list_offered_numbers(text: str) -> list[str]:
             return [item.number for item in find_similar_items(text, viewer=WORKER, path=community.path, now=now)]
 
-        repeats_offered = [
-            number in list_offered_numbers(text)
-            for number, complaint in zip(numbers, trial.complaints, strict=True)
-            for text in complaint.repeats
-        ]
+        repeats_offered = []
+        for number, complaint in zip(numbers, trial.complaints, strict=True):
+            repeats_offered += [number in list_offered_numbers(text) for text in complaint.repeats]
         unrelated_offered = [bool(list_offered_numbers(text)) for text in trial.unrelated]
         transaction.set_rollback(True)  # the next trial begins with no matters
 

@@ -97,7 +97,9 @@ def bench_search_speed(queries: Sequence[SearchQuery], size_label: str, target: 
 def bench_search_accuracy(queries: Sequence[SearchQuery], texts: dict[int, str], size_label: str) -> Iterator[Figure]:
     """Measure search recall and precision against a plain substring scan of every text."""
     normal_texts = {pk: normal(text) for pk, text in texts.items()}
-    found_count = expected_count = correct_count = 0
+    found_count = 0
+    expected_count = 0
+    correct_count = 0
     for search_query in queries:
         words = query(search_query.words).words
         expected_ids = {pk for pk, text in normal_texts.items() if all(word in text for word in words)}
