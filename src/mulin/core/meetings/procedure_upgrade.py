@@ -32,30 +32,37 @@ def install_shipped_procedures(*, using: str, **_more: Any) -> None:
                 all_versions.filter(code=shipped.code).update(order=order)
 
 
+def _list_changed_figures(rules: Procedure, previous_rules: Procedure) -> set[str]:
+    return {name for name in FACTS if name != "starts_on" and getattr(rules, name) != getattr(previous_rules, name)}
+
+
+def _keep_local_figures(shipped: Procedure, stored: Procedure, local_names: set[str], starts_on: date) -> Procedure:
+    """Return the shipped procedure with those of the stored local figures that are not laxer than the law."""
+    kept_figures = {
+        name: getattr(stored, name)
+        for name in local_names
+        if not is_laxer_than_law(shipped, name, getattr(stored, name))
+    }
+    kept_sources = {name: stored.source(name) for name in kept_figures}
+    return replace(shipped, starts_on=starts_on, sources={**shipped.sources, **kept_sources}, **kept_figures)
+
+
 def _upgrade_procedure_versions(versions: list[ProcedureVersion], shipped: Procedure, today: date, using: str) -> None:
     """Upgrade a procedure's current and future versions, keeping local figures that the law allows."""
     all_versions = ProcedureVersion.objects.using(using)
     previous_rules = parse_procedure_row(versions[0])
-    local_figure_names: set[str] = set()
+    local_figure_names: set[str] = set()  # the figures that somebody has changed, in this or an earlier version
 
     for version in versions:
         rules = parse_procedure_row(version)
         if version.set_by:
-            local_figure_names |= {
-                name for name in FACTS if name != "starts_on" and getattr(rules, name) != getattr(previous_rules, name)
-            }
+            local_figure_names |= _list_changed_figures(rules, previous_rules)
 
         previous_rules = rules
         if version.ends_on is not None and version.ends_on < today:
             continue
 
-        kept_figures = {
-            name: getattr(rules, name)
-            for name in local_figure_names
-            if not is_laxer_than_law(shipped, name, getattr(rules, name))
-        }
-        sources = {**shipped.sources, **{name: rules.source(name) for name in kept_figures}}
-        upgraded_rules = replace(shipped, starts_on=max(today, version.starts_on), sources=sources, **kept_figures)
+        upgraded_rules = _keep_local_figures(shipped, rules, local_figure_names, max(today, version.starts_on))
         columns = build_procedure_columns(upgraded_rules)
 
         # A version already in force is split at today, so that past days keep their old figures.

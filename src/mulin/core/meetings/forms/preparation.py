@@ -49,31 +49,40 @@ class AddToRollForm(TokenForm):
         adults: bool = False,
         **kwargs: Any,
     ) -> None:
+        """Fit the fields to the meeting.
+
+        `candidates` are the search results, `last` is the length of the previous roll (0 if there is none),
+        `capacities` limits the choice of capacity if not empty, and `adults` shows the box that confirms the age.
+        """
         super().__init__(*args, **kwargs)
         if not adults:
             self.fields["of_age"].widget = forms.HiddenInput()
-
-        capacity_choices = [(code, name) for code, name in Capacity.choices if not capacities or code in capacities]
-        self.fields["capacity"].choices = capacity_choices  # type: ignore[attr-defined]
-        first_code, _first_name = capacity_choices[0]
-        self.fields["capacity"].initial = first_code
-        if len(capacity_choices) == 1:
-            self.fields["capacity"].widget = forms.HiddenInput()
-
-        if last:
-            label = ngettext("沿用上次名单（%(count)s 人）", "沿用上次名单（%(count)s 人）", last)
-            self.fields["last"].label = label % {"count": last}
-        else:
-            del self.fields["last"]
+        self.fields["group"].queryset = groups  # type: ignore[attr-defined]
+        self._set_up_capacity_field(capacities)
+        self._set_up_previous_roll_field(previous_count=last)
 
         self.candidates = {str(person.uuid): person for person in candidates}
-        self.fields["group"].queryset = groups  # type: ignore[attr-defined]
         if self.candidates:
             self.fields["people"].choices = [  # type: ignore[attr-defined]
                 (person_uuid, f"{person.name} {person.place.title}") for person_uuid, person in self.candidates.items()
             ]
         else:
             del self.fields["people"]
+
+    def _set_up_capacity_field(self, capacities: Collection[str]) -> None:
+        choices = [(code, name) for code, name in Capacity.choices if not capacities or code in capacities]
+        self.fields["capacity"].choices = choices  # type: ignore[attr-defined]
+        first_code, _first_name = choices[0]
+        self.fields["capacity"].initial = first_code
+        if len(choices) == 1:
+            self.fields["capacity"].widget = forms.HiddenInput()
+
+    def _set_up_previous_roll_field(self, previous_count: int) -> None:
+        if previous_count:
+            label = ngettext("沿用上次名单（%(count)s 人）", "沿用上次名单（%(count)s 人）", previous_count)
+            self.fields["last"].label = label % {"count": previous_count}
+        else:
+            del self.fields["last"]
 
 
 class PublishNameForm(forms.Form):

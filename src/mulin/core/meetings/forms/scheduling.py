@@ -63,12 +63,12 @@ class ProcedureChoiceField(forms.ChoiceField):
 
 def get_procedure_choice(meeting: Meeting) -> str:
     """Return the `ProcedureChoiceField` value that corresponds to a meeting."""
-    procedure_code, _at, _day = meeting.procedure.partition("@")
+    procedure_code, _at, _day = meeting.procedure.partition("@")  # such as council@2000-01-01
     return procedure_code or NO_PROCEDURE_PREFIX + meeting.kind
 
 
 class ProcedureChoiceForm(TokenForm):
-    """Base form for choosing a meeting's rules; its cleaned data has `procedure` and `kind`."""
+    """Base form for choosing a meeting's rules in its field `way`; its cleaned data has `procedure` and `kind`."""
 
     def __init__(self, *args: Any, procedures: Iterable[Procedure], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -148,6 +148,7 @@ class CallMeetingForm(ProcedureChoiceForm):
 
         chosen_code = self["way"].value()
         self.chosen = next((procedure for procedure in procedures if procedure.code == chosen_code), NO_PROCEDURE)
+        # Each of these fields is asked only if the chosen procedure has the rule beside it.
         rules_by_field = {"part": "of_part", "area": "by_area", "women": "women_share", "urgent": "short_notice"}
         for name, rule_name in rules_by_field.items():
             if not getattr(self.chosen, rule_name):

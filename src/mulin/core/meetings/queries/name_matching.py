@@ -93,6 +93,7 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
     doubts = []
     for pasted_line in text.splitlines():
         without_phone, phone = split_name_and_phone(pasted_line)
+        # A line that is marked as unregistered is read without its telephone.
         line = extract_name_and_door(without_phone if UNREGISTERED in without_phone else pasted_line)
         is_heading = "姓名" in line.split()
         if not line or is_heading:
@@ -112,9 +113,10 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
 
 def list_meeting_sign_ins_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
     """Return the meeting sign-ins of the people behind the given logins, matched as residents or else by name."""
-    matches_login = Q(pk__in=[])
+    matches_login = Q(pk__in=[])  # matches nothing
+    is_matched_by_name = Q(person=None) | Q(office__isnull=False)  # no resident record, or signed in by office
     for login in Login.objects.filter(uuid__in=parse_ref_uuids(refs, "login:")).select_related("person", "resident"):
-        matches_login |= Q(name=login.display_name) & (Q(person=None) | Q(office__isnull=False))
+        matches_login |= Q(name=login.display_name) & is_matched_by_name
         if login.owner:
             matches_login |= Q(person=login.owner)
 

@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.meetings.rules.preconditions import get_agenda_item, get_signed_in_attendee, require_meeting_not_over
 from mulin.core.meetings.rules.procedure import PURPOSES
-from mulin.core.meetings.rules.state import AgendaItemState, MeetingEntry, MeetingPhase, MeetingState
+from mulin.core.meetings.rules.state import AgendaItemState, MeetingEntry, MeetingPhase, MeetingState, Seat
 from mulin.core.refusals import require
 
 
@@ -34,6 +34,7 @@ def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> Mee
     other_numbers = (other_item.about for order, other_item in state.items.items() if order != payload["order"])
     require(not about or about not in other_numbers, _("该事项已列入议题。"))
 
+    # The version on the posted notice, if the item stood there: `as_posted` holds it after a first correction.
     was_posted = state.notices and not item.unannounced
     posted_version = item.as_posted
     if was_posted and not posted_version:
@@ -54,10 +55,22 @@ def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> Mee
 def apply_agenda_item_removed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Remove an agenda item; the others keep their order numbers, by which entries and files refer to them."""
     order = entry.payload["order"]
-    _get_undecided_agenda_item(state, order)
+    _get_undecided_agenda_item(state, order)  # refuses a decided item, or a meeting that is over
     require(len(state.items) > 1 or not state.notices, _("不能删除唯一的议题。请先新增议题，或取消会议。"))
     items = {other_order: item for other_order, item in state.items.items() if other_order != order}
     return replace(state, items=items, struck_items=state.struck_items + 1)
+
+
+def _pass_on_household_vote(seats: dict[str, Seat], removed_uuid: str) -> None:
+    """Let the next of a household carry its one vote; `with_seat` names the seat whose vote a seat shares."""
+    household_uuids = [uuid for uuid, seat in seats.items() if seat.with_seat == removed_uuid]
+    if not household_uuids:
+        return
+
+    voter_uuid, *companion_uuids = household_uuids
+    seats[voter_uuid] = replace(seats[voter_uuid], with_seat="")
+    for companion_uuid in companion_uuids:
+        seats[companion_uuid] = replace(seats[companion_uuid], with_seat=voter_uuid)
 
 
 def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
@@ -78,12 +91,7 @@ def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingSt
     )
 
     seats = {other_uuid: other_seat for other_uuid, other_seat in state.seats.items() if other_uuid != seat_uuid}
-    household_uuids = [other_uuid for other_uuid, other_seat in seats.items() if other_seat.with_seat == seat_uuid]
-    if household_uuids:  # the next of the household now carries its one vote
-        voter_uuid, *companion_uuids = household_uuids
-        seats[voter_uuid] = replace(seats[voter_uuid], with_seat="")
-        for companion_uuid in companion_uuids:
-            seats[companion_uuid] = replace(seats[companion_uuid], with_seat=voter_uuid)
+    _pass_on_household_vote(seats, removed_uuid=seat_uuid)
 
     struck_seat = (state.sitting, state.seat_numbers[seat_uuid])
     return replace(state, seats=seats, struck_seats=state.struck_seats | {struck_seat})

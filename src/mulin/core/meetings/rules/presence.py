@@ -81,7 +81,7 @@ def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) ->
         return True
 
     # An office holder who is on the roll is judged by the roll's capacity; early entries have no edition.
-    is_on_roll = seat.listed in meeting.roll
+    is_on_roll = seat.listed in meeting.roll  # `listed` is the key of the seat's line on the roll
     if procedure.edition and seat.office and is_on_roll:
         return meeting.roll[seat.listed].capacity in voting_capacities
     return seat.capacity in voting_capacities and (is_on_roll or not meeting.roll)

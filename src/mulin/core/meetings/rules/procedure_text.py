@@ -283,6 +283,26 @@ def _find_rule_value_start_date(procedure: Procedure, name: str, earlier: Sequen
     return None if oldest_with_value.starts_on == SINCE else oldest_with_value.starts_on
 
 
+def _build_uncited_figure(
+    procedure: Procedure, name: str, title: str, words: str, earlier: Sequence[Procedure]
+) -> ProcedureFigure:
+    """Return a rule for display whose own source cites no law: it is local, unverified, or named in words."""
+    source = procedure.source(name)
+    is_checked = not source.startswith(UNVERIFIED)
+    has_named_source = is_checked and source != LOCAL
+    source_label = _(source) if has_named_source else ""
+
+    # A stricter local figure is still bound by the law that the shipped figure cites.
+    shipped_procedure = SHIPPED.get(procedure.code, procedure)
+    law = parse_citation(shipped_procedure.source(name))
+    binds = bool(source_label and procedure.edition and law and law.binds)
+    if binds:
+        source_label = f"{source_label} · {law}"
+
+    since = _find_rule_value_start_date(procedure, name, earlier)
+    return ProcedureFigure(name, title, words, source_label, checked=is_checked, binds=binds, since=since)
+
+
 def list_procedure_rules_for_display(
     procedure: Procedure, earlier: Sequence[Procedure] = ()
 ) -> Iterator[ProcedureFigure]:
@@ -292,27 +312,13 @@ def list_procedure_rules_for_display(
         if not words:
             continue
 
-        source = procedure.source(name)
-        citation = parse_citation(source)
+        citation = parse_citation(procedure.source(name))
         if citation:
             yield ProcedureFigure(
                 name, str(title), words, str(citation), checked=True, binds=citation.binds, since=citation.law.since
             )
-            continue
-
-        is_checked = not source.startswith(UNVERIFIED)
-        has_named_source = is_checked and source != LOCAL
-        source_label = _(source) if has_named_source else ""
-
-        # A stricter local figure is still bound by the law that the shipped figure cites.
-        shipped_procedure = SHIPPED.get(procedure.code, procedure)
-        law = parse_citation(shipped_procedure.source(name))
-        binds = bool(source_label and procedure.edition and law and law.binds)
-        if binds:
-            source_label = f"{source_label} · {law}"
-
-        since = _find_rule_value_start_date(procedure, name, earlier)
-        yield ProcedureFigure(name, str(title), words, source_label, is_checked, binds, since)
+        else:
+            yield _build_uncited_figure(procedure, name, str(title), words, earlier)
 
 
 def summarize_procedure(procedure: Procedure) -> str:
