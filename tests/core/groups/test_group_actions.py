@@ -53,6 +53,7 @@ def test_the_nearest_units_come_first(town):
     house = make_place(compound_a, PlaceKind.BUILDING, "8", "8幢")
     own_property = make_group(compound_a, "A:p", GroupKind.PROPERTY, "甲物业")
     other_property = make_group(compound_b, "B:p", GroupKind.PROPERTY, "乙物业")
+    # The community's committee, its property managers and its other units come before the sub-district's.
     expected = [town.committee, town.property, own_property, water_works, town.bureau, town.office]
 
     assert queries.list_units_for_place(house.path) == expected
@@ -77,11 +78,14 @@ def test_committee_and_office_lookups_refuse_when_there_is_none(town):
 @pytest.mark.parametrize(
     "wrong",
     [{"name": ""}, {"name": "长" * 500}, {"kind": "gang"}, {"key": ""}, {"key": "k" * 61}, {"key": "GH:property"}],
+    ids=["no_name", "long_name", "unknown_kind", "no_key", "long_key", "key_taken"],
 )
 def test_invalid_group_is_refused(town, wrong):
     valid_fields = {"key": "x", "kind": GroupKind.TEAM, "name": "队", "place": town.gh}
     with pytest.raises(Refusal):
         create_group(**{**valid_fields, **wrong}, by=SYSTEM, now=NOW)
+
+    # A worker may not create even a valid group.
     with pytest.raises(Http404):
         create_group(**valid_fields, by=town.worker, now=NOW)
 
@@ -103,6 +107,7 @@ def test_joining_and_leaving_check_dates_and_permissions(town, wang):
     assert queries.list_group_memberships(town.committee, TODAY, viewer=town.worker).get() == membership
     assert not queries.list_group_memberships(town.committee, TODAY, viewer=ANONYMOUS).exists()
 
+    # She cannot leave before she joined, or leave twice.
     with pytest.raises(Refusal):
         end_group_membership(group=town.committee, person=wang, on=date(2025, 1, 1), by=town.secretary, now=NOW)
 
@@ -110,6 +115,7 @@ def test_joining_and_leaving_check_dates_and_permissions(town, wang):
     with pytest.raises(Refusal):
         end_group_membership(group=town.committee, person=wang, by=town.secretary, now=NOW)
 
+    # She cannot join in the far future, or be added by a worker.
     with pytest.raises(Refusal):
         add_group_member(group=town.committee, person=wang, on=date(2999, 1, 1), by=town.secretary, now=NOW)
 
@@ -129,11 +135,17 @@ def test_one_person_may_hold_two_offices(town, wang):
 @pytest.mark.parametrize(
     "wrong",
     [
-        {"title": ""}, {"title": "长" * 41}, {"holder_name": ""}, {"holder_name": "长" * 500},
-        {"starts_on": date(1899, 12, 31)}, {"starts_on": date(2999, 1, 1)}, {"ends_on": TODAY},
-        {"ends_on": date(2999, 1, 1)}, {"ends_on": date(2020, 1, 1)},
+        pytest.param({"title": ""}, id="no_title"),
+        pytest.param({"title": "长" * 41}, id="long_title"),
+        pytest.param({"holder_name": ""}, id="no_holder"),
+        pytest.param({"holder_name": "长" * 500}, id="long_holder_name"),
+        pytest.param({"starts_on": date(1899, 12, 31)}, id="starts_too_long_ago"),
+        pytest.param({"starts_on": date(2999, 1, 1)}, id="starts_too_far_ahead"),
+        pytest.param({"ends_on": TODAY}, id="ends_on_its_first_day"),
+        pytest.param({"ends_on": date(2999, 1, 1)}, id="ends_too_far_ahead"),
+        pytest.param({"ends_on": date(2020, 1, 1)}, id="ends_before_it_starts"),
     ],
-)  # fmt: skip
+)
 def test_invalid_office_is_refused(town, wrong):
     valid_fields = {"group": town.committee, "title": "主任", "holder_name": "某人", "starts_on": TODAY}
     with pytest.raises(Refusal):
@@ -146,22 +158,20 @@ def test_an_office_ends_after_it_starts(town):
 
     end_office_term(office=town.head, by=town.secretary, now=NOW)
 
+    # The term ends today, 24 November, and still includes that day.
     assert queries.list_office_holders(town.committee, TODAY).count() == 1
     assert not queries.list_office_holders(town.committee, date(2026, 11, 25)).exists()
 
     with pytest.raises(Refusal):
         end_office_term(office=town.head, by=town.secretary, now=NOW)
 
-    # The database refuses it too.
-    for model, extra_fields in ((Office, {"title": "x", "holder_name": "x"}), (Membership, {})):
-        with pytest.raises(IntegrityError), transaction.atomic():
-            model.objects.create(
-                group=town.committee,
-                person=add_person(name="某人", place=town.gh, by=SYSTEM, now=NOW),
-                starts_on=TODAY,
-                ends_on=date(2026, 1, 1),
-                **extra_fields,
-            )
+    # The database also refuses an office, or a membership, that ends before it starts.
+    person = add_person(name="某人", place=town.gh, by=SYSTEM, now=NOW)
+    backwards_term = {"group": town.committee, "person": person, "starts_on": TODAY, "ends_on": date(2026, 1, 1)}
+    with pytest.raises(IntegrityError), transaction.atomic():
+        Office.objects.create(title="x", holder_name="x", **backwards_term)
+    with pytest.raises(IntegrityError), transaction.atomic():
+        Membership.objects.create(**backwards_term)
 
 
 def test_dissolving_a_group_ends_its_memberships_and_offices(town, wang):
@@ -170,17 +180,14 @@ def test_dissolving_a_group_ends_its_memberships_and_offices(town, wang):
 
     assert Membership.objects.get().ends_on == Office.objects.get().ends_on == TODAY
 
-    for refused_action in (
-        lambda: dissolve_group(group=town.committee, by=SYSTEM, now=NOW),
-        lambda: add_group_member(group=town.committee, person=wang, by=SYSTEM, now=NOW),
-        lambda: appoint_to_office(
-            group=Group.objects.get(pk=town.committee.pk),
-            title="x",
-            holder_name="y",
-            starts_on=date(2027, 1, 1),
-            by=SYSTEM,
-            now=NOW,
-        ),
-    ):
-        with pytest.raises(Refusal):
-            refused_action()
+    # A dissolved group cannot be dissolved again, and takes no members or officers.
+    with pytest.raises(Refusal):
+        dissolve_group(group=town.committee, by=SYSTEM, now=NOW)
+    with pytest.raises(Refusal):
+        add_group_member(group=town.committee, person=wang, by=SYSTEM, now=NOW)
+
+    dissolved_committee = Group.objects.get(pk=town.committee.pk)
+    with pytest.raises(Refusal):
+        appoint_to_office(
+            group=dissolved_committee, title="x", holder_name="y", starts_on=date(2027, 1, 1), by=SYSTEM, now=NOW
+        )

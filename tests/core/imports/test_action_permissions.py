@@ -50,6 +50,7 @@ LISTS = {  # by kind: who may bring it in, and a list of one row
 
 
 def build_import_arguments(s: Scene, kind: str, text: str) -> tuple[Any, ...]:
+    """Return the import type, the sheet and its column mapping; `{ahead}` in the text becomes a day 300 days on."""
     sheet = read_spreadsheet(text.format(ahead=s.today + timedelta(days=300)).encode())
     return IMPORT_TYPES[kind], sheet, guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
 
@@ -94,5 +95,5 @@ def test_undoing_a_list(s: Scene) -> None:
 
     first_import, second_import = Import.objects.order_by("pk")
     s.do(undoing.undo_whole_import, first_import, by=s.colleague)
-    s.party("importer", s.worker)
+    s.party("importer", s.worker)  # says who "importer" in the rule above is
     s.do(undoing.begin_import_undo, second_import, by=s.colleague)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 from django.utils import timezone, translation
 
@@ -31,10 +33,24 @@ def test_template_headings_are_read_back_without_their_hints(code: str, language
     assert len(sheet.lines) == 1
 
 
+def list_refused_words(kind: Any, field: Any, words: list[str]) -> list[str]:
+    """Fill a template with one row for each word in the field's column, and return the words refused there."""
+    offered_fields = [column for column in kind.fields if column.offered]
+    rows = [[word if column == field else "甲" for column in offered_fields] for word in words]
+    sheet = read_spreadsheet(build_csv([hints.build_template_headings(kind), *rows]))
+
+    importer = kind.make(by=SYSTEM, now=timezone.now())
+    plan = importer.check(sheet, guess_column_mapping(kind.fields, sheet.head))
+
+    word_by_line = dict(enumerate(words, start=2))  # line 1 is the heading
+    return [word_by_line[problem.line] for problem in plan.problems if problem.column == field.label]
+
+
 @pytest.mark.parametrize(("language", "colon", "separator"), [("zh-hans", "：", "；"), ("en", ": ", "; ")])
 def test_every_choice_named_in_a_hint_is_accepted(language: str, colon: str, separator: str) -> None:
     open_account_books(place=build_world().gh, kind="collective", name="甲", by=SYSTEM, now=timezone.now())
     with translation.override(language):
+        # A hint with a colon lists the column's choices after it.
         choice_columns = []
         for kind in IMPORT_TYPES.values():
             choice_columns += [(kind, field, hint) for field, hint in hints.list_column_hints(kind) if colon in hint]
@@ -43,17 +59,8 @@ def test_every_choice_named_in_a_hint_is_accepted(language: str, colon: str, sep
 
         for kind, field, hint in choice_columns:
             _lead_in, _colon, choices = hint.partition(colon)
-            words = [*choices.split(separator), "城堡"]  # one row for each choice, and one for a word that is none
-            offered_fields = [column for column in kind.fields if column.offered]
-            rows = [[word if column == field else "甲" for column in offered_fields] for word in words]
-            sheet = read_spreadsheet(build_csv([hints.build_template_headings(kind), *rows]))
-
-            importer = kind.make(by=SYSTEM, now=timezone.now())
-            plan = importer.check(sheet, guess_column_mapping(kind.fields, sheet.head))
-
-            word_by_line = dict(enumerate(words, start=2))  # line 1 is the heading
-            refused_words = [word_by_line[problem.line] for problem in plan.problems if problem.column == field.label]
-            assert refused_words == ["城堡"], hint
+            words = [*choices.split(separator), "城堡"]  # the last is no choice of any column
+            assert list_refused_words(kind, field, words) == ["城堡"], hint
 
 
 @pytest.mark.parametrize("code", ["people", "facilities"])

@@ -78,6 +78,7 @@ def test_signed_forms_become_assessments_with_her_consent(world: World) -> None:
     assert (plan.new, plan.problems) == (1, [])
 
     assessment = Assessment.objects.get(person=world.wang)
+    # The form's risk is level 3, and "every" counts days.
     assert (assessment.needs, assessment.risk, assessment.every, assessment.tips) == ("company", 3, 7, "dog")
     assert Consent.objects.get(person=world.wang, purpose="care").recorded_by == world.worker.ref
 
@@ -88,10 +89,10 @@ def test_signed_forms_become_assessments_with_her_consent(world: World) -> None:
 def test_errors_are_reported_by_line_and_nothing_is_stored(world: World) -> None:
     add_neighbour(world, "李志强", building="4")
     invalid_rows = (
-        "李志强,GH,党员,2,,,,2026-12-31\n"  # two of that name
-        "没有人,GH,党员,2,,,,2026-12-31\n"
-        "王桂芳,GH,党员,7,唱歌,,,去年\n"
-        "王桂芳,GH,党员,1,,,,2020-01-01\n"
+        "李志强,GH,党员,2,,,,2026-12-31\n"  # line 2: two of that name, so the door is needed
+        "没有人,GH,党员,2,,,,2026-12-31\n"  # 3: no such resident
+        "王桂芳,GH,党员,7,唱歌,,,去年\n"  # 4: too many homes, an unknown skill, no date
+        "王桂芳,GH,党员,1,,,,2020-01-01\n"  # 5: the training has lapsed
     )
     plan = import_text("helpers", ROLL_HEAD + invalid_rows, world.worker)
 
@@ -104,9 +105,11 @@ def test_errors_are_reported_by_line_and_nothing_is_stored(world: World) -> None
         (5, "培训管到哪天"),
     ]
 
+    # A form that she did not sign.
     plan = import_text("homes", FORMS.replace(",是", ",不"), world.worker)
     assert [problem.column for problem in plan.problems] == ["本人签了字"]
 
+    # A valid form, imported by a worker of another community.
     plan = import_text("homes", FORMS, world.stranger)
     assert [problem.column for problem in plan.problems] == ["社区或村"]
     assert not Helper.objects.exists()
@@ -114,6 +117,7 @@ def test_errors_are_reported_by_line_and_nothing_is_stored(world: World) -> None
 
 
 def test_a_choice_with_a_comma_is_found_among_others(world: World) -> None:
+    # Three choices, of which the second is 念信、办手续.
     plan = import_text("homes", FORMS.replace("有人说说话", "买菜买药、念信、办手续，打扫"), world.worker)
 
     assert plan.problems == []

@@ -1,4 +1,7 @@
-"""What each kind of list stores for a row that has ended, that it is stored once, and that it can be undone."""
+"""What each kind of list stores for a row that has ended, that it is stored once, and that it can be undone.
+
+An import asks what a value such as 迁出 means. The answers are keyed "state:<column>:<value>".
+"""
 
 from datetime import date
 from typing import NamedTuple
@@ -46,9 +49,9 @@ def world():
     assert list(checks.run_integrity_checks()) == []
 
 
-@pytest.mark.parametrize("known", [True, False])
-def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, known):
-    if known:
+@pytest.mark.parametrize("is_registered", [True, False], ids=["already_registered", "new"])
+def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, is_registered):
+    if is_registered:
         import_rows("people", "姓名,门牌\n孙二,3-202\n", community=world.gh)
     import_rows("people", "姓名,门牌\n孙二（迁出）,3-202\n", {"state:姓名:迁出": "ended"}, community=world.gh)
     person = Person.objects.get(name="孙二")
@@ -91,6 +94,7 @@ def test_helpers_and_assessments_end_only_when_unpaired(world):
     homes_head = "姓名,社区,需要帮什么,有多要紧,多久去一次,本人签了字,状态\n"
     import_rows("helpers", f"{helpers_head}李志强,GH,2099-12-31,正常\n")
     import_rows("homes", f"{homes_head}王桂芳,GH,有人说说话,1,每周一次,是,正常\n")
+    # Each list ends its one row, and names somebody who was never registered; that row counts as the same.
     ending_lists = [
         ("helpers", f"{helpers_head}李志强,GH,,退出\n没登记,GH,,退出\n", {"state:状态:退出": "ended"}),
         ("homes", f"{homes_head}王桂芳,GH,,,,,去世\n没登记,GH,,,,,去世\n", {"state:状态:去世": "ended"}),
@@ -115,9 +119,9 @@ def test_helpers_and_assessments_end_only_when_unpaired(world):
 
 
 def test_closed_facilities_are_ended(world):
-    text = "名称,哪一样,社区,纬度,经度,状态\n惠民菜场,买菜,GH,30.001,120.002,{}\n"
-    import_rows("facilities", text.format("营业"))
-    closed_list = text.format("停业\n便民药店,药店,GH,30.002,120.002,停业")
+    head = "名称,哪一样,社区,纬度,经度,状态\n"
+    import_rows("facilities", head + "惠民菜场,买菜,GH,30.001,120.002,营业\n")
+    closed_list = head + "惠民菜场,买菜,GH,30.001,120.002,停业\n便民药店,药店,GH,30.002,120.002,停业\n"
     answers = {"state:状态:停业": "ended"}
     still_open = Facility.objects.filter(ends_on=None).values_list("name", flat=True)
 
@@ -168,7 +172,7 @@ def test_workers_who_left_are_disabled_except_stewards(world):
     active_flags = Login.objects.filter(username__startswith="孙").order_by("pk").values_list("is_active", flat=True)
 
     *counts, problem = import_rows("logins", leavers_list, answers)
-    assert Counts(*counts) == Counts(changed=1, same=1)
+    assert Counts(*counts) == Counts(changed=1, same=1)  # 孙一 is disabled; 孙三 gets no login
     assert problem == "该账号不能通过导入停用，请在账号页面操作。"
     assert list(active_flags.all()) == [False, True]
 
@@ -192,7 +196,7 @@ def test_closed_and_confidential_tickets(world):
         ("waiting", "郦先生", "", True),
     ]
     assert [voice.thread.due is not None for voice in voices] == [False, False, True]
-    assert voices[0].heard_at.isoformat() == "2025-11-03T00:05:00+00:00"
+    assert voices[0].heard_at.isoformat() == "2025-11-03T00:05:00+00:00"  # 08:05 in China
     assert "已拆除" in [sealed.text for sealed in Sealed.objects.all()]
     assert not Notification.objects.exists()
 

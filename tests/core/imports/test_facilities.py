@@ -151,9 +151,14 @@ def test_the_page_asks_which_map_the_points_come_from(world: World) -> None:
 
 
 def test_every_error_is_reported_and_nothing_is_stored(world: World) -> None:
-    plan = import_facilities(
-        LIST + "饭馆,喝酒,GH,30,120,,,\n食堂,老年食堂,没有村,300,120,八点,,也许\n惠民菜场,买菜,GH,30,120,,,\n"
+    invalid_rows = (
+        "饭馆,喝酒,GH,30,120,,,\n"  # line 4: an unknown need
+        "食堂,老年食堂,没有村,300,120,八点,,也许\n"  # 5: four mistakes
+        "惠民菜场,买菜,GH,30,120,,,\n"  # 6: the name of line 2 again
     )
+
+    plan = import_facilities(LIST + invalid_rows)
+
     assert [(problem.line, problem.column) for problem in plan.problems] == [
         (4, "哪一样"), (5, "社区或村"), (5, "纬度"), (5, "开放时间"), (5, "轮椅进得去"), (6, "名称"),
     ]  # fmt: skip

@@ -40,13 +40,14 @@ def write_way(number: int, nodes: list[int], **tags: str) -> str:
 MAP = "".join(
     (
         '<?xml version="1.0" encoding="UTF-8"?>\n<osm version="0.6">',
+        # The points of the road (way 1) and of the estate's outline (way 2).
         write_node(1, 120.0, 30.0) + write_node(2, 120.005, 30.0),
         write_node(3, 120.002, 30.0) + write_node(4, 120.002, 30.001) + write_node(5, 120.0, 30.001),
         write_node(10, 120.001, amenity="pharmacy", name="桂花药店", opening_hours="Mo-Su 08:00-20:00", phone="问店主"),
         write_node(11, 120.003, highway="bus_stop", name="桂花路口"),
         write_node(12, 120.0031, highway="bus_stop", name="桂花路口"),
         write_node(13, 120.004, amenity="toilets", wheelchair="yes"),
-        write_node(14, 120.5, amenity="pharmacy", name="远处的药店"),
+        write_node(14, 120.5, amenity="pharmacy", name="远处的药店"),  # far from the road
         write_node(20, 120.0004, building="apartments", name="1幢"),
         write_node(21, 120.0008, building="apartments", name="2"),
         write_node(22, 120.004, building="apartments", name="桂花园三号楼"),
@@ -81,7 +82,8 @@ def list_ticks(client: Client, url: str) -> list[str]:
 
 def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    manual_facility = street_map.add_map_facility("pharmacy", "桂花药店", 0, hours="Mo-Fr 09:00-17:00")
+    # The pharmacy was typed in before, without a position: the map gives it one but keeps its hours.
+    manual_facility = street_map.add_map_facility("pharmacy", "桂花药店", east=0, hours="Mo-Fr 09:00-17:00")
     Facility.objects.update(lat_e7=None, lon_e7=None)
     osm_keys = list_ticks(worker, FACILITIES)
 
@@ -119,7 +121,7 @@ def test_a_building_is_placed_only_where_estate_and_number_leave_no_doubt(world:
     assert not Place.objects.exclude(lon_e7=None).exists()
 
     worker.post(BUILDINGS, {"ticked": osm_keys, "key": "b"})
-    # The map has two buildings numbered 4, and number 5 lies outside the estate.
+    # The map has two buildings numbered 4. Numbers 3 and 5 lie outside the estate, but 3 bears its name.
     assert sorted(Place.objects.exclude(lon_e7=None).values_list("path", "lon_e7")) == [
         ("BG/GH/GHY/1/", 1200004000),
         ("BG/GH/GHY/2/", 1200008000),
@@ -133,6 +135,6 @@ def test_a_street_made_by_the_map_command_starts_small(tmp_path) -> None:
 
     assert exit_code == 0
     switches = get_feature_switches()
-    assert switches.is_on("notices", "JD/")
+    assert switches.is_on("notices", "JD/")  # the command's default code for a new street
     assert switches.is_on("nearby", "JD/")
     assert not switches.is_on("care", "JD/")

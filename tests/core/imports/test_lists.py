@@ -142,18 +142,18 @@ def test_every_error_is_reported_and_nothing_is_stored(town):
     plan = import_text(
         "people",
         "姓名,社区,门牌,电话,出生年份\n"
-        "好的,GH,3-201,,\n"
-        ",GH,3-201,,\n"
-        f"{'长' * 500},GH,3-201,,\n"
-        "甲,没有的社区,3-201,,\n"
-        "乙,GH,99-1,,\n"
-        "丙,GH,随便,,\n"
-        "丁,GH,3-201,=cmd|x,\n"
-        "戊,GH,3-201,,1899\n"
-        "己,GH,3-201,,2999\n"
-        "庚,GH,3-201,,去年\n"
-        "辛,,3-201,,\n"
-        "好 的,GH,３幢２０１,,\n",
+        "好的,GH,3-201,,\n"  # line 2 is valid
+        ",GH,3-201,,\n"  # 3: no name
+        f"{'长' * 500},GH,3-201,,\n"  # 4
+        "甲,没有的社区,3-201,,\n"  # 5
+        "乙,GH,99-1,,\n"  # 6: no such building
+        "丙,GH,随便,,\n"  # 7
+        "丁,GH,3-201,=cmd|x,\n"  # 8
+        "戊,GH,3-201,,1899\n"  # 9
+        "己,GH,3-201,,2999\n"  # 10
+        "庚,GH,3-201,,去年\n"  # 11
+        "辛,,3-201,,\n"  # 12: no community
+        "好 的,GH,３幢２０１,,\n",  # 13: line 2 again, spelled differently
     )
 
     assert list_problem_cells(plan) == [
@@ -162,7 +162,7 @@ def test_every_error_is_reported_and_nothing_is_stored(town):
     ]  # fmt: skip
     assert all(problem.what for problem in plan.problems)
     assert not Person.objects.exists()
-    assert Place.objects.filter(kind=Kind.DOOR).count() == 1
+    assert Place.objects.filter(kind=Kind.DOOR).count() == 1  # the town's own
 
 
 @pytest.mark.parametrize(
@@ -301,17 +301,17 @@ def test_invalid_places_are_reported_by_line(town):
     plan = import_text(
         "places",
         "类别,代号,名称,上级,纬度,经度\n"
-        "城堡,AA,某处,,,\n"
-        "社区,g1,某社区,,,\n"
-        "社区,AB,,,,\n"
-        "楼栋,9,9幢,没有的,,\n"
-        "户,1,1号,GH,,\n"
-        "村,GH,同码村,,,\n"
-        "楼栋,9,9幢,GH,91,120\n"
-        "楼栋,9,9幢,GH,30,\n"
-        "楼栋,9,9幢,GH,,\n"
-        "楼栋,9,又9幢,GH,,\n"
-        "小区,3,三幢变小区,GH,,\n",
+        "城堡,AA,某处,,,\n"  # line 2: an unknown kind
+        "社区,g1,某社区,,,\n"  # 3: an invalid code
+        "社区,AB,,,,\n"  # 4: no name
+        "楼栋,9,9幢,没有的,,\n"  # 5: an unknown parent
+        "户,1,1号,GH,,\n"  # 6: a door directly under a community
+        "村,GH,同码村,,,\n"  # 7: GH is a community, not a village
+        "楼栋,9,9幢,GH,91,120\n"  # 8: beyond the pole
+        "楼栋,9,9幢,GH,30,\n"  # 9: no longitude
+        "楼栋,9,9幢,GH,,\n"  # 10 is valid
+        "楼栋,9,又9幢,GH,,\n"  # 11: the code of line 10 again
+        "小区,3,三幢变小区,GH,,\n",  # 12: 3 is a building, not an estate
     )
 
     assert list_problem_cells(plan) == [
@@ -331,7 +331,7 @@ UNITS = (
 
 def test_units_are_imported_once_and_can_be_corrected(town):
     plan = import_text("units", UNITS)
-    assert count_outcomes(plan) == Counts(new=2, changed=1)
+    assert count_outcomes(plan) == Counts(new=2, changed=1)  # 桂花物业 is there already
 
     plan = import_text("units", UNITS)
     assert count_outcomes(plan) == Counts(same=3)
@@ -349,21 +349,21 @@ def test_invalid_units_are_reported_by_line(town):
     plan = import_text(
         "units",
         "名称,类别,社区,代号,电话,承接事项\n"
-        "甲,帮派,GH,,,\n"
-        f"{'长' * 500},物业,GH,,,\n"
-        "乙,物业,没有的,,,\n"
-        "丙,物业,GH,,abc,\n"
-        "丁,物业,GH,,,也许\n"
-        "戊,科室,GH,GH:property,,\n"
-        "己,物业,GH,,,\n"
-        "己,物业,GH,,,\n"
-        "庚,物业,3,,,\n",
+        "甲,帮派,GH,,,\n"  # line 2: an unknown kind
+        f"{'长' * 500},物业,GH,,,\n"  # 3
+        "乙,物业,没有的,,,\n"  # 4
+        "丙,物业,GH,,abc,\n"  # 5
+        "丁,物业,GH,,,也许\n"  # 6: neither yes nor no
+        "戊,科室,GH,GH:property,,\n"  # 7: the key of a unit of another kind
+        "己,物业,GH,,,\n"  # 8 is valid
+        "己,物业,GH,,,\n"  # 9: line 8 again
+        "庚,物业,3,,,\n",  # 10: a building's code for the community
     )
 
     assert list_problem_cells(plan) == [
         (2, "类别"), (3, "名称"), (4, "在哪里"), (5, "电话"), (6, "承接事项"), (7, "代号"), (9, "名称"), (10, "在哪里"),
     ]  # fmt: skip
-    assert Group.objects.count() == 4
+    assert Group.objects.count() == 4  # the town's own
 
 
 def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
@@ -373,7 +373,7 @@ def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
     monkeypatch.setattr("mulin.core.imports.roll.people.bulk_register_people", raise_refusal)
     with pytest.raises(Refusal):
         import_text("people", PEOPLE)
-    assert Place.objects.filter(kind=Kind.DOOR).count() == 1
+    assert Place.objects.filter(kind=Kind.DOOR).count() == 1  # the town's own
 
 
 @pytest.mark.parametrize(
@@ -400,7 +400,7 @@ def test_place_index_resolves_addresses_like_the_database(town, text):
         make_place(compound, Kind.BUILDING, "8", "8幢")
 
     for address in ("4-1-101", "4-2-101", "甲苑8-1"):
-        town.at(address)
+        town.at(address)  # creates the door
 
     place_index = PlaceIndex()
     try:

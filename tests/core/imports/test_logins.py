@@ -110,6 +110,7 @@ def test_printed_passwords_work_until_the_import_is_undone(world):
 
     assert "no-store" in slips_page["Cache-Control"]
 
+    # On a slip the username is the first bold text, and the password the next one of the class "number".
     passwords = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', compact_markup(slips_page.text)))
     second_response = steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title})
     assert second_response.status_code == 302
@@ -128,6 +129,7 @@ def test_printed_passwords_work_until_the_import_is_undone(world):
     with pytest.raises(WrongPassword):
         sign_in_with_password("李明", passwords["李明"])
 
+    # 李明 can be imported anew.
     plan, _source = import_logins("李明,社工,GH,,\n")
     assert plan.new == 1
     worker_findings = [finding for finding in checks.run_integrity_checks() if "worker" in str(finding)]

@@ -62,7 +62,7 @@ def generate_message_rows(seed: int) -> tuple[list[list[str]], dict[int, str]]:
         elif kind == "rare signs":
             words += "𠮷𣑊🏮\u202e=cmd|' /C calc'!A0"
         elif kind == "twice" and rows:
-            number, *_rest = rows[-1]
+            number, *_rest = rows[-1]  # the number of the row before
 
         rows.append([number, f"U{index % 90}", subject, time, words])
         kind_by_index[index] = kind
