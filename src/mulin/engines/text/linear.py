@@ -85,15 +85,21 @@ class TextFeatures:
         if not len(self.held):
             return influence
 
+        # Shape (m, chosen): how much each distinct n-gram favours a class over the mean of all classes.
         class_advantage = self.weights[:, list(chosen)] - self.weights.mean(axis=1, keepdims=True)
-        per_occurrence = ((self.parts / self.counts)[:, None] * class_advantage).T
-        for columns in self.columns:
-            ngram_size = length - len(columns) + 1
+        part_per_occurrence = self.parts / self.counts
+        per_occurrence = (part_per_occurrence[:, None] * class_advantage).T  # (chosen, m)
+
+        for columns in self.columns:  # the n-grams of one size, in reading order
+            ngram_count = len(columns)
+            ngram_size = length - ngram_count + 1
+            is_known = columns >= 0
             # An unknown n-gram (-1) looks up the first feature, and np.where then discards what it found.
             feature_indices = np.searchsorted(self.held, columns.clip(min=self.held[0]))
-            per_character = np.where(columns >= 0, per_occurrence[:, feature_indices], 0) / ngram_size
+            per_character = np.where(is_known, per_occurrence[:, feature_indices], 0) / ngram_size
+            # The n-gram at position i covers the characters i to i + ngram_size - 1.
             for offset in range(ngram_size):
-                influence[:, offset : offset + len(columns)] += per_character
+                influence[:, offset : offset + ngram_count] += per_character
 
         return influence
 
@@ -129,7 +135,10 @@ class NgramClassifier:
         shares: Floats,
         settings: ClassifierSettings,
     ) -> NgramClassifier:
-        """Train a classifier on normalised texts, each with its class and its weight (1 is a full example)."""
+        """Train a classifier of `count` classes on normalised texts, each with its class and its share.
+
+        A share is the text's weight in training: 1 is a full example.
+        """
         min_texts = 2 if len(texts) >= _ENOUGH_FOR_RARE else 1
         vocabulary = Vocabulary.learn(texts, settings.sizes, min_texts)
         counts = vocabulary.build_count_matrix(texts)
@@ -203,23 +212,34 @@ def _round_to_float16(weights: npt.NDArray[np.floating[Any]]) -> Floats:
     return rounded
 
 
-def _compute_ngram_log_odds_spread(
-    counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], count: int
+def _count_texts_by_class_and_ngram(
+    counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], class_count: int
 ) -> npt.NDArray[np.float64]:
-    """Return the standard deviation over the classes of each n-gram's add-one smoothed log-odds."""
-    # Count, for each class and n-gram, the texts that hold it: the matrix stores one entry per text and n-gram.
+    """Return how many texts of each class hold each n-gram, shape (classes, n-grams)."""
+    # The sparse matrix stores one entry for each text and n-gram in it, text after text.
     ngram_count = counts.shape[1]
     entries_per_text = np.diff(counts.indptr)
     class_of_entry = np.repeat(classes, entries_per_text)
-    cells = np.bincount(class_of_entry * ngram_count + counts.indices, minlength=count * ngram_count)
-    in_class = cells.reshape(count, ngram_count).astype(np.float64)
+    cell_of_entry = class_of_entry * ngram_count + counts.indices  # its position in the flattened result
+    cells = np.bincount(cell_of_entry, minlength=class_count * ngram_count)
+    return cells.reshape(class_count, ngram_count).astype(np.float64)
 
-    in_other_classes = in_class.sum(axis=0) - in_class + 1
+
+def _compute_ngram_log_odds_spread(
+    counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], class_count: int
+) -> npt.NDArray[np.float64]:
+    """Return the standard deviation over the classes of each n-gram's add-one smoothed log-odds."""
+    in_class = _count_texts_by_class_and_ngram(counts, classes, class_count)
+    in_other_classes = in_class.sum(axis=0) - in_class
+
+    # Adding one keeps an n-gram that a class never uses from having the probability 0.
     in_class += 1
-    odds = np.log(in_class / in_class.sum(axis=1, keepdims=True))
-    odds -= np.log(in_other_classes / in_other_classes.sum(axis=1, keepdims=True))
-    spread: npt.NDArray[np.float64] = odds.std(axis=0)
-    return spread if count > 1 else np.ones(ngram_count)
+    in_other_classes += 1
+    log_odds = np.log(in_class / in_class.sum(axis=1, keepdims=True))
+    log_odds -= np.log(in_other_classes / in_other_classes.sum(axis=1, keepdims=True))
+    spread: npt.NDArray[np.float64] = log_odds.std(axis=0)
+    ngram_count = counts.shape[1]
+    return spread if class_count > 1 else np.ones(ngram_count)
 
 
 def _build_feature_vectors(counts: scipy.sparse.csr_matrix, scale: Floats, reach: float) -> scipy.sparse.csr_matrix:

@@ -49,13 +49,13 @@ def build_neighbour_graph(vectors: scipy.sparse.csr_matrix, most: int, least: fl
 def _drop_unused_matrix_columns(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
     """Return the matrix with only its used columns, the most frequent first."""
     _used, used_column_of_entry, frequency = np.unique(vectors.indices, return_inverse=True, return_counts=True)
-    rank = np.empty(len(frequency), np.int32)
-    # rank[i] is the place of used column i when the most frequent comes first.
-    rank[np.argsort(-frequency, kind="stable")] = np.arange(len(frequency))
+    most_frequent_first = np.argsort(-frequency, kind="stable")
+    new_column = np.empty(len(frequency), np.int32)  # of each used column
+    new_column[most_frequent_first] = np.arange(len(frequency))
     shape = (vectors.shape[0], len(frequency))
 
     # The data is copied because sorting the indices moves it.
-    narrow = scipy.sparse.csr_matrix((vectors.data.copy(), rank[used_column_of_entry], vectors.indptr), shape)
+    narrow = scipy.sparse.csr_matrix((vectors.data.copy(), new_column[used_column_of_entry], vectors.indptr), shape)
     narrow.sort_indices()
     return narrow
 
@@ -73,7 +73,8 @@ def _find_nearest_rows_by_cosine(
 
     for start in range(0, narrow.shape[0], _ROWS_PER_CHUNK):
         products = (narrow[start : start + _ROWS_PER_CHUNK] @ transposed).tocoo()
-        is_candidate = (products.data >= min_cosine) & (products.row + start != products.col)
+        is_other_row = products.row + start != products.col  # within a chunk, rows count from its start
+        is_candidate = (products.data >= min_cosine) & is_other_row
         row = products.row[is_candidate]
         column = products.col[is_candidate]
         value = products.data[is_candidate]

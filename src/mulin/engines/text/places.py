@@ -47,10 +47,11 @@ class Gazetteer:
                 places_by_name.setdefault(folded, {})[place] = None
 
         self._places = {name: tuple(places) for name, places in places_by_name.items()}
+
+        # The lengths of the names that begin with each character, the longest first.
         lengths: dict[str, set[int]] = {}
         for name in self._places:
             lengths.setdefault(name[0], set()).add(len(name))
-
         self._lengths = {
             first_character: sorted(name_lengths, reverse=True) for first_character, name_lengths in lengths.items()
         }
@@ -87,6 +88,7 @@ def places(text: str, gazetteer: Gazetteer) -> list[Span]:
         In reading order; positions in the text as it was written.
 
     """
+    # Folding may turn one character into several, so note where in the text each folded character came from.
     folded_characters: list[str] = []
     original_positions: list[int] = []
     for position, character in enumerate(text):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -45,6 +46,33 @@ class Quality:
     table: tuple[tuple[int, ...], ...]
 
 
+class _Cutoff(NamedTuple):
+    """The lead from which examples are filed by themselves, how many reach it, and the share of these that is right."""
+
+    margin: float
+    filed_count: int
+    filed_right: float
+
+
+def _find_precise_cutoff(lead: Floats, is_right: npt.NDArray[np.bool_]) -> _Cutoff:
+    """Take the examples by falling lead, and file as many as stay precise enough together."""
+    by_lead = np.argsort(-lead, kind="stable")
+    case_counts = np.arange(1, len(lead) + 1)
+    correct_counts = np.cumsum(is_right[by_lead], dtype=np.int64)
+    is_precise = _wilson_lower_bound(correct_counts, case_counts) >= _REQUIRED_PRECISION
+    precise_cutoffs = np.flatnonzero((case_counts >= _MIN_CASES_ABOVE_MARGIN) & is_precise)
+    if not len(precise_cutoffs):
+        return _Cutoff(margin=math.inf, filed_count=0, filed_right=0.0)
+
+    last_filed = int(precise_cutoffs[-1])
+    filed_count = last_filed + 1
+    return _Cutoff(
+        margin=float(lead[by_lead[last_filed]]),
+        filed_count=filed_count,
+        filed_right=float(correct_counts[last_filed] / filed_count),
+    )
+
+
 def measure_categoriser_quality(values: Floats, classes: npt.NDArray[np.int64]) -> Quality:
     """Measure a categoriser by comparing held-out decision values, shape (n, k), with the true classes."""
     class_count = values.shape[1]
@@ -56,31 +84,16 @@ def measure_categoriser_quality(values: Floats, classes: npt.NDArray[np.int64]) 
     # An example's lead is how far its best value lies above the second best.
     ascending = np.sort(values, axis=1)
     lead = ascending[:, -1] - ascending[:, -2] if class_count > 1 else np.zeros(len(values), np.float32)
-
-    # Take the examples by falling lead, and file as many as stay precise enough together.
-    by_lead = np.argsort(-lead, kind="stable")
-    case_counts = np.arange(1, len(lead) + 1)
-    correct_counts = np.cumsum(is_right[by_lead])
-    is_precise = _wilson_lower_bound(correct_counts, case_counts) >= _REQUIRED_PRECISION
-    precise_cutoffs = np.flatnonzero((case_counts >= _MIN_CASES_ABOVE_MARGIN) & is_precise)
-    if len(precise_cutoffs):
-        last_filed = int(precise_cutoffs[-1])
-        filed_count = last_filed + 1
-        margin = float(lead[by_lead[last_filed]])
-        filed_right = float(correct_counts[last_filed] / filed_count)
-    else:
-        filed_count = 0
-        margin = math.inf
-        filed_right = 0.0
+    cutoff = _find_precise_cutoff(lead, is_right)
 
     return Quality(
         examples=len(classes),
         macro_f1=compute_macro_f1(classes, predicted, class_count),
         accuracy=float(is_right.mean()),
         top3=float(is_in_top3.mean()),
-        margin=margin,
-        filed=filed_count / len(classes),
-        filed_right=filed_right,
+        margin=cutoff.margin,
+        filed=cutoff.filed_count / len(classes),
+        filed_right=cutoff.filed_right,
         table=tuple(tuple(row) for row in build_confusion_matrix(classes, predicted, class_count).tolist()),
     )
 
@@ -105,8 +118,11 @@ def compute_macro_f1(truth: npt.NDArray[np.int64], predicted: npt.NDArray[np.int
 
     """
     table = build_confusion_matrix(truth, predicted, count)
+    # A class's F1 is twice its right predictions over the times that it was predicted or true.
     occurrences = table.sum(axis=0) + table.sum(axis=1)
-    scores = 2 * np.diagonal(table)[occurrences > 0] / occurrences[occurrences > 0]
+    occurs = occurrences > 0
+    right_counts = np.diagonal(table)
+    scores = 2 * right_counts[occurs] / occurrences[occurs]
     return float(scores.mean()) if len(scores) else 0.0
 
 
@@ -114,4 +130,5 @@ def build_confusion_matrix(
     truth: npt.NDArray[np.int64], predicted: npt.NDArray[np.int64], count: int
 ) -> npt.NDArray[np.int64]:
     """Count how often each true class (row) was predicted as each class (column)."""
-    return np.bincount(truth * count + predicted, minlength=count * count).reshape(count, count)
+    cells = truth * count + predicted  # each example's position in the flattened table
+    return np.bincount(cells, minlength=count * count).reshape(count, count)

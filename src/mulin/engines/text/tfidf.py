@@ -88,39 +88,40 @@ def keep_top_weighted_ngrams(rows: Columns, columns: Columns, weights: Floats, c
 
     """
     # One sort orders by row, then heaviest first, then by column.
-    keys = np.sort(_pack_sort_keys(rows, columns, weights))
+    sorted_keys = np.sort(_pack_sort_keys(rows, columns, weights))
+    sorted_rows = (sorted_keys >> _ROW_SHIFT).astype(np.int64)
 
-    rows = (keys >> _ROW_SHIFT).astype(np.int64)
-    starts = np.searchsorted(rows, np.arange(count + 1))
-    rank_in_row = np.arange(len(rows)) - starts[rows]
-    is_kept = rank_in_row < NGRAMS_PER_MESSAGE
-    keys = keys[is_kept]
-    rows = rows[is_kept]
+    row_starts = np.searchsorted(sorted_rows, np.arange(count + 1))
+    rank_in_row = np.arange(len(sorted_rows)) - row_starts[sorted_rows]
+    is_top = rank_in_row < NGRAMS_PER_MESSAGE
+    top_rows = sorted_rows[is_top]
+    top_columns, top_weights = _unpack_columns_and_weights(sorted_keys[is_top])
 
-    columns, weights = _unpack_columns_and_weights(keys)
-    has_weight = weights > 0
-    rows = rows[has_weight]
-    columns = columns[has_weight]
-    weights = weights[has_weight]
+    has_weight = top_weights > 0
+    return _build_unit_rows(top_rows[has_weight], top_columns[has_weight], top_weights[has_weight], count)
 
-    length = np.sqrt(np.bincount(rows, weights=weights.astype(np.float64) ** 2, minlength=count))
-    length[length == 0] = 1
-    unit_weights = (weights / length[rows]).astype(np.float32)
-    starts = np.searchsorted(rows, np.arange(count + 1))
-    return scipy.sparse.csr_matrix((unit_weights, columns, starts), shape=(count, COLUMNS))
+
+def _build_unit_rows(rows: Columns, columns: Columns, weights: Floats, count: int) -> scipy.sparse.csr_matrix:
+    """Build a matrix of `count` rows from entries sorted by row, scaling each row to length one."""
+    squared_weights = weights.astype(np.float64) ** 2
+    row_lengths = np.sqrt(np.bincount(rows, weights=squared_weights, minlength=count))
+    row_lengths[row_lengths == 0] = 1
+    unit_weights = (weights / row_lengths[rows]).astype(np.float32)
+    row_starts = np.searchsorted(rows, np.arange(count + 1))
+    return scipy.sparse.csr_matrix((unit_weights, columns, row_starts), shape=(count, COLUMNS))
 
 
 def _pack_sort_keys(rows: Columns, columns: Columns, weights: Floats) -> npt.NDArray[np.uint64]:
     # The bits of a positive float sort as the float does. Without the sign and the last bit, 30 of them are left.
     weight_bits = weights.astype(np.float32).view(np.uint32).astype(np.uint64) >> np.uint64(1)
-    lightness = _WEIGHT_MASK - weight_bits
+    lightness = _WEIGHT_MASK - weight_bits  # so that the heaviest sorts first
     row_bits = rows.astype(np.uint64) << _ROW_SHIFT
-    keys: npt.NDArray[Any] = row_bits | lightness << _WEIGHT_SHIFT | columns.astype(np.uint64)
+    keys: npt.NDArray[Any] = row_bits | (lightness << _WEIGHT_SHIFT) | columns.astype(np.uint64)
     return keys
 
 
 def _unpack_columns_and_weights(keys: npt.NDArray[np.uint64]) -> tuple[Columns, Floats]:
-    lightness = keys >> _WEIGHT_SHIFT & _WEIGHT_MASK
+    lightness = (keys >> _WEIGHT_SHIFT) & _WEIGHT_MASK
     weight_bits = (_WEIGHT_MASK - lightness) << np.uint64(1)
     columns = (keys & np.uint64(COLUMNS - 1)).astype(np.int64)
     return columns, weight_bits.astype(np.uint32).view(np.float32)
@@ -128,6 +129,7 @@ def _unpack_columns_and_weights(keys: npt.NDArray[np.uint64]) -> tuple[Columns, 
 
 def build_message_vectors(titles: Sequence[str], details: Sequence[str]) -> scipy.sparse.csr_matrix:
     """Return many messages' TF-IDF vectors, with frequencies from the same messages; shape (messages, COLUMNS)."""
+    # First count in how many messages each n-gram stands, keeping each batch's n-grams in 32-bit numbers.
     frequency = np.zeros(COLUMNS, np.int64)
     batches = []
     for batch in _iter_batch_slices(len(titles)):
@@ -135,11 +137,12 @@ def build_message_vectors(titles: Sequence[str], details: Sequence[str]) -> scip
         np.add.at(frequency, columns, 1)
         batches.append((rows.astype(np.int32), columns.astype(np.int32), damped))
 
-    weight = compute_idf_weights(frequency, len(titles))
+    # Then weigh each batch by those frequencies.
+    idf = compute_idf_weights(frequency, len(titles))
     matrices = []
     for batch, (batch_rows, batch_columns, damped) in zip(_iter_batch_slices(len(titles)), batches, strict=True):
         count = min(batch.stop, len(titles)) - batch.start
-        weights = damped * weight[batch_columns]
+        weights = damped * idf[batch_columns]
         matrices.append(
             keep_top_weighted_ngrams(batch_rows.astype(np.int64), batch_columns.astype(np.int64), weights, count)
         )

@@ -6,6 +6,7 @@ import math
 import zlib
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -25,6 +26,25 @@ _EXAMPLES_AT_FULL_WORD_SHARE = 1000  # among so many examples, a keyword counts 
 _FOLDS = 3
 
 
+class _TrainingText(NamedTuple):
+    text: str
+    category: int
+    share: np.float32  # its weight in training; 1 is a full example
+
+
+def _list_training_texts(labelled_texts: Iterable[tuple[int, str]], share: np.float32) -> list[_TrainingText]:
+    return [_TrainingText(text, category, share) for category, text in labelled_texts if text]
+
+
+def _train_classifier(
+    training_texts: list[_TrainingText], category_count: int, settings: ClassifierSettings
+) -> NgramClassifier:
+    texts = [item.text for item in training_texts]
+    classes = np.array([item.category for item in training_texts], np.int64)
+    shares = np.array([item.share for item in training_texts], np.float32)
+    return NgramClassifier.train(texts, classes, category_count, shares, settings)
+
+
 @dataclass(frozen=True)
 class TrainingSet:
     """The training data: normalised texts with their categories, and each category's keywords."""
@@ -32,39 +52,31 @@ class TrainingSet:
     titles: list[str]
     details: list[str]
     classes: npt.NDArray[np.int64]
-    words: list[tuple[int, str]]
-    count: int
+    words: list[tuple[int, str]]  # (category, keyword)
+    count: int  # of categories
 
     def train_classifiers(self, use: npt.NDArray[np.bool_]) -> tuple[NgramClassifier, NgramClassifier]:
-        """Train the title and detail classifiers, each on both kinds of text, since these share their vocabulary."""
-        texts: list[str] = []
-        classes: list[int] = []
-        shares: list[np.float32] = []
+        """Train the title and detail classifiers, each on both kinds of text, since these share their vocabulary.
 
-        def add_training_texts(labelled_texts: Iterable[tuple[int, str]], share: np.float32) -> None:
-            for category, text in labelled_texts:
-                if text:
-                    texts.append(text)
-                    classes.append(category)
-                    shares.append(share)
-
+        `use` marks the examples to train on.
+        """
         example_indices = np.flatnonzero(use).tolist()
         titles = [(int(self.classes[i]), self.titles[i]) for i in example_indices]
         details = [(int(self.classes[i]), self.details[i]) for i in example_indices]
-        word_share = _EXAMPLES_AT_FULL_WORD_SHARE / max(len(example_indices), 1)
+        unlimited_word_share = _EXAMPLES_AT_FULL_WORD_SHARE / max(len(example_indices), 1)
+        word_share = np.float32(np.clip(unlimited_word_share, _MIN_WORD_SHARE, _MAX_WORD_SHARE))
+        whole_texts = [
+            *_list_training_texts(titles, share=np.float32(1)),
+            *_list_training_texts(details, share=np.float32(1)),
+            *_list_training_texts(self.words, share=word_share),
+        ]
+        detail_classifier = _train_classifier(whole_texts, self.count, DETAIL)
 
-        add_training_texts(titles, np.float32(1))
-        add_training_texts(details, np.float32(1))
-        add_training_texts(self.words, np.float32(np.clip(word_share, _MIN_WORD_SHARE, _MAX_WORD_SHARE)))
-        detail_classifier = NgramClassifier.train(
-            texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), DETAIL
-        )
-
-        add_training_texts(((category, text[:_PIECE_LENGTH]) for category, text in details), _PIECE_SHARE)
-        add_training_texts(((category, text[-_PIECE_LENGTH:]) for category, text in details), _PIECE_SHARE)
-        title_classifier = NgramClassifier.train(
-            texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), TITLE
-        )
+        # The title classifier also learns from the opening and the end of the details.
+        openings = [(category, text[:_PIECE_LENGTH]) for category, text in details]
+        endings = [(category, text[-_PIECE_LENGTH:]) for category, text in details]
+        pieces = _list_training_texts(openings + endings, share=_PIECE_SHARE)
+        title_classifier = _train_classifier(whole_texts + pieces, self.count, TITLE)
         return title_classifier, detail_classifier
 
     def cross_validate(self) -> dict[str, Quality]:

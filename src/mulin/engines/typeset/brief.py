@@ -46,13 +46,13 @@ class Section:
 
     def __post_init__(self) -> None:
         document.validate_text("小标题", self.title)
-        document.validate_text("说明", self.note, 400, needed=False)
+        document.validate_text("说明", self.note, most=400, needed=False)
         document.validate_choice("样子", self.way, tuple(CELLS_PER_ROW))
         if not 1 <= len(self.rows) <= MAX_ROWS:
             raise BadSheet("行", f"要有 1 到 {MAX_ROWS} 行")
 
         for row in self.rows:
-            document.validate_text_list("行", row, LONGEST)
+            document.validate_text_list("行", row, most=LONGEST)
             if len(row) != CELLS_PER_ROW[self.way]:
                 raise BadSheet("行", f"要有 {CELLS_PER_ROW[self.way]} 格，现在有 {len(row)} 格")
             if self.way == "bars":
@@ -134,16 +134,16 @@ class Brief:
     english: bool = False
 
     def __post_init__(self) -> None:
-        document.validate_text("类别", self.kind, 40)
+        document.validate_text("类别", self.kind, most=40)
         document.validate_alphanumeric_code("编号", self.number)
         document.validate_text("标题", self.title)
-        document.validate_text("情况", self.standing, 200)
+        document.validate_text("情况", self.standing, most=200)
         document.validate_text("请谁办", self.asked)
-        document.validate_text("办什么", self.ask, LONGEST)
+        document.validate_text("办什么", self.ask, most=LONGEST)
         document.validate_text("答复的标题", self.answered, needed=False)
-        document.validate_text("答复", self.answer, LONGEST, needed=False)
-        document.validate_text("扫码", self.scan, 60)
-        document.validate_text("核对", self.proof, 400, needed=False)
+        document.validate_text("答复", self.answer, most=LONGEST, needed=False)
+        document.validate_text("扫码", self.scan, most=60)
+        document.validate_text("核对", self.proof, most=400, needed=False)
         document.validate_text("社区", self.community)
         document.validate_phone(self.phone)
         document.validate_url_for_qr_code(self.link)

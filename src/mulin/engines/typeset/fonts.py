@@ -96,6 +96,7 @@ class FontBook:
         fallback_families = [name for name in FALLBACK_FAMILIES if name in self._faces]
         mono = self._find_installed_font_family(MONO)
         mono_families = [mono] if mono else []
+        # For each style, the families in the order in which they are asked for a glyph.
         self.chains: dict[str, list[str]] = {
             "serif": serif_first + fallback_families,
             "sans": sans_first + fallback_families,

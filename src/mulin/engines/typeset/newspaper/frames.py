@@ -1,4 +1,8 @@
-"""Converting solved pages to frames: the position of every headline, photo and block of lines."""
+"""Converting solved pages to frames: the position of every headline, photo and block of lines.
+
+A page is a stack of bands. A band holds columns of different widths side by side, and each column stacks pieces.
+A piece is a story or one part of a story, given as its index in `cells.items`.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +19,7 @@ FOLIO_ROWS: Final = 2  # rows of the others
 
 def find_empty_rows_at_page_bottom(page: SolvedPage, grid: Grid) -> Box | None:
     """Return the box of rows at the foot of a page that no story fills, or None."""
-    if page.strip <= GAP:
+    if page.strip <= GAP:  # `strip` is the number of empty rows at the foot
         return None
 
     empty_rows = page.strip - GAP
@@ -23,7 +27,7 @@ def find_empty_rows_at_page_bottom(page: SolvedPage, grid: Grid) -> Box | None:
 
 
 def position_stories_on_page(cells: CellLayouts, pages: PageSolver, number: int, page: SolvedPage) -> list[Frame]:
-    """Position a page's stories, mirroring every other row of stories so that wide ones do not line up."""
+    """Position the stories of page `number` (from 0), mirroring every other band so that wide ones do not line up."""
     frames = []
     row = MASTHEAD_ROWS if number == 0 else FOLIO_ROWS
     for band_index, band in enumerate(page.bands):
@@ -45,7 +49,7 @@ def position_stories_on_page(cells: CellLayouts, pages: PageSolver, number: int,
 def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> Frame:
     plan = cells.get_cell_plan(piece, box.columns, box.rows)
     headline = cells.get_headline(piece, box.columns)
-    top = box.row + headline.rows + plan.air
+    top = box.row + headline.rows + plan.air  # `air` is extra rows given to the headline
     first_photo_column = box.columns - plan.photo_columns
 
     text = []
@@ -62,7 +66,7 @@ def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> F
         table = cells.get_wrapped_table(piece, plan.photo_columns)
 
     filler = None
-    if plan.filler:
+    if plan.filler:  # the rows of filler text below the story
         filler_top = box.row + box.rows - GAP - plan.filler
         filler = Box(box.column, filler_top, box.columns, plan.filler)
 

@@ -1,4 +1,7 @@
-"""Local search over the assignment of stories to pages, with each page solved exactly."""
+"""Local search over the assignment of stories to pages, with each page solved exactly.
+
+A piece is a story or one part of a story, given as its index in `cells.items`. A story with `must` is required.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +28,7 @@ class PageAssignmentSearch:
     """A local search for the page of each story, keeping every move that lowers the issue's cost."""
 
     def __init__(self, cells: CellLayouts, pages: PageSolver, rows: Sequence[int], pinned: Mapping[int, int]) -> None:
+        """Start from a first assignment; `rows` has each page's height, `pinned` the pieces with a fixed page."""
         self.cells = cells
         self.pages = pages
         self._rows = rows
@@ -32,12 +36,18 @@ class PageAssignmentSearch:
         self._pieces_by_importance = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
         self._page_by_section = self._assign_pages_to_news_sections()
         self._assignment = [UNPLACED] * len(cells.items)  # the page of each piece
+        self._assign_initial_pages()
 
-        # Pinned pieces get their page first, then the required ones, then the rest.
-        placing_order = sorted(
-            self._pieces_by_importance, key=lambda piece: (piece not in pinned, not cells.items[piece].story.must)
-        )
-        free_lines = [page_rows * COLUMNS for page_rows in rows]
+    def _assign_initial_pages(self) -> None:
+        """Give pinned pieces their page first, then the required ones, then the rest, each by importance."""
+
+        def get_placing_sort_key(piece: int) -> tuple[bool, bool]:
+            is_movable = piece not in self._pinned
+            is_optional = not self.cells.items[piece].story.must
+            return is_movable, is_optional
+
+        placing_order = sorted(self._pieces_by_importance, key=get_placing_sort_key)
+        free_lines = [page_rows * COLUMNS for page_rows in self._rows]
         for piece in placing_order:
             page = self._choose_initial_page(piece, free_lines)
             self._assignment[piece] = page
@@ -51,11 +61,14 @@ class PageAssignmentSearch:
 
     def _assign_pages_to_news_sections(self) -> dict[str, int]:
         """Deal the sections out over the inner pages in turn; in an issue of one page all are on that page."""
-        sections = dict.fromkeys(
-            story_part.story.section for story_part in self.cells.items if story_part.story.section
-        )
+        stories = [story_part.story for story_part in self.cells.items]
+        sections = dict.fromkeys(story.section for story in stories if story.section)  # each once, in order
         inner_page_count = max(1, len(self._rows) - 1)
-        return {section: (1 + index % inner_page_count) % len(self._rows) for index, section in enumerate(sections)}
+        first_inner_page = 1
+        return {
+            section: (first_inner_page + index % inner_page_count) % len(self._rows)
+            for index, section in enumerate(sections)
+        }
 
     def estimate_story_area(self, piece: int) -> int:
         """Return the area, in lines of one column, that a story takes at its best size with headline and photo."""
@@ -70,6 +83,10 @@ class PageAssignmentSearch:
         return [(width, self.cells.get_costs_by_height(piece, width)) for width in range(1, COLUMNS + 1)]
 
     def _choose_initial_page(self, piece: int, free_lines: Sequence[int]) -> int:
+        """Return the page that suits a piece best among those it fits on, the emptiest of equals; or `UNPLACED`.
+
+        A required piece that fits nowhere goes on the emptiest page all the same.
+        """
         if piece in self._pinned:
             return self._pinned[piece]
 
@@ -115,7 +132,7 @@ class PageAssignmentSearch:
         return omission_cost + wrong_page_cost + layout_cost
 
     def run(self, chance: random.Random, budget: int) -> None:
-        """Try random moves and swaps of stories between pages until the step budget is used."""
+        """Try random moves and swaps of stories between pages until the solver's steps (`nodes`) reach the budget."""
         cost = self._compute_total_cost(self._assignment)
         movable_pieces = [piece for piece in range(len(self._assignment)) if piece not in self._pinned]
         while movable_pieces and self.pages.nodes < budget:
