@@ -55,7 +55,7 @@ class AnswerRefusal(Refusal):
 
 
 def clean_answer(question: RoundQuestion, fact: Fact | None, typed: str) -> str:
-    """Return an answer's whole value, or raise `Refusal`."""
+    """Return an answer's whole value, or raise `Refusal`; `fact` is the roll's field that the question asks for."""
     text = collapse_whitespace(typed)
     if fact is None:
         if question.fact and text in {UNCHANGED, NOTHING}:
@@ -98,12 +98,13 @@ class AnswerWriter:
         with catch_refusal() as caught:
             value = clean_answer(question, fact, answer_input.value)
             answer.value = value
-            if fact and value not in NO_VALUE:
-                self._update_roll(RollField(self.attempt.stop, question, fact, self.by, self.now), answer, answer_input)
+            if fact and value not in NO_VALUE:  # declined or unsure answers leave the roll alone
+                roll = RollField(self.attempt.stop, question, fact, self.by, self.now)
+                self._update_roll(roll, answer, answer_input)
 
-        if caught.refusal and self.strict:
-            raise AnswerRefusal(self.stop_uuid, question.key, caught.why)
         if caught.refusal:
+            if self.strict:
+                raise AnswerRefusal(self.stop_uuid, question.key, caught.why)
             answer.value = _clean_note(answer_input.value)
             answer.state = Answer.State.REFUSED
             answer.problem = _clean_note(caught.why)
@@ -113,7 +114,10 @@ class AnswerWriter:
         self._report(question, answer, answer_input.photo)
 
     def _update_roll(self, roll: RollField, answer: Answer, answer_input: AnswerInput) -> None:
-        """Apply a fact's answer if the roll still has what the page showed; otherwise keep both for a worker."""
+        """Apply a fact's answer if the roll still has what the page showed; otherwise keep both for a worker.
+
+        It masks `answer.value` and may set the answer's state; the caller saves it.
+        """
         require(self.by.can("people.edit", roll.stop.home.path), _("该居民的档案已转至其他社区。"))
         stored = roll.read()
         was_shown = is_shown_value(answer_input.shown, roll.fact.key, stored)
@@ -174,10 +178,13 @@ class AnswerWriter:
 
     def _check_photo(self, question: RoundQuestion, photo: bytes) -> bytes:
         """Return a usable photo. An unusable one is refused at the door, and left out of a late answer."""
+        if not photo:
+            return photo
+
         with catch_refusal() as caught:
-            if photo:
-                _cleaned, content_type, _width, _height = sanitize_upload(photo)  # it turns every photo into a JPEG
-                require(content_type == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
+            _cleaned, content_type, _width, _height = sanitize_upload(photo)  # it turns every photo into a JPEG
+            require(content_type == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
+        if not caught.refusal:
             return photo
 
         if self.strict:

@@ -95,22 +95,28 @@ def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bo
         if is_repeat or Attempt.objects.filter(visit=visit.uuid).exists():
             return []
 
+        stops_now = Stop.objects.filter(uuid__in=[stop.uuid for stop in stops.values()])
+        receipts_before = dict(stops_now.values_list("pk", "receipt_count"))
+
         remarks = []
-        receipts_before = dict(
-            Stop.objects.filter(uuid__in=[stop.uuid for stop in stops.values()]).values_list("pk", "receipt_count")
-        )
         for entry in visit.stops:
             if entry.stop_uuid in stops:
                 remarks += _record_attempt(stops[entry.stop_uuid], entry, visit, by, now, strict=strict)
             else:
                 remarks.append(_("相关任务或居民资料已删除，这部分回答未保存。"))
-        refresh_stops(receipts_before, now, [visit.uuid])
 
-        for pk, count in Stop.objects.filter(pk__in=receipts_before).values_list("pk", "receipt_count"):
-            is_repeated_receipt = count > 1 and count > receipts_before[pk]
-            if is_repeated_receipt:
-                remarks.append(_("这是第 %(n)s 次领取，已在表中标出。") % {"n": count})
+        refresh_stops(receipts_before.keys(), now, [visit.uuid])
+        remarks += _describe_repeated_receipts(receipts_before)
     return list(dict.fromkeys(remarks))
+
+
+def _describe_repeated_receipts(receipts_before: dict[int, int]) -> list[str]:
+    """Return a remark for each stop that has just received something again, given the earlier counts by stop id."""
+    remarks = []
+    for pk, count in Stop.objects.filter(pk__in=receipts_before).values_list("pk", "receipt_count"):
+        if count > 1 and count > receipts_before[pk]:
+            remarks.append(_("这是第 %(n)s 次领取，已在表中标出。") % {"n": count})
+    return remarks
 
 
 def _record_attempt(
@@ -122,7 +128,7 @@ def _record_attempt(
     )
 
     facts = get_asked_facts(stop.round.questions)
-    writer = AnswerWriter(attempt, entry.stop_uuid, facts, visit.time.known_at, by, now, strict)
+    writer = AnswerWriter(attempt, entry.stop_uuid, facts, known_at=visit.time.known_at, by=by, now=now, strict=strict)
     for question in stop.round.questions:
         if question.key in entry.answers:
             writer.store(question, entry.answers[question.key], visit.time.at)
@@ -150,15 +156,15 @@ def record_stop_outcomes(
             outcome=Stop.Outcome.REACHED
         )
 
+        chosen_channel = channel or Channel.VISIT
         attempts = []
         for stop in unfinished_stops.select_related("round"):
             is_pairing = stop.round.kind == Round.Kind.PAIRING
             allowed_outcomes = [Outcome.SKIPPED] if is_pairing else Outcome.values
             require(outcome in allowed_outcomes, _("请选择结果。"))
 
-            own_channel: str = channel or Channel.VISIT
-            if stop.round.kind == Round.Kind.CALL:
-                own_channel = Channel.CALL
+            is_call = stop.round.kind == Round.Kind.CALL
+            own_channel = Channel.CALL if is_call else chosen_channel
             attempts.append(
                 Attempt(stop=stop, visit=uuid4(), at=time.at, channel=own_channel, outcome=outcome, recorded_by=by.ref)
             )

@@ -33,6 +33,7 @@ def _lock_stop(stop: Stop, by: Viewer) -> Stop:
 
 
 def _find_roll_field(stop: Stop, key: str, by: Viewer, now: datetime) -> RollField | None:
+    """Return the roll's field that a stop's question asks for, or None if its answers stay with the round."""
     questions = [question for question in stop.round.questions if question.key == key]
     facts = get_asked_facts(questions)
     if not facts:
@@ -109,13 +110,17 @@ def set_answer(
     day: date | None = None,
     channel: str = Channel.VISIT,
 ) -> list[str]:
-    """Make a value the only answer to a question, or with "" take its answers back; `day` is that of the paper."""
+    """Make a value the only answer to a question, or with "" take its answers back; `day` is that of the paper.
+
+    A value that the roll had before the latest answer takes only that answer back.
+    """
     time = VisitTime.from_day(day, now)
     with transaction.atomic():
         stop = _lock_stop(stop, by)
         progress = load_progress([stop])[stop.pk]
         earlier_answers = [answer for answer in progress.answers if answer.question == question.key]
         roll = _find_roll_field(stop, question.key, by, now)
+        is_fact = roll is not None
         visits = {attempt.visit for attempt in progress.attempts}
 
         latest_answer = earlier_answers[-1] if earlier_answers else None
@@ -123,12 +128,12 @@ def set_answer(
             remarks = _withdraw_answers(stop, [latest_answer], by, now)
             Answer.objects.filter(pk=latest_answer.pk).delete()
         elif not value:
-            require(roll is None, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
+            require(not is_fact, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
             remarks = _withdraw_answers(stop, earlier_answers, by, now)
             Answer.objects.filter(pk__in=[answer.pk for answer in earlier_answers]).update(replaced=True)
         else:
             # A fact's earlier answers stay, so that each change to the roll can be taken back in turn.
-            replaced_ids = [answer.pk for answer in earlier_answers if roll is None or answer.state in UNRESOLVED]
+            replaced_ids = [answer.pk for answer in earlier_answers if not is_fact or answer.state in UNRESOLVED]
             Answer.objects.filter(pk__in=replaced_ids).update(replaced=True)
 
             attempt = _get_or_create_attempt(progress, day, channel, by, now)
@@ -139,10 +144,15 @@ def set_answer(
             remarks = writer.remarks
             visits.add(attempt.visit)
 
-        answered_attempts = Answer.objects.filter(attempt__stop=stop, replaced=False).values("attempt")
-        stop.attempts.filter(from_table=True).exclude(pk__in=answered_attempts).delete()
+        _delete_emptied_table_attempts(stop)
         refresh_stops([stop.pk], now, visits)
     return remarks
+
+
+def _delete_emptied_table_attempts(stop: Stop) -> None:
+    """Delete the attempts that were made only to hold answers typed into the table, and hold none any more."""
+    answered_attempts = Answer.objects.filter(attempt__stop=stop, replaced=False).values("attempt")
+    stop.attempts.filter(from_table=True).exclude(pk__in=answered_attempts).delete()
 
 
 def _accept_answer(roll: RollField, answer: Answer) -> None:

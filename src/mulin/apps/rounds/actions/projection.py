@@ -38,7 +38,7 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
 
 
 def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
-    """Write one contact for each person of a visit, however many rounds it served."""
+    """Write one contact for each person of a visit, however many rounds it served; the gravest finding counts."""
     attempts = Attempt.objects.filter(visit__in=visits).exclude(outcome=Attempt.Outcome.SKIPPED)
     stops = list(Stop.objects.filter(pk__in=attempts.values("stop")).select_related(*RELATED))
     progress = load_progress(stops)

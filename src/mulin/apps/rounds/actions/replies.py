@@ -40,6 +40,20 @@ def _match_stop(round_: Round, name: str, door: str) -> Stop | None:
     return stops[0] if len(stops) == 1 else None
 
 
+def _validate_answers(round_: Round, answers: Mapping[str, AnswerInput]) -> set[Consequence]:
+    """Raise `AnswerRefusal` for the first answer that cannot be taken; return the consequences of all answers."""
+    facts = get_asked_facts(round_.questions)
+    consequences: set[Consequence] = set()
+    for question in round_.questions:
+        if question.key in answers:
+            with catch_refusal() as caught:
+                value = clean_answer(question, facts.get(question.fact), answers[question.key].value)
+                consequences.update(question.list_consequences(value))
+            if caught.refusal:
+                raise AnswerRefusal(round_.uuid, question.key, caught.why)
+    return consequences
+
+
 def receive_reply(
     *,
     round_: Round,
@@ -54,15 +68,7 @@ def receive_reply(
     require(round_.takes_replies, _("本次登记已结束。"))
     require(answers, _("请至少回答一个问题。"))
 
-    facts = get_asked_facts(round_.questions)
-    needs_help = False
-    for question in round_.questions:
-        if question.key in answers:
-            with catch_refusal() as caught:
-                value = clean_answer(question, facts.get(question.fact), answers[question.key].value)
-                needs_help |= Consequence.HELP in question.list_consequences(value)
-            if caught.refusal:
-                raise AnswerRefusal(round_.uuid, question.key, caught.why)
+    consequences = _validate_answers(round_, answers)
 
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is not None:
@@ -73,6 +79,7 @@ def receive_reply(
         if own_stop:
             own_stop.replies.filter(by_card=True, name=name).delete()
 
+        # In the order of `AnswerInput`'s fields, from which `read_reply` builds it again.
         stored_answers = {
             question_key: [given.value, given.note, given.shown] for question_key, given in answers.items()
         }
@@ -82,7 +89,7 @@ def receive_reply(
             name=clean_typed_name(name),
             door=collapse_whitespace(door)[:LONGEST_DOOR],
             by_card=own_stop is not None,
-            needs_help=needs_help,
+            needs_help=Consequence.HELP in consequences,
             sealed=seal_value(stored_answers),
             received_at=now,
         )
@@ -108,7 +115,7 @@ def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
 
     visit = DoorVisit(
         uuid=reply.uuid,
-        time=VisitTime(reply.received_at, reply.received_at),
+        time=VisitTime(at=reply.received_at, known_at=reply.received_at),
         channel=Channel.MESSAGE,
         stops=[StopInput(reply.stop.uuid, answers=read_reply(reply))],
     )

@@ -207,21 +207,24 @@ class RoundColumns:
 
         note = ""
         if stop.noted_at:
-            _unit_name, _separator, worker_name = row.noted_by.rpartition(" · ")
+            _unit_name, _separator, worker_name = row.noted_by.rpartition(" · ")  # "<unit> · <name>"
             note = f"{format_short_date(to_local_date(stop.noted_at))} {worker_name}"
         return Cell(label, style=style, tags=tuple(tags), note=note)
 
     def _build_button_cell(self, outcome: str, row: StopRow) -> Cell:
         """Return a result's button; a finished row has only 撤回, in the first of these columns."""
-        is_first = outcome == next(iter(self.outcomes))
-        offers_withdrawal = is_first and row.progress.attempts and not row.progress.answers
-        if not row.is_open and not offers_withdrawal:
-            return Cell()
+        if row.is_open:
+            return self._build_post_cell(row, self.outcomes[outcome], outcome)
 
+        is_first_column = outcome == next(iter(self.outcomes))
+        if is_first_column and row.progress.attempts and not row.progress.answers:
+            return self._build_post_cell(row, _("撤回"), outcome="")
+        return Cell()
+
+    def _build_post_cell(self, row: StopRow, label: Text, outcome: str) -> Cell:
         query = self.request.GET.copy()
         query["stop"] = str(row.stop.uuid)
-        query["outcome"] = outcome if row.is_open else ""
-        label = self.outcomes[outcome] if row.is_open else _("撤回")
+        query["outcome"] = outcome
         return Cell(label, post=f"{self.request.path}?{query.urlencode()}")
 
     def _build_assessment_cell(self, row: StopRow) -> Cell:

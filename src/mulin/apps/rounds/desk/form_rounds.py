@@ -37,16 +37,17 @@ FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)
 
 
 def _offer_gap(number: int, gap: FormGap, people_count: int) -> OfferedQuestion:
-    options = tuple(dict.fromkeys(gap.options))
-    if gap.fact or not 1 < len(options) <= MOST_OPTIONS:
-        options = ()
+    """Offer a question for a form's gap; it has options only if it is no fact of the roll and they are few enough."""
+    distinct_options = tuple(dict.fromkeys(gap.options))
+    is_choice = not gap.fact and 1 < len(distinct_options) <= MOST_OPTIONS
+    options = distinct_options if is_choice else ()
+    kind = ONE if is_choice else TEXT
     label = gap.label[:LONGEST_LABEL]
-    kind = ONE if options else TEXT
     question = RoundQuestion(f"c{number}", kind, label, options, fact=gap.fact, column=gap.column)
 
     is_unknown_to_roll = not gap.fact and len(gap.people) == people_count
     remark = _("档案中无此项") if is_unknown_to_roll else _("缺 %(n)s 人") % {"n": len(gap.people)}
-    return OfferedQuestion(question, gap.proposed, remark, explain_refused_subject(question))
+    return OfferedQuestion(question, ticked=gap.proposed, remark=remark, refusal=explain_refused_subject(question))
 
 
 class FormRoundStart:

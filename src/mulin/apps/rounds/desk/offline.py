@@ -75,6 +75,7 @@ class _SectionTemplates:
 
 
 def _name_person_without_name(stop: Stop, door_stops: Sequence[Stop]) -> str:
+    """Tell the people at one door apart by their order of age, since the phone may keep no name; "" for only one."""
     people = list(dict.fromkeys(other.person_id for other in door_stops if other.person_id))
     if len(people) < 2 or not stop.person_id:
         return ""
@@ -109,7 +110,7 @@ def download_pack(request: Request) -> HttpResponse:
                 "stop": stop.uuid.hex,
                 "who": _name_person_without_name(stop, door_stops),
                 "template": templates.add(stop, sheet),
-                "shown": sheet.shown,
+                "shown": sheet.shown,  # digests of the roll's values, not the values
             }
             for stop, sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True)
         ]

@@ -18,10 +18,10 @@ from mulin.apps.rounds.queries.doors import group_stops_by_door
 from mulin.apps.rounds.queries.roll_values import load_roll_values
 from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress
 from mulin.apps.rounds.rules.progress import StopProgress
-from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, translate_wording
+from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, RoundQuestion, translate_wording
 from mulin.core.exports.disclosure import Disclosure, render_printout
 from mulin.core.people.fact_editing import PHONE, get_mark_code, list_fact_choices
-from mulin.core.people.facts import load_fact_values
+from mulin.core.people.facts import Fact, load_fact_values
 from mulin.core.places.naming import name_places
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request
@@ -50,6 +50,16 @@ class PrintedStop:
     questions: list[PrintedQuestion]
 
 
+def _describe_roll_value(sheet: AnswerSheet, question: RoundQuestion, fact: Fact, *, has_boxes: bool) -> str:
+    """Return what the roll says to a question, or "" if it says nothing or that must not be printed."""
+    # A mark is asked afresh: even 无变化 beside its name would reveal that the resident has it.
+    if get_mark_code(fact) and has_boxes:
+        return ""
+    if fact.key == "ethnicity":
+        return ""
+    return sheet.known.get(question.key, "")
+
+
 def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Iterator[PrintedQuestion]:
     if not progress.stop.round.questions:
         yield PrintedQuestion(label="", known="", boxes=[_("联系上了"), _("无需上门")], has_line=False)
@@ -65,11 +75,7 @@ def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Itera
             options = [str(label) for _text, label in list_fact_choices(fact)]
             if len(options) > MOST_BUTTONS:
                 options = []
-
-            # A mark is asked afresh: even 无变化 beside its name would reveal that the resident has it.
-            is_mark_with_boxes = bool(get_mark_code(fact) and options)
-            if question.key in sheet.known and not is_mark_with_boxes and fact.key != "ethnicity":
-                roll_text = sheet.known[question.key]
+            roll_text = _describe_roll_value(sheet, question, fact, has_boxes=bool(options))
 
         other_answers = [UNCHANGED, DECLINED] if roll_text else question.other_answers
         boxes = [translate_wording(word) for word in (*options, *other_answers)]
@@ -91,7 +97,8 @@ def render_sheet(request: Request, open_stops: QuerySet[Stop]) -> HttpResponse:
     lines: dict[object, PrintedStop] = {}
     for door_stops in group_stops_by_door(stops):
         for stop, sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True):
-            name = people[stop.pk][0].name if people[stop.pk] else ""
+            stop_people = people[stop.pk]
+            name = stop_people[0].name if stop_people else ""  # the eldest
             person_facts = phones.get(stop.person_id, {}) if stop.person_id else {}
             phone = str(person_facts.get(PHONE) or "")
             target = (stop.person_id, stop.place_id, stop.household_id)
