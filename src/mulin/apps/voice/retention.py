@@ -26,9 +26,10 @@ def _list_voices_ended_before(now: datetime, days: int) -> QuerySet[Voice]:
     """Return the voices that ended more than `days` ago, on their own or with their last matter."""
     cutoff = compute_retention_cutoff(now, days)
     links = VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None)
-    open_or_young = links.filter(~Q(matter__phase__in=[Phase.CLOSED, Phase.MERGED]) | Q(matter__closed_at__gte=cutoff))
+    has_open_matter = ~Q(matter__phase__in=[Phase.CLOSED, Phase.MERGED])
+    links_to_recent_matters = links.filter(has_open_matter | Q(matter__closed_at__gte=cutoff))
     ended_alone = Q(state__in=_ENDED, thread__changed_at__lt=cutoff)
-    ended_with_matter = Q(state=Voice.State.LINKED, thread__changed_at__lt=cutoff) & ~Exists(open_or_young)
+    ended_with_matter = Q(state=Voice.State.LINKED, thread__changed_at__lt=cutoff) & ~Exists(links_to_recent_matters)
     voices = Voice.objects.filter(ended_alone | ended_with_matter, words__shredded_at=None)
     return voices.select_related("thread", "words", "speaker").order_by("pk")
 

@@ -94,7 +94,7 @@ def iter_commitment_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object
 def iter_waiting_voice_rows(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per waiting voice; its number identifies it if the file is imported again."""
     yield "台账号", "时限", "什么时候说的", "社区", "在哪里", "说了什么", "来路"
-    for voice in rows.defer(None).iterator(chunk_size=500):
+    for voice in rows.defer(None).iterator(chunk_size=500):  # `defer(None)` loads the columns that the list left out
         community = get_community_title(voice.place_path)
         location = "" if voice.confidential else voice.where
         yield (

@@ -54,11 +54,16 @@ def get_minimum_sample_size(day: date) -> int:
     if minimums is None:
         minimums = list(RateRule.objects.order_by("starts_on").values_list("starts_on", "least"))
         cache.set(KEY, minimums, SECONDS)
-    return next((least for start, least in reversed(minimums) if start <= day), MIN_SAMPLE_SIZE)
+
+    for starts_on, minimum in reversed(minimums):
+        if starts_on <= day:
+            return minimum
+    return MIN_SAMPLE_SIZE
 
 
-def _filter_matter_rounds_for_rates(scope: RateScope, column: str) -> QuerySet[Round]:
-    rounds = Round.objects.filter(**{f"{column}__in": scope.months})
+def _filter_matter_rounds_for_rates(scope: RateScope, month_field: str) -> QuerySet[Round]:
+    """Return the rounds of a scope; with `scope.until`, annotated with their result (`stood`) and ratings then."""
+    rounds = Round.objects.filter(**{f"{month_field}__in": scope.months})
     if scope.until:
         rounds = rounds.exclude(result=RoundResult.MERGED, ended_at__lt=scope.until)
         rounds = rounds.annotate(
@@ -82,37 +87,32 @@ def _get_month_field_for_rate(kind: RateKind) -> str:
     return "due_month" if kind is RateKind.ANSWERED else "end_month"
 
 
-def build_rate_conditions(rate_kind: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
-    """Return a rate's query conditions for matter rounds: all counted, successful, the rest, and no response.
+def _build_answered_conditions(now: datetime, until: datetime | None) -> dict[str, Q]:
+    unanswered = Q(answered_at__isnull=True)
+    if until:
+        unanswered |= Q(answered_at__gte=until)
+    is_due = Q(answer_due__lte=until or now)
+    silent = unanswered & is_due
+    return {
+        "all": Q(answered_at__isnull=False) | is_due,
+        "good": Q(answered_at__lt=F("answer_due")),
+        "silent": silent,
+        "rest": Q(answered_at__gte=F("answer_due")) | silent,
+    }
 
-    With `until` they describe that past moment, and the rows must come from `_filter_matter_rounds_for_rates`.
-    """
-    result_field = "stood" if until else "result"
-    if rate_kind is RateKind.ANSWERED:
-        unanswered = Q(answered_at__isnull=True)
-        if until:
-            unanswered |= Q(answered_at__gte=until)
-        is_due = Q(answer_due__lte=until or now)
-        answered_or_due = Q(answered_at__isnull=False) | is_due
-        good = Q(answered_at__lt=F("answer_due"))
-        silent = unanswered & is_due
-        return {
-            "all": answered_or_due,
-            "good": good,
-            "silent": silent,
-            "rest": Q(answered_at__gte=F("answer_due")) | silent,
-        }
 
-    if rate_kind is RateKind.SOLVED:
-        judged = Q((f"{result_field}__in", [*map(str, JUDGED)]))
-        good = Q((result_field, str(RoundResult.SOLVED)))
-        return {
-            "all": judged,
-            "good": good,
-            "rest": judged & ~good,
-            "silent": Q((result_field, str(RoundResult.UNJUDGED))),
-        }
+def _build_solved_conditions(result_field: str) -> dict[str, Q]:
+    judged = Q((f"{result_field}__in", [str(result) for result in JUDGED]))
+    solved = Q((result_field, str(RoundResult.SOLVED)))
+    return {
+        "all": judged,
+        "good": solved,
+        "rest": judged & ~solved,
+        "silent": Q((result_field, str(RoundResult.UNJUDGED))),
+    }
 
+
+def _build_satisfied_conditions(result_field: str, until: datetime | None) -> dict[str, Q]:
     ended = ~Q((result_field, str(RoundResult.RUNNING)))
     # Whoever left the question out is neither satisfied nor dissatisfied.
     rated = F("rated_then") if until else F("judged") - F("unrated")
@@ -125,6 +125,20 @@ def build_rate_conditions(rate_kind: RateKind, now: datetime, until: datetime | 
         "rest": ended & has_ratings & ~is_majority_pleased,
         "silent": ended & ~has_ratings,
     }
+
+
+def build_rate_conditions(rate_kind: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
+    """Return a rate's query conditions for matter rounds: all counted, successful, the rest, and no response.
+
+    With `until` they describe that past moment, and the rows must come from `_filter_matter_rounds_for_rates`.
+    """
+    if rate_kind is RateKind.ANSWERED:
+        return _build_answered_conditions(now, until)
+
+    result_field = "stood" if until else "result"
+    if rate_kind is RateKind.SOLVED:
+        return _build_solved_conditions(result_field)
+    return _build_satisfied_conditions(result_field, until)
 
 
 def list_rounds_counted_in_rate(rate_kind: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
@@ -141,8 +155,9 @@ def _build_count_aggregates(kind: RateKind, now: datetime, until: datetime | Non
 
 
 def _build_rate_from_counts(counts: dict[str, Any], kind: RateKind, least: int) -> Rate:
+    """Build one rate from the counts of all three; `least` is the smallest sample that shows a percentage."""
     good, counted, silent = (int(counts.get(f"{kind}_{part}", 0)) for part in ("good", "all", "silent"))
-    return Rate(good, counted, silent, least)
+    return Rate(good=good, n=counted, silent=silent, least=least)
 
 
 def _build_aggregates_by_month_field(now: datetime, until: datetime | None) -> dict[str, dict[str, Count]]:
@@ -164,8 +179,8 @@ def _has_any_rounds(counts: dict[str, Any]) -> bool:
 def compute_performance_rates(narrow: RateScope, *, now: datetime, least: int) -> RateSet:
     """Compute the answered, solved and satisfied rates for one scope, in two queries."""
     totals: dict[str, int] = {}
-    for column, aggregates in _build_aggregates_by_month_field(now, narrow.until).items():
-        totals |= _filter_matter_rounds_for_rates(narrow, column).aggregate(**aggregates)
+    for month_field, aggregates in _build_aggregates_by_month_field(now, narrow.until).items():
+        totals |= _filter_matter_rounds_for_rates(narrow, month_field).aggregate(**aggregates)
     return _build_rate_set(totals, least)
 
 
@@ -175,10 +190,9 @@ def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, lea
     def build_count_query(narrow: RateScope, rate_kind: RateKind, tag: str) -> Any:
         # `Any`, because the type checker does not know the columns made here.
         rounds: Any = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(rate_kind))
-        counts = {
-            f"n_{part}": Count("pk", filter=build_rate_conditions(rate_kind, now, narrow.until)[part])
-            for part in COUNTED
-        }
+        conditions = build_rate_conditions(rate_kind, now, narrow.until)
+        counts = {f"n_{part}": Count("pk", filter=conditions[part]) for part in COUNTED}
+        # Grouping by a constant gives one row for all the rounds.
         return rounds.values(tag=Value(tag)).annotate(**counts).values_list("tag", "n_good", "n_all", "n_silent")
 
     # Each query's row carries a tag that says which scope and rate it counts.
@@ -188,7 +202,7 @@ def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, lea
     rows = queries[0].union(*queries[1:], all=True)
     rates_by_tag = {tag: Rate(good, total, silent, least) for tag, good, total, silent in rows}
 
-    empty_rate = Rate(0, 0, 0, least)
+    empty_rate = Rate(good=0, n=0, silent=0, least=least)
     rate_sets = []
     for index in range(len(narrows)):
         rates = [rates_by_tag.get(f"{index} {kind}", empty_rate) for kind in RateKind]
@@ -208,14 +222,15 @@ def compute_rates_of_matter_rounds(rounds: QuerySet[Round], *, now: datetime, le
 def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: int) -> dict[Any, RateSet]:
     """Compute the three rates per community path, unit key, category or month, in two queries."""
     totals: dict[Any, dict[str, Any]] = {}
-    for column, aggregates in _build_aggregates_by_month_field(now, narrow.until).items():
+    for month_field, aggregates in _build_aggregates_by_month_field(now, narrow.until).items():
         keys = {
             "community": select_community_path(),
             "unit": F("unit_id"),
             "category": F("matter__category"),
-            "month": F(column),
+            "month": F(month_field),
         }
-        for row in _filter_matter_rounds_for_rates(narrow, column).values(group=keys[by]).annotate(**aggregates):
+        rounds = _filter_matter_rounds_for_rates(narrow, month_field)
+        for row in rounds.values(group=keys[by]).annotate(**aggregates):
             totals.setdefault(row["group"], {}).update(row)
 
     return {group: _build_rate_set(counts, least) for group, counts in totals.items() if _has_any_rounds(counts)}

@@ -140,15 +140,17 @@ def _find_better_supplier(routed: Group, words: str, units: Sequence[Group], off
 
     One route serves all three, so it may name another utility's supplier. Only a gas company may work on gas.
     """
-    needed = utilities.find_utility_in_words(words)
-    supplied = utilities.find_utility_of_supplier(routed.name)
-    if not needed or needed == supplied:
+    needed_utility = utilities.find_utility_in_words(words)
+    routed_utility = utilities.find_utility_of_supplier(routed.name)
+    if not needed_utility or needed_utility == routed_utility:
         return None
 
-    supplier = next((unit for unit in units if utilities.find_utility_of_supplier(unit.name) == needed), None)
-    if supplied:
+    supplier = next((unit for unit in units if utilities.find_utility_of_supplier(unit.name) == needed_utility), None)
+    if routed_utility:  # the route names the supplier of another utility
         return supplier or office
-    return supplier if needed == utilities.GAS else None
+    if needed_utility == utilities.GAS:
+        return supplier
+    return None
 
 
 def _find_unit_of_last_resort(path: str) -> Group | None:
@@ -179,8 +181,11 @@ def suggest_responsible_units(
         unit = units_by_uuid[route.unit] if route else office
         suggestions[code] = UnitSuggestion(unit, _build_unit_suggestion_reason(route, code, office))
 
-    routed = suggestions.get(utilities.CATEGORY)
-    supplier = _find_better_supplier(routed.unit, words, units, office) if routed else None
+    utilities_suggestion = suggestions.get(utilities.CATEGORY)
+    if utilities_suggestion is None:
+        return suggestions
+
+    supplier = _find_better_supplier(utilities_suggestion.unit, words, units, office)
     if supplier:
         suggestions[utilities.CATEGORY] = UnitSuggestion(supplier, {"by": SUPPLIER, "unit": supplier.name})
     return suggestions

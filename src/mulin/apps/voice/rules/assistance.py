@@ -1,7 +1,7 @@
 """State transitions for the units that assist on a matter (协办).
 
 Assistance is no commitment: it neither answers for the responsible unit nor moves the deadline, and finishing it
-does not finish the matter.
+does not finish the matter. `state.owners` are the units whose staff may not evaluate it.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def apply_assistance_asked(state: MatterState, entry: EntryData) -> MatterState:
     require(earlier is None or earlier.done, _("该单位已在协办。"))
 
     assistance = AssistanceState(involved=unit in state.owners)
-    acceptance = state.acceptance
+    acceptance = state.acceptance  # undoing an acceptance restores its `owners`, so the unit goes there too
     if acceptance is not None:
         acceptance = replace(acceptance, owners=acceptance.owners | {unit})
     assistants = {**state.assistants, unit: assistance}

@@ -3,7 +3,8 @@
 A sign (`danger_words.SIGNS`) counts unless the words around it deny it, suppose it, make it a topic, or place it in
 the past. In doubt it counts: a worker lowers a false alarm in one press.
 
-A slice such as `before[-20:]` limits how many characters away from the sign a word may stand.
+A sign is the matched words, such as 煤气味 in 楼道里煤气味很重; `before` (楼道里) and `after` (很重) are the text
+around it in its sentence. A slice such as `before[-20:]` limits how far from the sign a word may stand.
 """
 
 from __future__ import annotations
@@ -48,7 +49,8 @@ def _get_last_clause(text: str) -> str:
 
 def _is_denied(clause_before: str, sign: str) -> bool:
     # The lookbehinds spare the questions 有没有 and 是不是, which deny nothing.
-    if _has(clause_before, "(?<!有)没有?(?:闻到|发现|看到).{0,4}$"):
+    is_not_noticed = _has(clause_before, "(?<!有)没有?(?:闻到|发现|看到).{0,4}$")  # 没闻到煤气味
+    if is_not_noticed:
         return True
     if _has(clause_before, f"(?<!有)(?<!是){words.DENIAL}$") or _has(sign, words.DENIAL_INSIDE):
         return True
@@ -58,6 +60,7 @@ def _is_denied(clause_before: str, sign: str) -> bool:
 def _is_supposed(kind: Danger, clause_before: str, after: str) -> bool:
     if _has(clause_before[-24:], words.SUPPOSITION, words.ENGLISH_SUPPOSITION):
         return True
+    # Fear of a fire is no fire, but fear that a wall falls reports a loose wall.
     if kind in {Danger.FIRE, Danger.ELECTRIC, Danger.MISSING} and _has(clause_before[-8:], words.FEAR):
         return True
     return _has(after, f"^{words.TOPIC_AFTER}")
@@ -73,8 +76,8 @@ def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
     clause_after, _comma, _later_clauses = after.partition(",")
     clause = clause_before + sign + clause_after
 
-    is_asked_how = _has(after, "^了?(?:[应]?该怎|怎么[报处急自逃])") or _has(clause_before, "教")
-    is_told_as_fact = "了" in sign + after[:1] and not is_asked_how
+    is_asked_how = _has(after, "^了?(?:[应]?该怎|怎么[报处急自逃])") or _has(clause_before, "教")  # 着火了怎么逃生
+    is_told_as_fact = "了" in sign + after[:1] and not is_asked_how  # 着火了
     has_happened = is_told_as_fact or _is_present(clause_before[-4:] + sign + after)
 
     # The lecture, film or claim is named in the sign's own clause.
@@ -101,7 +104,8 @@ def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
     following = (after + rest)[:CONTEXT]
     settled = _compile(words.SETTLED, words.ENGLISH_SETTLED).search(following)
     if settled:
-        is_only_wished_or_denied = _has(following[: settled.start()][-6:], "[请快望求能没未要]|什么时候|帮忙")
+        before_settled = following[: settled.start()]
+        is_only_wished_or_denied = _has(before_settled[-6:], "[请快望求能没未要]|什么时候|帮忙")
         if not is_only_wished_or_denied:
             is_back = _has(following[settled.end() :], "又|还是|还在|还有|仍|again|still")
             return not is_back
@@ -115,6 +119,7 @@ def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
         since_marker = before[past_markers[-1].end() :]
         goes_on = _is_present(since_marker + sign) or _has(after, "还在|还没|仍|越来越|至今|到现在|又")
         return not goes_on
+    # In English the word for the past often follows the sign.
     return _has(after, words.ENGLISH_PAST) and not _has(after, words.ENGLISH_PRESENT)
 
 

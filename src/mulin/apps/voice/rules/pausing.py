@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -26,8 +26,22 @@ PAUSE_REASONS = {
 }
 
 
+def _require_pause_within_limit(state: MatterState, until: date, days: int) -> None:
+    if state.pause_limit is None or state.paused_days + days <= state.pause_limit:
+        return
+
+    days_left = state.pause_limit - state.paused_days
+    require(days_left > 0, _("此类事项累计最多挂起 %(most)s 天，已达上限。") % {"most": state.pause_limit})
+    text = _("此类事项累计最多挂起 %(most)s 天，剩余 %(left)s 天，最晚可挂起至 %(day)s。")
+    latest_day = until - timedelta(days=days - days_left)
+    raise Refusal(text % {"most": state.pause_limit, "left": days_left, "day": latest_day})
+
+
 def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
-    """Pause a matter's clock until a date, within its response class's total pause allowance."""
+    """Pause a matter's clock until a date, within its response class's total pause allowance.
+
+    The payload's "due" is the new deadline, and its "days" are the commitments' new dates; old entries lack them.
+    """
     require(state.phase in ANSWERING and state.due, _("该事项当前未在计时。"))
     require(state.paused_until is None, _("该事项已挂起。"))
 
@@ -35,13 +49,8 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
     due = state.due
     require(end_of_day(until) > entry.at, _("挂起截止日期不能早于今天。"))
 
-    days = deadlines.count_pause_days(entry.at, until)
-    if state.pause_limit is not None and state.paused_days + days > state.pause_limit:
-        days_left = state.pause_limit - state.paused_days
-        require(days_left > 0, _("此类事项累计最多挂起 %(most)s 天，已达上限。") % {"most": state.pause_limit})
-        text = _("此类事项累计最多挂起 %(most)s 天，剩余 %(left)s 天，最晚可挂起至 %(day)s。")
-        latest_day = until - timedelta(days=days - days_left)
-        raise Refusal(text % {"most": state.pause_limit, "left": days_left, "day": latest_day})
+    pause_days = deadlines.count_pause_days(entry.at, until)
+    _require_pause_within_limit(state, until, pause_days)
 
     new_due: datetime | None
     if "due" in entry.payload:
@@ -58,10 +67,10 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
         shifted,
         paused_until=until,
         paused_at=entry.at,
-        paused_days=state.paused_days + days,
+        paused_days=state.paused_days + pause_days,
         unpaused_due=due,
         due=new_due,
-        told=0,
+        told=0,  # no level above has been told that the new deadline was missed
     )
 
 
@@ -80,32 +89,42 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
     return replace(state, promises=tuple(promises))
 
 
+def _compute_deadline_after_early_resume(
+    state: MatterState, entry: EntryData, paused_due: datetime, until: date
+) -> datetime:
+    if "due" not in entry.payload:
+        return deadlines.shorten_legacy_deadline(paused_due, at=entry.at, until=until)
+    if not entry.payload["due"]:
+        return paused_due
+
+    due = parse_entry_datetime(entry.payload["due"])
+    require(state.unpaused_due and state.unpaused_due <= due <= paused_due, _("时限计算有误。"))
+    return due
+
+
 def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
     """Resume a matter's paused clock, giving back the unused days of the pause."""
     require(state.paused_until, _("该事项未挂起。"))
 
-    until = state.paused_until or entry.at.date()
+    until = state.paused_until or entry.at.date()  # the fallback is only for the type checker
     due = state.due
     paused_days = state.paused_days
-    if due is not None and end_of_day(until) > entry.at:
-        if "due" not in entry.payload:
-            due = deadlines.shorten_legacy_deadline(due, at=entry.at, until=until)
-        elif entry.payload["due"]:
-            due = parse_entry_datetime(entry.payload["due"])
-            require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限计算有误。"))
+    is_early = end_of_day(until) > entry.at
+    if due is not None and is_early:
+        due = _compute_deadline_after_early_resume(state, entry, due, until)
         if state.paused_at is not None:
             planned_days = deadlines.count_pause_days(state.paused_at, until)
             used_days = deadlines.count_elapsed_pause_days(state.paused_at, entry.at)
             paused_days -= planned_days - used_days
 
     shifted = _shift_commitment_dates(state, entry)
-    if "days" in entry.payload:
+    if "days" in entry.payload:  # the commitments have new dates, and the nearest is the deadline
         due = shifted.nearest
     return replace(shifted, paused_until=None, paused_at=None, unpaused_due=None, paused_days=paused_days, due=due)
 
 
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:
-    """Record that an overdue matter was reported to the next level up."""
+    """Record that an overdue matter was reported to the next level up; `told` counts the levels so far."""
     require(state.phase in LIVE and state.due and state.due <= entry.at, _("该事项未逾期。"))
     require(entry.payload["step"] == state.told + 1, _("逾期须逐级上报，不能重复或越级。"))
     return replace(state, told=state.told + 1)

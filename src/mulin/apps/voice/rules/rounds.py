@@ -27,6 +27,7 @@ def _start_matter_round(state: MatterState) -> RoundState:
 
 
 def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, result: RoundResult) -> RoundState:
+    """Return the round `last` as ended, with the counts of the evaluations in `before`, the state before the entry."""
     evaluations = before.counted.values()
     ratings = [evaluation.satisfied for evaluation in evaluations if evaluation.satisfied is not None]
     return replace(
@@ -55,6 +56,17 @@ def _get_answer_time(entry: EntryData) -> datetime:
     return parse_entry_datetime(entry.payload["done_at"]) if "done_at" in entry.payload else entry.at
 
 
+def _update_running_round(last: RoundState, before: MatterState, after: MatterState, entry: EntryData) -> RoundState:
+    """Follow the responsible unit and, until the round is first answered, its clock."""
+    if last.answered_at is not None:
+        return replace(last, unit=after.holder)
+
+    answered_at = _get_answer_time(entry) if entry.verb in ANSWER_EVENT_TYPES else None
+    # An answer may move the deadline, so it is measured against the one that stood before.
+    due = before.due if answered_at else after.due
+    return replace(last, unit=after.holder, answered_at=answered_at, answer_due=due, started_at=after.clock_start)
+
+
 def update_matter_rounds_for_entry(
     before: MatterState | None, after: MatterState, entry: EntryData
 ) -> tuple[RoundState, ...]:
@@ -73,15 +85,10 @@ def update_matter_rounds_for_entry(
         last = replace(recounted, ended_at=last.ended_at)
     elif entry.verb == "merged":
         last = replace(last, ended_at=entry.at, result=RoundResult.MERGED)
-    elif entry.verb in {"met", "unmerged"}:
+    elif entry.verb in {"met", "unmerged"}:  # after a meeting, or an undone merge, the same round runs again
         last = replace(_start_matter_round(after), started_at=last.started_at, answered_at=last.answered_at)
     elif last.ended_at is None:
-        last = replace(last, unit=after.holder)
-        if last.answered_at is None:
-            answered_at = _get_answer_time(entry) if entry.verb in ANSWER_EVENT_TYPES else None
-            # An answer may move the deadline, so it is measured against the one that stood before.
-            due = before.due if answered_at else after.due
-            last = replace(last, answered_at=answered_at, answer_due=due, started_at=after.clock_start)
+        last = _update_running_round(last, before, after, entry)
     return (*earlier, last)
 
 

@@ -221,7 +221,7 @@ class MatterState:
     @property
     def speakers(self) -> tuple[str, ...]:
         """Return each resident entitled to evaluate the matter once, leaving out withdrawn reports and followers."""
-        if not (self.same or self.gone or self.following):
+        if not (self.same or self.gone or self.following):  # nobody repeated, withdrew or only follows
             return self.voices
         excluded = self.gone | self.following
         return tuple(dict.fromkeys(self.get_speaker_key(voice) for voice in self.voices if voice not in excluded))
