@@ -44,28 +44,33 @@ def build_setback_case(watch: str) -> Case:
 
 
 CASES = {
-    "care.alone": Case("apps.care:pairing_and_parting", Step("pairing/", "do=propose"), Step("do=adopt")),
-    "care.answers": Case("apps.care:pairing_and_parting", AGREE, AGREE),
-    "care.ask": Case("apps.care:contacts_and_emergencies", Step("back=")),
+    "care.alone": Case("apps.care:who_may_pair_and_part", Step("pairing/", "do=propose"), Step("do=adopt")),
+    "care.answers": Case("apps.care:who_may_pair_and_part", AGREE, AGREE),
+    "care.ask": Case("apps.care:who_may_manage_contacts_and_emergency_access", Step("back=")),
     "care.assess": Case("", Step(), then=pair_household_and_helper, days=365),
-    "care.confirm": Case("apps.care:visits", Step("so=yes")),
-    "care.danger": Case("apps.care:the_week_on_paper_and_absences", FOLLOW_UP),
-    "care.emergency": Case("apps.care:contacts_and_emergencies", Step("do=review")),
-    "care.follow_up": Case("apps.care:pairing_and_parting", FOLLOW_UP),
-    "care.found": Case("apps.care:visits", FOLLOW_UP),
-    "care.paused": Case("apps.care:outcomes_of_an_urgent_follow_up", Step("do=resume"), days=45),
-    "care.slip": Case("apps.care:the_week_on_paper_and_absences", Step(outcome="well", signed="on")),
-    "care.stand_in": Case("apps.care:the_week_on_paper_and_absences", Step(), AGREE, AGREE),
+    "care.confirm": Case("apps.care:who_may_plan_record_and_confirm_visits", Step("so=yes")),
+    "care.danger": Case("apps.care:who_may_record_the_week_on_paper_and_absences", FOLLOW_UP),
+    "care.emergency": Case("apps.care:who_may_manage_contacts_and_emergency_access", Step("do=review")),
+    "care.follow_up": Case("apps.care:who_may_pair_and_part", FOLLOW_UP),
+    "care.found": Case("apps.care:who_may_plan_record_and_confirm_visits", FOLLOW_UP),
+    "care.paused": Case("apps.care:who_may_record_the_outcomes_of_an_urgent_follow_up", Step("do=resume"), days=45),
+    "care.slip": Case("apps.care:who_may_record_the_week_on_paper_and_absences", Step(outcome="well", signed="on")),
+    "care.stand_in": Case("apps.care:who_may_record_the_week_on_paper_and_absences", Step(), AGREE, AGREE),
     "care.training": Case("", Step(trained_until="2027-03-01"), then=situations.let_training_expire),
-    "care.visit": Case("apps.care:pairing_and_parting", Step()),
+    "care.visit": Case("apps.care:who_may_pair_and_part", Step()),
     "collective.account": Case("", Step(), POST_STATEMENT, then=open_books, days=45),
-    "collective.ending": Case("apps.collective:contracts", Step("do=draft", ends_on="2027-04-01")),
+    "collective.ending": Case(
+        "apps.collective:who_may_handle_contracts_and_rent", Step("do=draft", ends_on="2027-04-01")
+    ),
     "collective.large": Case("", Step(), POST_STATEMENT, then=situations.receive_large_sum),
     "collective.missing": Case("", Step(assets=choose_first), then=situations.miss_asset),
-    "collective.paying": Case("apps.collective:members_and_payouts", Step()),
-    "collective.rent": Case("apps.collective:contracts", Step()),
+    "collective.paying": Case("apps.collective:who_may_handle_members_and_payouts", Step()),
+    "collective.rent": Case("apps.collective:who_may_handle_contracts_and_rent", Step()),
     "collective.signing": Case(
-        "apps.collective:contracts", Step(), before="propose_draft_to_meeting", then=situations.approve_draft_contract
+        "apps.collective:who_may_handle_contracts_and_rent",
+        Step(),
+        before="propose_draft_to_meeting",
+        then=situations.approve_draft_contract,
     ),
     "culture.account": Case("apps.culture:an_association", Step(), days=320, before="suspend_or_close_association"),
     "culture.check": Case("apps.culture:checking_sign_ups_made_without_a_card", Step()),
@@ -83,8 +88,10 @@ CASES = {
     "culture.setback": build_setback_case("culture.setback"),
     "district.alarm": Case("district:who_may_manage_streets_alarms_and_cards", Step("do=")),
     "district.offer": Case("district:who_may_accept_or_decline_an_offer", Step("do=accept")),
-    "election.login": Case("apps.election:voting_and_counting", Step(display_name=copy_task_text)),
-    "election.next": Case("apps.election:voting_and_counting", Step("do=handed"), before="record_committee_handover"),
+    "election.login": Case("apps.election:who_may_run_the_vote_and_the_count", Step(display_name=copy_task_text)),
+    "election.next": Case(
+        "apps.election:who_may_run_the_vote_and_the_count", Step("do=handed"), before="record_committee_handover"
+    ),
     "election.setback": build_setback_case("election.setback"),
     "governance.appraisal": Case(
         "", Step("/meetings/GH", "ratings/", fit="3", fair="0", unfit="0"), then=situations.hold_appraisal
@@ -92,7 +99,7 @@ CASES = {
     "governance.assembly": Case("", CLOSE_MEETING, then=situations.hold_village_assembly),
     "governance.delegates": Case("", CLOSE_MEETING, then=situations.hold_delegates_meeting),
     "governance.demanded": Case(
-        "apps.governance:demanding_a_meeting", Step(), Step("call/", starts_at="2026-03-20T15:00")
+        "apps.governance:who_may_demand_a_meeting", Step(), Step("call/", starts_at="2026-03-20T15:00")
     ),
     "grids.worker": Case("", Step(worker=choose_first), then=situations.add_grid_whose_worker_left),
     "hours.application": Case("apps.timebank:who_may_act_on_a_card", Step("do=agree")),
@@ -112,9 +119,12 @@ CASES = {
         then=situations.let_hour_rules_expire,
     ),
     "mediation.gone": Case(
-        "apps.mediation:a_case", Step("do=mediation_ended"), before="add_mediation_party", then=situations.let_wang_die
+        "apps.mediation:who_may_act_on_a_mediation_case",
+        Step("do=mediation_ended"),
+        before="add_mediation_party",
+        then=situations.let_wang_die,
     ),
-    "mediation.next": Case("apps.mediation:a_case", Step("do=mediation_ended")),
+    "mediation.next": Case("apps.mediation:who_may_act_on_a_mediation_case", Step("do=mediation_ended")),
     "meetings.attend": Case("core.meetings:who_may_prepare_a_meeting", ends_by="the meeting's beginning"),
     "meetings.call": Case("core.meetings:who_may_prepare_a_meeting", Step(), before="call_meeting"),
     "meetings.confirm": Case(
@@ -129,7 +139,7 @@ CASES = {
     "meetings.hold": Case("core.meetings:who_may_hold_a_meeting", Step("room/", "/end/"), before="close_meeting"),
     "meetings.invitation": Case("core.meetings:who_may_prepare_a_meeting", Step()),
     "meetings.minutes": Case("core.meetings:who_may_hold_a_meeting", Step()),
-    "meetings.opinions": Case("apps.deliberation:in_the_room", Step("[0-9a-f]{12}")),
+    "meetings.opinions": Case("apps.deliberation:who_may_record_what_happens_in_the_room", Step("[0-9a-f]{12}")),
     "meetings.prepare": Case("core.meetings:who_may_prepare_a_meeting", Step("posted/"), before="record_notice_posted"),
     "meetings.resolve": Case("", Step(), then=situations.pass_motion),
     "meetings.setback": build_setback_case("meetings.setback"),
@@ -162,12 +172,28 @@ CASES = {
     "records.appraise": Case("", Step("do="), then=situations.let_archives_expire),
     "records.approve": Case("core.records:who_may_change_the_calendar_retention_and_disposal_lists", Step("do=refuse")),
     "reporting.report": Case("apps.reporting:a_report", Step()),
-    "resolutions.announced": Case("apps.deliberation:a_resolution", ends_by="the resolution's coming into force"),
-    "resolutions.duty": Case("apps.deliberation:a_resolution", Step()),
-    "resolutions.force": Case("apps.deliberation:a_resolution", Step("do=force"), before="put_resolution_in_force"),
-    "resolutions.objections": Case("apps.deliberation:a_resolution", Step(orders="1")),
-    "resolutions.post": Case("apps.deliberation:a_resolution", Step("do=post"), before="post_resolution"),
-    "resolutions.slips": Case("apps.deliberation:a_resolution", ends_by="the last day of the posting"),
+    "resolutions.announced": Case(
+        "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal",
+        ends_by="the resolution's coming into force",
+    ),
+    "resolutions.duty": Case("apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal", Step()),
+    "resolutions.force": Case(
+        "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal",
+        Step("do=force"),
+        before="put_resolution_in_force",
+    ),
+    "resolutions.objections": Case(
+        "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal", Step(orders="1")
+    ),
+    "resolutions.post": Case(
+        "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal",
+        Step("do=post"),
+        before="post_resolution",
+    ),
+    "resolutions.slips": Case(
+        "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal",
+        ends_by="the last day of the posting",
+    ),
     "rounds.conflict": Case("apps.rounds:answering", Step("keep=", keep=choose_first)),
     "rounds.help": Case("apps.rounds:replying", Step("do=confirm")),
     "rounds.pairing": Case("", Step("outcome="), then=partial(situations.plan_round, "pairing")),
@@ -188,8 +214,8 @@ CASES = {
     "voice.call": Case("apps.voice:who_may_answer_a_matter", Step()),
     "voice.danger": Case("apps.voice:who_may_set_urgency_and_handle_later_words", Step("do=attend")),
     "voice.danger_untaken": Case("", Step("do=attend"), then=situations.leave_danger_untaken),
-    "voice.diary_follow": Case("apps.diary:a_diary", Step("/done/"), Step("/done/")),
-    "voice.diary_watched": Case("apps.diary:a_diary", Step()),
+    "voice.diary_follow": Case("apps.diary:who_may_write_in_and_hand_over_a_diary", Step("/done/"), Step("/done/")),
+    "voice.diary_watched": Case("apps.diary:who_may_write_in_and_hand_over_a_diary", Step()),
     "voice.escalated": Case("", Step(), then=situations.fail_to_solve_twice),
     "voice.judgement": Case("apps.voice:who_may_answer_a_matter", Step("/judge/", "solved=", solved="yes")),
     "voice.later_day": Case("apps.voice:who_may_answer_a_matter", Step()),
