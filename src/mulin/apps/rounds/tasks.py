@@ -19,6 +19,7 @@ from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.core.records.tasks import TaskType
 
+# A stop's task is keyed "round uuid/stop uuid", because some of these tasks link to the round and others to the door.
 STOP_COLUMNS: dict[str, Any] = {
     "text": "round__title",
     "key": Concat(Cast("round__uuid", TextField()), Value("/"), Cast("uuid", TextField()), output_field=TextField()),

@@ -99,6 +99,7 @@ def _build_radio_field(label: str, choices: Sequence[tuple[str, Any]]) -> forms.
 
 
 def _name_words(*words: str) -> list[tuple[str, str]]:
+    """Return ready-made answers as choices, each labelled in the reader's language."""
     return [(word, translate_wording(word)) for word in words]
 
 
@@ -109,28 +110,38 @@ class AnswersForm(forms.Form):
         super().__init__(data, files, prefix=prefix)
         self.sheet = sheet
 
-        confirmations = _name_words(DECLINED) if sheet.one_press else _name_words(UNCHANGED, DECLINED)
-        self.fields["facts"] = _build_radio_field(_("档案信息是否正确？"), confirmations)
+        # `facts` confirms or declines the known facts together; `listed` sends back which ones the page listed.
+        words = (DECLINED,) if sheet.one_press else (UNCHANGED, DECLINED)
+        self.fields["facts"] = _build_radio_field(_("档案信息是否正确？"), _name_words(*words))
         self.fields["listed"] = forms.CharField(
             required=False, max_length=2000, initial=" ".join(sheet.known), widget=forms.HiddenInput
         )
-        results = [(Attempt.Outcome.REACHED, _("见到了")), (Attempt.Outcome.MISSED, _("没见到"))]
-        self.fields["result"] = _build_radio_field(_("结果"), [*results, (Attempt.Outcome.SKIPPED, _("无需上门"))])
+
+        results = [
+            (Attempt.Outcome.REACHED, _("见到了")),
+            (Attempt.Outcome.MISSED, _("没见到")),
+            (Attempt.Outcome.SKIPPED, _("无需上门")),
+        ]
+        self.fields["result"] = _build_radio_field(_("结果"), results)
 
         for question in sheet.questions:
             self._add_answer_fields(question, sheet.facts.get(question.fact))
             self._add_detail_fields(question)
 
+    def _list_other_answers(self, question: RoundQuestion, fact: Fact | None) -> list[str]:
+        """List the answers such as 不愿回答 that a question offers besides its own."""
+        if not fact:
+            return question.other_answers
+        if question.key in self.sheet.known:
+            return []  # one button declines all of the known facts together
+        if fact.type is FactType.TEXT:
+            return [NOTHING, UNSURE, DECLINED]
+        return [UNSURE, DECLINED]
+
     def _add_answer_fields(self, question: RoundQuestion, fact: Fact | None) -> None:
         key = question.key
         choices = list_fact_choices(fact) if fact else _name_words(*question.options)
-        other_choices = _name_words(*question.other_answers)
-        if fact and key in self.sheet.known:
-            other_choices = []  # one button declines all of the known facts together
-        elif fact and fact.type is FactType.TEXT:
-            other_choices = _name_words(NOTHING, UNSURE, DECLINED)
-        elif fact:
-            other_choices = _name_words(UNSURE, DECLINED)
+        other_choices = _name_words(*self._list_other_answers(question, fact))
 
         if question.kind == MANY and not fact:
             self.fields[key] = TickedKeysField(label=question.title, required=False, widget=AnswerCheckboxes)
@@ -142,7 +153,7 @@ class AnswersForm(forms.Form):
             )
         elif choices:
             self.fields[key] = _build_radio_field(question.title, [*choices, *other_choices])
-            other_choices = []  # they are among the buttons, and need no field of their own
+            return  # the other answers are among the buttons, and need no field of their own
         else:
             self.fields[key] = self._build_text_field(question, fact)
 
@@ -236,11 +247,9 @@ class AnswersForm(forms.Form):
         fact_keys = [question.key for question in self.sheet.questions if question.fact]
         listed_keys = [key for key in fact_keys if key in self.read_text("listed").split()]
 
-        confirmation = self.read_text("facts")
-        if confirmation != DECLINED:
-            is_confirmed = all_unchanged or confirmation == UNCHANGED or any(typed_answers[key] for key in listed_keys)
-            confirmation = UNCHANGED if is_confirmed else ""
-        typed_answers |= {key: confirmation for key in listed_keys if not typed_answers[key]}
+        has_change = any(typed_answers[key] for key in listed_keys)
+        default_answer = self._read_default_answer(is_implied_unchanged=all_unchanged or has_change)
+        typed_answers |= {key: default_answer for key in listed_keys if not typed_answers[key]}
 
         return {
             key: AnswerInput(
@@ -252,6 +261,15 @@ class AnswersForm(forms.Form):
             for key, value in typed_answers.items()
             if value
         }
+
+    def _read_default_answer(self, *, is_implied_unchanged: bool) -> str:
+        """Return the answer for the listed facts to which nothing was typed: declined, unchanged or none."""
+        confirmation = self.read_text("facts")
+        if confirmation == DECLINED:
+            return DECLINED
+        if confirmation == UNCHANGED or is_implied_unchanged:
+            return UNCHANGED
+        return ""
 
     def _read_photo(self, key: str) -> bytes:
         photo = self[f"{key}-photo"].data if f"{key}-photo" in self.fields else None

@@ -93,23 +93,28 @@ class RoundForm(TokenForm):
         self._set_choices("targets", choices.targets)
         self._set_choices("areas", choices.areas)
 
+        # A disabled field keeps its initial value.
         for name in ("targets", "purpose", "keep_months"):
             is_left_out = data is not None and name not in data
             if is_left_out and name in self.fields:
                 self.fields[name].disabled = True
 
         for offer in self.offers:
-            if offer.refusal:
-                continue
-            self.fields[f"ask_{offer.question.key}"] = forms.BooleanField(
-                label=offer.question.title, required=False, initial=offer.ticked
-            )
-            if not offer.question.fact:
-                self._add_question_fields(offer.question)
+            if not offer.refusal:
+                self._add_offer_fields(offer)
         for question in self.blank_questions:
             self._add_question_fields(question)
 
+    def _add_offer_fields(self, offer: OfferedQuestion) -> None:
+        """Add an offered question's checkbox and, unless it asks for a fact of the roll, the fields that edit it."""
+        self.fields[f"ask_{offer.question.key}"] = forms.BooleanField(
+            label=offer.question.title, required=False, initial=offer.ticked
+        )
+        if not offer.question.fact:
+            self._add_question_fields(offer.question)
+
     def _set_choices(self, name: str, choices: Sequence[tuple[str, Text]]) -> None:
+        """Give a field its choices, or remove the field if there are none."""
         if choices:
             cast("forms.ChoiceField", self.fields[name]).choices = list(choices)
         else:
@@ -182,14 +187,17 @@ class RoundForm(TokenForm):
         is_untouched = typed_options == OPTION_SEPARATOR.join(question.options)
         options = question.options if is_untouched else split_options(typed_options)
 
-        kind = kind or question.kind
-        if kind in {NUMBER, TEXT} and is_untouched:
+        chosen_kind = kind or question.kind
+        takes_no_options = chosen_kind in {NUMBER, TEXT}
+        if takes_no_options and is_untouched:  # the options are left over from the question's former kind
             options = ()
-        elif kind in {NUMBER, TEXT} and options:
-            kind = ONE
-        elif kind in {ONE, MANY} and not options:
-            kind = TEXT
-        return replace(question, label=collapse_whitespace(label), kind=kind, options=options)
+
+        final_kind = chosen_kind
+        if takes_no_options and options:
+            final_kind = ONE
+        elif chosen_kind in {ONE, MANY} and not options:
+            final_kind = TEXT
+        return replace(question, label=collapse_whitespace(label), kind=final_kind, options=options)
 
     def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
         """Return a typed question under a key of its own; one that names a fact of the roll asks for that fact."""
@@ -201,7 +209,7 @@ class RoundForm(TokenForm):
         return question
 
     def _read_questions(self) -> list[RoundQuestion]:
-        if not self.cleaned_data["has_questions"]:
+        if not self.cleaned_data["has_questions"]:  # an older page, which sends no question fields
             return [offer.question for offer in self.offers if offer.ticked and not offer.refusal]
 
         ticked_questions = [

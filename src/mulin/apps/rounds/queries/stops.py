@@ -28,8 +28,9 @@ RELATED = ("round", "person__place", "place", "household")
 def _build_present_filter() -> Q:
     """Return a `Q` for the stops whose person or household has not left the round's community."""
     members = list_current_residents().filter(household=OuterRef("household"), place=OuterRef("place"))
-    place_stands = Q(person=None) & (Q(household=None) | Exists(members))
-    return place_stands | Q(person__left_on=None, person__place_path__startswith=F("round__place_path"))
+    is_place_target_present = Q(person=None) & (Q(household=None) | Exists(members))
+    is_person_present = Q(person__left_on=None, person__place_path__startswith=F("round__place_path"))
+    return is_place_target_present | is_person_present
 
 
 def select_stops(viewer: Viewer) -> QuerySet[Stop]:

@@ -24,6 +24,7 @@ class StopProgress:
     def current(self) -> dict[str, Answer]:
         """The latest answer to each question, by key; a later answer does not undo a receipt."""
         accepted_answers = [answer for answer in self.answers if answer.state != Answer.State.REFUSED]
+        # For each question the last one wins, so the receipts come last.
         return {answer.question: answer for answer in (*accepted_answers, *self.receipts)}
 
     @cached_property
@@ -40,6 +41,7 @@ class StopProgress:
     @property
     def open_questions(self) -> list[RoundQuestion]:
         """The questions that must still be answered."""
+        # `prefilled` has the keys of the questions that a superior's form has already answered.
         settled_keys = {*self.stop.prefilled.split(), *self.current}
         return [
             question

@@ -27,6 +27,7 @@ KINDS = (ONE, MANY, NUMBER, TEXT)
 SEPARATOR = "、"
 LONGEST_ANSWER = 200
 _STORED_FIELDS = ("key", "kind", "label", "options", "fact", "optional", "column")
+_OPTION_SEPARATORS = (" / ", "[/／|]", "[、，,;；]")  # patterns
 _LEADING_NEGATION = re.compile(r"^(?:不需?[要用]|无|没|未|暂不|暂无)")
 _HELP_WORDS = re.compile("帮助|帮忙|不舒服")
 _FAULT_WORDS = re.compile("隐患|故障|损坏|不合格")
@@ -154,7 +155,7 @@ def split_options(text: str) -> tuple[str, ...]:
     (('已装', '未装'), ('米', '油', '面'), ('够，不多了', '没有'))
     """
     # The first kind of separator that occurs wins, so that an option may contain the later kinds.
-    separator = next((signs for signs in (" / ", "[/／|]", "[、，,;；]") if re.search(signs, text)), r"\s")
+    separator = next((pattern for pattern in _OPTION_SEPARATORS if re.search(pattern, text)), r"\s")
     options = [collapse_whitespace(part) for part in re.split(separator, text)]
     return tuple(option for option in options if option)
 
@@ -167,7 +168,8 @@ def parse_answer(question: RoundQuestion, typed: str) -> str:
     if question.kind == TEXT:
         return clean_unencrypted_text(text, LONGEST_ANSWER)
     if question.kind == NUMBER:
-        return str(parse_question_answer(question, text)[0])
+        number = parse_question_answer(question, text)[0]
+        return str(number)
 
     typed_options = split_options(text)
     chosen_options = [option for option in question.options if option in typed_options or _lists_option(text, option)]

@@ -41,6 +41,26 @@ def _lock_unsent_box(box: Box, by: Viewer, now: datetime) -> Box:
     return locked_box
 
 
+def _pick_copies_to_pack(station: Station, target: Station, *, count: int) -> list[int]:
+    """Return the ids of unboxed copies of titles that the target lacks and nobody awaits, longest unread first."""
+    if not count:
+        return []
+
+    items_at_target = Copy.objects.filter(station=target, state=Copy.State.KEPT).values("item")
+    requested_items = Loan.objects.filter(station=station, state__in=WAITING_STATES).values("item")
+    candidates = (
+        _list_packable_books(station)
+        .filter(box=None)
+        .exclude(Q(item__in=items_at_target) | Q(item__in=requested_items))
+        .order_by("seen_at", "pk")
+    )
+
+    copy_id_by_item: dict[int, int] = {}
+    for item_id, copy_id in candidates.values_list("item", "pk"):
+        copy_id_by_item.setdefault(item_id, copy_id)  # one of each title
+    return list(copy_id_by_item.values())[:count]
+
+
 def create_book_box(
     *, station: Station, target: Station, by: Viewer, now: datetime, fill: int = 0, key: str = ""
 ) -> Box:
@@ -54,21 +74,7 @@ def create_book_box(
 
         [barcode] = allocate_barcodes(station, 1)
         box = Box.objects.create(barcode=barcode, station=station, target=target)
-        items_at_target = Copy.objects.filter(station=target, state=Copy.State.KEPT).values("item")
-        requested_items = Loan.objects.filter(station=station, state__in=WAITING_STATES).values("item")
-        candidates = (
-            _list_packable_books(station)
-            .filter(box=None)
-            .exclude(Q(item__in=items_at_target) | Q(item__in=requested_items))
-            .order_by("seen_at", "pk")
-        )
-
-        copy_id_by_item: dict[int, int] = {}
-        if fill:
-            for item_id, copy_id in candidates.values_list("item", "pk"):
-                copy_id_by_item.setdefault(item_id, copy_id)  # one of each title
-
-        copy_ids = list(copy_id_by_item.values())[:fill]
+        copy_ids = _pick_copies_to_pack(station, target, count=fill)
         Copy.objects.filter(pk__in=copy_ids).update(box=box)
         idempotency.store_form_token_result(key, str(box.uuid))
 
@@ -101,6 +107,23 @@ def set_box_destination(*, box: Box, target: Station, by: Viewer, now: datetime)
         box.save(update_fields=["target"])
 
 
+def _dispatch_box(box: Box, now: datetime) -> int:
+    """Put a box and its books in transit, and return their number. The caller saves the box."""
+    book_count = box.copies.update(state=Copy.State.TRAVELLING)
+    box.sent_at = now
+    require(book_count, _("书箱为空，请先装箱。"))
+    return book_count
+
+
+def _receive_box(box: Box, station: Station, now: datetime) -> int:
+    """Put a box and its books at a station, and return their number. The caller saves the box."""
+    book_count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
+    box.station = station
+    box.target = None
+    box.sent_at = None
+    return book_count
+
+
 def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box, int]:
     """Handle the scan of a book box: dispatch it if scanned at its current station, else record its arrival.
 
@@ -111,24 +134,17 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
     with open_lending_register_transaction(station.place_path, by=by, now=now) as entries:
         box = _lock_box(box)
         is_leaving = box.station == station and box.target != station
-        if is_leaving and (box.sent_at or box.target is None):
+        if is_leaving and (box.sent_at or box.target is None):  # a second scan, after sending or after arriving
             return box, box.copies.count()
 
         require(is_leaving or box.sent_at or box.target == station, _("该书箱在其他借用点，尚未发出。"))
-        if box.sent_at is None:  # also where the sender forgot to scan it
+        # Take out the books that must stay behind; on arrival too, if the sender forgot to scan the box.
+        if box.sent_at is None:
             box.copies.exclude(pk__in=_list_packable_books(box.station)).update(box=None)
 
         destination = box.target if is_leaving else station
         route = {"source": box.station.facility.name, "target": destination.facility.name}  # type: ignore[union-attr]
-        if is_leaving:
-            book_count = box.copies.update(state=Copy.State.TRAVELLING)
-            box.sent_at = now
-            require(book_count, _("书箱为空，请先装箱。"))
-        else:
-            book_count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
-            box.station = station
-            box.target = None
-            box.sent_at = None
+        book_count = _dispatch_box(box, now) if is_leaving else _receive_box(box, station, now)
 
         box.save()
         assign_copies_to_waiting_readers(box.copies.values_list("item", flat=True), now)

@@ -39,7 +39,10 @@ def withdraw_loan_notices(loan: Loan, now: datetime) -> None:
 
 
 def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM) -> None:
-    """Send a message about a loan to its borrower, unless the borrower caused the change."""
+    """Send a message about a loan to its borrower, unless the borrower caused the change.
+
+    `text` is one of the constants above. For a room or thing, news of its dates goes out as date messages instead.
+    """
     if loan.person is None:
         return
 

@@ -92,39 +92,49 @@ def _does_room_close_before_loan(loan: Loan) -> bool:
 
 def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str | Promise:
     """Close or advance a waiting loan request as is now due; return the message for the borrower, if any."""
-    needs_confirmation = loan.confirm_by is not None and loan.confirm_by < loan.due_on
-    confirmation_is_over = loan.confirm_by is not None and loan.confirm_by < today
-
     if loan.person and loan.person.left_on:
         close_loan(loan, State.DROPPED, now, Why.LEFT)
-    elif _does_room_close_before_loan(loan):
+        return ""
+
+    if _does_room_close_before_loan(loan):
         with override("zh-hans"):
             loan.answer = str(notices.CLOSED)
         close_loan(loan, State.MISSED, now, Why.DECLINED)
         return notices.MISSED
-    elif needs_confirmation and not loan.reminded:
+
+    needs_confirmation = loan.confirm_by is not None and loan.confirm_by < loan.due_on
+    if needs_confirmation and not loan.reminded:
         # Even if the server was off for a long time, the borrower gets the full period to answer.
         loan.confirm_by = response_deadlines.compute_response_deadline(loan, now)
         loan.reminded = True
-        loan.untold = True
+        loan.untold = True  # that period begins only when the notice has arrived
         loan.save()
         return response_deadlines.CONFIRM
-    elif needs_confirmation and confirmation_is_over:
+
+    confirmation_is_over = loan.confirm_by is not None and loan.confirm_by < today
+    if needs_confirmation and confirmation_is_over:
         close_loan(loan, State.DROPPED, now, Why.SILENT)
         return notices.MISSED
-    elif loan.state == State.ASKED:
+
+    return _close_lapsed_loan_request(loan, now)
+
+
+def _close_lapsed_loan_request(loan: Loan, now: datetime) -> str | Promise:
+    """Close a request that was never answered or never collected; return the message for the borrower, if any."""
+    if loan.state == State.ASKED:
         close_loan(loan, State.MISSED, now, Why.LAPSED)
         return notices.MISSED
-    elif loan.item.kind == ItemKind.ROOM:  # the room counts as used, whether or not the key was collected
+
+    if loan.item.kind == ItemKind.ROOM:  # the room counts as used, whether or not the key was collected
         loan.out_at = loan.starts_at
         close_loan(loan, State.BACK, now)
-    else:
-        close_loan(loan, State.DROPPED, now, Why.LAPSED)
-        if loan.item.is_book:
-            notices.withdraw_loan_notices(loan, now)
-            return notices.UNFETCHED
+        return ""
 
-    return ""
+    close_loan(loan, State.DROPPED, now, Why.LAPSED)
+    if not loan.item.is_book:
+        return ""
+    notices.withdraw_loan_notices(loan, now)
+    return notices.UNFETCHED
 
 
 def on_person_left(event: PersonLeft) -> None:
