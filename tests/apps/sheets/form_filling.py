@@ -33,7 +33,8 @@ def build_sheet(
 ) -> bytes:
     """Build a workbook of a title, ruled rows, `free` empty rows and a note.
 
-    A row given as text is split at blanks, and _ is an empty cell.
+    A row given as text is split at blanks, and _ is an empty cell. The first row holds the heads. `lists` maps a
+    column's letter to the choices of its drop-down, between commas. On a `protected` sheet only the free rows are open.
     """
     book = openpyxl.Workbook()
     sheet = book.active
@@ -82,6 +83,18 @@ def read_rows(data: bytes, first: int = 3) -> list[str]:
     return texts
 
 
+def _read_form_values(form: Any) -> dict[str, list[str]]:
+    values_by_name: dict[str, list[str]] = {}
+    for name, value in form.form_values():
+        values_by_name.setdefault(name, []).append(value)
+    return values_by_name
+
+
+def _map_labels_to_field_names(form: Any) -> dict[str, str]:
+    labels = [label for label in form.xpath(".//label[@for]") if label.text]
+    return {label.text.strip(): label.get("for").removeprefix("id_") for label in labels}
+
+
 class Desk:
     """A browser that is signed in, and the fill that it has open."""
 
@@ -90,9 +103,11 @@ class Desk:
         self.url = ""
 
     def send(self, data: bytes, name: str = "表.xlsx", **more: object) -> Any:
+        """Upload a file and return the response, without following it."""
         return self.client.post("/desk/sheets/", {"do": "upload", "file": SimpleUploadedFile(name, data), **more})
 
     def follow(self, response: Any) -> str:
+        """Follow a redirect, keep its address as the open fill's, and return the text of its page."""
         assert response.status_code == 302, read_text(response)
         self.url = response["Location"]
         return self.read()
@@ -116,17 +131,11 @@ class Desk:
         assert response.status_code == 200
 
         form = lxml.html.fromstring(response.text).xpath("//main//form[@method='post']")[0]
-        fields: dict[str, Any] = {}
-        for name, value in form.form_values():
-            fields.setdefault(name, []).append(value)
-
-        field_name_by_label = {
-            label.text.strip(): label.get("for").removeprefix("id_")
-            for label in form.xpath(".//label[@for]")
-            if label.text
-        }
+        fields: dict[str, Any] = _read_form_values(form)
+        field_name_by_label = _map_labels_to_field_names(form)
         for key, value in changes.items():
-            fields[field_name_by_label.get(key, key)] = value
+            field_name = field_name_by_label.get(key, key)
+            fields[field_name] = value
 
         sent_fields = {name: value for name, value in fields.items() if value is not False}
         return self.client.post(address, sent_fields)

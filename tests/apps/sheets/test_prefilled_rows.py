@@ -22,18 +22,19 @@ from mulin.core.records import retention
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
 from tests.browsers import signed_in
 
+# The people are those of `tests.sample_residents`; their phone numbers end with their position in that table.
 CHECK = build_sheet(
     "待遇人员核对表",
     "姓名 身份证号 电话 核对结果",
-    "沈桂英 990101195802140827 _ _",
-    ["陆 阿根", "990101194606300315", "13900000000", None],
-    "钱福生 990101194909099911 _ _",
-    "顾秀珍 990101********0248 _ _",
-    "周德明 990101194010120517 _ _",
-    "沈桂英 _ _ _",
-    "孙阿娣 990101193804041225 _ _",
-    "吴月娥 990101197005050713 _ _",
-    "许文彬 990101196009091315 _ _",
+    "沈桂英 990101195802140827 _ _",  # row 3: `shen68`, a certain match
+    ["陆 阿根", "990101194606300315", "13900000000", None],  # row 4: `lu`, with another phone number
+    "钱福生 990101194909099911 _ _",  # row 5: unknown
+    "顾秀珍 990101********0248 _ _",  # row 6: `gu`, with a masked number
+    "周德明 990101194010120517 _ _",  # row 7: a wrong check digit
+    "沈桂英 _ _ _",  # row 8: two residents have this name
+    "孙阿娣 990101193804041225 _ _",  # row 9: has left
+    "吴月娥 990101197005050713 _ _",  # row 10: her son's number
+    "许文彬 990101196009091315 _ _",  # row 11: `xu`, who lives in another community
     free=0,
     lists={"D": "在本社区居住,已迁出,查无此人"},
     note="统计到2026年6月30日。",
@@ -64,6 +65,7 @@ def test_only_empty_cells_of_certainly_matched_rows_are_filled(worker):
 
 def test_workers_answers_resolve_unmatched_rows(worker, roll):
     worker.upload(CHECK)
+    # "row_6" says who row 6 is, and "cell_5_4" what goes into row 5, column 4.
     answers = {"row_6": roll["gu"].uuid, "row_8": roll["shen91"].uuid, "row_7": "nobody", "cell_5_4": "查无此人"}
 
     page = worker.do("rows", **answers)
@@ -73,6 +75,7 @@ def test_workers_answers_resolve_unmatched_rows(worker, roll):
     filled_rows = read_rows(worker.download())
     assert filled_rows[2] == "钱福生 990101194909099911 _ 查无此人"
 
+    # A resident of another community cannot be chosen.
     response = worker.post("rows", row_8=roll["xu"].uuid)
     assert response.status_code == 422
 
@@ -83,6 +86,7 @@ def test_a_door_tells_namesakes_apart(worker):
     page = worker.upload(build_sheet("核对表", "姓名 住址 电话 备注", *rows, free=0))
 
     assert "姓名一致，住址不一致" in page
+    # `shen68` lives at 3-301 and `shen91` at 1-101; `lu` does not live at 9-101; `jiang` has no namesake.
     assert list_phones(worker) == ["13800000007", "13800000001", "_", "13800000008"]
 
 
@@ -124,7 +128,7 @@ def test_a_file_with_people_opens_only_in_its_browser_and_goes_after_a_day(worke
     (category,) = [candidate for candidate in retention.list_data_categories() if candidate.name == "sheets.files"]
     retention.delete_expired_batch(category, now=timezone.now() + timedelta(days=2))
     fill = Fill.objects.get()
-    assert (bytes(fill.file), fill.answers, fill.rows) == (b"", "", 9)
+    assert (bytes(fill.file), fill.answers, fill.rows) == (b"", "", 9)  # `CHECK` has nine rows
 
 
 @pytest.mark.parametrize("cells", [("姓名", "钱福生"), ("编号", "990101194909099911")])
@@ -153,6 +157,7 @@ def test_without_the_permission_no_number_matches_and_no_mark_is_written(worker,
     lines = compute_form_fill_values(open_form).lines
 
     filled_cells = [{key: value for key, value in line.cells.items() if value} for line in lines]
+    # Without the number, the first row fits two residents; the second gets the sex, but not the mark.
     assert filled_cells == [{}, {"性别": "男"}]
 
 

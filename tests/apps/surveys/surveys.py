@@ -21,25 +21,27 @@ from tests.world import NOON, World, later
 
 # The keys are left empty here; a survey numbers its questions q1, q2 and so on as they are added.
 QUESTIONS = (
-    Question("", "one", "家里最需要什么？", options=("吃饭", "看病", "有人说话")),
-    Question("", "many", "哪些要近一点？", options=("菜场", "药店", "公园", "学校"), most=2),
-    Question("", "scale", "走到车站方便吗？"),
-    Question("", "number", "一天做几顿饭？", unit="顿"),
-    Question("", "rank", "先办哪一样？", options=("电梯", "路灯", "停车")),
-    Question("", "one", "食堂多远走得到？", options=("五分钟", "十分钟"), when="q1", among=(1,)),
-    Question("", "text", "还想说什么？"),
+    Question(key="", kind="one", label="家里最需要什么？", options=("吃饭", "看病", "有人说话")),
+    Question(key="", kind="many", label="哪些要近一点？", options=("菜场", "药店", "公园", "学校"), most=2),
+    Question(key="", kind="scale", label="走到车站方便吗？"),
+    Question(key="", kind="number", label="一天做几顿饭？", unit="顿"),
+    Question(key="", kind="rank", label="先办哪一样？", options=("电梯", "路灯", "停车")),
+    # Asked only of those who chose the first option of q1.
+    Question(key="", kind="one", label="食堂多远走得到？", options=("五分钟", "十分钟"), when="q1", among=(1,)),
+    Question(key="", kind="text", label="还想说什么？"),
 )
+# Added behind `QUESTIONS`, these are q8 and q9.
 LONG = (
     Question(
-        "",
-        "budget",
-        "您希望优先办理哪些项目？",
-        ("长凳", "路灯", "坡道"),
+        key="",
+        kind="budget",
+        label="您希望优先办理哪些项目？",
+        options=("长凳", "路灯", "坡道"),
         costs=(500, 400, 200),
         money=800,
         rule="ticks",
     ),
-    Question("", "agree", "您同意吗？", ("楼道不停车", "停车该收费")),
+    Question(key="", kind="agree", label="您同意吗？", options=("楼道不停车", "停车该收费")),
 )
 
 
@@ -103,7 +105,7 @@ def open_sampled_survey(place: Place, by: Viewer, total: int, **more: object) ->
     survey = prepare_survey(place, by, **more)
     number = survey.thread.number
     sampling.announce_sampling_method(number=number, seed="秋天的柿子", total=total, fixed=False, by=by, now=NOON)
-    record_daily_checksum(to_local_date(NOON), now=later(days=1))
+    record_daily_checksum(to_local_date(NOON), now=later(days=1))  # the draw needs the code of the day before
     sampling.draw_survey_sample(number=number, by=by, now=later(days=1))
     return lifecycle.open_survey(number=number, by=by, now=later(days=1))
 
@@ -162,9 +164,9 @@ def publish_answered_survey(place: Place, by: Viewer, total: int, **more: object
     number = survey.thread.number
 
     ages = rules.list_age_groups(youngest=18, oldest=120)
-    figure_lines = []
-    for community_code, people in (("GH", 300), ("YX", 500)):
-        figure_lines += [f"{community_code} {age} {people}" for age in [*ages, "户"]]
+    figure_lines = []  # such as "GH 60-74 300" for an age group, and "GH 户 300" for the households
+    for community_code, count in (("GH", 300), ("YX", 500)):
+        figure_lines += [f"{community_code} {group} {count}" for group in [*ages, "户"]]
     population.set_population_figures(
         within=place.path, rows="\n".join(figure_lines), starts_on=to_local_date(NOON), source="普查", by=by, now=NOON
     )
@@ -172,7 +174,7 @@ def publish_answered_survey(place: Place, by: Viewer, total: int, **more: object
     passer_by_codes = [""] * 12  # they have no invitation
     for turn, code in enumerate(list_invitation_codes(survey) + passer_by_codes):
         filled_form = _build_filled_form(turn, ages)
-        door = "web" if code else "open"
+        door = "web" if code else "open"  # the way by which the answer came in
         answers.record_survey_answer(
             number=number, code=code, filled=filled_form, door=door, by=ANONYMOUS, now=later(days=2)
         )

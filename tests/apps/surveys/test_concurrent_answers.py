@@ -7,6 +7,7 @@ import random
 import threading
 from collections import Counter
 from contextlib import suppress
+from typing import NamedTuple
 
 import pytest
 from django.db import OperationalError, connection, connections
@@ -45,27 +46,22 @@ def submit_answer(number: str, code: str, filled_form: FilledForm, key: str) -> 
             return "kept"
 
 
-def check_concurrent_answers(answer_count: int) -> None:
-    world = build_world()
-    duplicate_count = answer_count // 10
-    surveys.create_households(answer_count // 2)
-    survey = surveys.open_street_survey(world, answer_count)
-    number = survey.thread.number
-    ages = rules.list_age_groups(18, 120)
-    codes = surveys.list_invitation_codes(survey)
-    assert len(set(codes)) == answer_count
+class Answer(NamedTuple):
+    code: str  # of the invitation
+    age: str
+    choice: int
 
-    # Each answer is a code, an age group and a choice.
-    distinct_answers = [(code, ages[turn % 4], 1 + turn % 3) for turn, code in enumerate(codes)]
-    submissions = distinct_answers + distinct_answers[:duplicate_count]  # some are pressed by two people at once
-    random.Random(5).shuffle(submissions)
+
+def submit_concurrently(number: str, submissions: list[Answer]) -> Counter[str]:
+    """Share the submissions among threads that start together, and count how many were "kept" and "refused"."""
     outcomes_by_thread: list[list[str]] = [[] for _ in range(THREAD_COUNT)]
     barrier = threading.Barrier(THREAD_COUNT)
 
     def submit_share(index: int) -> None:
         barrier.wait()
-        for turn, (code, age, choice) in enumerate(submissions[index::THREAD_COUNT]):
-            outcome = submit_answer(number, code, FilledForm(age, {"q1": [choice]}), f"form {index} {turn}")
+        for turn, answer in enumerate(submissions[index::THREAD_COUNT]):
+            filled_form = FilledForm(answer.age, {"q1": [answer.choice]})
+            outcome = submit_answer(number, answer.code, filled_form, key=f"form {index} {turn}")
             outcomes_by_thread[index].append(outcome)
         connections.close_all()
 
@@ -75,17 +71,35 @@ def check_concurrent_answers(answer_count: int) -> None:
     for thread in threads:
         thread.join()
 
+    return Counter(outcome for outcomes in outcomes_by_thread for outcome in outcomes)
+
+
+def check_concurrent_answers(answer_count: int) -> None:
+    world = build_world()
+    duplicate_count = answer_count // 10
+    surveys.create_households(answer_count // 2)  # in each of two communities
+    survey = surveys.open_street_survey(world, answer_count)
+    number = survey.thread.number
+    ages = rules.list_age_groups(youngest=18, oldest=120)
+    codes = surveys.list_invitation_codes(survey)
+    assert len(set(codes)) == answer_count
+
+    distinct_answers = [Answer(code, age=ages[turn % 4], choice=1 + turn % 3) for turn, code in enumerate(codes)]
+    submissions = distinct_answers + distinct_answers[:duplicate_count]  # some are pressed by two people at once
+    random.Random(5).shuffle(submissions)
+
+    outcome_counts = submit_concurrently(number, submissions)
+
     # Every answer is stored once.
-    outcome_counts = Counter(outcome for outcomes in outcomes_by_thread for outcome in outcomes)
     assert outcome_counts == {"kept": answer_count, "refused": duplicate_count}
     assert SurveyAnswer.objects.values("invitation").distinct().count() == SurveyAnswer.objects.count() == answer_count
 
     answered_by_stratum = {row["stratum"]: row["answered"] for row in survey_queries.count_outcomes_by_stratum(survey)}
     assert answered_by_stratum == dict(Counter(survey.invitations.values_list("stratum", flat=True)))
-    assert survey_queries.count_answers_by_age(survey) == Counter(age for _code, age, _choice in distinct_answers)
+    assert survey_queries.count_answers_by_age(survey) == Counter(answer.age for answer in distinct_answers)
 
     stored_choices = [json.loads(values)["q1"][0] for values in SurveyAnswer.objects.values_list("values", flat=True)]
-    assert Counter(stored_choices) == Counter(choice for _code, _age, choice in distinct_answers)
+    assert Counter(stored_choices) == Counter(answer.choice for answer in distinct_answers)
 
     # The published results count them all, and their page needs no more queries than a small survey's.
     lifecycle.close_survey(number=number, by=world.clerk, now=later(days=3))

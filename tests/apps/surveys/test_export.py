@@ -1,4 +1,9 @@
-"""A survey's export: hidden counts cannot be derived from the file and the results page together."""
+"""A survey's export: hidden counts cannot be derived from the file and the results page together.
+
+A count below `MIN_CELL_SIZE`, which is 10, is hidden. A tabulation has the number of answers in "n", a row for each
+option in "rows", and in "by" a table for each grouping. A table's "cells" has a line for each option and a column
+for each group, in thousandths; its "n" has the sizes of the groups.
+"""
 
 from __future__ import annotations
 
@@ -127,6 +132,7 @@ class Attack:
             if group in named_groups:
                 group_cells = filter_cells(answered_cells, grouping, group)
             else:
+                # The merged group holds all groups that are too small to be named.
                 group_cells = {cell for cell in answered_cells if getattr(cell, grouping) not in named_groups}
             self.add_equation(group_cells, group_size)
 
@@ -246,8 +252,9 @@ def test_extreme_numbers_are_hidden_in_bands() -> None:
     counted_answers = [CountedAnswer("A/", "all", "18-34", {"q1": [number]}, weight=1_000_000) for number in numbers]
     tabulation = results.tabulate_question(question, counted_answers, {}, weighted=True)
 
+    # The four 5s, nine 6s and the 57 are too few each, so they share a band.
     assert [(row["label"], row["count"]) for row in tabulation["rows"]] == [("2", 14), ("3", 16), ("≥5", 14)]
-    assert results.group_numbers_into_bands([1] * 3 + [4] * 9) == []
+    assert results.group_numbers_into_bands([1] * 3 + [4] * 9) == []  # twelve answers are too few for two bands
 
 
 def count_hidden_cells(question_results: list[dict]) -> int:
@@ -260,7 +267,7 @@ def count_hidden_cells(question_results: list[dict]) -> int:
 
 
 def test_the_file_holds_what_the_page_holds(world: World) -> None:
-    survey: Survey = surveys.publish_answered_survey(world.street, world.clerk, 60)
+    survey: Survey = surveys.publish_answered_survey(world.street, world.clerk, total=60)
     client = signed_in("office-1", "office", world.street)
     content = client.get(f"/desk/survey/{survey.thread.number}/answers.csv").content
 
@@ -299,7 +306,7 @@ def test_the_file_holds_what_the_page_holds(world: World) -> None:
 
 
 def test_export_is_only_for_published_surveys_and_those_who_run_them(world: World) -> None:
-    survey = surveys.publish_answered_survey(world.street, world.clerk, 60)
+    survey = surveys.publish_answered_survey(world.street, world.clerk, total=60)
     for name in ("answers.csv", "codebook.md"):
         address = f"/desk/survey/{survey.thread.number}/{name}"
         assert signed_in("gh-worker", "worker", world.gh).get(address).status_code == 404

@@ -1,4 +1,8 @@
-"""Who may call each action of the time bank."""
+"""Who may call each action of the time bank.
+
+`Scene.do` first makes each call as everybody whom its line does not allow, and asserts that they are refused. A line
+names verbs (they have a dot) and the parties that the scenario adds.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,7 @@ KEEPER_OR_HELPER = "hours.keep or helper"
 KEEPER_OR_SERVED = "hours.keep or served"
 NEITHER_SIDE = "hours.keep but not helper or served"
 NO_PART = "hours.keep but not helper or served or arranger"
+# Actions that check nothing themselves, each with a caller that checks first.
 UNCHECKED = {
     accounts.get_or_open_account: Step(account_closure.close_time_bank_card),
     accounts.get_or_open_accounts: Step(claims.approve_help),
@@ -47,35 +52,37 @@ UNCHECKED = {
 }
 
 
-def name_the_parties(s: Scene) -> None:
-    s.party("helper", s.world.li)
-    s.party("served", s.world.wang)
-    s.party("arranger", s.worker)
+def name_the_parties(scene: Scene) -> None:
+    scene.party("helper", scene.world.li)
+    scene.party("served", scene.world.wang)
+    scene.party("arranger", scene.worker)
 
 
-def plan_for_tomorrow(s: Scene, helper: Person | None = None, served: Person | None = None) -> helping.HelpPlan:
-    starts = s.now + timedelta(days=1)
+def plan_for_tomorrow(scene: Scene, helper: Person | None = None, served: Person | None = None) -> helping.HelpPlan:
+    starts = scene.now + timedelta(days=1)
     return helping.HelpPlan(
         service="visit",
-        helper=helper or s.world.li,
-        recipient=served or s.world.wang,
+        helper=helper or scene.world.li,
+        recipient=served or scene.world.wang,
         starts=starts,
         ends=starts + timedelta(hours=2),
     )
 
 
-def create_confirmed_help(s: Scene, **people: Person) -> Help:
-    plan = plan_for_tomorrow(s, **people)
-    help_session = helping.schedule_help_session(plan=plan, place_path=s.world.gh.path, by=s.worker, now=s.now)
-    s.now = plan.ends
-    helping.record_help_given(
-        row=help_session, began=plan.starts, ended=plan.ends, by=build_resident_viewer(plan.helper), now=s.now
+def create_confirmed_help(scene: Scene, **people: Person) -> Help:
+    plan = plan_for_tomorrow(scene, **people)
+    help_session = helping.schedule_help_session(
+        plan=plan, place_path=scene.world.gh.path, by=scene.worker, now=scene.now
     )
-    return helping.confirm_help(row=help_session, by=build_resident_viewer(plan.recipient), now=s.now)
+    scene.now = plan.ends
+    helping.record_help_given(
+        row=help_session, began=plan.starts, ended=plan.ends, by=build_resident_viewer(plan.helper), now=scene.now
+    )
+    return helping.confirm_help(row=help_session, by=build_resident_viewer(plan.recipient), now=scene.now)
 
 
-def earn_hours(s: Scene, **people: Person) -> Help:
-    return claims.approve_help(row=create_confirmed_help(s, **people), by=s.colleague, now=s.now)
+def earn_hours(scene: Scene, **people: Person) -> Help:
+    return claims.approve_help(row=create_confirmed_help(scene, **people), by=scene.colleague, now=scene.now)
 
 
 @who_may(
@@ -94,32 +101,32 @@ def earn_hours(s: Scene, **people: Person) -> Help:
         rule_sets.adopt_time_bank_rule_pack: "rules.set anywhere",
     }
 )
-def test_who_may_ask_for_and_give_help(s: Scene) -> None:
-    name_the_parties(s)
-    do = partial(s.do, by=s.worker)
-    wang = s.world.wang
-    li = s.world.li
-    path = s.world.gh.path
+def test_who_may_ask_for_and_give_help(scene: Scene) -> None:
+    name_the_parties(scene)
+    do = partial(scene.do, by=scene.worker)
+    wang = scene.world.wang
+    li = scene.world.li
+    path = scene.world.gh.path
 
     help_request = do(helping.request_or_offer_help, person=wang, service="visit", words="说说话", is_offer=False)
     do(helping.cancel_help, row=help_request)
 
-    plan = plan_for_tomorrow(s)
+    plan = plan_for_tomorrow(scene)
     help_session = do(helping.schedule_help_session, plan=plan, place_path=path)
-    s.now = plan.ends
+    scene.now = plan.ends
     # The worker records it, and so is both its arranger and its recorder.
     do(helping.record_help_given, row=help_session, began=plan.starts, ended=plan.ends)
-    do(helping.confirm_help, row=help_session, by=s.colleague)
+    do(helping.confirm_help, row=help_session, by=scene.colleague)
     do(objections.object_to_help, row=help_session, objection="no")
-    do(objections.answer_help_objection, row=help_session, counts=True, why="问过邻居", by=s.secretary)
+    do(objections.answer_help_objection, row=help_session, counts=True, why="问过邻居", by=scene.secretary)
 
     do(skills.publish_skill, person=li, called="李师傅", service="visit", words="修家电", agreed=True)
-    for _new_then_known in range(2):
+    for _attempt in range(2):  # the second finds the request and the offer already there
         do(skills.request_skill, skill=Skill.objects.get(), person=wang, words="电扇坏了")
         do(skills.volunteer_for_service, person=li, service="errands", path=path)
 
     do(skills.withdraw_skill, skill=Skill.objects.get())
-    do(rule_sets.adopt_time_bank_rule_pack, pack="nanjing", starts_on=s.today + timedelta(days=9), by=s.clerk)
+    do(rule_sets.adopt_time_bank_rule_pack, pack="nanjing", starts_on=scene.today + timedelta(days=9), by=scene.clerk)
 
 
 @who_may(
@@ -134,18 +141,18 @@ def test_who_may_ask_for_and_give_help(s: Scene) -> None:
         certificates.issue_hours_certificate: KEEPER_OR_HELPER,
     }
 )
-def test_who_may_decide_on_claims(s: Scene) -> None:
-    name_the_parties(s)
-    s.party("approver", s.colleague)
-    do = partial(s.do, by=s.colleague)
+def test_who_may_decide_on_claims(scene: Scene) -> None:
+    name_the_parties(scene)
+    scene.party("approver", scene.colleague)
+    do = partial(scene.do, by=scene.colleague)
 
     # Approving, and reporting what was approved.
-    first_help = do(claims.approve_help, row=create_confirmed_help(s))
-    second_help = create_confirmed_help(s)
+    first_help = do(claims.approve_help, row=create_confirmed_help(scene))
+    second_help = create_confirmed_help(scene)
     do(claims.approve_help_batch, uuids=[second_help.uuid], succeeded=lambda refused: not refused)
-    s.wait(days=1)
-    do(certificates.issue_hours_certificate, person=s.world.li, year=first_help.ended.year)
-    do(volunteer_system.mark_hours_reported, before=s.today, succeeded=bool)
+    scene.wait(days=1)
+    do(certificates.issue_hours_certificate, person=scene.world.li, year=first_help.ended.year)
+    do(volunteer_system.mark_hours_reported, before=scene.today, succeeded=bool)
 
     # Correcting help that is credited.
     do(
@@ -153,26 +160,28 @@ def test_who_may_decide_on_claims(s: Scene) -> None:
         row=first_help,
         began=first_help.began,
         ended=first_help.ended - timedelta(minutes=30),
-        by=s.secretary,
+        by=scene.secretary,
     )
 
-    right_helper = s.person("赵义工")
-    s.party("right helper", right_helper)
-    do(corrections.correct_help_people, row=first_help, helper=right_helper, recipient=s.world.wang)
+    right_helper = scene.person("赵义工")
+    scene.party("right helper", right_helper)
+    do(corrections.correct_help_people, row=first_help, helper=right_helper, recipient=scene.world.wang)
 
     # Correcting help that was objected to, which its recorder may not do.
-    objected_help = objections.object_to_help(row=create_confirmed_help(s), objection="no", by=s.worker, now=s.now)
-    recorder = s.party("recorder", s.clerk)
+    objected_help = objections.object_to_help(
+        row=create_confirmed_help(scene), objection="no", by=scene.worker, now=scene.now
+    )
+    recorder = scene.party("recorder", scene.clerk)
     objected_help.recorder = recorder.ref.removeprefix("login:")
     objected_help.save()
     shorter_times = {"began": objected_help.began, "ended": objected_help.ended - timedelta(minutes=30)}
     do(corrections.correct_help_times, row=objected_help, **shorter_times, allowed=f"{NEITHER_SIDE} or recorder")
 
-    do(claims.reject_help, row=create_confirmed_help(s), reason="没有去")
+    do(claims.reject_help, row=create_confirmed_help(scene), reason="没有去")
 
-    held_help = earn_hours(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
+    held_help = earn_hours(scene, helper=scene.world.wang, served=scene.world.li)  # held, because they serve each other
     assert held_help.state == Help.State.HELD
-    do(claims.review_help_on_hold, row=held_help, accept=True, by=s.secretary)
+    do(claims.review_help_on_hold, row=held_help, accept=True, by=scene.secretary)
 
 
 @who_may(
@@ -189,11 +198,11 @@ def test_who_may_decide_on_claims(s: Scene) -> None:
         account_closure.close_time_bank_card: KEEPER,
     }
 )
-def test_who_may_act_on_a_card(s: Scene) -> None:
-    name_the_parties(s)
-    do = partial(s.do, by=s.worker)
-    li = s.world.li
-    first_help = earn_hours(s)
+def test_who_may_act_on_a_card(scene: Scene) -> None:
+    name_the_parties(scene)
+    do = partial(scene.do, by=scene.worker)
+    li = scene.world.li
+    first_help = earn_hours(scene)
     card = Holder.objects.get(person=li)
 
     do(accounts.freeze_or_thaw_account, row=card, kind="freeze")
@@ -201,24 +210,28 @@ def test_who_may_act_on_a_card(s: Scene) -> None:
     do(accounts.replace_lost_card, row=card, lost=card.number)
     do(transfers.donate_minutes_to_public_pool, holder=card, minutes=10)
     donation = Posting.objects.get(kind="donate")
-    do(transfers.reverse_ledger_posting, holder=card, number=donation.pk, by=s.colleague)
+    do(transfers.reverse_ledger_posting, holder=card, number=donation.pk, by=scene.colleague)
 
-    gift = {"person": li, "kind": "gift", "minutes": 10, "to": s.person("李小强"), "relation": "child"}
+    gift = {"person": li, "kind": "gift", "minutes": 10, "to": scene.person("李小强"), "relation": "child"}
     gift_application = do(applications.create_card_application, **gift)
-    do(applications.approve_card_application, row=gift_application, by=s.colleague)
+    do(applications.approve_card_application, row=gift_application, by=scene.colleague)
     closing_application = do(applications.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
-    do(applications.decline_card_application, row=closing_application, why="还在用", by=s.colleague)
+    do(applications.decline_card_application, row=closing_application, why="还在用", by=scene.colleague)
 
-    # Hours that were given away and then taken back leave a debt.
+    # Li has given some of his hours away, so taking the credit back leaves a debt.
     corrections.correct_help_times(
-        row=first_help, began=first_help.began, ended=first_help.ended - timedelta(hours=1), by=s.secretary, now=s.now
+        row=first_help,
+        began=first_help.began,
+        ended=first_help.ended - timedelta(hours=1),
+        by=scene.secretary,
+        now=scene.now,
     )
-    claims.reject_help(row=first_help, reason="没有去", by=s.colleague, now=s.now)
-    earn_hours(s)
+    claims.reject_help(row=first_help, reason="没有去", by=scene.colleague, now=scene.now)
+    earn_hours(scene)
     do(transfers.repay_time_bank_debt, holder=card)
 
     redemption = do(redemptions.redeem_hours, holder=card, minutes=30)
-    helping.cancel_help(row=redemption, by=s.worker, now=s.now)
+    helping.cancel_help(row=redemption, by=scene.worker, now=scene.now)
     do(account_closure.close_time_bank_card, row=card)
 
 
@@ -230,29 +243,29 @@ def test_who_may_act_on_a_card(s: Scene) -> None:
         settlements.post_settlement_to_ledger: "hours.keep at street but not drawer or keeper or other keeper",
     }
 )
-def test_who_may_settle_between_communities(s: Scene) -> None:
-    earn_hours(s, helper=s.person("外村的义工", s.world.yx))
-    s.party("keeper", s.worker)
-    draft = s.do(settlements.create_settlement, by=s.clerk)
-    s.do(settlements.discard_settlement, row=draft, by=s.clerk)
+def test_who_may_settle_between_communities(scene: Scene) -> None:
+    earn_hours(scene, helper=scene.person("外村的义工", scene.world.yx))
+    scene.party("keeper", scene.worker)
+    draft = scene.do(settlements.create_settlement, by=scene.clerk)
+    scene.do(settlements.discard_settlement, row=draft, by=scene.clerk)
 
-    drawer = s.party("drawer", s.clerk)
-    settlement = settlements.create_settlement(by=drawer, now=s.now)
-    other_keeper = s.party("other keeper", _create_viewer("yx-keeper", "worker", s.world.yx, group=None))
-    settlements.sign_settlement(row=settlement, path=s.world.yx.path, by=other_keeper, now=s.now)
-    s.do(settlements.sign_settlement, row=settlement, path=s.world.gh.path, by=s.worker)
+    drawer = scene.party("drawer", scene.clerk)
+    settlement = settlements.create_settlement(by=drawer, now=scene.now)
+    other_keeper = scene.party("other keeper", _create_viewer("yx-keeper", "worker", scene.world.yx, group=None))
+    settlements.sign_settlement(row=settlement, path=scene.world.yx.path, by=other_keeper, now=scene.now)
+    scene.do(settlements.sign_settlement, row=settlement, path=scene.world.gh.path, by=scene.worker)
 
-    second_clerk = _create_viewer("office-2", "office", s.world.street, group=None)
-    s.do(settlements.post_settlement_to_ledger, row=settlement, by=second_clerk)
+    second_clerk = _create_viewer("office-2", "office", scene.world.street, group=None)
+    scene.do(settlements.post_settlement_to_ledger, row=settlement, by=second_clerk)
 
 
 @who_may({past_help.record_past_help: KEEPER})
-def test_who_may_record_past_help(s: Scene) -> None:
-    earn_hours(s)
-    began = s.wait(days=1)
-    helper = s.person("老周")
-    ended = s.wait(hours=1)
+def test_who_may_record_past_help(scene: Scene) -> None:
+    earn_hours(scene)
+    began = scene.wait(days=1)
+    helper = scene.person("老周")
+    ended = scene.wait(hours=1)
     past = past_help.PastHelp(
-        service="activity", helpers=[helper], began=began, ended=ended, place_path=s.world.gh.path
+        service="activity", helpers=[helper], began=began, ended=ended, place_path=scene.world.gh.path
     )
-    s.do(past_help.record_past_help, past=past, by=s.worker)
+    scene.do(past_help.record_past_help, past=past, by=scene.worker)

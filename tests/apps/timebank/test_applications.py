@@ -1,4 +1,7 @@
-"""Changes to a card that need a second person: the pool, relatives, heirs, mistakes and settlements."""
+"""Changes to a card that need a second person: the pool, relatives, heirs, mistakes and settlements.
+
+The fixture `card` is Li's, and holds the 120 minutes that he earned by helping. Balances are in minutes.
+"""
 
 from __future__ import annotations
 
@@ -57,7 +60,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
         with pytest.raises((Refusal, Http404)):
             applications.approve_card_application(row=application, by=viewer, now=NOW)
 
-    for _ in range(2):
+    for _press in range(2):
         application = applications.approve_card_application(row=application, by=world.colleague, now=NOW)
 
     wang_account = Holder.objects.get(person=world.wang).account
@@ -101,8 +104,14 @@ def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world
         applications.create_card_application(**arguments, to=world.wang, relation="parent")
 
 
+def plan_errands_paid_from_lis_card(world: World, *, hours: int) -> HelpPlan:  # noqa: F811
+    starts = later(days=5)
+    ends = starts + timedelta(hours=hours)
+    return HelpPlan(service="errands", helper=world.wang, recipient=world.li, starts=starts, ends=ends, from_card=True)
+
+
 def test_recipient_may_pay_with_own_hours(world: World, card: Holder) -> None:  # noqa: F811
-    plan = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=1), from_card=True)
+    plan = plan_errands_paid_from_lis_card(world, hours=1)
     help_session = helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
     ended = help_session.planned_until
     helping.record_help_given(
@@ -116,6 +125,7 @@ def test_recipient_may_pay_with_own_hours(world: World, card: Holder) -> None:  
     assert get_balance(ledger_store.ISSUE) == -120, "nothing new came into being"
     assert "接受邻居服务" in build_card_statement(card.account).lines[0].what
 
+    # Correcting the times takes the payment back.
     claims.correct_help_times(
         row=help_session, began=help_session.began, ended=ended - timedelta(minutes=30), by=world.worker, now=ended
     )
@@ -125,7 +135,7 @@ def test_recipient_may_pay_with_own_hours(world: World, card: Holder) -> None:  
 
 
 def test_recipient_with_too_few_hours_is_helped_with_newly_issued_hours(world: World, card: Holder) -> None:  # noqa: F811
-    plan = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=3), from_card=True)
+    plan = plan_errands_paid_from_lis_card(world, hours=3)
     help_session = helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
     ended = help_session.planned_until
     helping.record_help_given(
@@ -189,11 +199,12 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     transfers.donate_minutes_to_public_pool(holder=wang_card, minutes=90, by=world.worker, now=NOW, key="used")
 
     # The gift is taken back, but not by the colleague who approved it. Wang now owes what she used.
-    line = next(line for line in build_card_statement(card.account).lines if line.undo)
+    # A line's `undo` is the number of its posting if that can be reversed, and otherwise 0.
+    gift_number = next(line.undo for line in build_card_statement(card.account).lines if line.undo)
     with pytest.raises(Refusal, match="其他同事"):
-        transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.colleague, now=NOW)
+        transfers.reverse_ledger_posting(holder=card, number=gift_number, by=world.colleague, now=NOW)
 
-    transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
+    transfers.reverse_ledger_posting(holder=card, number=gift_number, by=world.worker, now=NOW)
 
     assert not any(line.undo for line in build_card_statement(card.account).lines)
     assert get_balance(card.account) == 120
@@ -202,7 +213,7 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     with pytest.raises(Refusal, match="尚欠 1 小时 30 分钟"):
         account_closure.close_time_bank_card(row=wang_card, by=world.worker, now=NOW)
 
-    with pytest.raises(Refusal, match="没有欠时"):
+    with pytest.raises(Refusal, match="没有欠时"):  # she has no minutes left to repay with
         transfers.repay_time_bank_debt(holder=wang_card, by=world.worker, now=NOW)
 
     # Once the debt is written off, her card can be closed.
@@ -224,7 +235,7 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
     with pytest.raises(Refusal, match="暂无待结算的时长"):
         settlements.create_settlement(by=world.clerk, now=NOW)
 
-    Help.objects.update(home_path=world.yx.path)
+    Help.objects.update(home_path=world.yx.path)  # as if Li had come from the other community to help
     open_minutes = {
         community.path: community.open
         for community in community_balances.compute_community_balances()
