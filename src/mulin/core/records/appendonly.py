@@ -30,8 +30,8 @@ class CustomTriggers:
     """The SQL, by database vendor, that creates and drops an append-only table's own triggers."""
 
     table: str
-    put: Callable[[str], list[str]]
-    take: Callable[[str], list[str]]
+    put: Callable[[str], list[str]]  # creates them
+    take: Callable[[str], list[str]]  # drops them
 
 
 _custom_triggers: Registry[str, CustomTriggers] = Registry()
@@ -65,11 +65,11 @@ def _build_tombstone_condition(table: str) -> str:
 
 def _build_tombstone_trigger_sql(table: str) -> list[str]:
     """Return the SQL that replaces the standard trigger by one that allows deleting tombstoned rows."""
-    has_tombstone = _build_tombstone_condition(table)
+    tombstone_condition = _build_tombstone_condition(table)
     return [
         (
             f"CREATE OR REPLACE FUNCTION {table}_only_grows() RETURNS trigger LANGUAGE plpgsql AS "
-            f"$$ BEGIN IF TG_OP = 'DELETE' THEN IF {has_tombstone} THEN RETURN OLD; END IF; END IF; "
+            f"$$ BEGIN IF TG_OP = 'DELETE' THEN IF {tombstone_condition} THEN RETURN OLD; END IF; END IF; "
             f"RAISE EXCEPTION '{MESSAGE}'; END $$"
         ),
         f"DROP TRIGGER IF EXISTS {table}_no_update ON {table}",
@@ -83,9 +83,9 @@ def _build_tombstone_trigger_sql(table: str) -> list[str]:
 def _build_sqlite_trigger_sql(table: str) -> list[str]:
     statements = []
     delete_condition = ""
-    if has_tombstone := _build_tombstone_condition(table):
+    if tombstone_condition := _build_tombstone_condition(table):
         statements.append(f"DROP TRIGGER IF EXISTS {table}_no_delete")
-        delete_condition = f"WHEN NOT {has_tombstone} "
+        delete_condition = f"WHEN NOT {tombstone_condition} "
 
     for verb, condition in (("UPDATE", ""), ("DELETE", delete_condition)):
         statements.append(
@@ -122,8 +122,9 @@ def _build_trigger_sql(connection: BaseDatabaseWrapper, table: str) -> list[str]
 
 def list_trigger_names(connection: BaseDatabaseWrapper, table: str) -> list[str]:
     """Return the names of the triggers that an append-only table must have."""
-    second = "delete" if connection.vendor == "sqlite" else "truncate"
-    return [f"{table}_no_update", f"{table}_no_{second}"]
+    if connection.vendor == "sqlite":
+        return [f"{table}_no_update", f"{table}_no_delete"]
+    return [f"{table}_no_update", f"{table}_no_truncate"]  # here the first also refuses DELETE
 
 
 def install_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:

@@ -2,6 +2,9 @@
 
 The Archives Law (articles 13 and 21) and the rules for communities and villages forbid anybody to
 destroy archives alone. Erasure at a person's own request is not affected: see `people.personal_data`.
+
+A list is an `Appraisal`: `listed` is JSON with each row's label by its model and key, `agreed` is None until it is
+decided, and `gone` counts the rows destroyed so far.
 """
 
 from __future__ import annotations
@@ -153,7 +156,8 @@ def destroy_archive_batch(pk: int, category: RetentionCategory, *, now: datetime
         labels = json.loads(appraisal.listed)
         # If the period was lengthened after the list was drawn up, the longer one applies.
         days = max(appraisal.days, retention.get_retention_days(category, on=to_local_date(now)))
-        rows = [row for row in category.due(appraisal.until, days) if _build_model_and_pk_key(row) in labels][:BATCH]
+        expired_rows = category.due(appraisal.until, days)
+        rows = [row for row in expired_rows if _build_model_and_pk_key(row) in labels][:BATCH]
         destroyed = category.remove(rows, now) if rows else 0
 
         appraisal.gone += len(rows)

@@ -74,6 +74,7 @@ def _is_audio_silent(samples: bytes, per_second: int) -> bool:
 def _measure_audio_with_ffmpeg(data: bytes) -> tuple[float, bool]:
     """Return a recording's seconds, counted only just past the limit, and whether it is silent."""
     with _write_temporary_file(data) as source:
+        # The first audio stream, as raw 16-bit mono samples on standard output
         samples = ffmpeg.run_ffmpeg_tool(
             "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", "-t", str(MAX_SECONDS + 2), "-ac", "1",
             "-ar", str(RATE), "-f", "s16le", "-", patience=FFMPEG_TIMEOUT_SECONDS,
@@ -158,7 +159,7 @@ def serve_audio_recording(request: HttpRequest, data: bytes, content_type: str) 
     byte_range = formats.parse_range_header(len(data), request.headers.get("Range", ""))
     if byte_range is None:
         return HttpResponse(data, content_type, headers=headers)
-    if not byte_range:
+    if not byte_range:  # an empty range: it cannot be satisfied
         return HttpResponse(status=416, headers={**headers, "Content-Range": f"bytes */{len(data)}"})
 
     headers["Content-Range"] = f"bytes {byte_range.start}-{byte_range[-1]}/{len(data)}"

@@ -125,16 +125,19 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
 def _verify_daily_checksums() -> Iterator[int | Finding]:
     """Verify each closed day's checksum, and that the last hash it covered is still in the register."""
     previous_code = ""
-    heads = {day: json.loads(day.heads).get(REGISTER) for day in Day.objects.order_by("date")}
-    head_entries = Entry.objects.filter(seq__in={head["seq"] for head in heads.values() if head})
-    hashes = dict(head_entries.values_list("seq", "hash"))
+    # Each day records the register's last entry at its close: the number ("seq") and the hash ("head").
+    last_entry_by_day = {day: json.loads(day.heads).get(REGISTER) for day in Day.objects.order_by("date")}
+    last_seqs = {last_entry["seq"] for last_entry in last_entry_by_day.values() if last_entry}
+    hashes_by_seq = dict(Entry.objects.filter(seq__in=last_seqs).values_list("seq", "hash"))
 
-    for day, head in heads.items():
+    for day, last_entry in last_entry_by_day.items():
         if canon.compute_check_code(build_daily_checksum_input(day.date, day.heads, previous_code)) != day.code:
             yield Finding(day.date.isoformat(), f"{day.date} 的校验码与当日记录不一致")
         previous_code = day.code
-        if head and head["seq"] and hashes.get(head["seq"]) != head["head"]:
-            yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {head['seq']} 条，已被改动")
+
+        last_seq = last_entry["seq"] if last_entry else 0  # 0: there was no entry yet
+        if last_seq and hashes_by_seq.get(last_seq) != last_entry["head"]:
+            yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {last_seq} 条，已被改动")
         yield 1
 
 
@@ -152,16 +155,16 @@ def _verify_sealed_texts() -> Iterator[int | Finding]:
     entries = Entry.objects.filter(payload__contains='"sealed":"').annotate(shown=SHOWN_PAYLOAD)
 
     for row in entries.values_list("seq", "thread__number", "shown", named=True).iterator():
-        for value in json.loads(row.shown).values():
-            if not (isinstance(value, dict) and "sealed" in value):
-                continue
-            text_uuid = value["sealed"]
+        payload_values = json.loads(row.shown).values()
+        references = [value for value in payload_values if isinstance(value, dict) and "sealed" in value]
+        for reference in references:
+            text_uuid = reference["sealed"]
             if text_uuid in redacted:
                 if text_uuid in keys or texts.get(text_uuid):
                     yield Finding(row.thread__number, f"第 {row.seq} 条的原话已登记删除，但仍存在")
             elif text_uuid not in keys or text_uuid not in texts:
                 yield Finding(row.thread__number, f"第 {row.seq} 条的原话缺失，且没有删除记录")
-            elif compute_text_mac(keys[text_uuid], texts[text_uuid]) != value["mac"]:
+            elif compute_text_mac(keys[text_uuid], texts[text_uuid]) != reference["mac"]:
                 yield Finding(row.thread__number, f"第 {row.seq} 条的原话被改动过")
         yield 1
 

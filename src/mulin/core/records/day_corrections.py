@@ -47,7 +47,7 @@ class CorrectableDate:
     name: str
     label: Text
     value: date
-    entry: tuple[str, int, str] | None = None
+    entry: tuple[str, int, str] | None = None  # the entry's type, its ordinal among that type, and the payload's key
     typed_at: datetime | None = None
     planned: bool = False
     derive: Callable[[Any], Mapping[str, str]] | None = None

@@ -36,10 +36,9 @@ def parse_holiday_file(data: bytes | str) -> HolidayYear:
         raise Refusal(invalid_message) from fault
 
     require(isinstance(year, int) and year in YEARS and source.isprintable(), invalid_message)
-    require(
-        all(isinstance(is_off, bool) and isinstance(name, str) and name.isprintable() for _day, is_off, name in days),
-        invalid_message,
-    )
+    for _day, is_off, holiday_name in days:
+        is_name_valid = isinstance(holiday_name, str) and holiday_name.isprintable()
+        require(isinstance(is_off, bool) and is_name_valid, invalid_message)
     require(days, _("文件中暂无 %(year)s 年的安排，请在通知发布后重新下载。") % {"year": year})
 
     entered_days = []

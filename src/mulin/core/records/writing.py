@@ -44,7 +44,7 @@ def apply_date_corrections(lines: list[EntryData]) -> list[EntryData]:
     """Return the entries with corrected dates in place and the correction entries left out.
 
     A correction identifies its entry by the type and by how many entries of that type the thread had
-    before it. See `records.day_corrections`.
+    before it ("nth"); "set" holds the values to put into its payload. See `records.day_corrections`.
     """
     if all(entry.verb != DAY_CORRECTED for entry in lines):
         return lines
@@ -210,24 +210,24 @@ def write_to_register(
     a `savepoint` the inner action's failure ends the whole transaction.
     """
     outer = _outer_writer.get()
-    inner = RegisterWriter(by=by, now=now, on_behalf_of=on_behalf_of)
+    writer = RegisterWriter(by=by, now=now, on_behalf_of=on_behalf_of)
     if outer is not None:
-        inner.pending = outer.pending
+        writer.pending = outer.pending  # one shared queue, which the outermost action appends
         count_before = len(outer.pending)
         try:
             with transaction.atomic(savepoint=savepoint):
-                yield inner
+                yield writer
         except BaseException:
             del outer.pending[count_before:]  # the inner action's entries are rolled back with it
             raise
         return
 
-    token = _outer_writer.set(inner)
+    token = _outer_writer.set(writer)
     try:
         with transaction.atomic():
-            yield inner
+            yield writer
             # Appended last, so that the chain's head, which every action needs, is locked only briefly.
-            inner.append()
+            writer.append()
     finally:
         _outer_writer.reset(token)
 
