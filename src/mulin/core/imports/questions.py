@@ -142,20 +142,24 @@ class ImportDraft:
         self._given = given or {}
         self._remembered = remembered or {}
         self._fields = {field.code: field for field in fields}
+        # For the preview: by column, the label and the `describe` of `add_preview_column`.
         self.further: dict[int, tuple[str, Callable[[str], str]]] = {}
-        self.tree: list[tuple[str, list[tuple[str, str, int, int]]]] = []  # new buildings, by estate
+        # For the preview: by estate, each new building's name, units, number of doors and number of lines.
+        self.tree: list[tuple[str, list[tuple[str, str, int, int]]]] = []
         self._left_out: list[SheetRow] = []
         self._also_read: set[int] = set()
+        # Both by line number and field code: what `set_text` and `reject_row` were given.
         self._texts: dict[int, dict[str, str]] = defaultdict(dict)
         self._faults: dict[int, dict[str, str]] = defaultdict(dict)
 
     def _find_answer(self, question: ImportQuestion) -> tuple[AnswerOrigin, str]:
         """Return the first valid answer to a question and where it came from, or "" if there is none."""
         given = self._given.get(question.key) or self._given.get(question.alias, "")
+        returned = self.sheet.returned.get(question.key, "")  # carried by a file of rejected rows
         remembered = self._remembered.get(question.memory_key, "") if question.remember else ""
         candidates = (
             (AnswerOrigin.GIVEN, given),
-            (AnswerOrigin.RETURNED, self.sheet.returned.get(question.key, "")),
+            (AnswerOrigin.RETURNED, returned),
             (AnswerOrigin.REMEMBERED, remembered),
             (AnswerOrigin.PRESELECTED, question.preselected),
             (AnswerOrigin.DEFAULT, question.default),

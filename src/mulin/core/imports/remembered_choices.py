@@ -16,7 +16,7 @@ from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped, find_ambiguous_fields, guess_column_mapping
 from mulin.core.spreadsheet.import_field import ImportField
 
-COLUMN = "map:"
+COLUMN = "map:"  # marks a column choice among the answers that a file of rejected rows carries: map:phone
 
 
 @dataclass(frozen=True)
@@ -33,6 +33,7 @@ class RememberedChoices:
 
     def choose_columns(self, fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, int]:
         """Return the guessed column mapping, with the user's previous corrections applied."""
+        # A guess is dropped if the user gave its column to a field.
         guessed_columns = {
             code: index
             for code, index in guess_column_mapping(fields, head).items()

@@ -125,7 +125,10 @@ def load_upload_problems(uuid: str) -> list[RowProblem]:
     """Return the validation problems stored for an upload."""
     try:
         data = storage.read_file(_format_storage_name(uuid, "problems"))
-        return [RowProblem(*fields) for fields in json.loads(decrypt_file(data))] if data else []
+        if not data:
+            return []
+        stored_problems = json.loads(decrypt_file(data))
+        return [RowProblem(*fields) for fields in stored_problems]
     except (OSError, ValueError, TypeError):
         return []
 

@@ -27,9 +27,10 @@ BACK = "back"
 ABOVE = "above"
 SAMPLED_ROWS = 50
 _PLACE_HEADING = re.compile("[址楼栋幢室房宅座]|门牌|位置|住[所处地在哪]")
+# A cell such as 3幢, 二单元 or 3-1-201.
 _PLACE_TEXT = re.compile(r".*[\d一二三四五六七八九十](?:[幢栋室组]|号楼|单元).*|\d{1,3}(?:[-#]\d{1,2})?[-#]\d{3,4}")
 _BUILDING_ALONE = re.compile("(?:[幢栋座]|号楼|单元)$")  # an address that ends before the room
-_ROOM_OR_ENTRANCE_ALONE = re.compile(r"\d{3,4}室?|.单元.*")
+_ROOM_OR_ENTRANCE_ALONE = re.compile(r"\d{3,4}室?|.单元.*")  # 201室, 2单元201
 
 
 def ask_about_unread_address_columns(draft: ImportDraft) -> None:
@@ -50,7 +51,7 @@ def _has_values(draft: ImportDraft, code: str) -> bool:
 def _lacks_building(draft: ImportDraft, line: SheetRow) -> bool:
     """Return whether a row has a room number or an entrance, and its door names no building."""
     door = draft.get_row_text(line, "door")
-    if not draft.get_row_text(line, "unit"):
+    if not draft.get_row_text(line, "unit"):  # the column of the entrance (单元)
         return _ROOM_OR_ENTRANCE_ALONE.fullmatch(door) is not None
 
     parsed_address = address.parse_address(door)
@@ -70,7 +71,8 @@ def _list_address_like_columns(draft: ImportDraft) -> list[int]:
         texts = [line.cells[column].text for line in draft.sheet.lines[:SAMPLED_ROWS] if line.cells[column].text]
         has_digits = re.search(r"\d", "".join(texts))
         has_address_heading = core_word != "电话" and _PLACE_HEADING.search(normalize_heading(heading))
-        if (has_address_heading and has_digits) or any(map(_PLACE_TEXT.fullmatch, texts)):
+        has_address_cells = any(map(_PLACE_TEXT.fullmatch, texts))
+        if (has_address_heading and has_digits) or has_address_cells:
             columns.append(column)
     return columns
 
@@ -98,6 +100,7 @@ def _ask_for_door_column(draft: ImportDraft) -> None:
         no_door_label = _("不导入门牌，新增居民只登记到社区（村）")
 
     if columns:
+        # `ask_to_choose_column` gives the question its key, and adds the columns to its choices.
         question = ImportQuestion("", _("未识别到门牌列，请选择门牌所在的列。"), ((NONE, no_door_label),))
         ask_to_choose_column(draft, draft.get_field("door"), columns, question)
         return
@@ -139,19 +142,22 @@ def ask_about_rows_without_door(draft: ImportDraft) -> None:
 
 
 def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> None:
+    """Give each row without a door the address above it; reject it if there is none or its own cells differ."""
     numbers_without_door = set(numbers)
     address_above: dict[str, str] = {}
     for line in draft.all_lines:
         own_address = {code: draft.get_row_text(line, code) for code in ADDRESS_FIELDS}
-        is_same_house = all(not text or text == address_above.get(code) for code, text in own_address.items())
         if line.number not in numbers_without_door:
             address_above = own_address
-        elif address_above.get("door") and is_same_house:
+            continue
+
+        is_same_house = all(text == address_above.get(code) for code, text in own_address.items() if text)
+        if address_above.get("door") and is_same_house:
             for code, text in address_above.items():
                 draft.set_text(line.number, code, text)
         else:
             draft.reject_row(line.number, "door", _("请填写门牌。"))
-            address_above = {}
+            address_above = {}  # so the doorless rows below are rejected too
 
 
 def ask_about_short_addresses(draft: ImportDraft) -> None:
@@ -171,7 +177,7 @@ def _list_rows_without_entrance(draft: ImportDraft) -> list[SheetRow]:
         rows_by_cells[tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)].append(line)
 
     buildings_with_entrances = set()
-    rows_by_building: dict[tuple[str, ...], list[SheetRow]] = defaultdict(list)
+    entranceless_rows_by_building: dict[tuple[str, ...], list[SheetRow]] = defaultdict(list)
     for cells, lines in rows_by_cells.items():
         row = ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
         parsed_address = None
@@ -184,8 +190,8 @@ def _list_rows_without_entrance(draft: ImportDraft) -> list[SheetRow]:
         if parsed_address.unit:
             buildings_with_entrances.add(building)
         else:
-            rows_by_building[building] += lines
-    return [line for building in buildings_with_entrances for line in rows_by_building[building]]
+            entranceless_rows_by_building[building] += lines
+    return [line for building in buildings_with_entrances for line in entranceless_rows_by_building[building]]
 
 
 def _ask_about_missing_part(draft: ImportDraft, lines: Sequence[SheetRow], key: str, text: str, advice: str) -> None:

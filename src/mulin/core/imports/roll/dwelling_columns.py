@@ -60,8 +60,10 @@ def _read_use_column(draft: ImportDraft, column: int) -> None:
     lines_by_door = defaultdict(list)
     for line in draft.sheet.lines:
         lines_by_door[read_address_texts(draft, line)].append(line)
+
     for lines in lines_by_door.values():
-        stated_uses = [uses[line.cells[column].text] for line in lines if line.cells[column].text in uses]
+        door_words = [line.cells[column].text for line in lines]
+        stated_uses = [uses[word] for word in door_words if word in uses]
         if not stated_uses:
             continue
 
@@ -75,6 +77,7 @@ def _read_use_column(draft: ImportDraft, column: int) -> None:
 
 
 def _read_phone_column(draft: ImportDraft, column: int) -> dict[str, str]:
+    """Return the telephone number for each cell text of a column, and ask about those that cannot be read."""
     phones = {}
     unreadable_words = []
     for word in list_distinct_values(draft, column):
@@ -89,26 +92,33 @@ def _read_phone_column(draft: ImportDraft, column: int) -> dict[str, str]:
 
 
 def _read_owner_columns(draft: ImportDraft, finder: FactColumnFinder, column: int) -> None:
+    """Give each row its owner's name and telephone; a telephone column wins over a number beside the name."""
     phone_columns = finder.claim_columns_named(OWNER_PHONE_HEADINGS)
     if not phone_columns:
         phone_columns = finder.claim_column_beside(column, vocabulary.PHONE)
-    phones = _read_phone_column(draft, phone_columns[0]) if phone_columns else {}
+    column_phones = _read_phone_column(draft, phone_columns[0]) if phone_columns else {}
 
+    # Both by the text of an owner's cell.
+    owner_names = {}
+    phones_beside_names = {}
+    unreadable_words = []
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in _NO_OWNER]
-    owners = {word: split_off_phone(word) for word in words}
-    unreadable_words = [word for word, (name, _phone) in owners.items() if not _may_be_owner_name(name)]
-    owners = {word: owner for word, owner in owners.items() if word not in unreadable_words}
+    for word in words:
+        name, phone = split_off_phone(word)
+        if _may_be_owner_name(name):
+            owner_names[word] = name
+            phones_beside_names[word] = phone
+        else:
+            unreadable_words.append(word)
     ask_about_dropped_values(draft, column, unreadable_words)
 
     for line in draft.sheet.lines:
-        owner = owners.get(line.cells[column].text)
-        if owner:
-            name, phone = owner
-            listed_phone = phones.get(line.cells[phone_columns[0]].text, "") if phone_columns else ""
-            draft.set_text(line.number, OWNER, name)
-            draft.set_text(line.number, OWNER_PHONE, listed_phone or phone)
+        word = line.cells[column].text
+        if word in owner_names:
+            column_phone = column_phones.get(line.cells[phone_columns[0]].text, "") if phone_columns else ""
+            draft.set_text(line.number, OWNER, owner_names[word])
+            draft.set_text(line.number, OWNER_PHONE, column_phone or phones_beside_names[word])
 
-    owner_names = {word: owner_name for word, (owner_name, _phone) in owners.items()}
     draft.add_preview_column(column, str(OWNER_NAME.label), lambda text: owner_names.get(text, ""))
 
 
@@ -131,6 +141,18 @@ def _has_personal_data(draft: ImportDraft, line: SheetRow) -> bool:
     return any(draft.get_row_text(line, code) for code in ("birth_year", "id_card", "phone", "sex", "relation"))
 
 
+def _find_use_of_empty_flat(draft: ImportDraft, line: SheetRow) -> str:
+    """Return the use that a row states in place of a name (空置) or beside an empty one; otherwise ""."""
+    name = draft.get_row_text(line, "name")
+    if name in _WORDS_FOR_NOBODY:
+        use = _parse_door_use(name)
+        if use:
+            return use
+
+    has_no_name = not name or name.lower() in EMPTY_WORDS
+    return draft.get_row_text(line, USE) if has_no_name else ""
+
+
 def read_rows_of_empty_flats(draft: ImportDraft) -> None:
     """Accept a row that names nobody but says what its door is used for, in its own column or in place of the name."""
     if "name" not in draft.mapped:
@@ -138,10 +160,7 @@ def read_rows_of_empty_flats(draft: ImportDraft) -> None:
 
     count = 0
     for line in draft.sheet.lines:
-        name = draft.get_row_text(line, "name")
-        use = _parse_door_use(name) if name in _WORDS_FOR_NOBODY else ""
-        if not use and name.lower() in EMPTY_WORDS | {""}:
-            use = draft.get_row_text(line, USE)
+        use = _find_use_of_empty_flat(draft, line)
         if use and draft.get_row_text(line, "door") and not _has_personal_data(draft, line):
             draft.set_text(line.number, "name", DOOR_USE.describe(use))
             draft.set_text(line.number, USE, use)

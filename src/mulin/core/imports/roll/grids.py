@@ -56,9 +56,7 @@ def read_management_grid_column(draft: ImportDraft) -> None:
 def _parse_grid_names(draft: ImportDraft, column: int) -> dict[str, str]:
     """Return the grid name for each word of a column, and ask about the words that cannot be stored."""
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in NO_GRID]
-    unreadable_words = [
-        word for word in words if len(word) > LONGEST_NAME or mask_identity_numbers_in_text(word) != word
-    ]
+    unreadable_words = [word for word in words if len(word) > LONGEST_NAME or _has_identity_number(word)]
     community_names = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
     cleaned_names = {
         word: _clean_management_grid_name(word, community_names) for word in words if word not in unreadable_words
@@ -66,6 +64,10 @@ def _parse_grid_names(draft: ImportDraft, column: int) -> dict[str, str]:
 
     ask_about_dropped_values(draft, column, unreadable_words)
     return {word: name for word, name in cleaned_names.items() if name}
+
+
+def _has_identity_number(text: str) -> bool:
+    return mask_identity_numbers_in_text(text) != text
 
 
 def _get_management_grid_name(names: dict[str, str], word: str) -> str:
@@ -77,7 +79,8 @@ def _clean_management_grid_name(word: str, community_names: list[str]) -> str:
     name = collapse_whitespace(word)
     for community_name in community_names:
         short_name = name.removeprefix(community_name).strip(" -—·")
-        if short_name not in {name, "", "网格"}:
+        is_shortened = short_name != name
+        if is_shortened and short_name not in {"", "网格"}:
             name = short_name
             break
 
@@ -91,13 +94,16 @@ class GridAssignments:
     """The management grids named by an import's rows, keyed by the path of each home."""
 
     def __init__(self) -> None:
-        self._known = GridMap()
+        self._stored_grids = GridMap()
         self._homes: dict[str, tuple[str, int]] = {}  # by home path: the grid's name, and the line that first gave it
-        self._news: set[str] = set()  # the paths of the communities in which a grid changes
+        self._changed_communities: set[str] = set()  # the paths of the communities in which a grid changes
         self._pending: tuple[str, str] | None = None  # the person's name and the home path of the row being checked
 
     def check(self, row: ImportRow, who: str, path: str, *, gone: bool) -> None:
-        """Refuse a second management grid for one flat; only accepted rows of people who have not left count."""
+        """Refuse a second management grid for one flat; only accepted rows of people who have not left count.
+
+        A row that names a grid is left in `_pending`, for `accept_row_grid` to record once the row is accepted.
+        """
         name = row.text(GRID)
         self._pending = None
         has_no_home_in_community = path == get_community_path(path)
@@ -113,7 +119,10 @@ class GridAssignments:
         self._pending = who, path
 
     def accept_row_grid(self, row: ImportRow, outcome: str) -> str:
-        """Record an accepted row's management grid; a new grid makes an otherwise unchanged row a changed one."""
+        """Record an accepted row's management grid; a new grid makes an otherwise unchanged row a changed one.
+
+        `outcome` is "new", "changed" or "same", or "" for a row that was refused.
+        """
         pending = self._pending
         self._pending = None
         if pending is None or not outcome or row.faults:
@@ -122,11 +131,11 @@ class GridAssignments:
         who, path = pending
         name = row.text(GRID)
         self._homes.setdefault(path, (name, row.line))
-        grid = self._known.find_grid(path)
+        grid = self._stored_grids.find_grid(path)
         if grid and grid.name_key == normalize_grid_name(name):
             return outcome
 
-        self._news.add(get_community_path(path))
+        self._changed_communities.add(get_community_path(path))
         if grid or outcome != "new":
             old_title = get_grid_title(grid) if grid else None
             row.note_change(who, _("网格"), old_title, name)
@@ -135,7 +144,11 @@ class GridAssignments:
 
     def write(self, journal: ImportJournal, *, by: Viewer) -> None:
         """Save the grids and their homes; the doors must already exist."""
-        names = {path: name for path, (name, _line) in self._homes.items() if get_community_path(path) in self._news}
+        names = {
+            path: name
+            for path, (name, _line) in self._homes.items()
+            if get_community_path(path) in self._changed_communities
+        }
         if not names:
             return
 

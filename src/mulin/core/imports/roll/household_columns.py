@@ -29,13 +29,17 @@ SPLIT = "split"
 
 def _read_household_numbers(draft: ImportDraft, column: int) -> None:
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in EMPTY_WORDS]
-    unreadable_words = [
-        word for word in words if len(word) > LONGEST_NUMBER or mask_identity_numbers_in_text(word) != word
-    ]
-    numbers = {word: word.removesuffix(".0") for word in words if word not in unreadable_words}
+    unreadable_words = []
+    numbers = {}
+    for word in words:
+        has_identity_number = mask_identity_numbers_in_text(word) != word
+        if len(word) > LONGEST_NUMBER or has_identity_number:
+            unreadable_words.append(word)
+        else:
+            numbers[word] = word.removesuffix(".0")  # a spreadsheet took it for a number
     ask_about_dropped_values(draft, column, unreadable_words)
 
-    # A 户号 often stands only in its household's first row.
+    # A 户号 often stands only in its household's first row, so it is carried down until the next head.
     for lines in _group_lines_by_door(draft):
         number = ""
         for line in lines:
@@ -104,7 +108,8 @@ def _read_head_names(draft: ImportDraft, column: int) -> None:
     """Tell households apart by a column that repeats the head's name, where it names several at one door."""
     for lines in _group_lines_by_door(draft):
         heads = {line.cells[column].text for line in lines}
-        if len(heads) > 1 and heads <= {draft.get_row_text(line, "name") for line in lines}:
+        names = {draft.get_row_text(line, "name") for line in lines}
+        if len(heads) > 1 and heads.issubset(names):
             draft.mark_columns_read(column)
             for line in lines:
                 draft.set_text(line.number, HEAD, line.cells[column].text)

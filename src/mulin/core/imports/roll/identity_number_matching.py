@@ -21,7 +21,12 @@ def match_resident_by_identity_number(
     *,
     has_left: bool,
 ) -> MatchResult:
-    """Match a row to a resident by identity number first, then by name, door, birth year and phone number."""
+    """Match a row to a resident by identity number first, then by name, door, birth year and phone number.
+
+    `listed_person.same` is the user's answer to whether this is the same person, or None if there is none. The
+    result's `ask` holds the candidates to ask the user about.
+    """
+    # The residents who are registered under the row's number.
     holders = [
         residents.numbered[person_id]
         for person_id in stored_details.holders.get(row.text(NUMBER), ())

@@ -37,4 +37,5 @@ def ask_about_dropped_values(draft: ImportDraft, column: int, words: Sequence[st
     dropped_texts = set(cells or words)
     for line in draft.sheet.lines:
         if line.cells[column].text in dropped_texts:
+            # The empty field code stands for the row as a whole.
             draft.reject_row(line.number, "", _("“%(column)s”的内容无法导入，请修改。") % {"column": heading})

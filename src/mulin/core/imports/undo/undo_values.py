@@ -112,20 +112,23 @@ def register_import_undo_data() -> None:
         rank=31,
     )
 
-    justification = gettext_lazy("原内容仅用于撤销导入")
     retention.register(
         RetentionCategory(
-            UNDO_RETENTION_KEY, title, MONTH, justification, _list_imports_past_undo_period, _delete_undo_data
+            name=UNDO_RETENTION_KEY,
+            title=title,
+            days=MONTH,
+            source=gettext_lazy("原内容仅用于撤销导入"),
+            due=_list_imports_past_undo_period,
+            remove=_delete_undo_data,
         )
     )
-    justification = gettext_lazy("用于查询名单的导入记录")
     retention.register(
         RetentionCategory(
-            "imports.list",
-            gettext_lazy("已导入的名单"),
-            YEAR,
-            justification,
-            _list_expired_imports,
-            retention.delete_rows,
+            name="imports.list",
+            title=gettext_lazy("已导入的名单"),
+            days=YEAR,
+            source=gettext_lazy("用于查询名单的导入记录"),
+            due=_list_expired_imports,
+            remove=retention.delete_rows,
         )
     )

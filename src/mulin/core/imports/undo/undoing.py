@@ -2,6 +2,9 @@
 
 Changed rows get their old values back first; then created rows are removed, newest first. Each `undo_next_batch`
 is small and safe to interrupt: a reverted row is removed from the import's record.
+
+An import's `changes` are the rows it changed; `why` says why one could not be reverted, and is empty until it is tried.
+Its `made` are batches of the rows it created; a batch that is `tried` holds only the rows that could not be removed.
 """
 
 from __future__ import annotations
@@ -62,6 +65,7 @@ def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
         locked_import.undone_by = by.ref
         locked_import.undone_at = now
         locked_import.save(update_fields=["state", "undone_by", "undone_at"])
+        # Try again whatever an earlier undo had to leave.
         locked_import.made.update(tried=False)
         locked_import.changes.update(why="")
 
@@ -110,6 +114,7 @@ def _revert_changed_rows(changes: Sequence[Changed], by: Viewer, now: datetime) 
         rows = model._base_manager.select_for_update().in_bulk([change.key for change in model_changes])
         for change in model_changes:
             row = rows.get(change.key)
+            # With no reason the change is settled: its row was reverted, or no longer exists.
             reason = _revert_changed_row(row, change, by, now) if row is not None else ""
             if reason:
                 change.why = reason[:MAX_REASON_LENGTH]
@@ -153,11 +158,12 @@ def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> No
     rows = model._base_manager.in_bulk(list(checksums_by_pk))
 
     reasons_by_pk: dict[int, str] = {}
-    if not get_undo_handler(batch.model).checks_itself:
+    if not get_undo_handler(batch.model).checks_itself:  # such a handler decides about edited rows by itself
         reasons_by_pk = _find_rows_edited_since_import(rows, checksums_by_pk)
     removable_rows = [row for pk, row in rows.items() if pk not in reasons_by_pk]
     reasons_by_pk |= _remove_permitted_rows(batch.model, removable_rows, by, now)
     if (batch.model, batch.source.kind) == DOORS_OF_RESIDENT_IMPORT:
+        # A door that has to stay is not reported: it belongs to a resident who stays.
         reasons_by_pk = {pk: reason for pk, reason in reasons_by_pk.items() if rows[pk].kind != "door"}
 
     if not reasons_by_pk:
