@@ -35,6 +35,7 @@ def run(options: Options) -> Iterator[Figure]:
 
 
 def _bench_backup_commands(size: TownSize, url: str, folder: Path, rounds: int) -> Iterator[Figure]:
+    """Time the three commands and yield their durations and sizes; `url` is empty for SQLite."""
     env = {**os.environ, "MULIN_HOME": str(size.folder), "DATABASE_URL": url, "MULIN_BACKUP_DIR": str(folder)}
     durations: dict[str, list[float]] = {"backup": [], "restore": [], "drill": []}
     for round_number in range(rounds):

@@ -95,7 +95,7 @@ class TemporaryPostgres:
             str(script),
             "postgres",
         )
-        after_label = output.split("tps = ")[1]
+        after_label = output.split("tps = ")[1]  # the line reads "tps = 1234.5 (without initial connection time)"
         return float(after_label.split()[0])
 
 

@@ -23,7 +23,7 @@ from mulin.operations.installing.schema_dump import migrate_database
 TITLE = "Culture: a draw of 10,000 checked by the printed script; a roll of 40 written; thirty phones watching a film"
 CODES = 10_000
 PLACES = 4000
-WORDS = "活到老学到老"
+WORDS = "活到老学到老"  # the draw is seeded with these words and a day's code
 DAY = "MGSW-HEM3-20E7"
 
 

@@ -127,11 +127,11 @@ def run(options: Options) -> Iterator[Figure]:
     note = (
         "CPU: layout, 5,000 ruled rows, formulas computed, the file read again; openpyxl only loads, writes and saves"
     )
-    yield Figure("fill5000.cpu_s", our_cpu_s, "s", rounds, "openpyxl", peer_cpu_s, note=note)
-    yield Figure("fill5000.ratio_openpyxl", our_cpu_s / peer_cpu_s, "", rounds, target=1.0)
+    yield Figure("fill5000.cpu_s", our_cpu_s, "s", rounds, peer="openpyxl", peer_value=peer_cpu_s, note=note)
+    yield Figure("fill5000.ratio_openpyxl", our_cpu_s / peer_cpu_s, rounds=rounds, target=1.0)
 
     timings = time_callables_in_alternation(
         rounds // 2, ours=fill_with_mulin, tenfold=partial(fill_xlsx_form_with_mulin, form, rows)
     )
     growth = timings["tenfold"].cpu_s / timings["ours"].cpu_s
-    yield Figure("tenfold.ratio", growth, "", rounds // 2, target=12.0, note="CPU: 50,000 rows over 5,000")
+    yield Figure("tenfold.ratio", growth, rounds=rounds // 2, target=12.0, note="CPU: 50,000 rows over 5,000")

@@ -24,28 +24,31 @@ def _get_submitted_content(form: forms.Form) -> str:
     return words
 
 
+def _consume_daily_attempt(request: Request, form: forms.Form, now: datetime) -> bool:
+    """Count a submission, and return whether it is within the daily limits.
+
+    The sender is the signed-in person or unit account. For anybody else only the IP address is known, which many
+    share: repeated text is limited early, differing text late.
+    """
+    # A counter's key is "say:<sender or address> <text>"; the text is empty for a known sender.
+    if sender := request.viewer.person or request.viewer.ref:
+        return rate_limits.consume_rate_limit_attempt(f"say:{sender} ", limit=DAILY_LIMIT, window=DAY, now=now)
+
+    address = rate_limits.get_client_ip(request)
+    words = _get_submitted_content(form)
+    if not rate_limits.consume_rate_limit_attempt(f"say:{address} {words}", limit=DAILY_LIMIT, window=DAY, now=now):
+        return False
+    return rate_limits.consume_rate_limit_attempt(f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now)
+
+
 def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime) -> bool:
     """Count a submission and, if its sender is over the daily limit, add a form error and return True.
 
-    The typed text stays in the form. The sender is the signed-in person or unit account. For anybody else only
-    the IP address is known, which many share: repeated text is limited early, differing text late.
+    The typed text stays in the form.
     """
-    viewer = request.viewer
-    if viewer.can_somewhere("voice.record"):
+    if request.viewer.can_somewhere("voice.record"):
         return False
-
-    sender = viewer.person or viewer.ref
-    address = rate_limits.get_client_ip(request)
-    words = "" if sender else _get_submitted_content(form)
-
-    is_within_limit = rate_limits.consume_rate_limit_attempt(
-        f"say:{sender or address} {words}", limit=DAILY_LIMIT, window=DAY, now=now
-    )
-    if is_within_limit and not sender:
-        is_within_limit = rate_limits.consume_rate_limit_attempt(
-            f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now
-        )
-    if is_within_limit:
+    if _consume_daily_attempt(request, form, now):
         return False
 
     # A form that is sent again only shows its receipt and stores nothing.

@@ -124,31 +124,38 @@ def _describe_rate_filters(scope: RateScope) -> list[str]:
     return names
 
 
+class _RateGroup(NamedTuple):
+    """The name of a community, unit, category or month, and the link parameters that filter to it."""
+
+    name: str
+    params: LinkParams
+
+
+def _describe_rate_groups(by: str, rates_by_group: dict[Any, RateSet]) -> dict[Any, _RateGroup]:
+    """Return the groups by their key in `rates_by_group`; all communities come in order, and months latest first."""
+    if by == "community":
+        return {place.path: _RateGroup(place.title, {"place": place.path}) for place in list_communities()}
+    if by == "unit":
+        units = Group.objects.filter(pk__in=rates_by_group)
+        return {unit.pk: _RateGroup(unit.title, {"unit": str(unit.uuid)}) for unit in units}
+    if by == "category":
+        return {code: _RateGroup(categories.get_category_name(code), {"category": code}) for code in rates_by_group}
+
+    months = sorted(rates_by_group, reverse=True)
+    return {month: _RateGroup(format_month_name(month), {"month": month}) for month in months}
+
+
 def _build_rate_table_rows(by: str, rates_by_group: dict[Any, RateSet], link_params: LinkParams) -> list[RateTableRow]:
     """Return a named row per group with figures: places in order, months latest first, others largest first."""
-    names: dict[Any, tuple[str, LinkParams]]
-    if by == "community":
-        names = {place.path: (place.title, {"place": place.path}) for place in list_communities()}
-    elif by == "unit":
-        units = Group.objects.filter(pk__in=rates_by_group)
-        names = {unit.pk: (unit.title, {"unit": str(unit.uuid)}) for unit in units}
-    elif by == "category":
-        names = {code: (categories.get_category_name(code), {"category": code}) for code in rates_by_group}
-    else:
-        names = {month: (format_month_name(month), {"month": month}) for month in sorted(rates_by_group, reverse=True)}
-
-    def rank_by_size_then_name(key: Any) -> tuple[int, str]:
-        name, _params = names[key]
-        return -rates_by_group[key].answered.n, name
-
-    order = [key for key in names if key in rates_by_group]
+    groups = _describe_rate_groups(by, rates_by_group)
+    keys = [key for key in groups if key in rates_by_group]
     if by in {"unit", "category"}:
-        order.sort(key=rank_by_size_then_name)
+        keys.sort(key=lambda key: (-rates_by_group[key].answered.n, groups[key].name))
 
     rows = []
-    for key in order:
-        name, group_params = names[key]
-        rows.append(RateTableRow(name, rates_by_group[key], urlencode(_merge_link_params(link_params, group_params))))
+    for key in keys:
+        link = urlencode(_merge_link_params(link_params, groups[key].params))
+        rows.append(RateTableRow(groups[key].name, rates_by_group[key], link))
     return rows
 
 

@@ -2,6 +2,9 @@
 
 The session shows a resident's own words. The cookie outlives it and only allows following, evaluating and adding to
 reports, because whoever picks up the family's phone next has it too. Both end when the receipt is replaced.
+
+A slip is a receipt, and a tag tells one issue of a receipt from the next. A view changes the cookie by setting
+`request.remembered_reports`, which `ReceiptMiddleware` then writes.
 """
 
 from __future__ import annotations

@@ -59,6 +59,7 @@ def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mes
             )
             if not is_within_limit:
                 raise Refusal(_("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
+            # The token keeps one text for a repeated message, so outcome and subject are joined by a space.
             result = " ".join(_store_wechat_message(message, now))
             idempotency.store_form_token_result(key, result)
 
@@ -101,7 +102,37 @@ def _add_message_to_voice(
         )
 
 
+def _record_message_as_voice(
+    message: IncomingMessage,
+    sender: links.Sender,
+    person: Person | None,
+    named_community: Place | None,
+    *,
+    by: Viewer,
+    now: datetime,
+) -> Voice:
+    """Record a new voice at the card holder's home, or else in the community that is named or known for the sender."""
+    place = person.place if person else named_community
+    if place is None:
+        place = communities.find_sender_community(sender, message.openid)
+
+    voice = intake.record_voice(
+        by=by,
+        now=now,
+        words=message.text,
+        name_file=PLACEHOLDER_FORMATTERS.get(message.media_type),
+        channel=Channel.ACCOUNT,
+        place=place or _get_subdistrict(),
+        speaker=intake.Speaker(person=person),
+        key=_build_receipt_key(message),
+    ).voice
+    if person is None:
+        links.link_receipt_to_wechat(sender, voice, now)
+    return voice
+
+
 def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
+    """Store a message as a supplement to the sender's recent voice, as a choice of community, or as a new voice."""
     sender = links.hash_openid(message.openid)
     text = message.text
     card = links.find_linked_card(sender)
@@ -113,11 +144,12 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
     if not person:
         exact_community = communities.find_exact_community(text)
         named_community = exact_community or communities.find_mentioned_community(text)
-    voice = None if text.startswith(NEW_SUBJECT) else _find_sender_recent_waiting_voice(sender, person, now)
+
     community_path = named_community.path if named_community else ""
     current_mac, *_macs_under_old_keys = sender
     stored_message = WeChatMessage(sender_mac=current_mac, community_path=community_path, at=now)
 
+    voice = None if text.startswith(NEW_SUBJECT) else _find_sender_recent_waiting_voice(sender, person, now)
     if voice:
         outcome = MessageOutcome.ADDED
         _add_message_to_voice(message, voice, named_community, by, now)
@@ -126,21 +158,7 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
         return MessageOutcome.COMMUNITY, exact_community.path
     else:
         outcome = MessageOutcome.RECORDED
-        place = person.place if person else named_community
-        if place is None:
-            place = communities.find_sender_community(sender, message.openid)
-        voice = intake.record_voice(
-            by=by,
-            now=now,
-            words=text,
-            name_file=PLACEHOLDER_FORMATTERS.get(message.media_type),
-            channel=Channel.ACCOUNT,
-            place=place or _get_subdistrict(),
-            speaker=intake.Speaker(person=person),
-            key=_build_receipt_key(message),
-        ).voice
-        if person is None:
-            links.link_receipt_to_wechat(sender, voice, now)
+        voice = _record_message_as_voice(message, sender, person, named_community, by=by, now=now)
 
     stored_message.voice = voice
     stored_message.media_type = message.media_type
