@@ -29,6 +29,7 @@ def _list_elections_due_soon(viewer: Viewer, now: datetime) -> QuerySet[Election
 def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
     today = to_local_date(now)
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
+    # A login that is linked to no resident is recognised by its name.
     own_logins = staff.filter(Q(resident=OuterRef("person")) | Q(resident=None, display_name=OuterRef("name")))
     is_newly_elected = Q(office__starts_on__gte=today - LOGINS_LISTED, office__ends_on__gte=today)
     return Candidate.objects.filter(
@@ -38,9 +39,10 @@ def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candi
 
 def register_tasks() -> None:
     """Register the election tasks, and withhold the tasks of an election's meeting from its candidates."""
-    tasks.register_recusal(
-        "election", tasks.Recusal("meeting.call", list_candidacies_forcing_recusal, "election__meeting__thread__number")
+    recusal = tasks.Recusal(
+        verb="meeting.call", rows=list_candidacies_forcing_recusal, key="election__meeting__thread__number"
     )
+    tasks.register_recusal("election", recusal)
     tasks.register(
         tasks.TaskType(
             name="election.next",

@@ -50,6 +50,7 @@ def _compute_corrected_custody_digest(handover: Custody, at: datetime) -> dict[s
 
 
 def _save_corrected_custody_times(election: Election, entries: list[EntryData]) -> None:
+    """Copy corrected times from the entries to the handovers; those of one box and vote must stay in order."""
     previous_times: dict[tuple[int, int], datetime] = {}
     for handover, entry in _pair_box_handovers_with_entries(election, entries):
         if "at" in entry.payload:  # only a correction puts the time into an entry
@@ -68,10 +69,13 @@ def _list_correctable_days(election: Election) -> Iterator[CorrectableDate]:
     for index, (handover, handover_entry) in enumerate(_pair_box_handovers_with_entries(election, entries)):
         handovers_by_box[handover.box_id] += 1
         label = format_lazy("{} {} {}", handover.box.name, _("交接时间"), handovers_by_box[handover.box_id])
-        entry_field = (HANDED, index, "at")
-        derive = partial(_compute_corrected_custody_digest, handover)
         yield CorrectableDate(
-            f"{HANDED}_{index}", label, handover.at, entry_field, typed_at=handover_entry.at, derive=derive
+            name=f"{HANDED}_{index}",
+            label=label,
+            value=handover.at,
+            entry=(HANDED, index, "at"),  # the entry's type, its place among that type, and the payload's key
+            typed_at=handover_entry.at,
+            derive=partial(_compute_corrected_custody_digest, handover),
         )
 
     yield from list_entry_dates(

@@ -22,7 +22,7 @@ def _verify_governance_records() -> Iterator[int | checks.Finding]:
         entries = load_thread_entries(thread)
         if record is None or not entries or record.facts() != entries[-1].payload:
             yield checks.Finding(thread.number, f"{thread.title}和台账不一致")
-        yield 1
+        yield 1  # one more record checked
 
 
 def register_checks() -> None:

@@ -48,32 +48,38 @@ def count_valid_demand_signatures(demand: Demand, day: date) -> Iterator[rules.D
     procedure = get_procedure_in_force(demand.procedure, day, demand.place.path)
     signers = list(list_demand_signers(demand).exclude(left_on__lte=day))
 
-    share = procedure.demand_share
-    if share:
-        electorate = count_electorate(demand.area.path, day)
-        homes = {signer.place for signer in signers if signer.place_path.startswith(demand.area.path)}
-        signed_households = sum(home.kind == Kind.DOOR for home in homes)
-        household_counts = (signed_households, electorate["households"])
-
-        # Each counting method maps to the number signed and the total.
-        if demand.body == Demand.Body.OWNERS:
-            counts_by_method = {"owners": household_counts}
-        else:
-            counts_by_method = {"adults": (len(signers), electorate["adults"])}
-        if procedure.held_in == Kind.COMMUNITY:  # the village law has no count by household
-            counts_by_method["households"] = household_counts
-
-        for method, (signed, total) in counts_by_method.items():
+    resident_share = procedure.demand_share
+    if resident_share:
+        for method, (signed, total) in _count_signers_by_method(demand, procedure, signers, day).items():
             if total:
-                yield rules.DemandSupport(method, signed, total, share.least(total))
+                yield rules.DemandSupport(way=method, signed=signed, total=total, needed=resident_share.least(total))
 
-    share = procedure.demand_representatives
-    if not share:
+    representative_share = procedure.demand_representatives
+    if not representative_share:
         return
 
     if members := list_representatives(demand.place, day):
         signed = sum(_is_among_signers(member, signers) for member in members)
-        yield rules.DemandSupport("representatives", signed, len(members), share.least(len(members)))
+        needed = representative_share.least(len(members))
+        yield rules.DemandSupport(way="representatives", signed=signed, total=len(members), needed=needed)
+
+
+def _count_signers_by_method(
+    demand: Demand, procedure: Procedure, signers: list[Person], day: date
+) -> dict[str, tuple[int, int]]:
+    """Return, for each way of counting residents, how many have signed and how many there are."""
+    electorate = count_electorate(demand.area.path, day)
+    homes = {signer.place for signer in signers if signer.place_path.startswith(demand.area.path)}
+    signed_households = sum(home.kind == Kind.DOOR for home in homes)
+    household_counts = (signed_households, electorate["households"])
+
+    if demand.body == Demand.Body.OWNERS:
+        counts_by_method = {"owners": household_counts}
+    else:
+        counts_by_method = {"adults": (len(signers), electorate["adults"])}
+    if procedure.held_in == Kind.COMMUNITY:  # the village law has no count by household
+        counts_by_method["households"] = household_counts
+    return counts_by_method
 
 
 def _is_among_signers(member: ServingMember, signers: list[Person]) -> bool:
@@ -98,7 +104,7 @@ def find_meetings_under_way(place: Place) -> dict[str, str]:
     meetings = Meeting.objects.filter(place=place).exclude(state__in=[*HELD_STATES, Meeting.State.CANCELLED])
     numbers_by_code = {}
     for procedure, number in meetings.order_by("-pk").values_list("procedure", "thread__number"):
-        code, _at, _version = procedure.partition("@")
+        code, _at, _version = procedure.partition("@")  # a meeting stores its procedure as code@version
         numbers_by_code[code] = number  # the oldest comes last, and so stays
 
     return numbers_by_code
@@ -126,7 +132,7 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
         regular_meetings = []
         for body in rules.REGULAR:
             code = rules.PROCEDURES[body][place.kind]
-            last_starts_at = getattr(place, body)
+            last_starts_at = getattr(place, body)  # the annotation above
             procedure = apply_community_rule_overrides(procedures[code], overrides.get((place.pk, code)))
             if procedure.every_months:
                 last_day = to_local_date(last_starts_at) if last_starts_at else None

@@ -37,6 +37,7 @@ REGISTER_CLOSED_MESSAGE = gettext_lazy("投票已开始，不能再修改名单�
 
 
 def _parse_past_date(fact: Fact, at: datetime) -> date:
+    """Return the day on which an entry says that something happened; refuse one not within the past year."""
     day = date.fromisoformat(fact["on"])
     if not to_local_date(at) - timedelta(days=366) <= day <= to_local_date(at):
         raise Refusal(_("日期须为今天或过去一年以内。"))
@@ -52,7 +53,9 @@ def build_initial_election_state(fact: Fact) -> ElectionState:
         raise Refusal(_("所填名额共 %(n)s 个。") % {"n": seat_count} + rules_text.format_rule_citation(rules, "seats"))
 
     starts_at = datetime.fromisoformat(fact["starts_at"])
-    return ElectionState(rules, starts_at, fact["room"], seats, blank_lines=fact.get("blank_lines", False))
+    return ElectionState(
+        rules=rules, starts_at=starts_at, room=fact["room"], seats=seats, blank_lines=fact.get("blank_lines", False)
+    )
 
 
 def _is_any_box_open(state: ElectionState) -> bool:
@@ -77,16 +80,14 @@ def apply_election_cancelled(state: ElectionState, fact: Fact, _at: datetime) ->
 
 def apply_election_notice_posted(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add a posted notice to an election's state."""
-    notice = Notice(fact["kind"], _parse_past_date(fact, at), fact["where"], fact["photo"])
+    notice = Notice(kind=fact["kind"], on=_parse_past_date(fact, at), where=fact["where"], photo=fact["photo"])
     if notice.kind == "list":
         require(fact["listed"], _("名单中暂无人员。"))
 
     if notice.kind == "result":
         require(not state.running, _("计票尚未完成或票数不符，不能公布结果。"))
-        require(
-            state.votes and notice.on >= to_local_date(state.votes[-1].ended_at or at),
-            _("所填日期早于选举结果产生的日期。"),
-        )
+        last_vote_ended_on = to_local_date(state.votes[-1].ended_at or at) if state.votes else None
+        require(last_vote_ended_on and notice.on >= last_vote_ended_on, _("所填日期早于选举结果产生的日期。"))
 
     return replace(
         state,
@@ -104,18 +105,21 @@ def require_open_voter_register(state: ElectionState, at: datetime) -> None:
 def apply_voters_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the length of the posted voter list and mark that notice as outdated."""
     require_open_voter_register(state, at)
-    return replace(state, listed=state.listed + fact["by"], stale=state.stale | {"list"})
+    change_in_voters = fact["by"]
+    return replace(state, listed=state.listed + change_in_voters, stale=state.stale | {"list"})
 
 
 def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the number of proxies, refusing one that was given after the deadline."""
     require_open_voter_register(state, at)
-    is_proxy_given = fact["by"] > 0  # "by" is the change in the number of proxies
+    change_in_proxies = fact["by"]
+    is_proxy_given = change_in_proxies > 0
     last_day = state.day - timedelta(days=state.rules.proxy_days)
     if is_proxy_given and _parse_past_date(fact, at) > last_day:
         raise Refusal(_("已超过委托办理期限。") + rules_text.format_rule_citation(state.rules, "proxy_days"))
 
-    proxies = state.proxies + fact["by"]
+    proxies = state.proxies + change_in_proxies
+    # The list of proxies needs posting, unless it is empty and was never posted.
     if proxies or state.find_first_posting_date("proxies"):
         stale = state.stale | {"proxies"}
     else:
@@ -141,13 +145,16 @@ def apply_voter_list_objection(state: ElectionState, fact: Fact, at: datetime) -
 def apply_voter_list_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record the election committee's ruling on an objection to the voter list."""
     objections = list(state.objections)
-    objection = objections[fact["order"] - 1]
-    require(objection.upheld is None and not objection.vote, _("该申诉已处理。"))
-    objections[fact["order"] - 1] = replace(objection, upheld=fact["upheld"])
+    index = fact["order"] - 1
+    objection = objections[index]
+    is_about_voter_list = not objection.vote
+    require(objection.upheld is None and is_about_voter_list, _("该申诉已处理。"))
+    objections[index] = replace(objection, upheld=fact["upheld"])
     return replace(state, objections=tuple(objections), stale=state.stale | {"rulings"})
 
 
 def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -> ElectionState:
+    """Store a candidate; a posted list of candidates becomes outdated, as long as no vote is decided."""
     stale = state.stale
     if state.find_first_posting_date("candidates") and not state.decided:
         stale = stale | {"candidates"}
@@ -157,7 +164,7 @@ def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -
 def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a nominated candidate to an election's state."""
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    nominated_count = sum(not other.written for other in state.runners.values())
+    nominated_count = sum(not other.written for other in state.runners.values())  # write-ins do not count
     require(nominated_count < MAX_CANDIDATES, _("候选人数量已达上限。"))
     unfilled_posts = {post for post, seated_keys in state.seated.items() if len(seated_keys) < state.seats[post]}
     require(fact["posts"] and unfilled_posts.issuperset(fact["posts"]), _("请选择尚有名额的职务。"))
@@ -166,7 +173,11 @@ def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -
         raise Refusal(message + rules_text.format_rule_citation(state.rules, "proposers"))
 
     runner = CandidateState(
-        tuple(fact["posts"]), fact["digest"], fact["woman"], frozenset(fact["kin"]), since=len(state.decided)
+        posts=tuple(fact["posts"]),
+        digest=fact["digest"],
+        woman=fact["woman"],
+        kin=frozenset(fact["kin"]),
+        since=len(state.decided),
     )
     return _replace_candidate(state, fact["key"], runner)
 
@@ -213,7 +224,8 @@ def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: dateti
     )
     require(not state.recommending, message)
     require(not runner.checked and not runner.withdrawn, _("该候选人已审查或已退出。"))
-    if state.rules.nomination == "vote" and not (state.decided or runner.lapsed):
+    is_repeated_check = runner.lapsed
+    if state.rules.nomination == "vote" and not state.decided and not is_repeated_check:
         _require_most_recommended_nominee_first(state, fact["key"])
 
     kin = runner.kin | frozenset(fact.get("kin", ()))
@@ -238,9 +250,12 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
     if vote is None:
         return new_state
 
-    require(all(fact["key"] not in post.held for post in vote.ballot.posts), _("请在本次投票产生结果后再登记。"))
-    vote = replace(vote, ballot=replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]}))
-    if not vote.boxes and any(ballots.describe_candidate_shortages(new_state, vote.ballot)):
+    was_elected_earlier = any(fact["key"] in post.held for post in vote.ballot.posts)
+    require(not was_elected_earlier, _("请在本次投票产生结果后再登记。"))
+
+    ballot = replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]})
+    vote = replace(vote, ballot=ballot)
+    if not vote.boxes and any(ballots.describe_candidate_shortages(new_state, ballot)):
         vote = replace(vote, phase="void", ended_at=at)
 
     return replace(new_state, votes=(*state.votes[:-1], vote))

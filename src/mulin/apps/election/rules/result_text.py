@@ -24,10 +24,10 @@ def format_vote_title(state: ElectionState, vote: Vote) -> str:
         return _("%(vote)s（重新计票）") % {"vote": format_vote_title(state, recounted_vote)}
     if vote.recommending:
         return get_recommendation_round_title(state)
-    ordinal = sum(
-        not (earlier_vote.recommending or earlier_vote.recounts) for earlier_vote in state.votes[: vote.number]
-    )
-    return _("第 %(n)s 次投票") % {"n": ordinal}
+
+    votes_so_far = state.votes[: vote.number]
+    electing_votes = [other for other in votes_so_far if not other.recommending and not other.recounts]
+    return _("第 %(n)s 次投票") % {"n": len(electing_votes)}
 
 
 def describe_result_invalidation(state: ElectionState, set_aside: SetAside) -> str:
@@ -65,7 +65,7 @@ def describe_counting_method(vote: Vote) -> str:
     """Describe whether a vote was counted ballot by ballot or tallied on paper."""
     if not vote.on_paper:
         return _("计票方式：两人逐张录入。")
-    if vote.on_paper == vote.tables.keys():
+    if vote.on_paper == vote.tables.keys():  # every table tallied on paper
         return _("计票方式：纸面画“正”字，两人分别录入合计，计票单拍照存档。")
     template = _("计票方式：第 %(tables)s 桌纸面画“正”字，两人分别录入合计；其余各桌两人逐张录入。")
     return template % {"tables": _("、").join(map(str, sorted(vote.on_paper)))}
@@ -73,6 +73,7 @@ def describe_counting_method(vote: Vote) -> str:
 
 def describe_void_vote(state: ElectionState, vote: Vote) -> str:
     """Explain why a vote is void."""
+    # `due` is the number of people entitled to vote, and `least` how many of them must take part.
     counts = {**vars(vote.turnout), "least": state.rules.turnout.least(vote.due)}
     if vote.reason:
         return _("宣布作废：%(reason)s") % {"reason": vote.reason}
@@ -92,20 +93,20 @@ def describe_void_vote(state: ElectionState, vote: Vote) -> str:
 def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
     """Explain by which rules a vote is valid, and how many votes a candidate needs."""
     rules = state.rules
-    if vote.result is None and not rules.party:
+    if vote.result is None:  # a round of recommendation or nomination
+        if rules.party:
+            return [_("推荐结果仅供上级党委确定候选人时参考，不产生当选人。")]
         return [_("投票提名按得票多少确定候选人，不产生当选人。")]
-    if vote.result is None:
-        return [_("推荐结果仅供上级党委确定候选人时参考，不产生当选人。")]
 
     counts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
     turnout_rule = rules_text.get_election_rule_description(rules, "turnout")
     majority_name = "second" if vote.ballot.vote > 1 else "majority"  # later votes have their own majority
     majority_rule = rules_text.get_election_rule_description(rules, majority_name)
+    turnout_sentence = _("本次投票有效：%(due)s 人中至少需 %(least)s 人参加，即%(words)s（%(ground)s）。")
+    majority_sentence = _("当选至少需 %(needed)s 票：%(words)s（%(ground)s）。")
     return [
-        _("本次投票有效：%(due)s 人中至少需 %(least)s 人参加，即%(words)s（%(ground)s）。")
-        % {**counts, "words": turnout_rule.words, "ground": turnout_rule.ground},
-        _("当选至少需 %(needed)s 票：%(words)s（%(ground)s）。")
-        % {**counts, "words": majority_rule.words, "ground": majority_rule.ground},
+        turnout_sentence % {**counts, "words": turnout_rule.words, "ground": turnout_rule.ground},
+        majority_sentence % {**counts, "words": majority_rule.words, "ground": majority_rule.ground},
     ]
 
 

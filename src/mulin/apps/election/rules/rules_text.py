@@ -128,46 +128,65 @@ def _describe_proposers(rules: ElectionRules) -> str:
     return _("党组织，或至少 %(n)s 名选民联名") % {"n": rules.proposers}
 
 
+def _describe_surplus(rules: ElectionRules) -> str:
+    if rules.nomination == "self":
+        return ""
+    if rules.surplus:
+        return _("比应选名额多%(share)s") % {"share": format_required_vote_share(rules.surplus)}
+    return _("多于名额")
+
+
+def _describe_second_vote(rules: ElectionRules) -> str:
+    if not rules.second:
+        return _("得票较多者再次投票，当选票数要求不变")
+    second_vote = _("得票较多者再次投票，得票多的当选，且得票占已投选票%(share)s")
+    return second_vote % {"share": format_required_vote_share(rules.second)}
+
+
+def _describe_proxies(rules: ElectionRules) -> str:
+    if not rules.proxies:
+        return _("不能委托")
+    return _("%(n)s 人，须书面委托；候选人不得接受委托") % {"n": rules.proxies}
+
+
+def _describe_periods(rules: ElectionRules) -> dict[str, str]:
+    period_names = ["list_days", "objection_days", "ruling_days", "handover_days"]
+    if rules.proxies:
+        period_names.append("proxy_days")
+
+    descriptions = {}
+    for name in period_names:
+        days = getattr(rules, name)
+        if days:
+            descriptions[name] = ngettext("%(n)s 天", "%(n)s 天", days) % {"n": days}
+    return descriptions
+
+
 def _describe_each_election_rule(rules: ElectionRules) -> dict[str, str]:
+    """Return the rules in words, by name; a rule that is missing or empty here is not shown."""
     majority = _("应到人员%(share)s赞成") if rules.base == "entitled" else _("参加投票人员%(share)s赞成")
-    keepers = rules.mobile_keepers
     descriptions = {
         "code": str(_ELECTORATES[rules.code]),
         "seats": _("%(least)s 至 %(most)s 人") % {"least": rules.least_seats, "most": rules.most_seats},
         "term_years": ngettext("%(n)s 年", "%(n)s 年", rules.term_years) % {"n": rules.term_years},
         "proposers": _describe_proposers(rules),
-        "surplus": _("多于名额"),
+        "surplus": _describe_surplus(rules),
         "turnout": _("有选举权的人员%(share)s") % {"share": format_required_vote_share(rules.turnout)},
         "majority": majority % {"share": format_required_vote_share(rules.majority)},
-        "second": _("得票较多者再次投票，当选票数要求不变"),
-        "proxies": _("不能委托"),
+        "second": _describe_second_vote(rules),
+        "proxies": _describe_proxies(rules),
+        **_describe_periods(rules),
     }
 
+    keepers = rules.mobile_keepers
     if keepers:
         descriptions["mobile_keepers"] = ngettext("%(n)s 人", "%(n)s 人", keepers) % {"n": keepers}
-    if rules.surplus:
-        descriptions["surplus"] = _("比应选名额多%(share)s") % {"share": format_required_vote_share(rules.surplus)}
-    if rules.second:
-        second_vote = _("得票较多者再次投票，得票多的当选，且得票占已投选票%(share)s")
-        descriptions["second"] = second_vote % {"share": format_required_vote_share(rules.second)}
-
-    period_names = ["list_days", "objection_days", "ruling_days", "handover_days"]
-    if rules.proxies:
-        descriptions["proxies"] = _("%(n)s 人，须书面委托；候选人不得接受委托") % {"n": rules.proxies}
-        period_names.append("proxy_days")
-
-    for name in period_names:
-        days = getattr(rules, name)
-        if days:
-            descriptions[name] = ngettext("%(n)s 天", "%(n)s 天", days) % {"n": days}
 
     descriptions |= {name: str(choices[getattr(rules, name)]) for name, choices in CHOICES.items()}
-
-    # A rule with an empty description is not shown.
     if rules.nomination == "named":
         descriptions["nomination"] = ""
     if rules.nomination == "self":
-        descriptions |= {"surplus": "", "margin": ""}
+        descriptions["margin"] = ""
 
     return descriptions
 

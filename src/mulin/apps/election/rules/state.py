@@ -19,8 +19,9 @@ Fact = Mapping[str, Any]
 class CandidateState:
     """A candidate's state; `since` counts the votes decided before the nomination.
 
-    `digest` covers the name, statement and pledges. `lapsed` means that the checker has since become a
-    candidate or lives with one, so another eligibility check is needed.
+    `digest` covers the name, statement and pledges. `written` marks a write-in, and `withdrawn` holds the reason.
+    `lapsed` means that the checker has since become a candidate or lives with one, so another eligibility check is
+    needed.
     """
 
     posts: tuple[str, ...]
@@ -112,7 +113,7 @@ class Vote:
     printed: int
     recommending: bool = False
     phase: str = "voting"
-    due: int = 0
+    due: int = 0  # people entitled to vote
     present: int = 0
     seals: Mapping[int, str] = field(default_factory=dict)
     custody: tuple[str, ...] = ()
@@ -253,7 +254,7 @@ class ElectionState:
     @property
     def seated(self) -> dict[str, tuple[str, ...]]:
         """Return the keys of the candidates elected so far, by post."""
-        results = [vote.result for vote in self.decided if vote.result]
+        results = [vote.result for vote in self.decided if vote.result]  # the condition is for the type checker
         winners = results[-1].seated if results else {}
 
         keys_by_post = {}
@@ -308,7 +309,7 @@ class ElectionState:
             objection.on + timedelta(days=rules.ruling_days) for objection in objections if objection.upheld is None
         ]
 
-        if not self.over:
+        if not self.over:  # the day by which the voter list must be posted; once it is, election day
             lead_days = 0 if self.find_first_posting_date("list") else rules.list_days
             deadlines.append(self.day - timedelta(days=lead_days))
         elif self.awaits_handover:

@@ -18,6 +18,10 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 
 def _format_tally_sheet_figure_label(file: ElectionFile, kind: str, post: str, name: str) -> str:
+    """Return a figure's label; `kind` is "papers" or "void" without a post, else "spoiled", "yes", "no" or "written".
+
+    `name` is a candidate's key, or the name itself for a write-in.
+    """
     if not post:
         return _("本桌选票总数") if kind == "papers" else _("整张无效")
 
@@ -31,6 +35,7 @@ def _format_tally_sheet_figure_label(file: ElectionFile, kind: str, post: str, n
 
 
 def _list_typist_tally_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, int, int]]:
+    """Return the label and the two typists' values of each figure that they typed differently."""
     if not (sheet.first and sheet.second):
         return []
 
@@ -38,18 +43,20 @@ def _list_typist_tally_differences(file: ElectionFile, vote: Vote, sheet: Sheet)
         paper_tallies.flatten_tally_sheet_totals(vote.ballot, paper_tallies.parse_tally_sheet_totals(text))
         for text in (sheet.first, sheet.second)
     )
-    return [
-        (_format_tally_sheet_figure_label(file, *key), first_figures.get(key, 0), second_figures.get(key, 0))
-        for key in first_figures | second_figures
-        if first_figures.get(key) != second_figures.get(key)
-    ]
+    differences = []
+    for key in first_figures | second_figures:
+        if first_figures.get(key) != second_figures.get(key):
+            kind, post, name = key
+            label = _format_tally_sheet_figure_label(file, kind, post, name)
+            differences.append((label, first_figures.get(key, 0), second_figures.get(key, 0)))
+    return differences
 
 
 def serve_tally_sheet_totals_form(request: Request, seat: Seat, file: ElectionFile, vote: Vote) -> HttpResponse:
     """Show or process a typist's form for paper totals, revealing which figures differ but not the other's values."""
     sheet = seat.table.sheets.filter(number=paper_tallies.TOTALS_SHEET_NUMBER).first() or Sheet()
     is_typist = seat.role in counting.TYPISTS
-    own_text = getattr(sheet, seat.role) if is_typist else ""
+    own_text = getattr(sheet, seat.role) if is_typist else ""  # a typist's role names the column: first or second
     form_data = request.POST if request.method == "POST" and is_typist else None
     entered_sums = paper_tallies.parse_tally_sheet_totals(own_text) if own_text else None
     form = PaperTotalsForm(form_data, file=file, vote=vote, entered=entered_sums)

@@ -47,7 +47,10 @@ def start_meeting_demand(
     of_age: bool = False,
     key: str = "",
 ) -> Demand:
-    """Start collecting signatures for a meeting, with `person` first; only an owners' meeting has an `area`."""
+    """Start collecting signatures for a meeting, with `person` first; only an owners' meeting has an `area`.
+
+    `of_age` says that the signer's birthday was checked.
+    """
     is_owners_meeting = body == Demand.Body.OWNERS
     has_area = area is not None
     require(is_owners_meeting == has_area, _("业主大会须选择小区或楼栋，其他会议无需选择。"))
@@ -141,6 +144,7 @@ def list_demand_signer_recipients(topics: audience.AgendaTopics) -> Iterator[aud
 
 
 def _require_editable_demand(demand: Demand, by: Viewer, people: Sequence[Person]) -> None:
+    """Refuse a demand that is no longer open; whoever signs or withdraws for other people needs a permission."""
     if any(str(person.uuid) != by.person for person in people):
         require_permission_at(by, "voice.record", demand.place.path)
     require(demand.state == Demand.State.OPEN, _("该联名已结束，不能修改。"))
@@ -168,13 +172,14 @@ def _add_signatures(
 
 
 def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str) -> None:
+    """Count the signatures anew and save the demand under the entry type `verb`; enough of them convene the meeting."""
     day = to_local_date(writer.now)
     demand.counts = [asdict(signature_count) for signature_count in queries.count_valid_demand_signatures(demand, day)]
     # A demand that has lost its last signature is closed, and its topic erased.
     if not demand.signatures.exists():
         demand.state = Demand.State.CLOSED
         demand.topic = ""
-    elif any(not support.missing for support in demand.support):
+    elif any(not support.missing for support in demand.support):  # enough by one counting method
         demand.state = Demand.State.REACHED
         demand.due_on = day + rules.CALL_WITHIN
         verb = "demand_reached"

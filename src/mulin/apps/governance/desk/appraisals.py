@@ -35,13 +35,15 @@ def _list_committee_members(request: Request, meeting: Meeting) -> list[Listed]:
 
 def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, int]:
     """Return a meeting's recorded appraisal votes by form field; namesakes are matched in list order."""
-    ratings = list(Rating.objects.filter(review__meeting=meeting))
+    unmatched_ratings = list(Rating.objects.filter(review__meeting=meeting))
     votes = {}
     for roll_entry in members:
         member = ServingMember(roll_entry.person, roll_entry.name)
-        own_rating = next((rating for rating in ratings if member.is_same_person(rating.person_id, rating.name)), None)
+        own_rating = next(
+            (rating for rating in unmatched_ratings if member.is_same_person(rating.person_id, rating.name)), None
+        )
         if own_rating:
-            ratings.remove(own_rating)
+            unmatched_ratings.remove(own_rating)
             votes.update({f"{roll_entry.uuid}-{grade}": getattr(own_rating, grade) for grade in rules.GRADES})
 
     return votes
