@@ -42,7 +42,8 @@ def build_office_vacancy_key(group: Group, title: str) -> str:
 def _list_active_offices(now: datetime) -> QuerySet[Office]:
     """Return the terms of office that can still be ended.
 
-    An office lasts at least until the day after its first; `filter_offices_held_on` omits a departed holder sooner.
+    A term lasts at least until the day after its first. If a departure has already cut one to that length, it cannot
+    be ended any sooner and is left out; `filter_offices_held_on` omits its departed holder all the same.
     """
     today = to_local_date(now)
     offices = Office.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
@@ -75,24 +76,29 @@ def _open_find_successor_task(work: DepartureContext, group: Group, title: str) 
     work.open_vacancy(subject, f"{group.name} {title}", place_path=group.place_path, url=url, url_verb=verb)
 
 
+def _ask_for_successor(work: DepartureContext, office: Office, today: date) -> None:
+    """Open the task to fill an office that has become vacant, and tell the group."""
+    group = office.group
+    # The newest office's primary key lets an undo recognise successors appointed afterwards.
+    work.add_undo_note([office.pk, Office.objects.latest("pk").pk])
+    _open_find_successor_task(work, group, office.title)
+    work.notify_affected(
+        _list_people_to_notify_of_vacancy(group, today),
+        f"“{group.name}”的{office.title}不能再担任该职务，社区正在找人接替。",
+        undone=f"此前通知有误，“{group.name}”的{office.title}没有变动。",
+        subject=build_office_vacancy_key(group, office.title),
+    )
+
+
 def _end_offices_and_memberships(work: DepartureContext) -> None:
     last_day = work.day - A_DAY
     today = to_local_date(work.now)
     offices = _list_active_offices(work.now).filter(person=work.person)
     for office in offices.select_related("group").order_by("pk"):
-        work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last_day, office.starts_on + A_DAY))
-        group = office.group
         would_have_continued = office.ends_on is None or office.ends_on > today
-        if group.ended_on is None and would_have_continued:
-            # The newest office's primary key lets an undo recognise successors appointed afterwards.
-            work.add_undo_note([office.pk, Office.objects.latest("pk").pk])
-            _open_find_successor_task(work, group, office.title)
-            work.notify_affected(
-                _list_people_to_notify_of_vacancy(group, today),
-                f"“{group.name}”的{office.title}不能再担任该职务，社区正在找人接替。",
-                undone=f"此前通知有误，“{group.name}”的{office.title}没有变动。",
-                subject=build_office_vacancy_key(group, office.title),
-            )
+        work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last_day, office.starts_on + A_DAY))
+        if office.group.ended_on is None and would_have_continued:
+            _ask_for_successor(work, office, today)
 
     memberships = _list_active_memberships(work.now).filter(person=work.person)
     for membership in memberships.select_related("group").order_by("pk"):
@@ -114,6 +120,7 @@ def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
         successor = successors.exclude(ends_on__lte=to_local_date(work.now)).order_by("pk").first()
         if successor is not None:
             work.exclude_from_restore(Office.objects.filter(pk=office_id))
+            # So that the group is not told that nothing has changed.
             work.replaced.add(build_office_vacancy_key(office.group, office.title))
             message = _("%(group)s的%(title)s已由%(name)s接任，原职务未恢复。如需恢复，请重新任命。")
             work.add_warning(

@@ -32,10 +32,11 @@ class ServingMember:
         if self.person and person:
             return self.person.pk == person
 
-        # Each list holds the name and, if there is one, the note.
-        own_parts = build_name_key(self.name).split("(", 1)
-        other_parts = build_name_key(name).split("(", 1)
-        return all(own_part == other_part for own_part, other_part in zip(own_parts, other_parts, strict=False))
+        own_name, own_bracket, own_note = build_name_key(self.name).partition("(")
+        other_name, other_bracket, other_note = build_name_key(name).partition("(")
+        if own_bracket and other_bracket:
+            return own_name == other_name and own_note == other_note
+        return own_name == other_name
 
 
 def list_serving_members(kind: str, path: str, day: date, until: date | None = None) -> list[ServingMember]:
@@ -44,6 +45,7 @@ def list_serving_members(kind: str, path: str, day: date, until: date | None = N
     is_serving &= Q(ends_on=None) | Q(ends_on__gte=day)
     offices = Office.objects.filter(is_serving).select_related("person").order_by("pk")
 
+    # An office holder's name may have a note in brackets, which tells namesakes apart; use it for the member too.
     names_with_note = {office.person_id: office.holder_name for office in offices if "（" in office.holder_name}
     candidates = [
         ServingMember(membership.person, names_with_note.get(membership.person_id, membership.person.name))

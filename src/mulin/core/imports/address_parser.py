@@ -13,12 +13,14 @@ from mulin.core.places.normalization import build_name_key
 
 GROUP = "组"
 _NUMERAL = "[零〇一二三四五六七八九十]"
+# The word after a building's or village group's number: the 幢 of 3幢, the 组 of 五组.
 _BUILDING_WORD = re.compile(rf"(?:[\da-z]|{_NUMERAL})(号楼|#楼?|幢|栋|棟|座|排|(?:村民)?小?组|队|社(?!区)|号(?!院))")
 _STANDARD_SPELLINGS = {"#": "号楼", "#楼": "号楼", "棟": "栋", "队": "队"}
 _NAME_THEN_DOOR = re.compile(r"(\D+?(?:\d+弄)?)(\d{1,5}(?:-\d{1,3})?)([号室]?)")  # 人民路12号, 敬老楼201室
 _DISTRICT = r"\D{1,2}[^\W小社园苑东南西北中a-zA-Z一二三四五][区县]"  # 西湖区, but not 桂花小区 or 桂花东区
+# The 浙江省杭州市西湖区 at the start of an address, or any part of it.
 _PROVINCE_CITY_DISTRICT = re.compile(rf"^(?:\D{{2,3}}省)?(?:\D{{1,2}}[^城都]市)?(?:{_DISTRICT})?(?=\D{{2}})")
-_ROAD_BEFORE_ESTATE = re.compile(r"^.+[路街道巷]\d+号(?=\D{2})")
+_ROAD_BEFORE_ESTATE = re.compile(r"^.+[路街道巷]\d+号(?=\D{2})")  # the 人民路8号 of 人民路8号桂花园3幢
 _ESTATE_ENDING = re.compile(r"(?<=..)(?:小区|花园|新村|[园苑院村庄])$")
 _DISTINGUISHING_CHARACTER = re.compile(r"[\da-z东南西北中前后上下新老大小]")  # 东区 and 西区 are two estates
 
@@ -39,6 +41,15 @@ class ParsedHome(NamedTuple):
         return self.word in {GROUP, "队"}
 
 
+def _strip_enclosing_places(text: str, above: Sequence[str]) -> str:
+    """Return an address without its province, city, district, the places in `above` and a road before an estate."""
+    local_text = _PROVINCE_CITY_DISTRICT.sub("", normalize_input(text))
+    for name in above:
+        _before, _name, rest = local_text.partition(name)
+        local_text = rest.lstrip(" ,-") or local_text  # unchanged if the name is absent, or nothing follows it
+    return _ROAD_BEFORE_ESTATE.sub("", local_text)
+
+
 def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
     """Parse an address into its parts, stripping the sub-district and community names given in `above`.
 
@@ -47,12 +58,7 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
     >>> parse_home_address("人民路12号", ["百果街道", "桂花社区"])
     ParsedHome(estate='', number='', word='', house='人民路', unit='', door='12')
     """
-    local_text = _PROVINCE_CITY_DISTRICT.sub("", normalize_input(text))
-    for name in above:
-        _before, _name, rest = local_text.partition(name)
-        local_text = rest.lstrip(" ,-") or local_text
-
-    local_text = _ROAD_BEFORE_ESTATE.sub("", local_text)
+    local_text = _strip_enclosing_places(text, above)
     name_key = build_name_key(local_text)
     if named_house := _parse_named_house(name_key):
         return named_house
@@ -66,7 +72,8 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
     if word == "号" and not parsed_address.door:  # a house number in a village without groups
         if parsed_address.compound:
             return None
-        return ParsedHome(estate="", number="", house=above[-1], door=parsed_address.building)
+        village_name = above[-1]
+        return ParsedHome(estate="", number="", house=village_name, door=parsed_address.building)
     if not (word or parsed_address.door):
         return None
 
@@ -107,10 +114,9 @@ def build_estate_key(name: str) -> str:
     >>> build_estate_key("桂花园小区二期") == build_estate_key("桂花园2期")
     True
     """
-    key = re.sub(
-        rf"{_NUMERAL}+(?=[期区])", lambda numeral: address.normalize_address_number(numeral[0]), build_name_key(name)
-    )
-    return re.sub("(?<=..)小区", "", key)
+    key = build_name_key(name)
+    key = re.sub(rf"{_NUMERAL}+(?=[期区])", lambda match: address.normalize_address_number(match.group()), key)  # 二期
+    return re.sub("(?<=..)小区", "", key)  # only after a name of at least two characters
 
 
 def is_similar_estate_name(first: str, second: str) -> bool:

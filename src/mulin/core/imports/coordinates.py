@@ -63,15 +63,18 @@ def detect_coordinate_system(heads: tuple[str, ...]) -> str:
     >>> detect_coordinate_system(("名称", "纬度", "经度"))
     ''
     """
-    heads = tuple(head for head in heads if HIDDEN_SUFFIX not in head)
-    coordinate_headings = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))
-    systems_by_map_name = {str(source) for name, source in _SYSTEM_BY_MAP_NAME.items() if name in coordinate_headings}
-    ascii_headings = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())
+    visible_heads = [head for head in heads if HIDDEN_SUFFIX not in head]
 
+    # A system's own name, such as WGS-84, counts in any heading.
+    ascii_headings = re.sub(r"[^a-z0-9 ]", "", " ".join(visible_heads).lower())
     for source in CoordinateSystem:
         if source in ascii_headings:
             return str(source)
-    return systems_by_map_name.pop() if len(systems_by_map_name) == 1 else ""
+
+    # A map's name, such as 高德, counts only in the heading of a coordinate.
+    coordinate_headings = " ".join(head for head in visible_heads if re.search("[经纬]度|坐标", head))
+    named_systems = {str(source) for name, source in _SYSTEM_BY_MAP_NAME.items() if name in coordinate_headings}
+    return named_systems.pop() if len(named_systems) == 1 else ""
 
 
 def locate_point_per_coordinate_system(sheet: Sheet, mapped: Mapped) -> dict[CoordinateSystem, str]:

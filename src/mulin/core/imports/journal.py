@@ -88,6 +88,27 @@ def fetch_current_rows(model: type[Model], keys: Iterable[int]) -> Iterator[tupl
             yield pk, str(path), tuple(values)
 
 
+def _list_changed_rows(model: type[Model], old_values_by_pk: dict[int, tuple[Any, ...]]) -> Iterator[WrittenRow]:
+    """Yield the rows whose current values differ from the remembered ones, with the columns that differ."""
+    columns = list_tracked_columns(model)
+    person_index = columns.index("person_id") if "person_id" in columns else None
+    for pk, path, values in fetch_current_rows(model, old_values_by_pk):
+        old_values = old_values_by_pk[pk]
+        changed_indexes = [index for index, old_value in enumerate(old_values) if old_value != values[index]]
+        if not changed_indexes:
+            continue
+
+        person_id: int | None = None
+        if model is Person:
+            person_id = pk
+        elif person_index is not None:
+            person_id = values[person_index]
+
+        old = {columns[index]: to_json_value(old_values[index]) for index in changed_indexes}
+        new = {columns[index]: to_json_value(values[index]) for index in changed_indexes}
+        yield WrittenRow(model, pk, path, compute_row_checksum(values), person=person_id, old=old, new=new)
+
+
 class ImportJournal:
     """A recorder of the rows that an import creates and changes."""
 
@@ -115,19 +136,4 @@ class ImportJournal:
                 yield WrittenRow(model, pk, path, compute_row_checksum(values))
 
         for model, values_by_pk in self._before.items():
-            columns = list_tracked_columns(model)
-            person_index = columns.index("person_id") if "person_id" in columns else None
-            for pk, path, values in fetch_current_rows(model, values_by_pk):
-                old_values = values_by_pk[pk]
-                changed_indexes = [index for index, old_value in enumerate(old_values) if old_value != values[index]]
-                if not changed_indexes:
-                    continue
-
-                old = {columns[index]: to_json_value(old_values[index]) for index in changed_indexes}
-                new = {columns[index]: to_json_value(values[index]) for index in changed_indexes}
-                person_id: int | None = None
-                if model is Person:
-                    person_id = pk
-                elif person_index is not None:
-                    person_id = values[person_index]
-                yield WrittenRow(model, pk, path, compute_row_checksum(values), person_id, old, new)
+            yield from _list_changed_rows(model, values_by_pk)

@@ -23,11 +23,12 @@ from django.utils.translation import gettext as _
 from mulin.core.imports.questions import ImportQuestion
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.refusals import Refusal
-from mulin.core.spreadsheet import REPLACEMENT_CHARACTER, Sheet
+from mulin.core.spreadsheet import REPLACEMENT_CHARACTER, Sheet, SheetRow
 from mulin.core.spreadsheet.fields import Mapped
 from mulin.core.spreadsheet.import_field import ImportField
 
 FIRST_CHANGES = FIRST_ROWS = 20
+_WHOLE_ROW = ""  # in place of a field's code
 
 
 @dataclass(frozen=True)
@@ -178,6 +179,7 @@ def list_unmapped_required_fields(fields: tuple[ImportField, ...], mapped: Mappe
     """List the labels of required fields that have no column."""
     labels = []
     for import_field in fields:
+        # `unless` names the field that may stand in for this one.
         has_column_or_substitute = import_field.code in mapped or import_field.unless in mapped
         if import_field.required and not has_column_or_substitute:
             labels.append(str(import_field.label))
@@ -189,38 +191,45 @@ def _is_intact_phone_number(import_field: ImportField, row: ImportRow) -> bool:
     return import_field.code == "phone" and re.fullmatch(r"1[3-9]\d{9}|[2-9]\d{6,7}", row.text("phone")) is not None
 
 
+def _read_import_row(sheet: Sheet, line: SheetRow, mapped_fields: list[ImportField], mapped: Mapped) -> ImportRow:
+    """Return a line as a row, with the faults that its cells show and those that the import's steps have found."""
+    cells = {
+        import_field.code: import_field.normalize_cell(line.cells[mapped[import_field.code]])
+        for import_field in mapped_fields
+    }
+    row = ImportRow({code: cell.text for code, cell in cells.items()}, line.number)
+    row.texts.update(sheet.texts.get(line.number, ()))  # what the import's steps have set
+
+    for import_field in mapped_fields:
+        code = import_field.code
+        cell = cells[code]
+        if cell.fault:
+            row.faults[code] = cell.fault
+        elif import_field.identifier and cell.number and not _is_intact_phone_number(import_field, row):
+            row.faults[code] = _("该单元格为数字格式，开头的 0 会丢失。请将该列设为“文本”格式，重新填写后上传。")
+        elif REPLACEMENT_CHARACTER in row.text(code):
+            row.faults[code] = _("部分文字为乱码，请对照原件补全。")
+        elif import_field.required and not row.texts[code] and not row.text(import_field.unless):
+            row.faults[code] = _("不能为空。")
+
+    row.faults.update(sheet.faults.get(line.number, ()))
+    return row
+
+
 def validate_import_rows(
     sheet: Sheet, fields: tuple[ImportField, ...], mapped: Mapped, take: RowHandler, progress: ProgressCallback | None
 ) -> ImportPlan:
     """Run a validator on each row, which says "new", "changed" or "same" or records errors; return the plan."""
     plan = ImportPlan()
     labels = {import_field.code: str(import_field.label) for import_field in fields}
-    field_order = ["", *labels]  # the empty field code stands for the row as a whole
+    field_order = [_WHOLE_ROW, *labels]
     mapped_fields = [import_field for import_field in fields if import_field.code in mapped]
 
     for line in sheet.lines:
         plan.rows += 1
-        cells = {
-            import_field.code: import_field.normalize_cell(line.cells[mapped[import_field.code]])
-            for import_field in mapped_fields
-        }
-        row = ImportRow({code: cell.text for code, cell in cells.items()}, line.number)
-        row.texts.update(sheet.texts.get(line.number, ()))  # what the import's steps have set
-
-        for import_field in mapped_fields:
-            code = import_field.code
-            cell = cells[code]
-            if cell.fault:
-                row.faults[code] = cell.fault
-            elif import_field.identifier and cell.number and not _is_intact_phone_number(import_field, row):
-                row.faults[code] = _("该单元格为数字格式，开头的 0 会丢失。请将该列设为“文本”格式，重新填写后上传。")
-            elif REPLACEMENT_CHARACTER in row.text(code):
-                row.faults[code] = _("部分文字为乱码，请对照原件补全。")
-            elif import_field.required and not row.texts[code] and not row.text(import_field.unless):
-                row.faults[code] = _("不能为空。")
-
-        row.faults.update(sheet.faults.get(line.number, ()))
-        outcome = row.parse_field("", "", take, row)  # a refusal becomes a fault of the whole row, with the outcome ""
+        row = _read_import_row(sheet, line, mapped_fields, mapped)
+        no_outcome = ""
+        outcome = row.parse_field(_WHOLE_ROW, no_outcome, take, row)  # a refusal becomes a fault of the whole row
         if row.faults:
             faulty_codes = sorted(row.faults, key=field_order.index)
             # Messages may quote a cell, so identity numbers in them are masked.

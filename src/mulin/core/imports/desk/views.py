@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.core.access.capabilities import ROLES
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import build_csv
+from mulin.core.gate import Viewer
 from mulin.core.imports import hints, rejected_rows, staging
 from mulin.core.imports.desk.forms import UploadForm
 from mulin.core.imports.lists import with_coordinate_system
@@ -43,6 +44,11 @@ def build_upload_view(kind: ImportType) -> View:
     return upload_list
 
 
+def _is_offered_to(kind: ImportType, viewer: Viewer) -> bool:
+    url_name = f"imports:{kind.code}"
+    return may_open_url(reverse(url_name), viewer) and get_feature_switches().is_enabled_for(url_name, viewer)
+
+
 def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
     viewer = request.viewer
     may_import = viewer.can_somewhere(kind.verb)
@@ -54,7 +60,7 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
         file = form.cleaned_data["file"]
         try:
             data = convert_to_spreadsheet(file.read(MOST_BYTES + 1))  # the extra byte shows that a file is too large
-            read_spreadsheet(data, longest=kind.longest)
+            read_spreadsheet(data, longest=kind.longest)  # only as a check
         except WhichSheet:  # readable, but the user has yet to choose a sheet
             return _stage_upload_and_redirect(request, kind, data, file.name)
         except BadTable as error:
@@ -62,12 +68,7 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
         else:
             return _stage_upload_and_redirect(request, kind, data, file.name)
 
-    offered_kinds = [
-        other_kind
-        for other_kind in list_import_types()
-        if may_open_url(reverse(f"imports:{other_kind.code}"), viewer)
-        and get_feature_switches().is_enabled_for(f"imports:{other_kind.code}", viewer)
-    ]
+    offered_kinds = [other_kind for other_kind in list_import_types() if _is_offered_to(other_kind, viewer)]
     roles_that_may_import = []
     if not may_import:
         roles_that_may_import = [str(role.name) for role in ROLES.values() if kind.verb in role.verbs]
