@@ -1,6 +1,7 @@
 """Functions that draw outdoor objects for the demo's photos.
 
 Each object is drawn with the brush `b`, is centred on `x`, stands on `y`, and is about `s` pixels large.
+Most other numbers are fractions of `s`; `y` grows downwards.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ from mulin.demo.drawing import (
 def draw_street_lamps(b: Brush, x: float, y: float, s: float) -> None:
     for offset in (-0.75, 0.0, 0.75):
         pole_x = x + offset * s
-        height = s * (1.25 - 0.25 * (offset + 0.75))
+        height = s * (1.25 - 0.25 * (offset + 0.75))  # lower towards the right
         b.draw_glow(pole_x + s * 0.2, y - height + s * 0.08, s * 0.38)
         b.draw_line([(pole_x, y), (pole_x, y - height), (pole_x + s * 0.2, y - height)], DARK_STEEL, width=s * 0.045)
         b.draw_box(pole_x + s * 0.12, y - height, pole_x + s * 0.3, y - height + s * 0.06, SURFACE, radius=6)
@@ -48,12 +49,12 @@ def draw_fence(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def draw_park_bench(b: Brush, x: float, y: float, s: float) -> None:
-    for offset in (-0.7, 0.7):
-        b.draw_line([(x + offset * s, y), (x + offset * s, y - s * 0.42)], INK, width=s * 0.07)
-    b.draw_box(x - s * 0.95, y - s * 0.48, x + s * 0.95, y - s * 0.38, WOOD, radius=10)
-    b.draw_box(x - s * 0.95, y - s * 0.8, x + s * 0.95, y - s * 0.68, "#b98a60", radius=10)
-    for offset in (-0.8, 0.8):
-        b.draw_line([(x + offset * s, y - s * 0.4), (x + offset * s, y - s * 0.8)], WOOD, width=s * 0.05)
+    for leg_offset in (-0.7, 0.7):
+        b.draw_line([(x + leg_offset * s, y), (x + leg_offset * s, y - s * 0.42)], INK, width=s * 0.07)
+    b.draw_box(x - s * 0.95, y - s * 0.48, x + s * 0.95, y - s * 0.38, WOOD, radius=10)  # the seat
+    b.draw_box(x - s * 0.95, y - s * 0.8, x + s * 0.95, y - s * 0.68, "#b98a60", radius=10)  # the backrest
+    for strut_offset in (-0.8, 0.8):
+        b.draw_line([(x + strut_offset * s, y - s * 0.4), (x + strut_offset * s, y - s * 0.8)], WOOD, width=s * 0.05)
 
 
 def draw_water(b: Brush, x: float, y: float, s: float) -> None:
@@ -70,21 +71,22 @@ def draw_water(b: Brush, x: float, y: float, s: float) -> None:
 
 def draw_boat(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a small boat with a pole."""
-    b.draw_polygon([(x - s, y - s * 0.35), (x + s, y - s * 0.35), (x + s * 0.7, y), (x - s * 0.7, y)], "#7b5535")
-    b.draw_polygon(
-        [(x - s, y - s * 0.35), (x + s, y - s * 0.35), (x + s * 0.95, y - s * 0.27), (x - s * 0.95, y - s * 0.27)], WOOD
-    )
-    b.draw_line([(x + s * 0.1, y - s * 1.3), (x + s * 0.75, y + s * 0.1)], "#c9a35a", width=s * 0.04)
+    hull = [(x - s, y - s * 0.35), (x + s, y - s * 0.35), (x + s * 0.7, y), (x - s * 0.7, y)]
+    b.draw_polygon(hull, "#7b5535")
+    rim = [(x - s, y - s * 0.35), (x + s, y - s * 0.35), (x + s * 0.95, y - s * 0.27), (x - s * 0.95, y - s * 0.27)]
+    b.draw_polygon(rim, WOOD)
+    pole = [(x + s * 0.1, y - s * 1.3), (x + s * 0.75, y + s * 0.1)]
+    b.draw_line(pole, "#c9a35a", width=s * 0.04)
 
 
 def draw_fruit_tree(b: Brush, x: float, y: float, s: float) -> None:
-    b.draw_polygon(
-        [(x - s * 0.12, y), (x + s * 0.12, y), (x + s * 0.06, y - s * 0.8), (x - s * 0.06, y - s * 0.8)], "#7b5535"
-    )
-    for offset_x, offset_y, radius in ((-0.35, -0.9, 0.36), (0.35, -0.9, 0.36), (0, -1.2, 0.45), (0, -0.85, 0.38)):
+    trunk = [(x - s * 0.12, y), (x + s * 0.12, y), (x + s * 0.06, y - s * 0.8), (x - s * 0.06, y - s * 0.8)]
+    b.draw_polygon(trunk, "#7b5535")
+    crown = ((-0.35, -0.9, 0.36), (0.35, -0.9, 0.36), (0, -1.2, 0.45), (0, -0.85, 0.38))
+    for offset_x, offset_y, radius in crown:
         colour = MOSS if radius > 0.4 else LEAF
         b.draw_disc(x + offset_x * s, y + offset_y * s, radius * s, colour)
-    for _ in range(9):
+    for _fruit in range(9):
         b.draw_disc(x + b.chance.uniform(-0.5, 0.5) * s, y - b.chance.uniform(0.75, 1.4) * s, s * 0.035, YELLOW)
 
 
@@ -108,17 +110,15 @@ def draw_bamboo(b: Brush, x: float, y: float, s: float) -> None:
 
 def draw_repaired_roof(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a house whose roof has some new tiles."""
-    b.draw_box(x - s * 0.8, y - s * 0.6, x + s * 0.8, y, "#eadfc9")
-    b.draw_box(x - s * 0.16, y - s * 0.45, x + s * 0.16, y, "#7b5535")
-    b.draw_polygon(
-        [
-            (x - s * 1.05, y - s * 0.55),
-            (x + s * 1.05, y - s * 0.55),
-            (x + s * 0.75, y - s * 1.2),
-            (x - s * 0.75, y - s * 1.2),
-        ],
-        "#5f6a6a",
-    )
+    b.draw_box(x - s * 0.8, y - s * 0.6, x + s * 0.8, y, "#eadfc9")  # the wall
+    b.draw_box(x - s * 0.16, y - s * 0.45, x + s * 0.16, y, "#7b5535")  # the door
+    roof = [
+        (x - s * 1.05, y - s * 0.55),
+        (x + s * 1.05, y - s * 0.55),
+        (x + s * 0.75, y - s * 1.2),
+        (x - s * 0.75, y - s * 1.2),
+    ]
+    b.draw_polygon(roof, "#5f6a6a")
     for row in range(4):
         for column in range(9):
             is_new = row < 2 and 3 < column < 7
@@ -131,24 +131,23 @@ def draw_repaired_roof(b: Brush, x: float, y: float, s: float) -> None:
 def draw_van(b: Brush, x: float, y: float, s: float) -> None:
     body_colour = b.chance.choice((SURFACE, "#d7e0dc", "#e2c79a"))
     b.draw_box(x - s, y - s * 0.72, x + s * 0.75, y - s * 0.14, body_colour, radius=26)
-    b.draw_polygon(
-        [
-            (x + s * 0.7, y - s * 0.14),
-            (x + s * 0.7, y - s * 0.6),
-            (x + s * 0.88, y - s * 0.52),
-            (x + s, y - s * 0.3),
-            (x + s, y - s * 0.14),
-        ],
-        body_colour,
-    )
-    b.draw_box(x + s * 0.35, y - s * 0.62, x + s * 0.7, y - s * 0.36, "#a9c4c0", radius=8)
-    b.draw_box(x - s * 0.9, y - s * 0.36, x + s * 0.25, y - s * 0.3, GREEN)
+    nose = [
+        (x + s * 0.7, y - s * 0.14),
+        (x + s * 0.7, y - s * 0.6),
+        (x + s * 0.88, y - s * 0.52),
+        (x + s, y - s * 0.3),
+        (x + s, y - s * 0.14),
+    ]
+    b.draw_polygon(nose, body_colour)
+    b.draw_box(x + s * 0.35, y - s * 0.62, x + s * 0.7, y - s * 0.36, "#a9c4c0", radius=8)  # the window
+    b.draw_box(x - s * 0.9, y - s * 0.36, x + s * 0.25, y - s * 0.3, GREEN)  # a stripe
     for wheel_offset in (-0.6, 0.6):
         b.draw_disc(x + wheel_offset * s, y - s * 0.12, s * 0.17, INK)
         b.draw_disc(x + wheel_offset * s, y - s * 0.12, s * 0.07, STEEL)
 
 
 def draw_ambulance(b: Brush, x: float, y: float, s: float) -> None:
+    """Draw a van with a red cross and a blue light."""
     draw_van(b, x, y, s)
     b.draw_box(x - s * 0.47, y - s * 0.66, x - s * 0.35, y - s * 0.4, RED)
     b.draw_box(x - s * 0.54, y - s * 0.59, x - s * 0.28, y - s * 0.47, RED)
@@ -159,18 +158,16 @@ def draw_wheelchair_ramp(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a wheelchair or pram on a ramp with a yellow line."""
     b.draw_polygon([(x - s * 1.2, y + s * 0.16), (x + s * 1.2, y + s * 0.16), (x + s * 1.2, y - s * 0.12)], STONE)
     b.draw_line([(x - s * 1.2, y + s * 0.16), (x + s * 1.2, y - s * 0.12)], YELLOW, width=s * 0.05)
-    b.draw.ellipse((x - s * 0.42, y - s * 0.78, x + s * 0.3, y - s * 0.06), outline=INK, width=round(s * 0.05))
-    b.draw_line(
-        [
-            (x - s * 0.3, y - s * 1.1),
-            (x - s * 0.2, y - s * 0.5),
-            (x + s * 0.35, y - s * 0.5),
-            (x + s * 0.45, y - s * 0.1),
-        ],
-        GREEN,
-        width=s * 0.07,
-    )
-    b.draw_disc(x + s * 0.45, y - s * 0.08, s * 0.09, INK)
+    large_wheel = (x - s * 0.42, y - s * 0.78, x + s * 0.3, y - s * 0.06)
+    b.draw.ellipse(large_wheel, outline=INK, width=round(s * 0.05))
+    frame = [
+        (x - s * 0.3, y - s * 1.1),
+        (x - s * 0.2, y - s * 0.5),
+        (x + s * 0.35, y - s * 0.5),
+        (x + s * 0.45, y - s * 0.1),
+    ]
+    b.draw_line(frame, GREEN, width=s * 0.07)
+    b.draw_disc(x + s * 0.45, y - s * 0.08, s * 0.09, INK)  # the front wheel
 
 
 def draw_people(b: Brush, x: float, y: float, s: float) -> None:
@@ -215,7 +212,7 @@ def draw_manhole_cover(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_disc(x, y - s * 0.12, s * 0.8, "#4a5552", flat=0.42)
     b.draw_disc(x, y - s * 0.16, s * 0.74, DARK_STEEL, flat=0.4)
     for groove in range(-3, 4):
-        half_width = math.sqrt(1 - (groove / 4.2) ** 2) * 0.66
+        half_width = math.sqrt(1 - (groove / 4.2) ** 2) * 0.66  # a chord of the round cover, a little short of its rim
         b.draw_line(
             [
                 (x - half_width * s, y - s * 0.16 + groove * s * 0.075),
@@ -237,6 +234,7 @@ def draw_lane(b: Brush, x: float, y: float, s: float) -> None:
         ],
         "#a7a79f",
     )
+    # The dashes of the centre line, each from its near end to its far end; they narrow with distance.
     for near, far in ((1.25, 1.0), (0.72, 0.5), (0.3, 0.12), (-0.02, -0.14), (-0.25, -0.34)):
         middle = (near + far) / 2
         half_width = 0.05 * (middle + 1)
@@ -255,25 +253,21 @@ def draw_lane(b: Brush, x: float, y: float, s: float) -> None:
 
 def draw_sitting_cat(b: Brush, x: float, y: float, s: float) -> None:
     coat = b.chance.choice(("#d38b4a", "#b98a60", "#5b5a57"))
-    b.draw_polygon(
-        [(x - s * 0.35, y), (x + s * 0.35, y), (x + s * 0.18, y - s * 0.65), (x - s * 0.18, y - s * 0.65)], coat
-    )
-    b.draw_disc(x, y - s * 0.1, s * 0.36, coat, flat=0.45)
-    b.draw_disc(x, y - s * 0.75, s * 0.22, coat)
+    body = [(x - s * 0.35, y), (x + s * 0.35, y), (x + s * 0.18, y - s * 0.65), (x - s * 0.18, y - s * 0.65)]
+    b.draw_polygon(body, coat)
+    b.draw_disc(x, y - s * 0.1, s * 0.36, coat, flat=0.45)  # the haunches
+    b.draw_disc(x, y - s * 0.75, s * 0.22, coat)  # the head
     for side in (-1, 1):
-        b.draw_polygon(
-            [
-                (x + side * s * 0.21, y - s * 0.78),
-                (x + side * s * 0.18, y - s * 1.05),
-                (x + side * s * 0.03, y - s * 0.93),
-            ],
-            coat,
-        )
-        b.draw_disc(x + side * s * 0.08, y - s * 0.78, s * 0.03, INK)
+        ear = [
+            (x + side * s * 0.21, y - s * 0.78),
+            (x + side * s * 0.18, y - s * 1.05),
+            (x + side * s * 0.03, y - s * 0.93),
+        ]
+        b.draw_polygon(ear, coat)
+        b.draw_disc(x + side * s * 0.08, y - s * 0.78, s * 0.03, INK)  # an eye
 
-    b.draw_line(
-        [(x + s * 0.3, y - s * 0.1), (x + s * 0.6, y - s * 0.2), (x + s * 0.62, y - s * 0.45)], coat, width=s * 0.09
-    )
+    tail = [(x + s * 0.3, y - s * 0.1), (x + s * 0.6, y - s * 0.2), (x + s * 0.62, y - s * 0.45)]
+    b.draw_line(tail, coat, width=s * 0.09)
 
 
 def draw_quilts(b: Brush, x: float, y: float, s: float) -> None:

@@ -23,25 +23,26 @@ REPAIR_BUDGET_TEXT = (
 
 def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a council meeting at 9:30 today, announced in time and open for check-in."""
-    council = MeetingSeeder(stage, "GH", start_of_day(stage.today) + timedelta(hours=9, minutes=30))
+    council = MeetingSeeder(stage, community="GH", begins=start_of_day(stage.today) + timedelta(hours=9, minutes=30))
     now = council.begins - timedelta(days=4) + timedelta(hours=1)
     yield now
-    council.create_meeting("council", "八千元零修费，先修哪一样", now)
+    council.create_meeting(procedure="council", title="八千元零修费，先修哪一样", now=now)
     with council.batch_writes(now):
         meetings.add_agenda_item(
             number=council.number, title="八千元先修哪一样", purpose="decide", by=council.by, now=now
         )
-        council.add_agenda_items([get_story_reference_number("locker-beep")], "hear", now)
+        council.add_agenda_items([get_story_reference_number("locker-beep")], purpose="hear", now=now)
         meetings.publish_agenda_item_material(
             number=council.number, order=1, text=REPAIR_BUDGET_TEXT, by=council.by, now=now
         )
-        council.add_to_roll(sample_adult_residents(stage, "GH", MEMBERS, "small repairs"), "member", now)
+        members = sample_adult_residents(stage, community="GH", count=MEMBERS, key="small repairs")
+        council.add_to_roll(members, capacity="member", now=now)
         council.invite_units(come=["GH:property"], away=[], now=now)
         council.announce_meeting(
-            "桂花新村居民议事厅",
-            "钱不够都做，哪些先做，大家先勾一勾，再举手定。说得清为什么的，请早点来。",
-            now,
-            NOTICE_PHOTO_CAPTION,
+            room="桂花新村居民议事厅",
+            words="钱不够都做，哪些先做，大家先勾一勾，再举手定。说得清为什么的，请早点来。",
+            now=now,
+            shown=NOTICE_PHOTO_CAPTION,
         )
 
     stage.done += 2
@@ -53,16 +54,19 @@ def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
 
 def seed_upcoming_forum_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a discussion meeting four days from now whose notice was posted yesterday."""
-    talk = MeetingSeeder(stage, "YX", start_of_day(stage.today) + timedelta(days=4) + EVENING)
+    talk = MeetingSeeder(stage, community="YX", begins=start_of_day(stage.today) + timedelta(days=4) + EVENING)
     now = talk.begins - timedelta(days=5, hours=3)
     yield now
-    talk.create_meeting("talk", "年三十的锣鼓，敲到几点", now)
+    talk.create_meeting(procedure="talk", title="年三十的锣鼓，敲到几点", now=now)
     with talk.batch_writes(now):
         meetings.add_agenda_item(
             number=talk.number, title="守岁的和早睡的，各让一步在哪里", purpose="hear", by=talk.by, now=now
         )
         talk.announce_meeting(
-            "银杏里社区议事厅", "爱热闹的、怕吵的、家里有小孩和病人的，都请来。自带茶杯。", now, NOTICE_PHOTO_CAPTION
+            room="银杏里社区议事厅",
+            words="爱热闹的、怕吵的、家里有小孩和病人的，都请来。自带茶杯。",
+            now=now,
+            shown=NOTICE_PHOTO_CAPTION,
         )
 
     stage.done += 1

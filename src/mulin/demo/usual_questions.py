@@ -26,11 +26,13 @@ def list_usual_questions() -> list[dict[str, Any]]:
     other_communities = cycle(plan.code for plan in COMMUNITIES if plan.code != SHOWCASE_COMMUNITY)
     quiet_days = [day for day in DAYS if day not in PARKING_DAYS]
 
+    # The showcase community hears each question once.
     askings = []
     for turn, question in enumerate(questions):
         day = DAYS[turn * len(DAYS) // len(questions)]
         askings.append((SHOWCASE_COMMUNITY, day, question))
 
+    # The other communities take turns at hearing the questions again.
     repeats = []
     for _round in range(OTHER_ASKERS):
         repeats += chance.sample(questions, len(questions))  # all of them, shuffled
@@ -44,7 +46,7 @@ def list_usual_questions() -> list[dict[str, Any]]:
             "day": day,
             "channel": chance.choice(("counter", "counter", "phone", "phone", "visit")),
             "kind": "need",
-            "after": chance.randint(2, 12),
+            "after": chance.randint(2, 12),  # minutes until the answer
             "words": words,
             "answer": answer,
         }

@@ -32,7 +32,7 @@ def seed_network_and_facilities(ground: DemoPlaces, *, now: datetime) -> None:
     for code, table in tomllib.loads(DATA.read_text(encoding="utf-8")).items():
         outline = town.get_community_layout(code).outline
         for need, name, name_en, across, up, hours, step_free, capacity in table["facilities"]:
-            spot = interpolate_point(outline, across, up)
+            spot = interpolate_point(outline, across, up)  # both in thousandths of the community's outline
             checked_on = now.date() if len(facilities) % 9 else None  # every ninth has never been checked
             facilities.append(
                 Facility(

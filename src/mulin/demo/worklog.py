@@ -46,17 +46,18 @@ def _list_branch_events(today: date) -> list[PastEvent]:
             counts_as = (PartyForm.ASSEMBLY.value, PartyForm.LECTURE.value)
 
         day = date(today.year, month, 15)
-        events += [
-            PastEvent(
-                Category.PARTY_MEETING,
-                f"{month}月支委会",
-                day.replace(day=6),
-                "社区会议室",
-                (f"商定本月主题党日的内容：{title}。",),
-                counts_as=(PartyForm.COMMITTEE.value,),
-            ),
-            PastEvent(Category.PARTY_DAY, title, day, "党群服务中心", notes, counts_as=counts_as),
-        ]
+        committee_meeting = PastEvent(
+            category=Category.PARTY_MEETING,
+            title=f"{month}月支委会",
+            day=day.replace(day=6),
+            room="社区会议室",
+            notes=(f"商定本月主题党日的内容：{title}。",),
+            counts_as=(PartyForm.COMMITTEE.value,),
+        )
+        party_day = PastEvent(
+            category=Category.PARTY_DAY, title=title, day=day, room="党群服务中心", notes=notes, counts_as=counts_as
+        )
+        events += [committee_meeting, party_day]
 
     return [event for event in events if event.day < today]
 
@@ -64,18 +65,18 @@ def _list_branch_events(today: date) -> list[PastEvent]:
 def _list_recent_events(today: date) -> list[PastEvent]:
     return [
         PastEvent(
-            Category.ACTIVITY,
-            "防范电信诈骗讲座",
-            today - timedelta(days=3),
-            "社区活动室",
-            ("社区民警讲了三种常见的骗局。", "现场帮老人设置了手机的来电拦截。"),
+            category=Category.ACTIVITY,
+            title="防范电信诈骗讲座",
+            day=today - timedelta(days=3),
+            room="社区活动室",
+            notes=("社区民警讲了三种常见的骗局。", "现场帮老人设置了手机的来电拦截。"),
         ),
         PastEvent(
-            Category.TALK,
-            "楼道晾晒恳谈会",
-            today - timedelta(days=1),
-            "小广场",
-            ("低层住户晒不到太阳，被子只好晾在楼道里。", "有居民建议在小广场南侧装晾衣架。"),
+            category=Category.TALK,
+            title="楼道晾晒恳谈会",
+            day=today - timedelta(days=1),
+            room="小广场",
+            notes=("低层住户晒不到太阳，被子只好晾在楼道里。", "有居民建议在小广场南侧装晾衣架。"),
             agreed="先在小广场南侧试装两组晾衣架，一个月后再听意见。",
         ),
     ]
@@ -124,6 +125,6 @@ def seed_work_log(stage: DemoContext, now: datetime) -> None:
 
     committee = Group.objects.get(key=f"{HOME}:committee")
     for event in _list_recent_events(stage.today):
-        residents = sample_adult_residents(stage, HOME, 14, event.title)
+        residents = sample_adult_residents(stage, HOME, count=14, key=event.title)
         attendees = [Attendee(person.name, person) for person in residents]
         _write_up(stage, event, committee, attendees, now)

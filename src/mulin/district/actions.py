@@ -71,9 +71,12 @@ def _save_street_and_increment_revision(street: Street) -> None:
 
 def _find_previously_connected_street(status: dict[str, Any], address: str) -> Street | None:
     """Find a sub-district by register identity, else by name, so a new register cannot escape old check codes."""
+    if street := Street.objects.filter(identity=status["identity"]).first():
+        return street
+
+    # By name, only a street at this address or a removed one counts: the connected one first, then the latest removed.
     same_name = Street.objects.filter(Q(address=address) | Q(removed_at__isnull=False), name=status["name"])
-    latest_first = same_name.order_by(F("removed_at").desc(nulls_first=True))
-    return Street.objects.filter(identity=status["identity"]).first() or latest_first.first()
+    return same_name.order_by(F("removed_at").desc(nulls_first=True)).first()
 
 
 def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime) -> Street:
@@ -90,7 +93,7 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
     with district_transaction(by, now) as acts:
         street = _find_previously_connected_street(status, address)
         _require_unused_street_url(address, street)
-        if street is None or street.removed_at:
+        if street is None or street.removed_at:  # new, or connected again
             street = street or Street(identity=status["identity"], name=status["name"], added_at=now)
             last_position = Street.objects.aggregate(last=Max("position"))["last"] or 0
             street.position = last_position + 1
@@ -102,6 +105,7 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
             )
         elif polling.decrypt_token(street) != token:
             acts.add_entry("district.rekeyed", street=str(street.uuid))
+        # With the same address and token there is nothing to record.
 
         street.address = address
         street.token = polling.encrypt_token(token)

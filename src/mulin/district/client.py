@@ -56,7 +56,7 @@ def _send_request(connection: HTTPConnection, path: str, token: str, body: bytes
 
     headers = {"Authorization": f"Bearer {token}", "Accept": "application/json"}
     timer = threading.Timer(ANSWER_SECONDS, abort_connection)
-    sock.settimeout(2 * ANSWER_SECONDS)
+    sock.settimeout(2 * ANSWER_SECONDS)  # longer than the timer, which fires first
     timer.start()
     try:
         if body is None:

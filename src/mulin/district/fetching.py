@@ -22,8 +22,8 @@ class PollRequest:
     address: str
     token: str = field(repr=False)
     months: Sequence[str]
-    entry: int = 0
-    cards: Mapping[int, str] = field(default_factory=dict)
+    entry: int = 0  # the number of the last register entry seen
+    cards: Mapping[int, str] = field(default_factory=dict)  # the card's file, by the id of its delivery
 
 
 @dataclass
@@ -53,35 +53,46 @@ def fetch_street_status(address: str, token: str) -> dict[str, Any]:
 
 def fetch_street_poll_data(question: PollRequest) -> PollResult:
     """Fetch a sub-district's data, check codes first, so that broken figures cannot stop their recording."""
-    poll_result = PollResult()
-    address = question.address
-    token = question.token
-    months = question.months
-    if not token:
-        return PollResult(Problem.KEY_LOST)
+    if not question.token:
+        return PollResult(problem=Problem.KEY_LOST)
 
+    poll_result = PollResult()
     try:
-        poll_result.status = fetch_street_status(address, token)
-        history_answer = client.request_street_api(address, token, f"/history?entry={question.entry}")
-        poll_result.history = validation.validate_register_history_response(history_answer)
-        this_month = months[-1]
-        figures_answer = client.request_street_api(address, token, f"/figures?last={this_month}&months={len(months)}")
-        poll_result.figures = validation.validate_matter_statistics_response(figures_answer, months)
-        previous_month = months[-2]
-        distances_answer = client.request_street_api(address, token, f"/distances?month={previous_month}")
-        poll_result.distances = validation.validate_indicators_response(distances_answer, previous_month)
+        _fetch_history_and_figures(question, poll_result)
     except NoAnswerError as error:
         poll_result.problem = error.problem
     except InvalidAnswerError:
         poll_result.problem = Problem.INVALID
     else:
         with suppress(NoAnswerError, InvalidAnswerError):  # the figures are fresh all the same; the next round retries
-            for delivery_id, file in question.cards.items():
-                poll_result.delivered[delivery_id] = _send_working_method_card_to_street(question, file)
-            methods_answer = client.request_street_api(address, token, "/methods")
-            poll_result.methods = validation.conform_to_schema(methods_answer, api_schemas.METHODS)
+            _exchange_working_method_cards(question, poll_result)
 
     return poll_result
+
+
+def _fetch_history_and_figures(poll: PollRequest, poll_result: PollResult) -> None:
+    """Fill in the result part by part, so that it keeps what arrived before an error."""
+    poll_result.status = fetch_street_status(poll.address, poll.token)
+
+    history_answer = client.request_street_api(poll.address, poll.token, f"/history?entry={poll.entry}")
+    poll_result.history = validation.validate_register_history_response(history_answer)
+
+    this_month = poll.months[-1]
+    figures_path = f"/figures?last={this_month}&months={len(poll.months)}"
+    figures_answer = client.request_street_api(poll.address, poll.token, figures_path)
+    poll_result.figures = validation.validate_matter_statistics_response(figures_answer, poll.months)
+
+    previous_month = poll.months[-2]
+    distances_answer = client.request_street_api(poll.address, poll.token, f"/distances?month={previous_month}")
+    poll_result.distances = validation.validate_indicators_response(distances_answer, previous_month)
+
+
+def _exchange_working_method_cards(poll: PollRequest, poll_result: PollResult) -> None:
+    """Send the queued cards and fetch the sub-district's own, noting both in the result."""
+    for delivery_id, file in poll.cards.items():
+        poll_result.delivered[delivery_id] = _send_working_method_card_to_street(poll, file)
+    methods_answer = client.request_street_api(poll.address, poll.token, "/methods")
+    poll_result.methods = validation.conform_to_schema(methods_answer, api_schemas.METHODS)
 
 
 def _send_working_method_card_to_street(poll: PollRequest, file: str) -> str:

@@ -49,7 +49,9 @@ def _build_poll_request(street: Street, now: datetime) -> PollRequest:
     queued_deliveries = street.deliveries.filter(state=OfferState.QUEUED, card__street__removed_at=None).order_by("pk")
     months = [month.text for month in Period.ending_this_month(now, TREND_MONTHS).months]
     cards = dict(queued_deliveries.values_list("pk", "card__file")[:MAX_CARDS_PER_POLL])
-    return PollRequest(street.address, decrypt_token(street), months, street.head_seq, cards)
+    return PollRequest(
+        address=street.address, token=decrypt_token(street), months=months, entry=street.head_seq, cards=cards
+    )
 
 
 def _replace_stored_working_method_cards(street: Street, files: Sequence[str]) -> None:
@@ -77,12 +79,14 @@ def _replace_stored_working_method_cards(street: Street, files: Sequence[str]) -
 def _update_method_card_delivery_states(
     street: Street, delivered: Mapping[int, str], offers: Sequence[Mapping[str, Any]]
 ) -> None:
+    """Update each delivery from the answer to sending it just now, or else from the street's list of its offers."""
     offers_by_card = {offer["card"]: offer for offer in offers}
     for pk, card_uuid, revision, old_state in street.deliveries.values_list("pk", "card__card", "revision", "state"):
         offer = offers_by_card.get(str(card_uuid))
+        was_sent_earlier = old_state != OfferState.QUEUED
         if pk in delivered:
             new_state = delivered[pk]
-        elif offer and offer["revision"] >= revision and old_state != OfferState.QUEUED:
+        elif was_sent_earlier and offer and offer["revision"] >= revision:
             new_state = offer["state"]
         else:
             continue
@@ -129,7 +133,9 @@ def store_poll_result(polled_street: Street, poll_result: PollResult, now: datet
         street.tried_at = now
         street.problem = poll_result.problem
         if poll_result.status is not None:
-            if Street.objects.filter(identity=poll_result.status["identity"]).exclude(pk=street.pk).exists():
+            other_streets = Street.objects.exclude(pk=street.pk)
+            has_other_street_answered = other_streets.filter(identity=poll_result.status["identity"]).exists()
+            if has_other_street_answered:
                 street.problem = Problem.OTHER
             else:
                 _apply_poll_result(street, poll_result, poll_result.status, now)
@@ -150,8 +156,9 @@ def _run_poll_job(work: JobRun) -> None:
     if "streets" in work.facts:
         streets = streets.filter(pk__in=work.facts["streets"])
 
-    while settings.MULIN_DISTRICT:
-        batch = list(streets.filter(pk__gt=work.cursor.get("after", 0))[:CONCURRENT_POLLS])
+    while settings.MULIN_DISTRICT:  # nothing is polled unless this is a district installation
+        last_polled_id = work.cursor.get("after", 0)  # saved by `work.step` below
+        batch = list(streets.filter(pk__gt=last_polled_id)[:CONCURRENT_POLLS])
         if not batch:
             break
 

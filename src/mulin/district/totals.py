@@ -24,8 +24,8 @@ class StreetFigures:
     """One sub-district's figures; `counts` is None, not zero, if it sent no month of the period."""
 
     street: Street
-    old: bool
-    least: int = 0
+    old: bool  # its figures are stale, or lack the period's last month
+    least: int = 0  # its minimum sample size for a rate
     counts: Counter[str] | None = None
     months: dict[str, Counter[str]] = field(default_factory=dict)
 
@@ -58,35 +58,49 @@ def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: da
     """Sum the sub-districts' figures for some months, matching standard categories by code and others by name."""
     totals = DistrictTotals()
     for street in streets:
-        street_figures = StreetFigures(street, street.is_stale(now))
+        street_figures = StreetFigures(street, old=street.is_stale(now))
         totals.rows.append(street_figures)
         if not street.figures:
             continue
 
         figures = json.loads(street.figures)
         street_figures.least = figures["least"]
-        street_figures.months = {month: Counter() for month in figures["months"]}
-        for line in figures["monthly"]:
-            street_figures.months[line["month"]].update({name: line[name] for name in MONTHLY_COUNTS})
-
+        street_figures.months = _sum_counts_by_month(figures)
         if street_figures.months.keys().isdisjoint(period):
             continue
 
         lacks_last_month = period[-1] not in street_figures.months
         street_figures.old = street_figures.old or lacks_last_month
         street_figures.counts = Counter()
-        names = {category["code"]: (category["name"], category["name_en"]) for category in figures["categories"]}
-        names |= STANDARD_CATEGORY_NAMES
-
-        monthly_lines = [(line, MONTHLY_COUNTS) for line in figures["monthly"] if line["month"] in period]
-        current_lines = [(line, CURRENT_COUNTS) for line in figures["standing"]]
-        for line, columns in [*monthly_lines, *current_lines]:
-            name_zh, name_en = names.get(line["category"], (line["category"], ""))
-            category_name = choose_localized_name(name_zh, name_en)
-            for counts in (street_figures.counts, totals.counts, totals.categories[category_name]):
-                counts.update({name: line[name] for name in columns})
+        for category_name, counts in _list_category_counts(figures, period):
+            street_figures.counts.update(counts)
+            totals.counts.update(counts)
+            totals.categories[category_name].update(counts)
 
     return totals
+
+
+def _sum_counts_by_month(figures: Mapping[str, Any]) -> dict[str, Counter[str]]:
+    """Sum a sub-district's monthly lines over their categories."""
+    counts_by_month: dict[str, Counter[str]] = {month: Counter() for month in figures["months"]}
+    for line in figures["monthly"]:
+        counts_by_month[line["month"]].update({name: line[name] for name in MONTHLY_COUNTS})
+    return counts_by_month
+
+
+def _list_category_counts(figures: Mapping[str, Any], period: Sequence[str]) -> list[tuple[str, dict[str, int]]]:
+    """Return the category name and counts of each line for the period's months, and for the matters open now."""
+    names = {category["code"]: (category["name"], category["name_en"]) for category in figures["categories"]}
+    names |= STANDARD_CATEGORY_NAMES
+
+    monthly_lines = [(line, MONTHLY_COUNTS) for line in figures["monthly"] if line["month"] in period]
+    current_lines = [(line, CURRENT_COUNTS) for line in figures["standing"]]
+    category_counts = []
+    for line, columns in [*monthly_lines, *current_lines]:
+        name_zh, name_en = names.get(line["category"], (line["category"], ""))
+        counts = {column: line[column] for column in columns}
+        category_counts.append((choose_localized_name(name_zh, name_en), counts))
+    return category_counts
 
 
 def compute_histogram_median(amounts: Mapping[int, int]) -> int | None:
@@ -111,17 +125,20 @@ class DistrictIndicator:
     sent: dict[Street, dict[str, Any]]
 
     def compute_total(self, *, recounted: bool = False) -> dict[str, Any] | None:
-        """Total an indicator over the sub-districts, as stored or as recounted; None if none of them sent it."""
+        """Total an indicator over the sub-districts, as stored or as recounted; None if none of them sent it.
+
+        `good` is a rate's numerator, `n` its denominator, and `silent` the cases left without a verdict.
+        """
         if not self.sent:
             return None
 
         sums = []
-        amounts: Counter[int] = Counter()
+        amounts: Counter[int] = Counter()  # for a median: how often each value occurred
         for figure in self.sent.values():
             if recounted and figure["recounted"]:
                 sums.append(figure["recounted"])
             else:
-                sums.append(figure["kept"])
+                sums.append(figure["kept"])  # as first stored
             for line in figure["amounts"]:
                 amounts[line["amount"]] += line["n"]
 
@@ -148,12 +165,20 @@ def combine_resident_closeness_indicators(streets: Sequence[Street]) -> tuple[da
 
     indicators = []
     for heading in DISTANCES:
-        for definition in indicator_definitions.list_indicators_in_force(month):
-            if definition.heading == heading:
-                figures_by_street = {
-                    street: figure
-                    for street, figure in street_figures
-                    if (figure["key"], figure["version"]) == (definition.key, definition.version)
-                }
-                indicators.append(DistrictIndicator(definition, figures_by_street))
+        indicators += [
+            _collect_indicator(definition, street_figures)
+            for definition in indicator_definitions.list_indicators_in_force(month)
+            if definition.heading == heading
+        ]
     return month, indicators
+
+
+def _collect_indicator(
+    definition: IndicatorDefinition, street_figures: Sequence[tuple[Street, dict[str, Any]]]
+) -> DistrictIndicator:
+    figures_by_street = {
+        street: figure
+        for street, figure in street_figures
+        if figure["key"] == definition.key and figure["version"] == definition.version
+    }
+    return DistrictIndicator(definition, figures_by_street)

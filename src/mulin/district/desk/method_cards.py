@@ -30,7 +30,7 @@ TITLE = pgettext_lazy("menu", "各街道工作法")
 
 def _build_working_method_card_context(file: str, **extra_context: Any) -> dict[str, Any]:
     sent_card, *ancestors = working_method_file.parse_working_method_file(file.encode())
-    texts = [(label, getattr(sent_card.card, name)) for name, (label, _most) in PARTS.items() if name != "title"]
+    texts = [(label, getattr(sent_card.card, name)) for name, (label, _max_length) in PARTS.items() if name != "title"]
     filled_texts = [(label, text) for label, text in texts if text]
     return {"sent": sent_card, "ancestors": ancestors, "texts": filled_texts, **extra_context}
 

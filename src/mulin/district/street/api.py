@@ -144,6 +144,7 @@ def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:
 )
 def serve_working_method_cards(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the sub-district's public working-method cards and the state of each one the district offered."""
+    # Only an imported method has a `home`.
     own_methods = working_methods.list_published_working_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
     today = to_local_date(now)
     files = [working_methods.export_working_method_file(method, today).decode() for method in own_methods]
