@@ -1,4 +1,9 @@
-"""Text formatting of a collective's board, shared by the web page and the printed statement."""
+"""Text formatting of a collective's board, shared by the web page and the printed statement.
+
+A `lease` is the dict of `board.serialize_lease`, with amounts in fen. `price` is its yearly rent for a square metre,
+`usual` the median price of the comparable contracts nearby, and `others` their number. `counts_from` is the day from
+which rent is tracked, or "". A board's `came` and `went` are its income and spending, as pairs of kind and amount.
+"""
 
 from __future__ import annotations
 
@@ -128,18 +133,16 @@ def _describe_payment_status(lease: BoardData) -> str:
         "paid": format_yuan(lease["paid"]),
     }
     if lease["owed"]:
-        status = _("欠租 %(owed)s（截至%(day)s）") % message_values
-    elif untracked_text:
-        status = _("此后没有逾期满一个月的租金")
-        return _("%(one)s；%(other)s") % {"one": untracked_text, "other": status}
-    elif lease["paid"]:
-        status = _("截至%(day)s的租金已交清") % message_values
-    else:
-        status = _("暂无收款，也没有逾期满一个月的租金")
+        owed_text = _("欠租 %(owed)s（截至%(day)s）") % message_values
+        if not untracked_text:
+            return owed_text
+        return _("%(one)s；%(other)s") % {"one": owed_text, "other": untracked_text}
 
     if untracked_text:
-        return _("%(one)s；%(other)s") % {"one": status, "other": untracked_text}
-    return status
+        return _("%(one)s；%(other)s") % {"one": untracked_text, "other": _("此后没有逾期满一个月的租金")}
+    if lease["paid"]:
+        return _("截至%(day)s的租金已交清") % message_values
+    return _("暂无收款，也没有逾期满一个月的租金")
 
 
 def _describe_legal_basis(lease: BoardData) -> str:
@@ -191,7 +194,9 @@ def build_lease_description(lease: BoardData) -> LeaseDescription:
         tenant = _("%(tenant)s（%(found)s）") % {**lease, "found": FOUND[lease["found"]]}
 
     if lease["ground"] == Ground.HOUSEHOLDS:
-        rent_terms = price = payment_status = ""
+        rent_terms = ""
+        price = ""
+        payment_status = ""
         warnings = [_describe_contract_state(lease)] if lease["state"] == Contract.State.DROPPED else []
     else:
         rent_terms = _describe_rent(lease)
@@ -297,7 +302,10 @@ def _format_unrounded_payout_amount(fen: int, part: int, total: int) -> str:
 
 
 def describe_payout_arithmetic(payout: Payout) -> Pairs:
-    """Return labelled lines showing how a payout's portions add up, without any individual's portion."""
+    """Return labelled lines showing how a payout's portions add up, without any individual's portion.
+
+    `shared` is the amount that is divided by shares, and `odd` the fen left over by rounding each portion down.
+    """
     one_share = 100  # shares are counted in hundredths
     figures = {
         "sum": format_yuan(payout.shared),

@@ -60,6 +60,7 @@ def get_household_payees(books: Books) -> dict[str, Stake]:
 
 def group_payout_portions_by_household(payout: Payout, portions: Iterable[Portion]) -> list[HouseholdPayment]:
     """Group a payout's portions into household payments, omitting the collective's own, which is not paid out."""
+    # By household and by whether the portion is unpaid, so that a payment is either all made or all outstanding.
     groups: dict[tuple[str, bool], list[Portion]] = defaultdict(list)
     for portion in portions:
         if portion.stake.kind != Stake.Kind.COLLECTIVE and portion.fen:
@@ -101,7 +102,9 @@ def list_members_excluded_from_payout(books: Books, day: date) -> list[tuple[Sta
 
     exclusions = [(stake, _("股数为零")) for stake in current_stakes if not stake.shares]
     for stake in stakes:
-        if (stake.person_id, stake.name, stake.household) in current_members or stake.ended == law.CHANGED:
+        is_current_member = (stake.person_id, stake.name, stake.household) in current_members
+        continues_in_another_row = stake.ended == law.CHANGED
+        if is_current_member or continues_in_another_row:
             continue
         if stake.starts_on > day:
             reason = _("%(day)s起取得成员身份") % {"day": board_text.format_full_date(stake.starts_on)}

@@ -48,13 +48,16 @@ def _build_wall_notice(
     objection_days = LocalRule.get_in_force(statement.posted_on or day).objection_days
     objection_note = template % {"n": objection_days, "number": statement.thread.number}
     blocks = [*blocks, typeset.Framed(objection_note), typeset.Signing([_("经手人"), _("监督人")])]
-    record_fields = {
-        "link": link,
-        "scan": _("扫码核对"),
-        "standing": period_text,
-        "proof": f"SHA-256 {statement.sha256}",
-    }
-    return _build_printable_collective_document(statement, statement.get_kind_display(), blocks, day, **record_fields)
+    return _build_printable_collective_document(
+        statement,
+        statement.get_kind_display(),
+        blocks,
+        day,
+        link=link,
+        scan=_("扫码核对"),
+        standing=period_text,
+        proof=f"SHA-256 {statement.sha256}",
+    )
 
 
 def _build_money_lines_table(lines: Iterable[Money]) -> Table:
@@ -66,7 +69,7 @@ def _build_money_lines_table(lines: Iterable[Money]) -> Table:
     ]
     rows = []
     for line in lines:
-        category = _("冲销") if line.counters_id else KINDS[line.kind].title
+        category = _("冲销") if line.counters_id else KINDS[line.kind].title  # `counters` is the line it reverses
         signed_fen = line.fen if line.incoming else -line.fen
         rows.append(
             [
@@ -129,7 +132,8 @@ def build_account_notice(statement: Statement, day: date, link: str) -> typeset.
 
     asset_headings, asset_rows = board_text.build_asset_table(board)
     if asset_rows:
-        columns = [Column(title, share) for title, share in zip(asset_headings, (5, 3, 5, 5, 4, 4, 3), strict=True)]
+        width_shares = (5, 3, 5, 5, 4, 4, 3)
+        columns = [Column(title, share) for title, share in zip(asset_headings, width_shares, strict=True)]
         blocks += [Heading(_("资产清单")), Table(columns, asset_rows)]
     if lines := list(queries.list_statement_lines(statement)):
         blocks += [Heading(_("收支明细")), _build_money_lines_table(lines)]
@@ -162,6 +166,7 @@ def build_member_list_notice(statement: Statement, day: date, link: str) -> type
     rows = [padded_names[start : start + MEMBERS_PER_ROW] for start in row_starts]
 
     template = _("成员 %(members)s 人，共 %(shares)s。您可凭邻里卡登录查看本人份额，也可到服务台查询。")
+    # "members" is stored only if some of the stakes are not those of members.
     member_count = content.get("members", len(content["stakes"]))
     summary = template % {"members": member_count, "shares": board_text.format_shares(content["shares"])}
     blocks: list[typeset.Block] = [Paragraph(summary), Table([Column(_("姓名"))] * MEMBERS_PER_ROW, rows)]

@@ -72,7 +72,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _list_rows_affected_by_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Stake.objects.filter(person=person), str(RETENTION_REASON))
+    # The stakes stay, and their bank accounts go.
+    yield ErasureOutcome(Stake.objects.filter(person=person), stays=str(RETENTION_REASON))
     yield ErasureOutcome(Stake.objects.filter(person=person).exclude(account=""))
 
 
@@ -141,10 +142,13 @@ def register_personal_data() -> None:
     )
     history.register("collective", _list_person_history_items)
 
-    title = _("份额终止后的银行账号")
-    source = _("本地规定：最后一次分红发放后不再需要")
     retention.register(
         retention.RetentionCategory(
-            "collective.accounts", title, ACCOUNT_DAYS, source, _list_expired_bank_accounts, _clear_bank_accounts
+            name="collective.accounts",
+            title=_("份额终止后的银行账号"),
+            days=ACCOUNT_DAYS,
+            source=_("本地规定：最后一次分红发放后不再需要"),
+            due=_list_expired_bank_accounts,
+            remove=_clear_bank_accounts,
         )
     )

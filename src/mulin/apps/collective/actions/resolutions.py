@@ -38,6 +38,7 @@ def list_voting_members(group: str, day: date) -> list[ServingMember]:
     )
 
     cutoff_year = day.year - ADULT
+    # The birth year decides only where no birth date is recorded.
     adult_stakes = stakes.exclude(person__birth_date=None, person__birth_year__gte=cutoff_year)
     adult_stakes = adult_stakes.exclude(birth_year__gte=cutoff_year)  # members who are not registered residents
     adult_stakes = adult_stakes.exclude(person__birth_date__gt=compute_latest_birth_date(ADULT, day))
@@ -46,7 +47,7 @@ def list_voting_members(group: str, day: date) -> list[ServingMember]:
 
 
 def _get_procedure_code(meeting: Meeting) -> str:
-    code, _at, _version = meeting.procedure.partition("@")
+    code, _at, _version = meeting.procedure.partition("@")  # stored as code@version
     return code
 
 
@@ -71,7 +72,10 @@ def _get_or_open_next_meeting(locked: BooksTransaction, codes: tuple[str, ...]) 
 def _put_draft_on_agenda(
     locked: BooksTransaction, draft: Draft, codes: tuple[str, ...], title: str, purpose: str
 ) -> Meeting:
-    """Add or update a draft's agenda item at the next suitable meeting and send its reading material."""
+    """Add or update a draft's agenda item at the next suitable meeting and send its reading material.
+
+    `codes` are the procedures under which a meeting may take it. `purpose` is "decide" for a vote, or "hear".
+    """
     meeting = _get_or_open_next_meeting(locked, codes)
     action_kwargs: dict[str, Any] = {"number": meeting.thread.number, "by": locked.writer.by, "now": locked.writer.now}
     item_fields: dict[str, Any] = {"title": title[:120], "about": draft.thread.number, "purpose": purpose}
@@ -80,10 +84,12 @@ def _put_draft_on_agenda(
     agenda_item = meeting.agenda.filter(about=draft.thread.number).first()
     if agenda_item is None:
         agenda_item = meetings.add_agenda_item(**item_fields, **action_kwargs)
-    elif motion in meeting_queries.load_meeting_state(meeting).items[agenda_item.order].material:
-        return meeting  # on the agenda already; an item that is only heard has the empty motion, which always matches
-    elif (agenda_item.title, agenda_item.purpose) != (item_fields["title"], purpose):
-        meetings.correct_agenda_item(order=agenda_item.order, **item_fields, **action_kwargs)
+    else:
+        sent_material = meeting_queries.load_meeting_state(meeting).items[agenda_item.order].material
+        if not motion or motion in sent_material:  # there is nothing new to send
+            return meeting
+        if (agenda_item.title, agenda_item.purpose) != (item_fields["title"], purpose):
+            meetings.correct_agenda_item(order=agenda_item.order, **item_fields, **action_kwargs)
 
     # The material is stored, so it is written in Chinese whatever language the actor uses.
     with translation.override("zh-hans"):
@@ -145,7 +151,7 @@ def put_expiring_contracts_on_agenda(*, now: datetime) -> None:
     leases = queries.filter_expiring_leases(expiring_contracts.filter(books__group__ended_on=None), today)
     for contract in leases.order_by("pk"):
         with books_transaction(contract.books, contract, by=SYSTEM, now=now) as locked:
-            if contract.proposed_on is None:
+            if contract.proposed_on is None:  # checked again, as the transaction has reloaded the row
                 _put_draft_on_agenda(
                     locked,
                     contract,
@@ -162,7 +168,8 @@ def _may_meeting_decide_draft(meeting: Meeting, draft: Draft) -> bool:
         return False
     if draft.books.has_members:
         return meeting.convenor_id == draft.books.group_id
-    return draft.books.place_path.startswith(meeting_queries.load_meeting_state(meeting).part)
+    meeting_area_path = meeting_queries.load_meeting_state(meeting).part  # of the group, compound or building
+    return draft.books.place_path.startswith(meeting_area_path)
 
 
 def _find_why_resolution_not_binding(draft: Draft, event: ResolutionTookEffect) -> str:
@@ -222,7 +229,9 @@ def on_resolution_took_effect(event: ResolutionTookEffect) -> None:
             if not obstacle:
                 obstacle = _apply_resolution_to_draft(locked, draft, event)
             if obstacle:
-                locked.record_row_hashes(draft.thread, "left_undecided", [], resolution=event.number, obstacle=obstacle)
+                locked.record_row_hashes(
+                    draft.thread, "left_undecided", rows=[], resolution=event.number, obstacle=obstacle
+                )
 
 
 def on_resolution_revoked(event: ResolutionRevoked) -> None:

@@ -20,7 +20,7 @@ from mulin.core.refusals import require
 
 
 def _get_or_create_statement(locked: BooksTransaction, statement: Statement, title: str) -> Statement:
-    """Save a new statement, or return the existing one with identical content."""
+    """Save a new statement, or return the existing one with the same content and last money line (`upto`)."""
     existing_statement = locked.books.statements.filter(
         kind=statement.kind, content=statement.content, upto=statement.upto
     ).first()
@@ -28,7 +28,7 @@ def _get_or_create_statement(locked: BooksTransaction, statement: Statement, tit
         return existing_statement
 
     statement.books = locked.books
-    statement.thread = locked.open_thread("statement", f"{locked.books.group.name}{title}", "made")
+    statement.thread = locked.open_thread(kind="statement", title=f"{locked.books.group.name}{title}", state="made")
     locked.save_with_entry(statement, "statement_made", sha256=statement.sha256)
     return statement
 
@@ -37,12 +37,14 @@ def create_account_statement(*, books: Books, first: date, last: date, by: Viewe
     """Freeze a statement of a period's accounts, with today's assets and contracts."""
     with books_transaction(books, by=by, now=now) as locked:
         require(first <= last <= locked.today, _("请选择公布期间。"))
+        content = board.build_public_accounts_content(books, first, last, locked.today)
+        last_line_id = queries.list_money_lines(books).aggregate(last_id=Max("pk"))["last_id"]
         statement = Statement(
             kind=Statement.Kind.ACCOUNT,
             first=first,
             last=last,
-            content=canon.to_canonical_json(board.build_public_accounts_content(books, first, last, locked.today)),
-            upto=queries.list_money_lines(books).aggregate(upto=Max("pk"))["upto"] or 0,
+            content=canon.to_canonical_json(content),
+            upto=last_line_id or 0,
         )
         return _get_or_create_statement(
             locked, statement, f"的账（{first.year}年{first.month}月{first.day}日至{last.month}月{last.day}日）"
@@ -70,7 +72,10 @@ def create_member_statement(*, books: Books, by: Viewer, now: datetime) -> State
 
 
 def _advance_next_posting_date(books: Books) -> None:
-    """Move `next_on` past every period that a posted statement covers; periods may be posted out of order."""
+    """Move `next_on`, the last day of the first period not yet posted, past every period that is now covered.
+
+    Periods may be posted out of order.
+    """
     posted_statements = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None)
     while True:
         period_start, _period_end = rent.get_accounting_period(books.next_on, books.months)

@@ -53,7 +53,7 @@ def build_meeting_decision_context(thread: Thread, pending_draft: motions.Draft 
 
 
 def get_next_approval_step(draft: motions.Draft, items: Sequence[AgendaItem], by: Viewer) -> tuple[str, str | Link]:
-    """Return the hint and action for a draft's next step: proposal, meeting or resolution."""
+    """Return the hint for a draft's next step, with a link, the name of a page action, or "" for neither."""
     may_call_meetings = by.can("meeting.call", draft.books.place_path)
     if resolution := _find_pending_resolution(draft):
         url_name = "deliberation:resolution_desk" if may_call_meetings else "deliberation:resolution"
