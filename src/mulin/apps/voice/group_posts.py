@@ -8,7 +8,7 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.group_replies import build_replies_for_group, format_heard_time, list_links_after_reply
-from mulin.apps.voice.models import Voice
+from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.matters import find_matter_by_number
 from mulin.apps.voice.queries.status_labels import get_public_status
 from mulin.apps.voice.queries.timeline import build_thread_history
@@ -23,11 +23,13 @@ from mulin.core.records.models import Thread
 def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield the group-chat post for a matter or, for a report, a receipt without its text, name or secret."""
     matter = find_matter_by_number(thread.number)
-    if matter is None:
-        for voice in Voice.objects.select_related("thread").filter(thread=thread):
-            yield _build_receipt_group_chat_post(voice)
-        return
+    if matter is not None:
+        yield _build_matter_group_chat_post(matter, now)
+    elif voice := Voice.objects.select_related("thread").filter(thread=thread).first():
+        yield _build_receipt_group_chat_post(voice)
 
+
+def _build_matter_group_chat_post(matter: Matter, now: datetime) -> GroupPost:
     _style, status = get_public_status(matter.phase, matter.outcome)
     facts = [(_("当前进度"), str(status))]
     if matter.phase == Phase.MERGED:
@@ -42,7 +44,7 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
         if reports and reports[-1]:
             facts.append((_("办理情况"), shorten_text(reports[-1])))
 
-    yield GroupPost(
+    return GroupPost(
         kind=_("反映人确认已解决") if matter.outcome == Outcome.SOLVED else _("办理进展"),
         title=matter.title,
         text=shorten_text(matter.details),

@@ -47,8 +47,11 @@ class VoicePolicy:
         if _is_follow_up_caller_only(viewer):
             own |= match_call_list_voices(viewer, now=timezone.now())
         if viewer.ref and viewer.grants:
-            rows = rows.exclude(pk__in=Petition.objects.filter(aside__contains=viewer.ref).values("voice"))
-        return rows.filter(own | viewer.build_scope_filter("voice.read") | Q(thread__number__in=viewer.slips))
+            recused_petitions = Petition.objects.filter(aside__contains=viewer.ref)  # `aside` lists the recused staff
+            rows = rows.exclude(pk__in=recused_petitions.values("voice"))
+
+        holds_receipt = Q(thread__number__in=viewer.slips)
+        return rows.filter(own | viewer.build_scope_filter("voice.read") | holds_receipt)
 
     def may(self, viewer: Viewer, verb: str, row: Voice) -> bool:
         """Check `read`, `own` (the speaker's rights: evaluate, supplement, consent, withdraw) or a staff permission."""

@@ -67,7 +67,11 @@ def build_public_location_field() -> LocationField:
 
 
 class OpenMatterForm(TokenForm):
-    """The form in which a worker opens a matter from a voice."""
+    """The form in which a worker opens a matter from a voice.
+
+    `ask` is the unit to assign it to, and `routes` the suggested unit by category. `near` are the choices of similar
+    voices to accept with it, and `same` is the number of identical ones.
+    """
 
     title = forms.CharField(
         label=_("标题（公开）"), max_length=60, help_text=_("用一句话概括，请勿包含姓名、门牌和电话")
@@ -112,15 +116,15 @@ class OpenMatterForm(TokenForm):
         else:
             del self.fields["same"]
 
-        self.fields["category"].help_text = _describe_category_suggestions(suggested)
-        if category_note:
-            self.fields["category"].help_text = category_note
-
-        routed = [(self.ROUTED, _("按分工表派单"))] if routes else []
-        self.fields["ask"].set_unit_choices(units, routed)  # type: ignore[attr-defined]
-        self.fields["ask"].help_text = _describe_route(self["category"].value() or "", routes)
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
+
+        self.fields["category"].help_text = category_note or _describe_category_suggestions(suggested)
         self.fields["category"].choices = [("", _("请选择")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
+
+        routed_choices = [(self.ROUTED, _("按分工表派单"))] if routes else []
+        current_category = self["category"].value() or ""
+        self.fields["ask"].set_unit_choices(units, routed_choices)  # type: ignore[attr-defined]
+        self.fields["ask"].help_text = _describe_route(current_category, routes)
 
     def list_route_sentences(self) -> list[str]:
         """Return the routing rules that apply, each once: a rule for everything serves many categories."""
@@ -299,7 +303,10 @@ class _CommitmentsField(forms.TypedMultipleChoiceField):
 
 
 class DeliverForm(TokenForm):
-    """A form for reporting work as done (办结), with proof; it asks which commitments only if that is in doubt."""
+    """A form for reporting work as done (办结), with proof; it asks which commitments only if that is in doubt.
+
+    `own` are the uuids of those among `commitments` that the viewer's unit made.
+    """
 
     commitment = _CommitmentsField(label=_("办结的承诺"), coerce=UUID, required=False)
     photos = PhotosField(label=_("处理后的照片或单据"), required=False)
@@ -381,7 +388,7 @@ class ChooseMatterForm(LinkVoiceForm):
         """Return the number of the chosen matter or the typed one; both at once is a mistake."""
         chosen: str = self.cleaned_data.get("matter", "")
         typed: str = self.cleaned_data["number"]
-        if (chosen and typed) or not (chosen or typed):
+        if bool(chosen) == bool(typed):  # both or neither
             raise forms.ValidationError(_("请选择事项或填写编号。"), code="required")
         return chosen or typed
 

@@ -38,7 +38,7 @@ _KEY_HASH_LENGTH = 32
 _LEGACY_HASH_LENGTH = 24
 _LEGACY_KEY_LENGTH = 80
 _LEGACY_HASH = re.compile(r"[0-9a-f]{24}")
-# Names that identify nobody.
+# Names that identify nobody, such as 热心市民, 某先生 or an empty one.
 _ANYBODY = re.compile(r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏")
 _WHOLE_NUMBER = re.compile(r"(\d+|\d{1,3}(?:,\d{3})+)(?:\.0+)?")  # 2025110011, 2,025,110,011 or 2025110011.0
 MINUTE = timedelta(minutes=1)
@@ -149,7 +149,7 @@ class ImportedMessage:
             extract_phone_digits(self.phone),
             self.said,
         ]
-        if not self.sure:
+        if not self.sure:  # the caller or the time of day is unknown
             parts += [get_community_path(self.place.path), normalize_for_comparison(self.where)]
         if self.numbered:
             parts += [normalize_for_comparison(self.number)]
@@ -175,7 +175,10 @@ class MatchResult(Enum):
 
 
 class KnownMessage(NamedTuple):
-    """A stored or earlier message to check imports against for duplicates; its text is None once erased."""
+    """A stored or earlier message to check imports against for duplicates; its text is None once erased.
+
+    `called` is how it is named to the user: for a stored report, its register number.
+    """
 
     called: str
     ticket: str
@@ -224,6 +227,7 @@ class KnownMessage(NamedTuple):
 
     def compare_message(self, message: ImportedMessage) -> MatchResult:
         """Return whether an imported message is this one, this one with changed text, or a different one."""
+        # Erased words cannot be compared, and a confidential caller's are stored without name and phone.
         has_same_words = self.words in {None, message.said, normalize_for_comparison(message.nameless_words)}
         ticket = normalize_ticket_number(message.number)
         is_undated = self.heard is None or message.minute is None

@@ -47,20 +47,21 @@ class LocationResolver:
         if self._by.ref != SYSTEM.ref and not self._by.can("voice.record", community.path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": community.title})
 
-        cache_key = (community.path, address)
-        if address and cache_key not in self._doors:
-            self._doors[cache_key] = self._find_address_place(community, address)
-        door = self._doors.get(cache_key)
+        door = self._find_door(community, address) if address else None
 
         for column, text in (("where", spot), ("door", home)):
-            try:
-                clean_limited_text(text, MAX_LOCATION_LENGTH)
-            except Refusal as refusal:
-                raise Wrong(column, str(refusal)) from refusal
+            _validate_location_text(column, text)
 
         is_known_home = not spot and door is not None  # the place itself says it all
         location_text = "" if is_known_home else address
         return door or community, clean_limited_text(location_text, MAX_LOCATION_LENGTH)
+
+    def _find_door(self, community: Place, address: str) -> Place | None:
+        """Return the building or door of an address, looking each address up only once."""
+        cache_key = (community.path, address)
+        if cache_key not in self._doors:
+            self._doors[cache_key] = self._find_address_place(community, address)
+        return self._doors[cache_key]
 
     def _get_community_by_name(self, name: str) -> Place:
         """Return a community by name, allowing the sub-district's name before it or its committee's after it.
@@ -77,7 +78,7 @@ class LocationResolver:
         return (
             self._atlas.find_place_by_name(name, tuple(COMMUNITIES))
             or self._atlas.find_place_by_name(short_name, tuple(COMMUNITIES))
-            or self._atlas.get_community(name, "community")
+            or self._atlas.get_community(name, field="community")  # raises `Wrong` if there is none
         )
 
     def _infer_community_from_address(self, text: str) -> Place:
@@ -105,7 +106,7 @@ class LocationResolver:
         if community.kind not in COMMUNITIES:
             return None
 
-        rest = text
+        rest = text  # what follows the names of the sub-district and the community
         for name in (self._street_name, community.name, _get_short_name(community)):
             if name:
                 _before, _name, after_name = rest.partition(name)
@@ -113,12 +114,18 @@ class LocationResolver:
         return find_place_by_description(community.path, text) or find_place_by_description(community.path, rest)
 
 
+def _validate_location_text(column: str, text: str) -> None:
+    try:
+        clean_limited_text(text, MAX_LOCATION_LENGTH)
+    except Refusal as refusal:
+        raise Wrong(column, str(refusal)) from refusal
+
+
 def _mentions_community(name: str, text: str) -> bool:
     """Return whether a text mentions a community by its short name; the road 和平路 does not mean 和平社区."""
-    return (
-        len(name) >= MIN_SHORT_NAME_LENGTH
-        and re.search(rf"{re.escape(name)}(?!东?西?南?北?[路街巷道桥])", text) is not None
-    )
+    if len(name) < MIN_SHORT_NAME_LENGTH:
+        return False
+    return re.search(rf"{re.escape(name)}(?!东?西?南?北?[路街巷道桥])", text) is not None
 
 
 def _get_short_name(community: Place) -> str:

@@ -42,6 +42,23 @@ def is_evaluation_window_over(matter: Matter, *, now: datetime) -> bool:
     return matter.phase == Phase.CLOSED
 
 
+def _load_speakers(matter: Matter) -> tuple[dict[str, int], set[int]]:
+    """Return the speaker of each report that may evaluate, by number, and those who declined in this round's calls.
+
+    A speaker is the id of a voice: one who has several voices is asked through one of them.
+    """
+    links = VoiceLink.objects.filter(matter=matter, undone_at=None, judges=True)
+    link_rows = links.values_list("voice__thread__number", "voice", "same_as", "rung_round", "declined_at")
+    speaker_by_number = {}
+    declining_speakers = set()
+    for number, voice, first_voice, called_in_round, declined_at in link_rows:
+        speaker = first_voice or voice
+        speaker_by_number[number] = speaker
+        if declined_at and called_in_round == matter.round:
+            declining_speakers.add(speaker)
+    return speaker_by_number, declining_speakers
+
+
 def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
     """Return each resident's deadline for evaluating the unit's latest result, keyed by their reports' numbers.
 
@@ -57,26 +74,20 @@ def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]
     latest = window_ends + timedelta(days=UNTOLD_DAYS)
     open_days = OpenDays()
 
-    links = VoiceLink.objects.filter(matter=matter, undone_at=None, judges=True)
-    link_rows = links.values_list("voice__thread__number", "voice", "same_as", "rung_round", "declined_at")
-    speaker_by_number = {}
-    deadline_by_speaker = {}
-    for number, voice, first_voice, rung_round, declined_at in link_rows:
-        speaker = first_voice or voice  # a speaker with several voices is asked through one of them
-        speaker_by_number[number] = speaker
-        if declined_at and rung_round == matter.round:
-            deadline_by_speaker[speaker] = window_ends
+    speaker_by_number, declining_speakers = _load_speakers(matter)
+    deadline_by_speaker = dict.fromkeys(declining_speakers, window_ends)
 
     requests = list_delivered_notifications([matter.thread.number]).filter(
         ASKS_TO_EVALUATE | Q(kind=KEPT_SAY_KIND), number__in=speaker_by_number, at__gte=reported_at
     )
     # The requests come oldest first, so the first to arrive starts a speaker's time.
     for number, told_at in requests.values_list("number", "done_at"):
-        if told_at and speaker_by_number[number] not in deadline_by_speaker:
+        speaker = speaker_by_number[number]
+        if told_at and speaker not in deadline_by_speaker:
             own_deadline = compute_response_deadline(
                 EVALUATION_WINDOW, told_at, rung=True, latest=latest, open_days=open_days
             )
-            deadline_by_speaker[speaker_by_number[number]] = max(own_deadline, window_ends)
+            deadline_by_speaker[speaker] = max(own_deadline, window_ends)
 
     return {
         number: OwnDeadline(ends=deadline_by_speaker.get(speaker, latest), is_notified=speaker in deadline_by_speaker)

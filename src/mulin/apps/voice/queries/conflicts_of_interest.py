@@ -25,20 +25,24 @@ def map_voices_to_people(voices: Sequence[Voice]) -> dict[int, list[Person]]:
     }
     names = {name for name, phone in contacts.values() if name and phone}
 
-    people = defaultdict(list)
+    people_by_contact = defaultdict(list)
     if names:
         for person in Person.objects.filter(name_key__in=names).exclude(phone=""):
-            people[person.name_key, extract_phone_digits(person.phone)].append(person)
+            people_by_contact[person.name_key, extract_phone_digits(person.phone)].append(person)
 
     people_by_voice = {}
     for voice in voices:
-        people_by_voice[voice.pk] = [voice.speaker] if voice.speaker else people[contacts[voice.pk]]
+        people_by_voice[voice.pk] = [voice.speaker] if voice.speaker else people_by_contact[contacts[voice.pk]]
     return people_by_voice
 
 
 def _has_conflict_of_interest(
     people: list[Person], groups: set[str], matter: Matter, state: rules.MatterState | None
 ) -> bool:
+    """Return whether these people or units are, or work for, a responsible unit, or wrote a unit's answer.
+
+    Without a `state`, the matter's is computed only if there is a unit to compare.
+    """
     if people:
         groups = groups | list_employing_units(people, since=to_local_date(matter.opened_at))
     if groups and state is None:

@@ -75,6 +75,18 @@ def _find_named_community(text: str, communities: Iterable[Place]) -> tuple[Plac
     return None
 
 
+def _find_community_and_door_address(point: Point | None, address: str) -> tuple[Place | None, str]:
+    """Return the community of the point, or else the one that the address names, and the address without its name."""
+    communities = list(list_communities())
+    community_at_point = _find_place_containing_point(point, communities) if point else None
+    named = _find_named_community(address, communities) if address else None
+    if named is not None:
+        named_community, rest_of_address = named
+        if community_at_point is None or community_at_point == named_community:
+            return named_community, rest_of_address
+    return community_at_point, address
+
+
 def resolve_location(
     street: Place, *, point: Point | None, address: str, address_id: str
 ) -> tuple[Place, LocationMatch]:
@@ -89,16 +101,7 @@ def resolve_location(
         if place is not None:
             return place, LocationMatch.PLACE
 
-    communities = list(list_communities())
-    community = _find_place_containing_point(point, communities) if point else None
-    door_address = address
-    named = _find_named_community(address, communities) if address else None
-    if named is not None:
-        named_community, rest_of_address = named
-        if community is None or community == named_community:
-            community = named_community
-            door_address = rest_of_address
-
+    community, door_address = _find_community_and_door_address(point, address)
     if community is not None:
         addressed = find_place_by_address(community.path, door_address) if door_address else None
         return addressed or community, LocationMatch.PLACE

@@ -166,7 +166,7 @@ def _may_await_evaluation(report: OwnReport, now: datetime) -> bool:
 
 
 def _add_question(report: OwnReport, now: datetime) -> None:
-    """Put on a card what the unit says it has done, if its author is asked to evaluate that."""
+    """Set a card's `work` and its photos `before` and `after`, if its author is asked to evaluate the unit's work."""
     page = build_speaker_page(report.voice, now=now)
     if page.matter is None or not page.may_judge:
         return

@@ -96,7 +96,8 @@ def sort_receipts_for_delivery(numbers: Iterable[str], *, named_only: bool) -> l
     def build_walking_order_key(voice: Voice) -> tuple[int, list[str], int]:
         if _is_place_below_community_level(voice):
             return 0, build_natural_sort_key(voice.place_path), voice.pk
-        rank = 1 if voice.address else 2
-        return rank, build_natural_sort_key(voice.place_path + voice.address), voice.pk
+        if voice.address:
+            return 1, build_natural_sort_key(voice.place_path + voice.address), voice.pk
+        return 2, build_natural_sort_key(voice.place_path), voice.pk
 
     return [voice.thread.number for voice in sorted(voices, key=build_walking_order_key)]
