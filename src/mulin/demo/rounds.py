@@ -50,7 +50,10 @@ def list_visit_times(today: date) -> list[tuple[str, datetime]]:
 
 
 class VisitScheduler:
-    """A queue of timed demo actions, including the care visits that one worker arranges under a place."""
+    """A queue of timed demo actions, including the care visits that one worker arranges under a place.
+
+    `stage.done` counts the actions performed for the whole demo.
+    """
 
     def __init__(self, stage: DemoContext, path: str, worker: Viewer) -> None:
         self.stage = stage
@@ -85,17 +88,20 @@ class VisitScheduler:
             del pairs[:OVERDUE_PAIRS]
 
         planned_visits = self._plan_visits(pairs, list_visit_times(to_local_date(now)), now)
-        if not planned_visits:
-            return
+        if planned_visits:
+            self._schedule_receipt_entry(planned_visits, now, last=last)
 
+    def _schedule_receipt_entry(self, planned_visits: list[Visit], now: datetime, *, last: bool) -> None:
+        """Queue the typing in of a round's receipts, for the day after its last visiting day."""
         typed_at = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
         # A month's figures are stored as it ends, so its receipts are typed in on its last evening.
-        month_end = start_of_day(typed_at.date().replace(day=1))
-        early_visits = [] if last else [visit for visit in planned_visits if visit.starts_at < month_end]
+        previous_month_end = start_of_day(typed_at.date().replace(day=1))
+        early_visits = [] if last else [visit for visit in planned_visits if visit.starts_at < previous_month_end]
         later_visits = [visit for visit in planned_visits if visit not in early_visits]
-        for entered_at, batch in ((month_end - HOUR, early_visits), (typed_at, later_visits)):
-            if batch:
-                self.schedule_at(entered_at, partial(self._enter_visit_receipts, batch, last=last))
+        if early_visits:
+            self.schedule_at(previous_month_end - HOUR, partial(self._enter_visit_receipts, early_visits, last=last))
+        if later_visits:
+            self.schedule_at(typed_at, partial(self._enter_visit_receipts, later_visits, last=last))
 
     def _plan_visits(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
         """Plan each pair's visit at a time that suits both, retrying if a helper is already booked."""
@@ -124,16 +130,22 @@ class VisitScheduler:
 
         raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
 
-    def _enter_visit_receipts(self, planned_visits: Sequence[Visit], now: datetime, *, last: bool) -> None:
-        """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
-        rng = self.chance
-        # At most one visit finds something and one finds nobody; the last round leaves neither to chance.
+    def _pick_unusual_outcomes(self, planned_visits: Sequence[Visit], *, last: bool) -> dict[int, str]:
+        """Pick, by visit id, at most one visit that finds something ("thing") and one that finds nobody.
+
+        The last round leaves neither to chance.
+        """
         outcomes = dict[int, str]()
         for outcome, probability in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
             candidates = [visit for visit in planned_visits if visit.pk not in outcomes]
-            if candidates and (last or rng.random() < probability):
-                outcomes[rng.choice(candidates).pk] = outcome
+            if candidates and (last or self.chance.random() < probability):
+                outcomes[self.chance.choice(candidates).pk] = outcome
+        return outcomes
 
+    def _enter_visit_receipts(self, planned_visits: Sequence[Visit], now: datetime, *, last: bool) -> None:
+        """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
+        rng = self.chance
+        outcomes = self._pick_unusual_outcomes(planned_visits, last=last)
         slips = [
             VisitSlip(
                 visit,

@@ -48,14 +48,17 @@ def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
             timed_events.append(replace(event, at=at))
             minute += _pick_minutes_between_story_events(story, event, rng)
 
-    # Each "meeting" step learns its time from the "meeting_done" step that follows it.
-    meeting_times = iter(
-        [_compute_meeting_time(event.at) for event in timed_events if event.step and event.step.do == "meeting_done"]
-    )
-    for index, event in enumerate(timed_events):
-        if event.step and event.step.do == "meeting":
-            timed_events[index] = replace(event, meeting_at=next(meeting_times))
+    _set_meeting_times(timed_events)
     return timed_events
+
+
+def _set_meeting_times(events: list[StoryEvent]) -> None:
+    """Give each "meeting" step in the list its time, from the "meeting_done" step that follows it."""
+    minuted_times = [event.at for event in events if event.step and event.step.do == "meeting_done"]
+    meeting_times = map(_compute_meeting_time, minuted_times)
+    for index, event in enumerate(events):
+        if event.step and event.step.do == "meeting":
+            events[index] = replace(event, meeting_at=next(meeting_times))
 
 
 def _compute_meeting_time(minuted_at: datetime) -> datetime:
@@ -72,34 +75,37 @@ def _pick_minutes_between_story_events(story: Story, event: StoryEvent, rng: ran
     return rng.randint(25, 65)
 
 
+def _list_later_voice_events(voices: list[tuple[int, int]]) -> Iterator[tuple[int, StoryEvent]]:
+    """Yield the recording and the joining of each (day, index) voice, both on its own day."""
+    for day, index in voices:
+        yield day, StoryEvent(UNSCHEDULED, "voice", index)
+        yield day, StoryEvent(UNSCHEDULED, "join", index)
+
+
 def _order_story_events(story: Story) -> Iterator[tuple[int, StoryEvent]]:
     """Yield a demo story's (day, event) pairs in order; earlier reports join the matter as soon as it opens."""
-    no_time = UNSCHEDULED
-    start = story.first.day
-    early_indices = [index for index, voice in enumerate(story.also, 1) if voice.day < start]
-    for index in early_indices:
-        yield story.also[index - 1].day, StoryEvent(no_time, "voice", index)
+    opening_day = story.first.day
+    other_voices = [(voice.day, index) for index, voice in enumerate(story.also, 1)]
+    early_voices = [(day, index) for day, index in other_voices if day < opening_day]
+    later_voices = sorted((day, index) for day, index in other_voices if day >= opening_day)
 
-    yield start, StoryEvent(no_time, "voice", 0)
-    yield start, StoryEvent(no_time, "open")
-    for index in early_indices:
-        yield start, StoryEvent(no_time, "join", index)
+    for day, index in early_voices:
+        yield day, StoryEvent(UNSCHEDULED, "voice", index)
+    yield opening_day, StoryEvent(UNSCHEDULED, "voice", 0)
+    yield opening_day, StoryEvent(UNSCHEDULED, "open")
+    for _day, index in early_voices:
+        yield opening_day, StoryEvent(UNSCHEDULED, "join", index)
 
-    later_voices = [(voice.day, index) for index, voice in enumerate(story.also, 1) if index not in early_indices]
-    later_voices.sort()
-    day = start
+    # Each step comes after the later voices of its own day and of the days before.
+    step_day = opening_day
     for step in story.steps:
-        day += step.after
-        due_voices = [(spoken_day, index) for spoken_day, index in later_voices if spoken_day <= day]
+        step_day += step.after
+        due_voices = [(day, index) for day, index in later_voices if day <= step_day]
         later_voices = later_voices[len(due_voices) :]
-        for spoken_day, index in due_voices:
-            yield spoken_day, StoryEvent(no_time, "voice", index)
-            yield spoken_day, StoryEvent(no_time, "join", index)
-        yield day, StoryEvent(no_time, "step", step=step)
+        yield from _list_later_voice_events(due_voices)
+        yield step_day, StoryEvent(UNSCHEDULED, "step", step=step)
 
-    for spoken_day, index in later_voices:
-        yield spoken_day, StoryEvent(no_time, "voice", index)
-        yield spoken_day, StoryEvent(no_time, "join", index)
+    yield from _list_later_voice_events(later_voices)
 
 
 def pick_time_report_was_made(voice: StoryVoice, recorded_at: datetime, rng: random.Random) -> datetime:

@@ -130,17 +130,16 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
         assert form_file is not None  # noqa: S101 - it was made this moment
 
         destination = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}
-        setup = form_file.setup
-        if "津贴" in name:
-            setup = replace(setup, **destination)  # type: ignore[arg-type]
-        form_file = replace(form_file, setup=setup)
+        if "津贴" in name:  # the two allowance forms
+            setup = replace(form_file.setup, **destination)  # type: ignore[arg-type]
+            form_file = replace(form_file, setup=setup)
         if fill.title == ALLOWANCE:
             plan = compute_form_fill_values(form_file)
             fills.log_form_handover(form_file, plan, **destination)
             fills.mark_form_fill_done(fill, form_file, plan)
 
         fills.remember_form_setup(fill=fill, opened=form_file, by=worker, now=filled_at)
-        if fill.done_at is None:
+        if fill.done_at is None:  # only its template was wanted
             fill.delete()
         else:  # as the nightly clean-up would have left it
             fill.file = b""

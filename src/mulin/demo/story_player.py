@@ -33,7 +33,7 @@ class StoryPlayer(StorySteps):
 
     def _delay_past_rating_period(self, planned: datetime) -> datetime:
         """Delay a demo event until a day after residents' time to rate a matter ends; holidays can extend it."""
-        if not self.held.window_ends:
+        if not self.held.window_ends:  # `held` is the story's matter
             return planned
         return max(planned, self.held.window_ends + timedelta(days=1))
 

@@ -252,6 +252,7 @@ class StorySteps:
         """
         if channel == "slip":
             return Viewer(slips=frozenset({self.numbers[voice_index]}))
+        # `level` is how high a unit stands: the committee and the office are at the community's level or above.
         if any(owner.level >= EscalationLevel.COMMUNITY for owner in self.owners):
             return self.cast.viewers[CALLBACK]
         return self.cast.get_other_colleague(self.community, self.recorders[voice_index])

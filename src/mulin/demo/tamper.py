@@ -96,7 +96,8 @@ def _verify_register_copy(scratch: sqlite3.Connection, day: Day, previous_code: 
     head = canon.GENESIS
     for row in _read_entry_rows(scratch):
         seq, *_content, previous, stored_hash = row
-        if broken_at is None and (previous != head or _compute_entry_hash(row, previous) != stored_hash):
+        is_first_break = broken_at is None and (previous != head or _compute_entry_hash(row, previous) != stored_hash)
+        if is_first_break:
             broken_at = seq
         head = stored_hash
 

@@ -30,7 +30,9 @@ from mulin.demo.drawing import (
 def draw_hanging_lamp(b: Brush, x: float, y: float, s: float) -> None:
     top = y - s * 1.35
     b.draw_glow(x, top + s * 0.2, s * 0.85)
-    b.draw_line([(x, top - s * 0.5), (x, top)], INK, width=s * 0.03)
+    b.draw_line([(x, top - s * 0.5), (x, top)], INK, width=s * 0.03)  # the cord
+
+    # The shade, and the bulb below it.
     b.draw_polygon(
         [
             (x - s * 0.2, top + s * 0.12),
@@ -57,7 +59,7 @@ def draw_stairs(b: Brush, x: float, y: float, s: float) -> None:
 def draw_stairs_with_handrail(brush: Brush, x: float, y: float, size: float) -> None:
     draw_stairs(brush, x, y, size)
     slope = [(x - size * 0.95, y - size * 0.62), (x + size * 0.85, y - size * 1.5), (x + size * 1.12, y - size * 1.5)]
-    for step in range(4):
+    for step in range(4):  # the posts
         post_x = x - size * 0.8 + step * size * 0.5
         top = y - size * 0.69 - step * size * 0.245
         brush.draw_line([(post_x, top), (post_x, top + size * 0.52)], MOSS, width=size * 0.04)
@@ -76,6 +78,7 @@ def draw_chalk_marked_stairs(b: Brush, x: float, y: float, s: float) -> None:
     for step in range(6):
         mark_x = x - s * 0.84 + step * s * 0.3
         mark_y = y - step * s * 0.15 - s * 0.075
+        # One circle on the step, and one on the wall above it.
         b.draw.ellipse(
             (mark_x - s * 0.07, mark_y - s * 0.05, mark_x + s * 0.07, mark_y + s * 0.06),
             outline="#fffdf8",
@@ -89,11 +92,14 @@ def draw_chalk_marked_stairs(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def draw_burnt_lamp_socket(b: Brush, x: float, y: float, s: float) -> None:
+    # Rings of soot around the socket, from the outside in.
     b.draw_disc(x, y - s * 0.72, s * 0.62, "#cbb893")
     b.draw_disc(x, y - s * 0.72, s * 0.5, "#8c7a60")
     b.draw_disc(x, y - s * 0.72, s * 0.38, "#2f2b28")
     b.draw_disc(x, y - s * 0.72, s * 0.2, STEEL)
     b.draw_disc(x, y - s * 0.72, s * 0.11, INK)
+
+    # Three loose wires.
     for wire_offset, colour in ((-0.12, RED), (0.02, "#d9b64a"), (0.16, INK)):
         b.draw_line(
             [
@@ -133,10 +139,12 @@ def draw_posted_notice(b: Brush, x: float, y: float, s: float) -> None:
     width = s
     height = s * 1.3
 
+    # The board's frame, the board and the sheet.
     b.draw_box(left - s * 0.12, top - s * 0.12, left + width + s * 0.12, top + height + s * 0.12, "#8d6a4a", radius=14)
     b.draw_box(left - s * 0.06, top - s * 0.06, left + width + s * 0.06, top + height + s * 0.06, "#d6c09a", radius=6)
     b.draw_box(left, top, left + width, top + height, SURFACE)
 
+    # The heading and the lines of text.
     b.draw_box(left + s * 0.25, top + s * 0.1, left + s * 0.75, top + s * 0.17, INK, radius=5)
     for row in range(7):
         line_end = left + s * b.chance.choice((0.62, 0.78, 0.88))
@@ -144,6 +152,7 @@ def draw_posted_notice(b: Brush, x: float, y: float, s: float) -> None:
             left + s * 0.12, top + s * (0.28 + row * 0.12), line_end, top + s * (0.31 + row * 0.12), "#a9b0ab", radius=4
         )
 
+    # The seal and the two pins.
     b.draw.ellipse(
         (left + s * 0.62, top + s * 0.98, left + s * 0.88, top + s * 1.24), outline=RED, width=round(s * 0.025)
     )
@@ -163,6 +172,7 @@ def draw_books(b: Brush, x: float, y: float, s: float) -> None:
 
 
 def draw_hand_on_rail(b: Brush, x: float, y: float, s: float) -> None:
+    # The rail.
     b.draw_line(
         [
             (x - s * 1.3, y - s * 0.35),
@@ -173,6 +183,8 @@ def draw_hand_on_rail(b: Brush, x: float, y: float, s: float) -> None:
         GREEN,
         width=s * 0.17,
     )
+
+    # The sleeve, the hand and its fingers.
     b.draw_line([(x - s * 1.0, y + s * 0.35), (x - s * 0.1, y - s * 0.38)], BLUE, width=s * 0.42)
     b.draw_line([(x - s * 0.25, y - s * 0.3), (x + s * 0.02, y - s * 0.52)], SKIN, width=s * 0.3)
     for finger in range(4):
@@ -186,6 +198,8 @@ def draw_meter_box(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a wall-mounted meter box with a dial."""
     b.draw_box(x - s * 0.55, y - s * 1.3, x + s * 0.55, y - s * 0.2, STEEL, radius=20)
     b.draw_box(x - s * 0.48, y - s * 1.23, x + s * 0.48, y - s * 0.27, "#dfe5e1", radius=12)
+
+    # The dial, its green range and its needle.
     b.draw_disc(x, y - s * 0.85, s * 0.3, SURFACE)
     b.draw.arc((x - s * 0.27, y - s * 1.12, x + s * 0.27, y - s * 0.58), 200, 320, fill=LEAF, width=round(s * 0.06))
     angle = math.radians(b.chance.uniform(230, 290))
@@ -194,9 +208,10 @@ def draw_meter_box(b: Brush, x: float, y: float, s: float) -> None:
         RED,
         width=s * 0.03,
     )
+
+    # Three lights, and the cable below.
     for light, colour in enumerate((LEAF, LEAF, WARM)):
         b.draw_disc(x - s * 0.2 + light * s * 0.2, y - s * 0.4, s * 0.045, colour)
-
     b.draw_line([(x, y - s * 0.2), (x, y)], DARK_STEEL, width=s * 0.07)
 
 
