@@ -52,34 +52,37 @@ class CheckCodeForm(forms.Form):
         return code
 
 
+def _get_register_link(thread: Thread, *, is_staff: bool) -> str:
+    """Return a thread's page; for staff, the take-down page of a public thread that has no page of its own."""
+    has_own_page = thread.kind in PAGES
+    if is_staff and thread.public and not has_own_page:
+        return reverse("takedown", args=[thread.number])
+    return get_thread_link(thread)
+
+
+def _render_register_entries(request: Request, *, is_staff: bool) -> SafeString:
+    page = queries.RegisterPaginator(PAGE_SIZE).get_page(request.GET.get("page"))
+    entries = list(page)
+    parsed_entries = parse_entry_rows(entries)
+    actor_names = get_public_actor_names({parsed.actor for parsed in parsed_entries})
+
+    table = []
+    for entry, parsed in zip(entries, parsed_entries, strict=True):
+        link = _get_register_link(entry.thread, is_staff=is_staff)
+        actor_name = actor_names.get(parsed.actor) or get_resident_label(parsed, entry.thread.kind)
+        sentence, _detail = describe_entry(entry.thread.kind, parsed)
+        table.append((entry, link, actor_name, sentence))
+
+    return render_to_string("portal/register_lines.html", {"request": request, "page": page, "table": table})
+
+
 @declare_page_access(everybody=True)
 def show_public_register(request: Request) -> HttpResponse:
     """Show the register's entries, newest first, without the text of private reports."""
     is_staff = request.viewer.can_somewhere(WORKER)
-
-    def link_thread(thread: Thread) -> str:
-        # Staff reach the take-down of any other thread from its own page.
-        if is_staff and thread.public and thread.kind not in PAGES:
-            return reverse("takedown", args=[thread.number])
-        return get_thread_link(thread)
-
-    def render_register_entries() -> SafeString:
-        page = queries.RegisterPaginator(PAGE_SIZE).get_page(request.GET.get("page"))
-        entries = list(page)
-        lines = parse_entry_rows(entries)
-        actor_names = get_public_actor_names({line.actor for line in lines})
-
-        table = []
-        for entry, line in zip(entries, lines, strict=True):
-            link = link_thread(entry.thread)
-            actor_name = actor_names.get(line.actor) or get_resident_label(line, entry.thread.kind)
-            sentence, _detail = describe_entry(entry.thread.kind, line)
-            table.append((entry, link, actor_name, sentence))
-
-        return render_to_string("portal/register_lines.html", {"request": request, "page": page, "table": table})
-
+    cache_key = f"register.{is_staff}?{request.GET.urlencode()}"
     context = {
-        "lines": get_cached_fragment(f"register.{is_staff}?{request.GET.urlencode()}", render_register_entries),
+        "lines": get_cached_fragment(cache_key, lambda: _render_register_entries(request, is_staff=is_staff)),
         "day": queries.find_latest_day_with_checksum(),
         "form": CheckCodeForm(),
     }
@@ -119,11 +122,13 @@ def serve_thread_attachment(request: Request, uuid: str) -> HttpResponse:
         raise Http404
 
     response = HttpResponse(content, content_type=attachment.content_type)
-    if attachment.content_type != "image/jpeg":
-        speaker_uuids = iter_column_uuids(Voice.objects.filter(thread=attachment.thread_id), "speaker__uuid")
+    is_pdf = attachment.content_type != "image/jpeg"
+    if is_pdf:
+        # Downloading a file that residents handed in is logged as a disclosure of the report's speakers.
         discloses = NOBODY
         if attachment.role in RESIDENT_PHOTO_ROLES:
-            discloses = Disclosure(speaker_uuids, "words", gettext_noop("下载交来的文件"))
+            speaker_uuids = iter_column_uuids(Voice.objects.filter(thread=attachment.thread_id), "speaker__uuid")
+            discloses = Disclosure(speaker_uuids, field="words", purpose=gettext_noop("下载交来的文件"))
         mark_as_download(response, f"{attachment.uuid}.pdf", discloses=discloses)
 
     is_public = attachment.audience == Attachment.PUBLIC and attachment.thread.public

@@ -21,6 +21,7 @@ from django.utils.http import http_date
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import ANONYMOUS
+from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, list_communities
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.models import Thread
@@ -103,27 +104,32 @@ def serve_sitemap(request: Request) -> HttpResponse:
     return allow_public_caching(response, AN_HOUR)
 
 
+def _get_community_or_404(path: str) -> Place:
+    for place in list_communities():
+        if place.path == path:
+            return place
+    raise Http404
+
+
 @declare_page_access(everybody=True, program=True)
 def serve_news_feed(request: Request) -> HttpResponse:
     """Return the Atom feed of recent public threads, for the sub-district or one community."""
     requested_path = request.GET.get("place", "")
+    feed_url = request.build_absolute_uri(reverse("news"))
+    home: Place | None
     if requested_path:
-        home = next((place for place in list_communities() if place.path == requested_path), None)
-        if home is None:
-            raise Http404
+        home = _get_community_or_404(requested_path)
+        home_url = reverse("community", args=[home.code])
+        feed_url += f"?place={quote(requested_path, safe='')}"
     else:
         home = find_subdistrict()
+        home_url = reverse("home")
 
     fields = ("number", "kind", "title", "public", "place_path", "opened_at", "changed_at")
     latest_threads = _list_indexable_threads(requested_path).only(*fields)[:MAX_FEED_ENTRIES]
     threads = [thread for thread in latest_threads if get_thread_link(thread)]
 
     name = home.title if home else _("睦邻")
-    feed_url = request.build_absolute_uri(reverse("news"))
-    if requested_path:
-        feed_url += f"?place={quote(requested_path, safe='')}"
-    is_community_feed = bool(requested_path)
-    home_url = reverse("community", args=[home.code]) if home and is_community_feed else reverse("home")
     feed = Atom1Feed(
         title=_("%(place)s：最新动态") % {"place": name},
         link=request.build_absolute_uri(home_url),

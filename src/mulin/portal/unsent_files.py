@@ -30,7 +30,7 @@ class PackedUploads:
     """A form's uploads on an error page: those carried in hidden fields, and those to be chosen again."""
 
     hidden: list[tuple[str, str]] = field(default_factory=list)
-    kept: set[str] = field(default_factory=set)
+    kept: set[str] = field(default_factory=set)  # the fields whose files need not be chosen again
     # Files too large to carry, and whether the field held several.
     to_choose: dict[str, bool] = field(default_factory=dict)
 
@@ -43,7 +43,7 @@ def is_encoded_upload_field(name: str) -> bool:
 def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
     """Encode uploads as hidden form fields while they fit one request: smallest first, each field all or none."""
     packed = PackedUploads()
-    if request.POST.get(KEPT_RECORDING):
+    if request.POST.get(KEPT_RECORDING):  # a recording that the form already carries as text
         packed.kept.add(RECORDING)
 
     text_bytes = sum(len(str(value).encode()) for _name, values in request.POST.lists() for value in values)
@@ -51,13 +51,14 @@ def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
     uploads = {name: request.FILES.getlist(name) for name in request.FILES}
     for name in sorted(uploads, key=lambda name: _estimate_base64_upload_size(uploads[name])):
         files = uploads[name]
+        size = _estimate_base64_upload_size(files)
         values = []
-        if _estimate_base64_upload_size(files) <= free_bytes:
+        if size <= free_bytes:
             with suppress(OSError, ValueError):  # the view has closed or moved it
                 values = [_encode_upload_as_base64(name, file) for file in files]
 
         if values:
-            free_bytes -= _estimate_base64_upload_size(files)
+            free_bytes -= size
             packed.kept.add(name)
             for value in values:
                 packed.hidden.append((f"{PREFIX}{len(packed.hidden)}", value))
@@ -74,6 +75,7 @@ def _estimate_base64_upload_size(files: list[UploadedFile]) -> int:
 
 
 def _encode_upload_as_base64(name: str, file: UploadedFile) -> str:
+    """Pack an upload into the value of one hidden field: "<field>:<file name>:<content type>:<content>"."""
     file.seek(0)
     header_parts = (quote(part or "", safe="") for part in (name, file.name, file.content_type))
     return ":".join([*header_parts, base64.urlsafe_b64encode(file.read()).decode()])
@@ -107,6 +109,6 @@ class UnsentFilesMiddleware(MiddlewareMixin):
 
     def process_view(self, request: HttpRequest, view: Callable[..., Any], *_arguments: Any) -> None:
         """Restore uploads from hidden fields, except on endpoints for programs, which may read the body themselves."""
-        admission = getattr(view, "admission", None)
+        admission = getattr(view, "admission", None)  # set by `declare_page_access`
         if request.method == "POST" and admission and not admission.program:
             restore_uploads_from_hidden_fields(request)

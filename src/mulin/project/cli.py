@@ -93,15 +93,24 @@ def main(argv: Sequence[str] | None = None) -> int:
     except Exception as fault:
         if os.environ.get("MULIN_TRACEBACK") == "1":
             raise
-        explanation = command_errors.explain_known_error(fault)
-        if not explanation and isinstance(fault, DatabaseError):
-            from mulin.operations.serving import preflight  # Django is set up by now
-
-            explanation = preflight.diagnose_database_error(fault)
-        message = explanation or command_errors.describe_unexpected_error(fault)
-        sys.stderr.write(f"{command_errors.redact_secrets(message, arguments)}\n")
-        return 2 if explanation else 1  # systemd does not restart after status 2
+        return _report_fault(fault, arguments)
     return status
+
+
+def _report_fault(fault: Exception, arguments: list[str]) -> int:
+    """Print what went wrong, and return the exit status: 2 for a known error, 1 for an unexpected one."""
+    explanation = command_errors.explain_known_error(fault)
+    if not explanation and isinstance(fault, DatabaseError):
+        from mulin.operations.serving import preflight  # Django is set up by now
+
+        explanation = preflight.diagnose_database_error(fault)
+    message = explanation or command_errors.describe_unexpected_error(fault)
+    sys.stderr.write(f"{command_errors.redact_secrets(message, arguments)}\n")
+    return 2 if explanation else 1  # systemd does not restart after status 2
+
+
+def _can_encode(text: str, encoding: str) -> bool:
+    return bool(text.encode(encoding, "ignore"))
 
 
 def _make_output_fit_for_chinese() -> None:
@@ -109,9 +118,9 @@ def _make_output_fit_for_chinese() -> None:
     for stream in (sys.stdout, sys.stderr):
         if not isinstance(stream, io.TextIOWrapper):
             continue
-        if not "睦邻".encode(stream.encoding, "ignore"):
+        if not _can_encode("睦邻", stream.encoding):
             stream.reconfigure(encoding="utf-8", errors=stream.errors)
-        elif not "✓".encode(stream.encoding, "ignore"):
+        elif not _can_encode("✓", stream.encoding):
             stream.reconfigure(errors="replace")
 
 

@@ -45,6 +45,7 @@ class RecurringMatter(NamedTuple):
 
 def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: datetime) -> list[Appointment]:
     """List today's meetings, sittings, lessons, activities and visits in the viewer's places, by time."""
+    # By time and title, so that a task and the calendar's event for the same meeting make one appointment.
     appointments = {
         (item.task.at, item.task.text): Appointment(item.task.at, item.text, item.task.url)
         for item in items
@@ -54,7 +55,8 @@ def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: dat
         is_whole_subdistrict = len(list_path_prefixes(path)) == 1
         within = "" if is_whole_subdistrict else path
         for event in list_events_on_day(viewer, to_local_date(now), within=within, now=now):
-            if event.at and not event.off:
+            is_called_off = event.off
+            if event.at and not is_called_off:
                 # The viewer's own task leads to the staff page of the meeting.
                 own_appointment = appointments.get((event.at, event.title))
                 href = own_appointment.href if own_appointment else event.url
@@ -92,4 +94,5 @@ def list_repeatedly_reported_matters(viewer: Viewer, now: datetime) -> list[Recu
     links = VoiceLink.objects.filter(scope, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))
     report_counts = links.values_list("matter__thread__number", "matter__title").annotate(n=Count("pk")).filter(n__gt=1)
     rows = report_counts.order_by("-n", "-matter__thread__number")[:TOPICS]
+    # The query runs only if the cache has no answer; "topics" and the scope are part of the cache key.
     return get_cached_count(lambda: [RecurringMatter(*row) for row in rows], "topics", scope, now=now)

@@ -60,7 +60,7 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
     colleagues = list_possible_assignees([item.task for item in items], viewer, today, now)
     names = {colleague.ref: colleague.name for colleague in colleagues}
 
-    absent_refs = load_absences(today).stand_ins
+    absent_refs = load_absences(today).stand_ins  # keyed by the absent colleague
     choices = []
     for ref, name in names.items():
         label = _("%(name)s（请假中）") % {"name": name} if ref in absent_refs else name
@@ -76,7 +76,8 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
             messages.success(request, _("已指派给%(name)s：%(n)s 项。") % {"name": names[assignee], "n": count})
         else:
             messages.success(request, _("已取消指派 %(n)s 项。") % {"n": count})
-        return reverse("desk") if request.GET.get("back") == "today" else ""
+        came_from_todays_page = request.GET.get("back") == "today"
+        return reverse("desk") if came_from_todays_page else ""  # "" leads back to the list of tasks
 
     note = _("同事打开待办即可看到提醒，之后可改派或取消指派。")
     if len(items) < len(ticked):
