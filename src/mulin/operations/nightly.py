@@ -54,6 +54,7 @@ def compute_nightly_delay() -> timedelta:
     if not servers.supports_multiple_servers():
         return timedelta()
 
+    # Count the schemas with a register, and the databases, that were created before this one: they have lower oids.
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT (SELECT count(*) FROM pg_class WHERE relname = 'records_chain' AND relnamespace <"

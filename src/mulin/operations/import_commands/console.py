@@ -57,7 +57,7 @@ def validate_given_answers(draft: ImportDraft, typed_answers: Mapping[str, str],
             question = draft.asked_questions[key].question
             if not question.find_choice(value):
                 raise BadTable(f"“{key}”不能回答“{value}”；可以写：{'、'.join(dict(question.choices))}")
-        elif not (draft.open_questions or other_sheets):  # these may still lead to this one
+        elif not (draft.open_questions or other_sheets):  # an open question or another sheet may still raise it
             question_keys = "、".join(draft.asked_questions) or "无"
             raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{question_keys}")
 
@@ -77,18 +77,29 @@ def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) 
 def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
     """Yield each import question with its answer, or with the options that would answer it."""
     for key, asked in draft.asked_questions.items():
-        question = asked.question
-        if not _needs_explicit_answer(asked):
-            other_choices = "、".join(value for value, _label in question.choices if value != asked.answer)
-            change_hint = ""
-            if asked.origin is not AnswerOrigin.GIVEN:
-                change_hint = f"如需修改：--answer {shlex.quote(f'{key}=…')}（{other_choices}）"
-            yield f"{question.text}{question.evidence} → {asked.label}。{ORIGIN_NOTES[asked.origin]}{change_hint}"
+        if _needs_explicit_answer(asked):
+            yield from _describe_open_question(key, asked)
         else:
-            previous_answer_note = f"上次导入同类表格时选的是“{asked.label}”。" if asked.answer else ""
-            yield f"请回答：{question.text}{question.evidence}{previous_answer_note}"
-            for value, label in question.choices:
-                yield f"  --answer {shlex.quote(f'{key}={value}')}  {label}"
+            yield _describe_answered_question(key, asked)
+
+
+def _describe_open_question(key: str, asked: AskedQuestion) -> Iterator[str]:
+    question = asked.question
+    previous_answer_note = f"上次导入同类表格时选的是“{asked.label}”。" if asked.answer else ""
+    yield f"请回答：{question.text}{question.evidence}{previous_answer_note}"
+    for value, label in question.choices:
+        option = shlex.quote(f"{key}={value}")
+        yield f"  --answer {option}  {label}"
+
+
+def _describe_answered_question(key: str, asked: AskedQuestion) -> str:
+    question = asked.question
+    change_hint = ""
+    if asked.origin is not AnswerOrigin.GIVEN:
+        option = shlex.quote(f"{key}=…")
+        other_choices = "、".join(value for value, _label in question.choices if value != asked.answer)
+        change_hint = f"如需修改：--answer {option}（{other_choices}）"
+    return f"{question.text}{question.evidence} → {asked.label}。{ORIGIN_NOTES[asked.origin]}{change_hint}"
 
 
 def require_all_answered(draft: ImportDraft) -> None:

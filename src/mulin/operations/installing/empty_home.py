@@ -32,7 +32,7 @@ SETUP_TABLES = {
     "voice_raterule",
     "voice_responseclass",
 }
-# One of each is made by setting up; a community alone has two places of one name.
+# Setting up makes one value in each of these columns; a second is data. A community alone has two places of one name.
 SINGLE_VALUES = {"access_login": "id", "groups_group": "id", "places_place": "name"}
 
 

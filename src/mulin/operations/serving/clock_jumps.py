@@ -28,7 +28,8 @@ class ClockJumpDetector:
         """Return whether the time is plausible enough to act on; `uptime` is in seconds and includes sleep."""
         if self.last is None:  # a machine with a flat battery starts in the past, and its correction is no jump
             last_entry_time = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
-            self.last = max(now, last_entry_time or now), uptime
+            starting_time = max(now, last_entry_time) if last_entry_time else now
+            self.last = starting_time, uptime
 
         last_time, last_uptime = self.last
         expected_time = last_time + timedelta(seconds=uptime - last_uptime)

@@ -3,6 +3,8 @@
 A running worker writes a file into the storage and holds a database lock whose number follows from that file's name and
 time of creation. A starting server must find a file for every such lock: another folder has none, and in a copied
 folder the time differs. Nothing is stored in the database, so a restore, a move or a new home finds no obstacle.
+
+Such a lock's number is called its token.
 """
 
 from __future__ import annotations
@@ -89,6 +91,7 @@ def check_storage_matches_database() -> str:
 
 
 def _compute_server_presence_lock_id(name: str) -> int:
+    """Return the token that belongs to a worker's marker file."""
     created = storage.get_storage_backend().get_created_time(name)
     checksum = zlib.crc32(f"{name} {created.timestamp()}".encode())
     return servers.FIRST_TOKEN + checksum % _LOCK_ID_RANGE
@@ -99,12 +102,12 @@ def _sign_with_secret_key(name: str) -> str:
 
 
 def _list_running_server_marker_files() -> dict[int, storage.StoredFile]:
-    files_by_lock_id = {}
+    files_by_token = {}
     for file in storage.list_files(FOLDER):
         with suppress(FileNotFoundError):  # its server has just stopped
             if file.name.endswith(RUNNING):
-                files_by_lock_id[_compute_server_presence_lock_id(file.name)] = file
-    return files_by_lock_id
+                files_by_token[_compute_server_presence_lock_id(file.name)] = file
+    return files_by_token
 
 
 def find_server_conflict() -> str:
@@ -139,6 +142,16 @@ def is_server_running(server_id: str) -> bool:
     )
 
 
+def _delete_files_of_stopped_servers(now: datetime) -> None:
+    """Delete old files that belong to no running worker, but not the owner's mark or the status reports (.json)."""
+    tokens = servers.list_running_server_tokens()
+    live_names = {file.name for token, file in _list_running_server_marker_files().items() if token in tokens}
+    for file in storage.list_files(FOLDER):
+        is_temporary = file.name != OWNER and not file.name.endswith(".json")
+        if is_temporary and file.name not in live_names and now - file.modified > LEFT_BEHIND:
+            storage.delete_file(file.name)
+
+
 class WorkerPresence:
     """A running worker's announcement to other servers: a file in the storage and a database lock."""
 
@@ -168,9 +181,10 @@ class WorkerPresence:
 
         token = _compute_server_presence_lock_id(self.name)
         connection.ensure_connection()
-        if self.held_by is connection.connection:
-            if token == self.token:
-                return
+        still_holds_lock = self.held_by is connection.connection
+        if still_holds_lock and token == self.token:
+            return
+        if still_holds_lock:  # the file was written anew, which changes its token
             servers.release_advisory_lock(self.token, shared=True)
 
         servers.hold_server_running_lock(token)
@@ -181,12 +195,7 @@ class WorkerPresence:
         """Renew the announcement, delete files left by stopped servers, and return any new conflict."""
         self.announce_worker()
         if servers.supports_multiple_servers():
-            tokens = servers.list_running_server_tokens()
-            live_names = {file.name for token, file in _list_running_server_marker_files().items() if token in tokens}
-            for file in storage.list_files(FOLDER):
-                is_temporary = file.name != OWNER and not file.name.endswith(".json")
-                if is_temporary and file.name not in live_names and now - file.modified > LEFT_BEHIND:
-                    storage.delete_file(file.name)
+            _delete_files_of_stopped_servers(now)
 
         if is_object_store_claimed_elsewhere():
             return OTHER_STREET.format(where=storage.get_storage_backend().describe())

@@ -74,7 +74,7 @@ def diagnose_database_error(fault: Error) -> str:
     for error in (fault, fault.__context__):
         if error:
             message = command_errors.explain_database_error(error)
-            if message != command_errors.UNREACHABLE:
+            if message != command_errors.UNREACHABLE:  # which it says when it recognises no cause
                 return message
 
     if diagnosis := diagnose_database():

@@ -60,6 +60,10 @@ def build_grid_resident_selection(area: Area) -> Selection:
     return Selection(tuple(conditions))
 
 
+def _count_residents_by_place_path(residents: QuerySet[Person]) -> list[tuple[str, int]]:
+    return list(residents.order_by().values_list("place_path").annotate(Count("pk")))
+
+
 class GridCounts:
     """The counts for all grids (workers' patches) in or below a place, taken in a fixed number of queries."""
 
@@ -69,7 +73,7 @@ class GridCounts:
         self.among = among
         self.map = GridMap()
         self._areas: dict[str, Area] = {}
-        self._counted: dict[CountColumn, tuple[Counter[Area], Counter[Area]]] = {}
+        self._counts_by_column: dict[CountColumn, tuple[Counter[Area], Counter[Area]]] = {}
 
     @property
     def questions(self) -> list[CountColumn]:
@@ -91,31 +95,38 @@ class GridCounts:
                 areas_by_path[ancestor_path].add(get_grid_count_key(path, grid))
         return areas_by_path
 
-    def _count_residents_by_grid(self, question: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
+    def _count_residents_by_grid(self, column: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
         """Return by grid how many residents meet a column's conditions, and how many may but cannot be counted."""
-        selected = Selection(question.conditions).run(self.viewer, self.now, among=self.among)
+        selected = Selection(column.conditions).run(self.viewer, self.now, among=self.among)
+        matching_by_path = _count_residents_by_place_path(selected.people)
+        unknown_by_path = _count_residents_by_place_path(selected.uncounted)
+
         counted = Counter[Area]()
+        for path, resident_count in matching_by_path:
+            counted[self._get_grid_key_for_place_path(path)] += resident_count
+
         uncounted = Counter[Area]()
-        for residents, counter in ((selected.people, counted), (selected.uncounted, uncounted)):
-            for path, resident_count in residents.order_by().values_list("place_path").annotate(Count("pk")):
-                own_area = self._get_grid_key_for_place_path(path)
-                counter[own_area] += resident_count
-                # Somebody registered only at a building or community may live in any grid inside it.
-                for area in self._grids_below.get(path, ()):
-                    if area != own_area:
-                        uncounted[area] += resident_count
+        for path, resident_count in unknown_by_path:
+            uncounted[self._get_grid_key_for_place_path(path)] += resident_count
+
+        # Somebody registered only at a building or community may live in any other grid inside it.
+        for path, resident_count in matching_by_path + unknown_by_path:
+            own_area = self._get_grid_key_for_place_path(path)
+            for area in self._grids_below.get(path, ()):
+                if area != own_area:
+                    uncounted[area] += resident_count
 
         return counted, uncounted
 
     def build_cell(self, question: CountColumn, area: Area) -> Cell:
-        """Return a grid's count as a link, with a note of how many residents could not be counted."""
+        """Return a grid's count in a column (`question`) as a link, noting how many residents could not be counted."""
         community_path, _grid_uuid = area
         if not self.viewer.can(question.verb, community_path):
             return Cell()
 
-        if question not in self._counted:
-            self._counted[question] = self._count_residents_by_grid(question)
-        counted, uncounted = self._counted[question]
+        if question not in self._counts_by_column:
+            self._counts_by_column[question] = self._count_residents_by_grid(question)
+        counted, uncounted = self._counts_by_column[question]
 
         note = _("另 %(n)s 人不详") % {"n": uncounted[area]} if uncounted[area] else ""
         selection = build_grid_resident_selection(area).with_conditions(*question.conditions)
