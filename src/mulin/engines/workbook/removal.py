@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 
 from mulin.engines.workbook.insertion import DRAWING, move_comment_boxes
-from mulin.engines.workbook.package import MAIN, OfficePackage
+from mulin.engines.workbook.package import MAIN, Element, OfficePackage
 from mulin.engines.workbook.references import Area, format_cell_reference, move_formula_in_list, parse_cell_range
 from mulin.engines.workbook.sheet import CELL, FORMULA, CellRefusedError, Sheet
 
@@ -22,7 +22,8 @@ def plan_row_moves(groups: Sequence[Sequence[int]], removed: Collection[int]) ->
     for rows in groups:
         staying_rows = [row for row in rows if row not in removed]
         leaving_rows = [row for row in rows if row in removed]
-        moves |= zip(staying_rows + leaving_rows, rows, strict=True)
+        new_order = staying_rows + leaving_rows
+        moves.update(zip(new_order, rows, strict=True))
     return moves
 
 
@@ -44,9 +45,19 @@ def require_movable_rows(package: OfficePackage, sheet: Sheet, rows: Collection[
     for part in package.list_related(sheet.part, "drawing").values():
         for picture in package.parse(part).iter(f"{DRAWING}pic"):
             # A drawing counts rows from 0; a picture without an anchor row gets row 0, which is in no list.
-            row = int(picture.getparent().findtext(f"{DRAWING}from/{DRAWING}row", "-1")) + 1
+            anchor_row = picture.getparent().findtext(f"{DRAWING}from/{DRAWING}row", default="-1")
+            row = int(anchor_row) + 1
             if row in rows:
                 raise CellRefusedError("picture", format_cell_reference(row, 1))
+
+
+def _readdress_cell(cell: Element, reference: str, distance: int, list_rows: range) -> None:
+    """Give a cell its new reference, and adjust its formula for a move by `distance` rows."""
+    cell.set("r", reference)
+    for formula in cell.iterfind(FORMULA):
+        formula.text = move_formula_in_list(formula.text or "", distance, list_rows)
+        if formula.get("ref"):
+            formula.set("ref", reference)
 
 
 def move_rows(package: OfficePackage, sheet: Sheet, moves: Mapping[int, int], fixed_columns: Collection[int]) -> None:
@@ -55,24 +66,22 @@ def move_rows(package: OfficePackage, sheet: Sheet, moves: Mapping[int, int], fi
     formats = {row: {name: sheet.rows[row].get(name) for name in _ROW_FORMAT} for row in real_moves}
     list_rows = range(min(moves), max(moves) + 1)
 
+    # `sheet.cells` keeps the old positions until it is indexed again below, so overwriting a row loses no cell.
     for old_row, new_row in real_moves.items():
-        cells = {column: cell for column, cell in sheet.cells[old_row].items() if column not in fixed_columns}
-        for column, cell in cells.items():
-            cell.set("r", format_cell_reference(new_row, column))
-            for formula in cell.iterfind(FORMULA):
-                formula.text = move_formula_in_list(formula.text or "", new_row - old_row, list_rows)
-                if formula.get("ref"):
-                    formula.set("ref", cell.get("r"))
+        moving_cells = {column: cell for column, cell in sheet.cells[old_row].items() if column not in fixed_columns}
+        for column, cell in moving_cells.items():
+            _readdress_cell(cell, format_cell_reference(new_row, column), new_row - old_row, list_rows)
 
-        cells |= {column: cell for column, cell in sheet.cells[new_row].items() if column in fixed_columns}
-        row = sheet.rows[new_row]
-        # The cells that this row held are either moved already, or still known to `sheet.cells`.
-        other_children = [child for child in row if child.tag != CELL]
-        row[:] = [cells[column] for column in sorted(cells)] + other_children
+        fixed_cells = {column: cell for column, cell in sheet.cells[new_row].items() if column in fixed_columns}
+        cells = moving_cells | fixed_cells
+        row_element = sheet.rows[new_row]
+        other_children = [child for child in row_element if child.tag != CELL]
+        row_element[:] = [cells[column] for column in sorted(cells)] + other_children
+
         for name, value in formats[old_row].items():
-            row.attrib.pop(name, None)
+            row_element.attrib.pop(name, None)
             if value:
-                row.set(name, value)
+                row_element.set(name, value)
 
     _move_links_and_comments(package, sheet, real_moves)
     sheet.index_cells()
@@ -80,8 +89,8 @@ def move_rows(package: OfficePackage, sheet: Sheet, moves: Mapping[int, int], fi
 
 def _move_links_and_comments(package: OfficePackage, sheet: Sheet, moves: Mapping[int, int]) -> None:
     kinds = ("comments", "threadedComment")
-    roots = [package.parse(part) for kind in kinds for part in package.list_related(sheet.part, kind).values()]
-    for root in (*sheet.root.iterfind(f"{MAIN}hyperlinks"), *roots):
+    comment_roots = [package.parse(part) for kind in kinds for part in package.list_related(sheet.part, kind).values()]
+    for root in (*sheet.root.iterfind(f"{MAIN}hyperlinks"), *comment_roots):
         for element in root.iterfind(".//*[@ref]"):
             area = parse_cell_range(element.get("ref"))
             if area.top == area.bottom and area.top in moves:
@@ -99,7 +108,7 @@ def move_merges(sheet: Sheet, moves: Mapping[int, int], surviving: Mapping[Area,
         if area not in surviving:
             continue
 
-        rows = surviving[area] or [area.top]
+        rows = surviving[area] or [area.top]  # if none stays, it moves with its first row
         moved_area = area._replace(top=moves[rows[0]], bottom=moves[rows[-1]])
         merge.set("ref", str(moved_area))
         if moved_area.top == moved_area.bottom and moved_area.left == moved_area.right:

@@ -30,8 +30,9 @@ from mulin.engines.workbook.word_tables import WordCell, WordRow, WordTable, lis
 
 Line = WordPassage | WordRow
 ORIGIN = "origin"  # an attribute of each row of a sheet, which inserted rows inherit: the line that it came from
+# A table's title: 二、收支情况 or 附表2, or a name that ends like 人员名册 or 统计表（三月）.
 _TITLE = re.compile(r"(?:[一二三四五六七八九十]、|附[件表]).{0,30}|[^:：。]{2,40}[表册单账](?:[(（].*[)）])?")
-_FIGURE = re.compile(r"(?:0|[1-9][0-9]{0,8})(?:\.[0-9]{1,4})?")
+_FIGURE = re.compile(r"(?:0|[1-9][0-9]{0,8})(?:\.[0-9]{1,4})?")  # 1250.5, but not 007 or a telephone number
 _MAIN_NAMESPACE = MAIN.strip("{}")
 _RELATIONSHIPS = RELATIONSHIP_ID.removeprefix("{").removesuffix("}id")  # the namespace alone
 _SIDES = "".join(f'<{side} style="thin"/>' for side in ("left", "right", "top", "bottom"))
@@ -54,13 +55,14 @@ class WordSheet:
     def serialize(self) -> str:
         """Return the sheet's XML."""
         rows = []
+        rows_above = self.table_top - 1
         merges = [
-            area._replace(top=area.top + self.table_top - 1, bottom=area.bottom + self.table_top - 1)
+            area._replace(top=area.top + rows_above, bottom=area.bottom + rows_above)
             for area, _cell in self.table.list_areas()
         ]
         width = self.table.width
         for number, line in enumerate(self.lines, 1):
-            if isinstance(line, WordPassage):
+            if isinstance(line, WordPassage):  # a paragraph is one cell across the whole width
                 cells = _serialize_cell(number, 1, line.text, style=0)
                 merges.append(Area(number, 1, number, width))
             else:
@@ -85,6 +87,14 @@ def _serialize_cell(row: int, column: int, text: str, *, style: int) -> str:
     return f'{opening} t="inlineStr"><is><t>{escape(escape_cell_text(text))}</t></is></c>'
 
 
+def _find_title_index(paragraphs: Sequence[WordPassage]) -> int:
+    """Return the index of the first paragraph that is a table's title; their number if none is."""
+    for index, paragraph in enumerate(paragraphs):
+        if _TITLE.fullmatch(paragraph.text.strip()):
+            return index
+    return len(paragraphs)
+
+
 def list_word_sheets(package: OfficePackage) -> dict[str, WordSheet]:
     """Return a document's tables by the names 表1, 表2; a paragraph between two belongs to the next from its title."""
     sheets: list[WordSheet] = []
@@ -95,11 +105,9 @@ def list_word_sheets(package: OfficePackage) -> dict[str, WordSheet]:
                 paragraphs.append(block)
             continue
 
+        # The block is a table. The paragraphs before its title still belong to the previous one.
         if sheets:
-            title_indices = (
-                index for index, paragraph in enumerate(paragraphs) if _TITLE.fullmatch(paragraph.text.strip())
-            )
-            title_index = next(title_indices, len(paragraphs))
+            title_index = _find_title_index(paragraphs)
             sheets[-1].lines += paragraphs[:title_index]
             paragraphs = paragraphs[title_index:]
         sheets.append(WordSheet(paragraphs, block))
@@ -160,14 +168,14 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
     previous_origin = 0
     for number, row in sheet.rows.items():
         origin = int(row.get(ORIGIN, previous_origin))
-        is_inserted_row = origin == previous_origin
+        is_inserted_row = origin == previous_origin  # it has inherited the origin of the row above
         line = _append_row_copy(previous_line) if is_inserted_row else lines[origin - 1]
         previous_line = line
         previous_origin = origin
 
         if isinstance(line, WordPassage):
             _edit_passage(line, _read_sheet_text(sheet, number, 1))
-        elif read_bool_attribute(row, "hidden"):  # an example
+        elif read_bool_attribute(row, "hidden"):  # an example row, which filling has hidden
             line.element.getparent().remove(line.element)
         else:
             expected_rows.append([_copy_cell(sheet, number, cell) for cell in line.cells])
@@ -214,19 +222,24 @@ def _copy_cell(sheet: Sheet, row: int, cell: WordCell) -> str:
 
 
 def _set_vertical_merge(cell: Element, state: str) -> None:
+    """Set a cell's vertical merge to "restart" or "continue"; an empty state removes it."""
     merge = cell.find(f"{W}tcPr/{W}vMerge")
-    if merge is not None and state:
+    if not state:
+        if merge is not None:
+            merge.getparent().remove(merge)
+        return
+
+    if merge is not None:
         merge.set(f"{W}val", state)
-    elif merge is not None:
-        merge.getparent().remove(merge)
-    elif state:
-        properties = cell.find(f"{W}tcPr")
-        if properties is None:
-            properties = etree.Element(f"{W}tcPr")
-            cell.insert(0, properties)
-        preceding_tags = [f"{W}{tag}" for tag in ("cnfStyle", "tcW", "gridSpan", "hMerge")]  # the schema's order
-        position = len(list(properties.iterchildren(*preceding_tags)))
-        properties.insert(position, etree.Element(f"{W}vMerge", {f"{W}val": state}))
+        return
+
+    properties = cell.find(f"{W}tcPr")
+    if properties is None:
+        properties = etree.Element(f"{W}tcPr")
+        cell.insert(0, properties)
+    preceding_tags = [f"{W}{tag}" for tag in ("cnfStyle", "tcW", "gridSpan", "hMerge")]  # the schema's order
+    position = len(list(properties.iterchildren(*preceding_tags)))
+    properties.insert(position, etree.Element(f"{W}vMerge", {f"{W}val": state}))
 
 
 def _edit_passage(passage: WordPassage, text: str) -> None:
@@ -238,7 +251,8 @@ def _edit_passage(passage: WordPassage, text: str) -> None:
             if kind != "equal":
                 edits.append(TextEdit(start, end, text[new_start:new_end]))
 
-    if any(re.search("[\n\t]", old_text[edit.start : edit.end]) for edit in edits):
+    touches_break_or_tab = any(re.search("[\n\t]", old_text[edit.start : edit.end]) for edit in edits)
+    if touches_break_or_tab:
         passage.replace_text(text)
     else:
         passage.edit(edits)

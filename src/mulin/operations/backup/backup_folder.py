@@ -82,7 +82,7 @@ def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetentio
     """
     today = to_local_date(now)
     sorted_moments = sorted(moments)
-    last_of_day = {to_local_date(moment): moment for moment in sorted_moments}
+    last_of_day = {to_local_date(moment): moment for moment in sorted_moments}  # a later one overwrites an earlier
     monday = today - timedelta(days=today.weekday())
     last_of_week = {day - timedelta(days=day.weekday()): moment for day, moment in sorted(last_of_day.items())}
 
@@ -151,6 +151,7 @@ class BackupFolder:
         return max([timestamp, *following_numbers])
 
     def _rank_backup_sets(self) -> dict[Path, tuple[str, order.BackupRank]]:
+        """Return each finished set's installation, "" if its manifest is unreadable, and its rank."""
         return {
             path.parent: order.read_sort_key_from_manifest(path)
             for path in self.sets.glob(f"*/{MANIFEST}")
@@ -204,36 +205,53 @@ class BackupFolder:
         clock says. If `newer_keys` is given (a file just written here, which opens every older set), the
         keys of those sets expire by the rule too.
         """
-        deleted_names: list[str] = []
         complete_sets = self.list_complete_sets()
         protected_names = [spare] if spare else []
         if complete_sets:
             protected_names.append(complete_sets[-1].name)
         if last_made_set := self.find_last_made_set():
             protected_names.append(last_made_set.name)
-        protected_moments = {parse_backup_set_name(name) for name in protected_names}
+        protected_sets = {parse_backup_set_name(name) for name in protected_names}
+        deleted_sets = _delete_expired_sets(complete_sets, protected_sets, rule, now)
 
-        sets = {parse_backup_set_name(path.name): path for path in complete_sets}
-        for moment in sorted(sets.keys() - select_backup_sets_to_keep(sets, rule, now) - protected_moments):
-            doomed_path = sets[moment].with_name(f".making-{sets[moment].name}")
-            # Renamed first, so that a half-deleted set is never taken for a set.
-            replace_path(sets[moment], doomed_path)
-            shutil.rmtree(doomed_path)
-            deleted_names.append(sets[moment].name)
+        protected_keys = {parse_backup_set_name(_get_keys_file_stem(newer_keys))} if newer_keys else protected_sets
+        deleted_keys = _delete_expired_keys_files(self.list_keys_files(), protected_keys, rule, now)
+        return deleted_sets + deleted_keys
 
-        keys_files = {parse_backup_set_name(_get_keys_file_stem(path)): path for path in self.list_keys_files()}
-        retained_moments = select_keys_files_to_keep(keys_files, rule, now)
-        if newer_keys:
-            protected_moments = {parse_backup_set_name(_get_keys_file_stem(newer_keys))}
-        if protected_moments & keys_files.keys():
-            # Keys dated ahead by a wrong clock would keep erased texts readable until that day.
-            retained_moments = {moment for moment in retained_moments if moment - now < timedelta(days=1)}
 
-        for moment in sorted(keys_files.keys() - retained_moments - protected_moments):
-            keys_files[moment].unlink()
-            deleted_names.append(keys_files[moment].name)
+def _delete_expired_sets(
+    paths: list[Path], protected: set[datetime], rule: BackupRetention, now: datetime
+) -> list[str]:
+    """Delete the sets that are neither kept by the rule nor made at a `protected` moment; return their names."""
+    sets = {parse_backup_set_name(path.name): path for path in paths}
+    retained = select_backup_sets_to_keep(sets, rule, now)
 
-        return deleted_names
+    deleted_names = []
+    for moment in sorted(sets.keys() - retained - protected):
+        doomed_path = sets[moment].with_name(f".making-{sets[moment].name}")
+        # Renamed first, so that a half-deleted set is never taken for a set.
+        replace_path(sets[moment], doomed_path)
+        shutil.rmtree(doomed_path)
+        deleted_names.append(sets[moment].name)
+    return deleted_names
+
+
+def _delete_expired_keys_files(
+    paths: list[Path], protected: set[datetime], rule: BackupRetention, now: datetime
+) -> list[str]:
+    """Delete the keys files that are neither kept by the rule nor made at a `protected` moment; return their names."""
+    keys_files = {parse_backup_set_name(_get_keys_file_stem(path)): path for path in paths}
+    retained = select_keys_files_to_keep(keys_files, rule, now)
+    has_protected_file = bool(protected & keys_files.keys())
+    if has_protected_file:
+        # Keys dated ahead by a wrong clock would keep erased texts readable until that day.
+        retained = {moment for moment in retained if moment - now < timedelta(days=1)}
+
+    deleted_names = []
+    for moment in sorted(keys_files.keys() - retained - protected):
+        keys_files[moment].unlink()
+        deleted_names.append(keys_files[moment].name)
+    return deleted_names
 
 
 @contextmanager

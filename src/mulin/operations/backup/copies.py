@@ -7,7 +7,6 @@ would land on the first disk again.
 from __future__ import annotations
 
 import os
-from contextlib import suppress
 from datetime import datetime
 from pathlib import Path
 
@@ -30,7 +29,7 @@ def copy_backup_to_mirrors(backup: BackupResult, plan: BackupSettings, *, now: d
     """
     copies = []
     failures = []
-    for root, copy_to_mirror in ((plan.keys_copy, _copy_keys_file_of_backup), (plan.sets_copy, _copy_backup_set)):
+    for content, root in (("keys", plan.keys_copy), ("sets", plan.sets_copy)):
         if root is None:
             continue
 
@@ -38,10 +37,11 @@ def copy_backup_to_mirrors(backup: BackupResult, plan: BackupSettings, *, now: d
         try:
             _require_usable_backup_mirror(mirror, backup)
             with mirror.lock_folder():
-                # Makes room; old keys are deleted only once the new ones are there.
-                if copy_to_mirror is _copy_backup_set:
-                    mirror.prune_expired(plan.rule, now, spare=backup.folder.name)
-                copies.append(copy_to_mirror(backup, mirror))
+                if content == "sets":
+                    mirror.prune_expired(plan.rule, now, spare=backup.folder.name)  # to make room
+                    copies.append(_copy_backup_set(backup, mirror))
+                else:  # old keys are deleted only once the new ones are there
+                    copies.append(_copy_keys_file(backup.keys, mirror))
                 mirror.prune_expired(plan.rule, now, spare=backup.folder.name)
         except (OSError, Unusable) as error:
             cause = describe_system_error(error) or error
@@ -75,13 +75,10 @@ def _require_usable_backup_mirror(mirror: BackupFolder, backup: BackupResult) ->
 
     sort_keys = [order.read_sort_key_from_manifest(folder / MANIFEST) for folder in mirror.list_complete_sets()]
     installations = {installation for installation, _rank in sort_keys}
-    other_installations = installations - {"", backup.manifest.first}  # "" stands for an unreadable manifest
+    # The first entry's hash identifies an installation; "" stands for an unreadable manifest.
+    other_installations = installations - {"", backup.manifest.first}
     if other_installations:
         raise Unusable("该位置已有其他街道的备份，请另选文件夹。 It holds the backups of another installation.")
-
-
-def _copy_keys_file_of_backup(backup: BackupResult, mirror: BackupFolder) -> Path:
-    return _copy_keys_file(backup.keys, mirror)
 
 
 def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:
@@ -92,6 +89,16 @@ def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:
     replace_path(partial_path, target)
     sync_to_disk(mirror.keys)
     return target
+
+
+def _try_link_attachment(source: Path, target: Path, size: int, sha256: str) -> bool:
+    """Hard-link an intact file; return False if it is missing or damaged, or the file system has no hard links."""
+    try:
+        manifest.require_intact_backup_file(source, size, sha256)
+        os.link(source, target)
+    except (OSError, Unusable):
+        return False
+    return True
 
 
 def _copy_backup_set(backup: BackupResult, mirror: BackupFolder) -> Path:
@@ -105,15 +112,15 @@ def _copy_backup_set(backup: BackupResult, mirror: BackupFolder) -> Path:
     parts = [(part.name, part.size, part.sha256) for part in backup.manifest.parts]
     parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.list_backup_set_attachments(backup.folder)]
     for name, size, sha in parts:
-        (partial_folder / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        part_path = partial_folder / name
+        part_path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         # An attachment that the mirror's last set already holds is linked, not copied.
-        if previous_set is not None and name.startswith(f"{FILES}/"):
-            with suppress(OSError, Unusable):  # new, damaged, or a file system without hard links
-                manifest.require_intact_backup_file(previous_set / name, size, sha)
-                os.link(previous_set / name, partial_folder / name)
-                continue
-        write_backup_part(partial_folder / name, read_file_chunks(backup.folder / name), recipient=None)
-        manifest.require_intact_backup_file(partial_folder / name, size, sha)
+        is_attachment = name.startswith(f"{FILES}/")
+        if is_attachment and previous_set and _try_link_attachment(previous_set / name, part_path, size, sha):
+            continue
+
+        write_backup_part(part_path, read_file_chunks(backup.folder / name), recipient=None)
+        manifest.require_intact_backup_file(part_path, size, sha)
 
     # The copy gets its real name last, so an interrupted copy is never taken for a set.
     replace_path(partial_folder, target)

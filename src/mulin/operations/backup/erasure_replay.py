@@ -31,13 +31,15 @@ BATCH = 500
 def reapply_erasures_after_restore(keys: KeysFile, *, now: datetime, wrong: list[str]) -> int:
     """Repeat in a restored database all erasures made up to the keys file's date; return the number of items.
 
-    The register records the erasure of these texts and files, as it did the first time.
+    The register records the erasure of these texts and files, as it did the first time. What cannot be erased again
+    is reported by a message added to `wrong`.
     """
     count = _erase_people(keys, now, wrong)
     count += _reapply_personal_text_erasures(keys, now)
     count += _erase_attachments(keys, now)
     deleted_row_count = _delete_rows_erased_since_backup(keys, wrong)
-    count += deleted_row_count + _clear_fields_emptied_since_backup(keys)
+    count += deleted_row_count
+    count += _clear_fields_emptied_since_backup(keys)
     if deleted_row_count:  # the index does not follow deleted rows by itself
         search.rebuild_search_index()
 
@@ -81,11 +83,8 @@ def _erase_attachments(keys: KeysFile, now: datetime) -> int:
     return len(erased_uuids)
 
 
-def _reapply_personal_text_erasures(keys: KeysFile, now: datetime) -> int:
-    """Repeat withdrawals of reports, and erase personal texts whose key is gone but that are not marked erased."""
-    uuids_with_key = set(SealKey.objects.values_list("sealed__uuid", flat=True))
-    keyless_uuids = set(Sealed.objects.filter(shredded_at=None).values_list("uuid", flat=True)) - uuids_with_key
-
+def _repeat_withdrawals(keys: KeysFile, keyless_uuids: set[UUID], now: datetime) -> list[Voice]:
+    """Withdraw the reports that were withdrawn since the backup, forgetting words whose key is gone; return them."""
     active_voices = Voice.objects.exclude(state=Voice.State.WITHDRAWN)
     withdrawn_uuids = sorted(set(active_voices.values_list("uuid", flat=True)) & keys.withdrawn)
     withdrawn_voices = [active_voices.select_related("thread", "words").get(uuid=uuid) for uuid in withdrawn_uuids]
@@ -93,6 +92,14 @@ def _reapply_personal_text_erasures(keys: KeysFile, now: datetime) -> int:
         intake.withdraw_voice(
             number=voice.thread.number, by=SYSTEM_VIEWER, now=now, forget=voice.words.uuid in keyless_uuids
         )
+    return withdrawn_voices
+
+
+def _reapply_personal_text_erasures(keys: KeysFile, now: datetime) -> int:
+    """Repeat withdrawals of reports, and erase personal texts whose key is gone but that are not marked erased."""
+    uuids_with_key = set(SealKey.objects.values_list("sealed__uuid", flat=True))
+    keyless_uuids = set(Sealed.objects.filter(shredded_at=None).values_list("uuid", flat=True)) - uuids_with_key
+    withdrawn_voices = _repeat_withdrawals(keys, keyless_uuids, now)
 
     texts_to_erase = {
         sealed_text.uuid: sealed_text
@@ -115,6 +122,7 @@ def _group_personal_texts_by_thread(uuids: set[UUID]) -> dict[Thread, set[UUID]]
     if not uuids:
         return uuids_by_thread
 
+    # A payload refers to a personal text by a value of the form {"sealed": uuid}.
     for entry in Entry.objects.filter(payload__contains='"sealed":"').select_related("thread").iterator():
         for value in json.loads(entry.payload).values():
             text_uuid = value.get("sealed") if isinstance(value, dict) else None
@@ -127,7 +135,7 @@ def _group_personal_texts_by_thread(uuids: set[UUID]) -> dict[Thread, set[UUID]]
 def _delete_rows_erased_since_backup(keys: KeysFile, wrong: list[str]) -> int:
     """Delete rows that the keys file no longer lists, retrying protected rows after their dependants are gone."""
     uuids_by_model: dict[Any, set[UUID]] = {}
-    for model in rolled():
+    for model in rolled():  # the erasable models whose surviving rows the keys file lists
         erased_uuids = _find_erased_uuids(model, keys)
         if erased_uuids:
             uuids_by_model[model] = erased_uuids

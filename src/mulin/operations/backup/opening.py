@@ -27,7 +27,7 @@ class OpenedBackup:
 
     folder: Path
     manifest: Manifest
-    files: list[tuple[str, int, str]]
+    files: list[tuple[str, int, str]]  # the name, size and SHA-256 of each intact attachment
     identity: pyrage.x25519.Identity | None
     damaged: list[str]
 
@@ -100,13 +100,14 @@ def get_newest_backup_set(sets: list[Path]) -> Path:
     Unusable
         One with a later name cannot be read, so it may hold more.
     """
+    newest_set = sets[-1]
     for folder in sets:
-        if folder.name > sets[-1].name:
+        if folder.name > newest_set.name:
             try:
                 manifest.read_manifest(folder)
             except Unusable as error:
-                raise Unusable(f"{error}\n如需使用其他备份，请指定 to use another, name it: {sets[-1]}") from error
-    return sets[-1]
+                raise Unusable(f"{error}\n如需使用其他备份，请指定 to use another, name it: {newest_set}") from error
+    return newest_set
 
 
 def list_backup_folders(disk: Path) -> list[Path]:
@@ -139,7 +140,11 @@ def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] |
         return get_newest_backup_set(sets)
     if not source.is_file():
         raise Unusable(f"备份不存在：{source}。 There is no such backup.")
+    return _unpack_newest_set(source, scratch, only)
 
+
+def _unpack_newest_set(source: Path, scratch: Path, only: Container[str] | None) -> Path:
+    """Unpack a tar into `scratch`, and return the folder of the newest set in it."""
     target = scratch / "tar"
     target.mkdir()
     try:
@@ -172,6 +177,7 @@ def keys_files(folder: Path, named: Path | None) -> list[Path]:
     if named is not None and not named.is_dir():
         return [named]
 
+    # `named` is a backup folder or its `keys` subfolder; a set lies in <backup folder>/sets/.
     roots = (named, named.parent) if named else (folder, folder.parent, folder.parent.parent)
     for root in roots:
         if paths := BackupFolder(root).list_keys_files():

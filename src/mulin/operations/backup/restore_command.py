@@ -33,12 +33,12 @@ FACTORS_RESET = (
 
 def run_restore_command(args: argparse.Namespace) -> int:
     """Run `mulin restore`: restore a backup set into a new or unused home, or an empty database."""
-    role = migrating.switch_to_owner_role()
+    application_role = migrating.switch_to_owner_role()
     store = object_store_restore.pop_object_store_settings()
     # The home is chosen twice: now to find an interrupted restore, and again once the backup has been read.
     plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, backup=None)
     work_folder = plan.home / restore_marker.WORK_FOLDER
-    if (work_folder / restore_marker.SETTLING).exists():
+    if (work_folder / restore_marker.SETTLING).exists():  # an earlier run was killed after verification
         return _resume_restore(work_folder, plan.home, store)
 
     typed_key = sys.stdin.readline().strip() if args.recovery_key == "-" else args.recovery_key
@@ -51,7 +51,7 @@ def run_restore_command(args: argparse.Namespace) -> int:
         _prepare_home(plan, backup)
     except Unusable as error:
         return print_error(error)
-    return _restore_into_home(args, plan, role, store)
+    return _restore_into_home(args, plan, application_role, store)
 
 
 def _has_existing_installation(home: Path) -> bool:
@@ -60,7 +60,8 @@ def _has_existing_installation(home: Path) -> bool:
     if database.exists():
         try:
             with closing(sqlite3.connect(f"{database.as_uri()}?mode=ro", uri=True)) as connection:
-                if connection.execute("SELECT 1 FROM sqlite_master").fetchone():
+                has_tables = connection.execute("SELECT 1 FROM sqlite_master").fetchone()
+                if has_tables:
                     return True
         except sqlite3.DatabaseError:
             return True
@@ -78,7 +79,7 @@ def _prepare_home(plan: RestorePlan, backup: BackupKeys) -> None:
             raise Unusable(HOLDS_DATA.format(home=home))
         if operating_system.is_file_locked(home / empty_home.RUNNING_LOCK):
             raise Unusable(IN_USE)
-        plan.replaces_empty = True
+        plan.replaces_empty = True  # it was set up and never used
     restore_plan.plan_settings(plan, backup)
 
     work_folder = home / restore_marker.WORK_FOLDER
@@ -92,7 +93,9 @@ def _prepare_home(plan: RestorePlan, backup: BackupKeys) -> None:
         ) from error
 
 
-def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, store: dict[str, Any] | None) -> int:
+def _restore_into_home(
+    args: argparse.Namespace, plan: RestorePlan, application_role: str, store: dict[str, Any] | None
+) -> int:
     # Django is set up against the working folder; the files move into the home only after they are verified.
     work_folder = plan.home / restore_marker.WORK_FOLDER
     os.environ.update(plan.new_settings | {"MULIN_HOME": str(work_folder)})
@@ -100,7 +103,7 @@ def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, s
         os.environ["DATABASE_URL"] = ""
 
     try:
-        status = _unpack_and_verify(args, plan, role, store)
+        status = _unpack_and_verify(args, plan, application_role, store)
     except (Unusable, StorageUnavailable) as known_error:
         _discard_work(work_folder)
         return print_error(command_errors.explain_known_error(known_error))
@@ -125,7 +128,9 @@ def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, s
     return status
 
 
-def _unpack_and_verify(args: argparse.Namespace, plan: RestorePlan, role: str, store: dict[str, Any] | None) -> int:
+def _unpack_and_verify(
+    args: argparse.Namespace, plan: RestorePlan, application_role: str, store: dict[str, Any] | None
+) -> int:
     prepare()
     from django.db import connections
 
@@ -143,8 +148,8 @@ def _unpack_and_verify(args: argparse.Namespace, plan: RestorePlan, role: str, s
     if status != DONE:
         return status
 
-    if role:
-        migrating.grant_application_privileges(role)
+    if application_role:
+        migrating.grant_application_privileges(application_role)
     if plan.loses_key:
         _reset_second_factors()
     connections.close_all()

@@ -105,6 +105,30 @@ def choose_restore_target(to_home: Path | None, settings_path: Path, backup: Bac
     return RestorePlan(home, home / settings_file.NAME)
 
 
+def _plan_restored_secret_keys(plan: RestorePlan, backup: BackupKeys) -> None:
+    """Put the secret keys that the recovery key opened into the plan, unless the environment already has them."""
+    plan.choices["kept_key"] = backup.manifest.secret  # the fingerprint of the key whose recovery key was put away
+    present_key, *former_keys = backup.secret_keys
+    environment_key = os.environ.get("MULIN_SECRET_KEY")
+    if present_key == environment_key:
+        return
+
+    stored_key = settings_file.read_settings_file(plan.settings_path).get("MULIN_SECRET_KEY")
+    plan.is_key_overridden = environment_key is not None and environment_key != stored_key
+    plan.new_settings["MULIN_SECRET_KEY"] = present_key
+    plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(former_keys)
+
+
+def _plan_further_backups(plan: RestorePlan, backup: BackupKeys) -> None:
+    """Keep the backup's encryption, and the folder that it came from if that is a chosen second place."""
+    if backup.manifest.recipient:
+        plan.new_settings["MULIN_BACKUP_RECIPIENT"] = backup.manifest.recipient
+
+    backup_folder = backup.folder.parent.parent  # a set lies in <backup folder>/sets/
+    if backup_folder.name.startswith(choices.FOLDER_PREFIX):
+        plan.choices["folder"] = str(backup_folder.resolve())
+
+
 def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
     """Add to a plan the settings under which the restored installation works."""
     if plan.is_new_computer:
@@ -118,24 +142,13 @@ def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
         }
 
     if backup.secret_keys:
-        plan.choices["kept_key"] = backup.manifest.secret
-        present_key, *former_keys = backup.secret_keys
-        environment_key = os.environ.get("MULIN_SECRET_KEY")
-        if present_key != environment_key:
-            stored_key = settings_file.read_settings_file(plan.settings_path).get("MULIN_SECRET_KEY")
-            plan.is_key_overridden = environment_key is not None and environment_key != stored_key
-            plan.new_settings["MULIN_SECRET_KEY"] = present_key
-            plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(former_keys)
+        _plan_restored_secret_keys(plan, backup)
 
     # Elsewhere an operator has written the settings, and may still put the former key into them.
     if plan.is_new_computer or plan.replaces_empty or os.environ.get("MULIN_DESKTOP"):
         secret_key = plan.new_settings.get("MULIN_SECRET_KEY") or os.environ.get("MULIN_SECRET_KEY", "")
         plan.loses_key = fingerprint_secret_key(secret_key) != backup.manifest.secret
-        if backup.manifest.recipient:
-            plan.new_settings["MULIN_BACKUP_RECIPIENT"] = backup.manifest.recipient
-        backup_folder = backup.folder.parent.parent
-        if backup_folder.name.startswith(choices.FOLDER_PREFIX):
-            plan.choices["folder"] = str(backup_folder.resolve())
+        _plan_further_backups(plan, backup)
 
 
 def apply_restore_plan(plan: RestorePlan) -> None:
