@@ -59,6 +59,7 @@ class GridListing:
     def count_rows(self, rows: Rows) -> Counter[str]:
         """Count the list's rows in each grid (a worker's area)."""
         if isinstance(rows, QuerySet):
+            # "pk" is selected too, so that a distinct query does not merge the rows of one path.
             counts_by_path = Counter(path for _pk, path in rows.order_by().values_list("pk", self.column))
         else:
             counts_by_path = Counter(resolve_attribute_path(row, self.column) for row in rows)

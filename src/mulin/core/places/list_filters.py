@@ -31,15 +31,16 @@ def build_community_filter(viewer: Viewer, verb: str) -> ChoiceFilter:
 
 def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:
     """Return the filter by community, or by compound for staff of one community; none if there is no choice."""
-    name = "community"
-    label = _("社区")
-    places = list(list_permitted_communities(viewer, verb))
-    if len(places) == 1:
-        name = "compound"
-        label = _("小区或自然村")
-        places = list(Place.objects.filter(parent=places[0], kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
+    communities = list(list_permitted_communities(viewer, verb))
+    if not communities:
+        return []
+    if len(communities) > 1:
+        return [build_place_filter(communities, column, name="community", label=_("社区"))]
 
-    return [build_place_filter(places, column, name=name, label=label)] if len(places) > 1 else []
+    compounds = Place.objects.filter(parent=communities[0], kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path")
+    if len(compounds) > 1:
+        return [build_place_filter(compounds, column, name="compound", label=_("小区或自然村"))]
+    return []
 
 
 def build_exact_place_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:

@@ -28,7 +28,7 @@ class OpenDays:
         return calendar.load_working_calendar()
 
     def _is_holiday(self, day: date) -> bool:
-        return self.calendar.days.get(day) is False
+        return self.calendar.days.get(day) is False  # True is a make-up working day, None an ordinary day
 
     def is_open_on(self, facility: Facility, day: date) -> bool:
         """Return whether a facility opens on a day; with unknown hours, on every day except public holidays."""
@@ -39,7 +39,8 @@ class OpenDays:
             return not self._is_holiday(day)
         if not hours.days[day.weekday()]:
             return False
-        return hours.holidays or not self._is_holiday(day)
+        opens_on_holidays = hours.holidays
+        return opens_on_holidays or not self._is_holiday(day)
 
     def find_next_open_day(self, facility: Facility, day: date) -> date | None:
         """Return a facility's first open day from the given day on, or None if there is none within 60 days."""

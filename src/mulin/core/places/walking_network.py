@@ -9,7 +9,7 @@ from __future__ import annotations
 import io
 import json
 import uuid
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from datetime import date, datetime
 from functools import cached_property
@@ -204,11 +204,11 @@ def store_in_bounded_cache(entries: dict[K, T], key: K, value: T, max_size: int)
     return value
 
 
-def _snap_rows_to_walking_network(net: reach.Network, rows: Iterable[Any]) -> tuple[list[Any], reach.Snap]:
-    located_rows = list(rows)
-    lon7 = np.array([row.lon_e7 for row in located_rows], np.int64)
-    lat7 = np.array([row.lat_e7 for row in located_rows], np.int64)
-    return located_rows, reach.snap(net, lon7, lat7)
+def _snap_rows_to_walking_network(net: reach.Network, rows: Sequence[Any]) -> reach.Snap:
+    """Return where each of these buildings or facilities joins the network."""
+    lon7 = np.array([row.lon_e7 for row in rows], np.int64)
+    lat7 = np.array([row.lat_e7 for row in rows], np.int64)
+    return reach.snap(net, lon7, lat7)
 
 
 def _get_or_build_walking_network(version: str, survey_id: int, edits: tuple[WayEdit, ...]) -> WalkingNetwork:
@@ -222,7 +222,8 @@ def _get_or_build_walking_network(version: str, survey_id: int, edits: tuple[Way
     net = reach.build(raw, [convert_map_edit_for_engine(edit) for edit in edits])
 
     mapped_buildings = Place.objects.filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
-    buildings, doors = _snap_rows_to_walking_network(net, mapped_buildings.only("path", "lon_e7", "lat_e7"))
+    buildings = list(mapped_buildings.only("path", "lon_e7", "lat_e7"))
+    doors = _snap_rows_to_walking_network(net, buildings)
 
     network = WalkingNetwork(net, tuple(building.path for building in buildings), doors)
     return store_in_bounded_cache(_cached_networks, key, network, MAX_CACHED_DAYS)
@@ -237,12 +238,20 @@ def _build_walking_map(version: str, day: date) -> WalkingMap | None:
     ways = _get_or_build_walking_network(version, survey.pk, edits)
 
     all_facilities = list(Facility.objects.filter(build_in_force_filter(day)).order_by("pk"))
-    facilities, places = _snap_rows_to_walking_network(
-        ways.net, (facility for facility in all_facilities if facility.point)
-    )
+    placed = tuple(facility for facility in all_facilities if facility.point)
     unplaced = tuple(facility for facility in all_facilities if not facility.point)
+    places = _snap_rows_to_walking_network(ways.net, placed)
 
     needs = tuple(Need.objects.filter(build_in_force_filter(day)).order_by("order", "pk"))
     return WalkingMap(
-        version, day, survey.credit, survey.source, edits, needs, ways, tuple(facilities), places, unplaced
+        version=version,
+        day=day,
+        credit=survey.credit,
+        source=survey.source,
+        edits=edits,
+        needs=needs,
+        ways=ways,
+        facilities=placed,
+        places=places,
+        unplaced=unplaced,
     )

@@ -31,9 +31,10 @@ SECONDS = 60.0  # in case a process died between its commit and its signal
 
 @dataclass(frozen=True)
 class FeatureSwitches:
-    """The setting, by place path, of each feature that was ever switched.
+    """The switches of the features that were ever switched.
 
-    `seq` is that of the last entry. `begun` has the day on which a practice came on at a place where it was off.
+    `settings[code][place_path]` says whether a feature is on there, and `begun[code][place_path]` on which day it
+    came on where it was off. `seq` is that of the last entry.
     """
 
     settings: dict[str, dict[str, bool]] = field(default_factory=dict)
@@ -190,6 +191,7 @@ def _bump_feature_switch_stamp_file() -> None:
 
 
 def _read_feature_switch_version() -> int:
+    """Return a number that changes with every switch: the stamp file's size, or the count of notifications."""
     if connection.vendor == "sqlite":
         stamp = _get_feature_switch_stamp_file()
         return stamp.stat().st_size if stamp.exists() else 0

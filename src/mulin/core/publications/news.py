@@ -112,7 +112,7 @@ def collect_stories(span: NewsPeriod) -> list[Story]:
     """Return the stories of every app for a period, in the order of the apps' names."""
     with translation.override("zh-hans"):  # the paper is printed in Chinese, whoever makes it up
         stories = [story for name in sorted(_story_sources) for story in _story_sources[name](span)]
-    states = {story.number: story.state for story in stories if story.state}
+    states = {story.number: story.state for story in stories if story.state}  # of matters, by number
     return [story if story.state else _append_matter_statuses_to_story(story, states) for story in stories]
 
 
