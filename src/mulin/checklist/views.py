@@ -76,7 +76,7 @@ def grant_own_office_role(request: Request) -> HttpResponse:
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
 def dismiss_setup_checklist(request: Request) -> HttpResponse:
     """Stop using the checklist as the landing page, although steps are left."""
-    get_managed_street_or_404(request.viewer)
+    get_managed_street_or_404(request.viewer)  # only as a check
 
     def finish_setup(_form: object) -> str:
         end_installation_setup(timezone.now())

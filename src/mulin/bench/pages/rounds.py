@@ -61,7 +61,7 @@ def create_large_round() -> Round:
         residents = Person.objects.filter(place_path__startswith=community.path)
         targets = TargetList(Round.Target.PEOPLE, list_person_targets(residents))
         (round_,) = create_rounds(kind=Round.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
-        finished_stops = list(round_.stops.order_by("pk"))[::3]
+        finished_stops = list(round_.stops.order_by("pk"))[::3]  # every third
         record_stop_outcomes(stops=finished_stops, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=now)
     return round_
 

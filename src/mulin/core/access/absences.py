@@ -40,6 +40,7 @@ class Absences:
 
 def load_absences(today: date) -> Absences:
     """Load a day's absences; whoever has lent her role to a colleague is away too."""
+    # A lent role's `stands_for` is the grant of the colleague who lent it.
     lent_roles = RoleGrant.objects.current(today).exclude(stands_for=None).order_by("pk")
     absences = Absence.objects.filter(starts_on__lte=today, ends_on__gte=today).order_by("pk")
     stand_in_rows = [
@@ -55,7 +56,7 @@ def load_absences(today: date) -> Absences:
 
 def _list_staff_holding(grants: QuerySet[RoleGrant]) -> QuerySet[Login]:
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, pk__in=grants.values("login"))
-    return staff.order_by("-place__path", "display_name")
+    return staff.order_by("-place__path", "display_name")  # a community's staff before the sub-district's
 
 
 def list_staff_in_charge_of(viewer: Viewer, today: date) -> QuerySet[Login]:

@@ -75,7 +75,10 @@ def _strip_dashes(text: Func) -> Replace:
 
 
 def _list_grids_whose_worker_left(viewer: Viewer, now: datetime) -> QuerySet[Grid]:
+    """Return the grids whose worker no longer holds a fitting role in the grid's community or above it."""
     today = to_local_date(now)
+
+    # Grids and grants are matched on `who`, a login's UUID without dashes; `home` is the path of the outer grid.
     grants = _list_grid_worker_grants(today).alias(
         who=_strip_dashes(Cast("login__uuid", TextField())), home=Cast(OuterRef("place_path"), TextField())
     )

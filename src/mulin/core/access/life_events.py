@@ -38,30 +38,35 @@ def _end_cards_and_logins(work: DepartureContext) -> None:
     resident_logins = _list_active_resident_logins(work.now).filter(person=work.person)
     for login in resident_logins:
         end_sessions(login)
-
     work.update_rows(resident_logins, is_active=False)
-    active_logins = Login.objects.filter(Q(person=work.person) | Q(resident=work.person), is_active=True)
-    for login in active_logins.order_by("pk"):
-        if work.died:
-            with suppress(LastSteward):  # the last administrator stays, or nobody could manage logins
-                disable_login(login, by=SYSTEM, now=work.now)
-                work.add_undo_note(login.pk)
 
-        task_text = "工作账号，请核实是否停用、由谁接手" if login.is_active else "工作账号已停用，请安排别人接手"
-        work.open_vacancy(
-            f"login:{login.uuid}",
-            task_text,
-            place_path=login.home or work.person.place_path,
-            url=reverse("access:login", args=[login.uuid]),
-            url_verb="access.manage",
-            verb="access.manage",
-            concerns=work.person,
-        )
+    work_logins = Login.objects.filter(Q(person=work.person) | Q(resident=work.person), is_active=True)
+    for login in work_logins.order_by("pk"):
+        _hand_over_work_login(work, login)
+
+
+def _hand_over_work_login(work: DepartureContext, login: Login) -> None:
+    """Ask an administrator who takes over a departed person's work account; after a death, disable it first."""
+    if work.died:
+        with suppress(LastSteward):  # the last administrator stays, or nobody could manage logins
+            disable_login(login, by=SYSTEM, now=work.now)
+            work.add_undo_note(login.pk)
+
+    task_text = "工作账号，请核实是否停用、由谁接手" if login.is_active else "工作账号已停用，请安排别人接手"
+    work.open_vacancy(
+        f"login:{login.uuid}",
+        task_text,
+        place_path=login.home or work.person.place_path,
+        url=reverse("access:login", args=[login.uuid]),
+        url_verb="access.manage",
+        verb="access.manage",
+        concerns=work.person,
+    )
 
 
 def _restore_cards_and_logins(work: DepartureUndoContext) -> None:
     work.restore_updated_rows()
-    for login in Login.objects.filter(pk__in=work.notes).order_by("pk"):
+    for login in Login.objects.filter(pk__in=work.notes).order_by("pk"):  # the work accounts that were disabled
         enable_login(login, by=SYSTEM, now=work.now)
 
 

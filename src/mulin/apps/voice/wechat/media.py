@@ -49,20 +49,29 @@ def _download_media(work: JobRun, message: WeChatMessage) -> Photo | ValidatedRe
         return UNREACHABLE
 
 
-def _add_media_to_voice(number: str, media_type: str, file: Photo | ValidatedRecording | str, now: datetime) -> None:
-    """Add a file to a voice as a supplement or, if it cannot be kept, a note saying so for worker and sender."""
-    by = Viewer(slips=frozenset([number]))
-    with catch_refusal() as attempt, transaction.atomic():
-        if isinstance(file, Photo):
-            intake.add_voice_supplement(number=number, words=PHOTO, photos=[file], by=by, now=now)
-        elif isinstance(file, ValidatedRecording):
-            intake.add_voice_supplement(number=number, words="", recording=file, by=by, now=now)
+def _attach_media_file(number: str, file: Photo | ValidatedRecording, by: Viewer, now: datetime) -> None:
+    if isinstance(file, Photo):
+        intake.add_voice_supplement(number=number, words=PHOTO, photos=[file], by=by, now=now)
+    else:
+        intake.add_voice_supplement(number=number, words="", recording=file, by=by, now=now)
 
-    reason = file if isinstance(file, str) else attempt.why
-    if reason:
-        intake.add_voice_supplement(
-            number=number, words=MEDIA_LOST_NOTE.format(what=MEDIA_TYPE_NAMES[media_type], why=reason), by=by, now=now
-        )
+
+def _add_media_to_voice(number: str, media_type: str, file: Photo | ValidatedRecording | str, now: datetime) -> None:
+    """Add a file to a voice as a supplement or, if it cannot be kept, a note saying so for worker and sender.
+
+    A text in place of the file says why it could not be fetched.
+    """
+    by = Viewer(slips=frozenset([number]))  # whoever holds the voice's receipt
+    if isinstance(file, str):
+        failure_reason = file
+    else:
+        with catch_refusal() as attempt, transaction.atomic():
+            _attach_media_file(number, file, by, now)
+        failure_reason = attempt.why
+
+    if failure_reason:
+        note = MEDIA_LOST_NOTE.format(what=MEDIA_TYPE_NAMES[media_type], why=failure_reason)
+        intake.add_voice_supplement(number=number, words=note, by=by, now=now)
 
 
 def fetch_wechat_media(work: JobRun) -> None:

@@ -41,11 +41,13 @@ def list_logins_without_password(by: Viewer) -> QuerySet[Login]:
     managed_grants = RoleGrant.objects.filter(by.build_scope_filter("access.manage", "place__path"))
     unmanaged_grants = RoleGrant.objects.filter(login=OuterRef("pk"), ended_at=None).exclude(pk__in=managed_grants)
 
-    logins = Login.objects.filter(NO_PASSWORD | Q(first_until__isnull=False), ~Exists(unmanaged_grants), is_active=True)
+    has_initial_password = Q(first_until__isnull=False)
+    logins = Login.objects.filter(NO_PASSWORD | has_initial_password, ~Exists(unmanaged_grants), is_active=True)
     logins = logins.exclude(kind=Login.Kind.RESIDENT).exclude(username__startswith="unit-")
-    logins = logins.annotate(at=Coalesce("place__path", "group__place_path")).filter(
-        by.build_scope_filter("access.manage", "at")
-    )
+
+    # `at` is the path of the login's own place, or else of its unit's.
+    logins = logins.annotate(at=Coalesce("place__path", "group__place_path"))
+    logins = logins.filter(by.build_scope_filter("access.manage", "at"))
     return logins.select_related("place", "group").order_by("at", "kind", "pk")
 
 
@@ -70,7 +72,9 @@ def issue_initial_passwords(
             # Matching on the old hash skips a login whose owner chose a password since it was loaded.
             unchanged = Login.objects.filter(pk=login.pk, password=login.password)
             login.first_until = now + INITIAL_PASSWORD_LIFETIME
-            if unchanged.update(password=password_hash, first_until=login.first_until, epoch=F("epoch") + 1):
+            # A new `epoch` ends the login's sessions.
+            was_updated = unchanged.update(password=password_hash, first_until=login.first_until, epoch=F("epoch") + 1)
+            if was_updated:
                 entries.add_entry("password.first", login=str(login.uuid))
                 issued_passwords.append((login, password))
 

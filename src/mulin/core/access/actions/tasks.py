@@ -24,7 +24,10 @@ def _get_login(ref: str) -> Login:
 
 
 def _find_shared_tasks(tokens: Collection[str], viewer: Viewer, now: datetime) -> list[tasks.Task]:
-    """Return those of the named tasks that are still in the viewer's list and open to any colleague."""
+    """Return those of the named tasks that are still in the viewer's list and open to any colleague.
+
+    A token is a task type's name and a key, separated by a space.
+    """
     requested_tasks: set[tuple[str, str]] = set()
     for token in tokens:
         kind, _space, task_key = token.partition(" ")
