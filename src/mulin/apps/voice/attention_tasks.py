@@ -54,6 +54,7 @@ def _select_words_since(column: str) -> Coalesce:
 
 
 def _build_task_type(name: str, since: str, **options: Any) -> tasks.TaskType:
+    """Build a type of task; `since` is the voice's column that holds when the task arose."""
     return tasks.TaskType(
         name=f"voice.{name}",
         day=since,

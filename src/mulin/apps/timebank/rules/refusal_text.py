@@ -76,5 +76,5 @@ def describe_ledger_refusal(code: str, detail: str = "") -> str:
 
     try:
         return str(REFUSAL_MESSAGES[code]) % figures
-    except KeyError:
+    except KeyError:  # an unknown code, or a figure that its message needs is missing
         return _("记账失败（%(code)s %(detail)s）。") % {"code": code, "detail": detail}

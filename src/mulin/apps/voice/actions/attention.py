@@ -47,6 +47,11 @@ def _open_danger(voice: Voice, kind: str, now: datetime, *, with_alarm: bool) ->
 
 
 def _raise_if_dangerous(voice: Voice, text: str, now: datetime, *, urgent: bool, with_alarm: bool = True) -> None:
+    """Open a danger if the text shows one or its speaker calls it `urgent`, unless that same danger is open already.
+
+    `voice.danger` is the kind of danger, which stays after a worker has acted; `danger_since` is set only until then.
+    `Danger.STATED` is urgency without a sign of what it is about.
+    """
     kind = detect_danger(text)
     if kind is None and urgent:
         kind = Danger.STATED
@@ -55,14 +60,15 @@ def _raise_if_dangerous(voice: Voice, text: str, now: datetime, *, urgent: bool,
 
     if kind is Danger.STATED and voice.danger:
         kind = Danger(voice.danger)  # "help!" adds nothing to the advice that the speaker already has
-    if voice.danger_since is None or kind != voice.danger:
+    is_already_open = voice.danger_since is not None and kind == voice.danger
+    if not is_already_open:
         _open_danger(voice, kind, now, with_alarm=with_alarm)
 
 
 def note_first_words(voice: Voice, text: str, *, recording: bool, urgent: bool, now: datetime) -> None:
     """Mark a new report as urgent or unheard, as its words require; `urgent` means that its speaker said so."""
-    is_recent = urgent or now - voice.heard_at <= MAX_AGE_FOR_ALARM
-    _raise_if_dangerous(voice, text, now, urgent=urgent, with_alarm=is_recent)
+    needs_alarm = urgent or now - voice.heard_at <= MAX_AGE_FOR_ALARM
+    _raise_if_dangerous(voice, text, now, urgent=urgent, with_alarm=needs_alarm)
 
     if recording:
         _update_voice(voice, unheard_since=now)

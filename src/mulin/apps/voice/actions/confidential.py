@@ -17,6 +17,7 @@ def unlink_confidential_caller(voice: Voice) -> None:
     if voice.speaker is not None:
         voice.speaker_name = voice.speaker.name
         voice.speaker_phone = voice.telephone
+        # The problem's location (`spot`) goes too if it would give away where the caller lives.
         if voice.spot_id in {voice.place_id, voice.speaker.place_id}:
             voice.spot = None
 
@@ -35,7 +36,10 @@ def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Vo
     """Refuse public texts that contain the name or phone number of a confidential caller."""
     text = "\n".join(texts)
     for voice in voices:
-        if voice.confidential and redact_caller_details(text, voice.speaker_name, voice.speaker_phone) != text:
+        if not voice.confidential:
+            continue
+        names_caller = redact_caller_details(text, voice.speaker_name, voice.speaker_phone) != text
+        if names_caller:
             raise Refusal(_("来电人要求保密。此处内容将公开，请删除来电人的姓名和电话。"))
 
 

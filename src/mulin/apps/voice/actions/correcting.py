@@ -37,7 +37,11 @@ def require_unchanged(entries: Sequence[EntryData], based_on: str) -> None:
 def build_correction_payload(
     what: Corrected, reason: str, *, step: Step | None = None, was: str = "", right: str = ""
 ) -> dict[str, Any]:
-    """Return the facts of a correction's entry; the reason and both versions are sealed, as they may name people."""
+    """Return the facts of a correction's entry; the reason and both versions are sealed, as they may name people.
+
+    `was` is the wrong wording and `right` the corrected one. A step is identified by its entry's type (`verb`) and the
+    number of earlier entries of that type (`nth`).
+    """
     payload: dict[str, Any] = {"what": str(what)}
     if step is not None:
         payload |= {"verb": step.entry.verb, "nth": step.nth}
@@ -52,7 +56,11 @@ def build_correction_payload(
 def list_notifications_of_step(
     number: str, step: Step, entries: Sequence[EntryData], *, also_at: Iterable[datetime] = ()
 ) -> QuerySet[Notification]:
-    """Return the messages that told of a step, in its first wording or in a corrected one, and those of `also_at`."""
+    """Return the messages that told of a step, in its first wording or in a corrected one, and those of `also_at`.
+
+    Messages to units are left out.
+    """
+    # A message is matched to an entry by its time; `versions` are the positions of the step's entries.
     moments = [entries[position].at for position in step.versions]
     messages = Notification.objects.filter(about=number, at__in=[*moments, *also_at])
     return messages.exclude(app=direct_recipients.APP, number__startswith=direct_recipients.UNIT)

@@ -34,8 +34,8 @@ class Receipt:
     secret: str
 
 
-def _compute_hmac(purpose: str, text: str, key: str = "") -> bytes:
-    secret_key = key or settings.SECRET_KEY
+def _compute_hmac(purpose: str, text: str, server_key: str = "") -> bytes:
+    secret_key = server_key or settings.SECRET_KEY
     return hmac.new(secret_key.encode(), f"{purpose}\n{text}".encode(), hashlib.sha256).digest()
 
 
@@ -57,19 +57,21 @@ def is_receipt_secret_valid(voice: Voice, secret: str) -> bool:
     """Return whether a secret opens a voice, under the current or a former key; compares in constant time."""
     # Former keys are tried too, so that printed receipts survive a key rotation.
     number = voice.thread.number
-    keys = (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
-    macs = [compute_secret_hmac(number, secret, key) for key in keys]
+    server_keys = (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
+    macs = [compute_secret_hmac(number, secret, server_key) for server_key in server_keys]
     return bool(voice.slip_mac) and any(hmac.compare_digest(voice.slip_mac, mac) for mac in macs)
 
 
 def issue_receipt(writer: RegisterWriter, voice: Voice, *, key: str, reason: str = "") -> Receipt:
-    """Issue a receipt secret for a voice in the caller's transaction, invalidating any earlier one."""
+    """Issue a receipt secret for a voice in the caller's transaction, invalidating any earlier one.
+
+    `key` is the form token: the same token gives the same secret, and then no further entry is written.
+    """
     secret = derive_receipt_secret(voice.thread.number, key)
     mac = compute_secret_hmac(voice.thread.number, secret)
     if mac != voice.slip_mac:
-        writer.add_entry(
-            voice.thread, "slip_issued", {"again": bool(voice.slip_mac), "reason": reason}, on_behalf_of=""
-        )
+        had_receipt = bool(voice.slip_mac)
+        writer.add_entry(voice.thread, "slip_issued", {"again": had_receipt, "reason": reason}, on_behalf_of="")
 
     voice.slip_mac = mac
     voice.slip_printed_at = writer.now

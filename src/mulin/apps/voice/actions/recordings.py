@@ -74,7 +74,8 @@ def _convert_recording_to_aac(work: JobRun) -> None:
         lock_voice(attachment.thread.number)  # an erasure holds this lock too
         still_stored = Attachment.objects.filter(pk=attachment.pk)
         if still_stored.exists():
-            still_stored.update(**_store_recording_file(attachment.uuid, converted, ".aac.m4a"))
+            file_fields = _store_recording_file(attachment.uuid, converted, ".aac.m4a")
+            still_stored.update(**file_fields)
             writer.add_entry(
                 attachment.thread,
                 "recording_converted",

@@ -75,6 +75,13 @@ def _is_signed_in_speaker(by: Viewer, voice: Voice) -> bool:
     return bool(by.person) and gate.has_permission(by, "own", voice)
 
 
+def _is_judged_unit(by: Viewer, locked: MatterTransaction | None) -> bool:
+    """Return whether the matter is being evaluated and the viewer belongs to the unit responsible for it."""
+    if locked is None or locked.state.phase not in JUDGING:
+        return False
+    return is_viewer_in_responsible_unit(by, locked.matter, locked.state)
+
+
 def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Let a speaker who only followed a matter evaluate it, after a card sign-in or contact with a worker.
 
@@ -87,11 +94,7 @@ def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> 
         if not is_worker and not _is_signed_in_speaker(by, voice):
             raise Http404
         require_active_voice(voice)
-        if (
-            locked is not None
-            and locked.state.phase in JUDGING
-            and is_viewer_in_responsible_unit(by, locked.matter, locked.state)
-        ):
+        if _is_judged_unit(by, locked):
             raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
 
         is_card_holder_with_receipt = by.person and number in by.slips

@@ -34,6 +34,7 @@ def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: Quer
     if not doors:
         return
 
+    # A speaker's door is known as a place, or only from the address typed on the report.
     door_paths = set()
     addresses = ""
     columns = ("place__kind", "place_path", "speaker__place__kind", "speaker__place_path", "address")
@@ -44,7 +45,8 @@ def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: Quer
             door_paths.add(home_path)
         addresses += f"{address}\n"
 
-    if find_mentioned_speaker_door(doors, door_paths) or set(doors) & set(find_door_numbers(addresses)):
+    mentioned_door = find_mentioned_speaker_door(doors, door_paths)
+    if mentioned_door or set(doors) & set(find_door_numbers(addresses)):
         raise Refusal(_("此处内容将公开，不能包含反映人的门牌，写到楼栋即可。上门人员可另行查看详细位置。"))
 
 
@@ -55,6 +57,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
     matter: Matter
     new_entries: list[EntryData] = field(default_factory=list)
     relayed: Mapping[str, Any] = field(default_factory=dict)  # who in the unit answered, if a worker records it
+    # The rounds and evaluator flags as the database has them, so that `save_and_notify` can tell what changed.
     saved_rounds: tuple[RoundState, ...] = field(init=False)
     saved_marks: dict[str, SpeakerMark] = field(init=False)
 

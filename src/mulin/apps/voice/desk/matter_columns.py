@@ -25,6 +25,7 @@ from mulin.core.workbench import Cell, Column
 
 def annotate_matter_list(rows: QuerySet[Matter]) -> QuerySet[Matter]:
     """Annotate a queryset of matters with the values that the list columns show and sort by."""
+    # `due` and `step` (the phase's position among the phases) exist only for sorting.
     progress = Case(*(When(phase=phase, then=position) for position, phase in enumerate(Phase)))
     rows = rows.select_related("thread", "holder").alias(due=F("due_at"), step=progress)
     return rows.annotate(channel=F("thread__voice__channel"), has_ticket=match_matter_intake_channel(HOTLINE))

@@ -25,7 +25,7 @@ AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 
 def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
     """Return the responsible unit's accounts and the generic job titles as choices, cached on the matter."""
-    cache = vars(matter)
+    cache = vars(matter)  # the instance's own attributes
     if "contact_choices" not in cache:
         logins = Login.objects.filter(group=matter.holder, is_active=True).order_by("display_name", "pk")
         contacts = logins.values_list("uuid", "display_name")[:MAX_LISTED_CONTACTS]
@@ -58,7 +58,8 @@ def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, vie
     form.fields["told_by"] = forms.ChoiceField(label=_("单位答复人"), choices=_list_unit_contact_choices(matter))
     label = _("办结时间") if is_delivery else _("答复时间")
     form.fields["told_at"] = MomentField(label=label, initial=timezone.localtime)
-    form.fields["told_by"].required = not is_delivery or _is_dated_back(form)
+    is_delivery_of_just_now = is_delivery and not _is_dated_back(form)
+    form.fields["told_by"].required = not is_delivery_of_just_now
     return form
 
 
