@@ -15,17 +15,19 @@ from mulin.core.groups.queries import list_office_holders
 from mulin.core.records import checks
 from tests.apps.election.election_setup import SEVEN, Poll, make_photo
 
+# What may happen between two votes; `perform_step` carries each out.
 STEPS = ("recount", "annul", "object", "void", "too few", "offices", "offices")
 
 
-def fill_seats(votes, seats, min_votes):
-    """Most votes win; a tie across the last seat elects none of the tied."""
-    ranked_counts = sorted(votes.values(), reverse=True)
+def fill_seats(yes_by_candidate, seats, min_yes):
+    """The highest counts win; a tie across the last seat elects none of the tied."""
+    ranked_counts = sorted(yes_by_candidate.values(), reverse=True)
     best_losing_count = ranked_counts[seats] if len(ranked_counts) > seats else -1
-    return {key for key, vote_count in votes.items() if vote_count >= min_votes and vote_count > best_losing_count}
+    return {key for key, yes in yes_by_candidate.items() if yes >= min_yes and yes > best_losing_count}
 
 
 def sum_yes_votes(piles, post):
+    """A pile is the published sums of one or more counting tables."""
     yes_votes = Counter()
     for pile in piles:
         for line_post, key, yes, *_other_figures in pile["lines"]:
@@ -57,7 +59,8 @@ def recompute_elected(entries):
             votes = [None] * len(votes)
             in_office = False
 
-    return elect_from_votes([piles for piles in votes if piles], seats), in_office
+    standing_results = [piles for piles in votes if piles]
+    return elect_from_votes(standing_results, seats), in_office
 
 
 def elect_from_votes(votes, seats):
@@ -65,10 +68,10 @@ def elect_from_votes(votes, seats):
     for vote_index, piles in enumerate(votes):
         returned = sum(pile["papers"] for pile in piles)
         # Over half in the first vote; a third, rounded up, in a further one.
-        min_votes = returned // 2 + 1 if vote_index == 0 else math.ceil(returned / 3)
+        min_yes = returned // 2 + 1 if vote_index == 0 else math.ceil(returned / 3)
         for post, winners in elected.items():
             open_seats = seats[post] - len(winners)
-            winners.update(fill_seats(sum_yes_votes(piles, post), open_seats, min_votes))
+            winners.update(fill_seats(sum_yes_votes(piles, post), open_seats, min_yes))
 
     return elected
 
@@ -87,6 +90,8 @@ def count_at_random(poll, rng):
     papers = [draw_paper(vote, rng) for _ in range(vote.papers.returned)]
 
     yes_counts = [marks_of_line.count("o") for marks_of_line in zip(*papers, strict=True)]
+
+    # Half of the counts are entered as sums from a tally sheet, the others paper by paper.
     if rng.random() < 0.5:
         no_counts = [0] * len(yes_counts)
         poll.add_up(PaperSums(papers=len(papers), void=0, spoiled={}, yes=yes_counts, no=no_counts, written={}))
@@ -105,7 +110,10 @@ def can_begin_offices(state):
 
 
 def perform_step(poll, step, rng):
-    """Take the step if the election allows it now; otherwise hold a vote if one is due."""
+    """Take the step if the election allows it now; otherwise hold a vote if one is due.
+
+    "void" and "too few" are votes that end without a result.
+    """
     state = poll.state
     if step == "recount" and state.counted:
         result_objections.order_recount(vote=rng.choice(state.counted).number, reason="念错", **poll.how)
@@ -140,6 +148,7 @@ def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
             who=name, posts=[post], woman=True, proposer="party", checker="选举委员会", **poll.how
         )
 
+    # Every step comes once, in random order, after a vote if one is due.
     steps = []
     for shuffled_step in rng.sample(STEPS, len(STEPS)):
         steps += ["vote", shuffled_step]
@@ -157,5 +166,6 @@ def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
         serving_names = {file.get_candidate_name(key) for key in serving_keys}
         assert {office.holder_name for office in list_office_holders(world.committee, poll.today)} == serving_names
 
-    assert {"recount_ordered", "election_annulled"} & {verb for verb, _payload in entries}
+    verbs = {verb for verb, _payload in entries}
+    assert "recount_ordered" in verbs or "election_annulled" in verbs
     assert list(checks.run_integrity_checks()) == []

@@ -49,6 +49,7 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     with pytest.raises(Refusal, match="异议尚未答复"):
         hall.conclude()
 
+    # The objection cannot be upheld without a recount, and the secretary cannot annul the election.
     upholding_form = {"order": 1, "upheld": "yes", "reason": "重计属实"}
     response = secretary.post(answer_url, upholding_form)
     assert "请先重新计票" in response.text
@@ -87,35 +88,48 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     assert "第七张" not in page + sheet
 
     votes = Client().get(f"/elections/{hall.number}/sums.json").json()["votes"]
-    ding_votes = [vote["piles"][0]["lines"][0]["yes"] for vote in votes]
+    ding_votes = [vote["piles"][0]["lines"][0]["yes"] for vote in votes]  # the only table's first line
     assert [vote["state"] for vote in votes] == ["set_aside", "counted"]
     assert ding_votes == [21, 20]
     assert list(checks.run_integrity_checks()) == []
 
 
-@pytest.mark.parametrize(("days", "listed"), [(0, True), (1, True), (40, True), (40, False)])
-def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkeypatch, days, listed):
+def conclude_as_earlier_releases_did(hall, monkeypatch):
+    """Their entry did not list the terms of office that it ended."""
+    build_entry = RegisterWriter.build_entry
+
+    def build_entry_without_ended(writer, verb, fact, **options):
+        old_fact = {name: value for name, value in fact.items() if name != "ended"}
+        return build_entry(writer, verb, old_fact, **options)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(RegisterWriter, "build_entry", build_entry_without_ended)
+        hall.conclude()
+
+
+@pytest.mark.parametrize(
+    ("days", "is_old_entry"),
+    [(0, False), (1, False), (40, False), (40, True)],
+    ids=["same_day", "next_day", "after_the_old_term", "after_the_old_term_from_an_old_entry"],
+)
+def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkeypatch, days, is_old_entry):
+    # The election ends an old term that had ten days left.
     term = {"starts_on": date(2020, 1, 1), "ends_on": hall.today + timedelta(days=10)}
     old_office = appoint_to_office(
         group=world.committee, title="主任", person=world.li, by=SYSTEM, now=hall.now, **term
     )
     hall.nominate_seven().vote(DING_WINS)
-
-    with monkeypatch.context() as patch:
-        if not listed:  # as earlier releases wrote the entry
-            build_entry = RegisterWriter.build_entry
-
-            def build_entry_without_ended(writer, verb, fact, **options):
-                old_fact = {name: value for name, value in fact.items() if name != "ended"}
-                return build_entry(writer, verb, old_fact, **options)
-
-            patch.setattr(RegisterWriter, "build_entry", build_entry_without_ended)
+    if is_old_entry:
+        conclude_as_earlier_releases_did(hall, monkeypatch)
+    else:
         hall.conclude()
 
+    # Once the offices have begun, the secretary can no longer order a recount.
     secretary = signed_in("gh-colleague", "secretary", world.gh)
     response = secretary.post(f"/desk/elections/{hall.number}/", {"do": "recount", "vote": 1, "reason": "再数"})
     assert "须由街道（乡镇）处理" in response.text
 
+    # Some days later the office annuls the election, and the old holder is told.
     sent_texts = []
 
     def record_notifications(people, *, text, **_how):
@@ -137,6 +151,7 @@ def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkey
     assert hall.state.phase == "preparing"
     assert list(checks.run_integrity_checks()) == []
 
+    # A new vote fills the offices again.
     hall.vote(WANG_WINS).conclude()
     assert list_holder_titles(world, day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
     assert list(checks.run_integrity_checks()) == []
@@ -144,7 +159,7 @@ def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkey
 
 def test_result_cannot_be_annulled_after_a_later_election(hall, world):
     hall.nominate_seven().vote(DING_WINS).conclude()
-    Poll(world.committee, "residents")
+    Poll(world.committee, "residents")  # opens the later election
     with pytest.raises(Refusal, match="此后已另行选举"):
         result_objections.annul_election(reason="查实贿选", **hall.how)
     assert len(list_holder_titles(world, hall.today)) == 5

@@ -20,6 +20,7 @@ def office(world):
 
 
 def get_election_url(poll, name):
+    """The page named "keep" is the election's record on the workbench."""
     return reverse(f"election:{name}", args=[poll.number])
 
 
@@ -35,24 +36,38 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
 
         return label
 
-    for label, advance in (
-        ("办理选民名单", lambda: poll.register(hung=21)),
-        ("确定候选人", poll.nominate_seven),
-        ("新增投票站或流动票箱", lambda: ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)),
-        ("确定选票", lambda: poll.print_ballots(12)),
-        (
-            "登记封箱或交接",
-            lambda: ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how),
-        ),
-        ("登记开箱票数", lambda: poll.open(issued=12, seal="7")),
-        ("确认票数", lambda: ballot_boxes.begin_ballot_count(mixed=True, **poll.how)),
-        ("设置计票桌", lambda: poll.count(["o-oooo-"] * 12)),
-        ("公布票数", lambda: results.announce_vote_result(**poll.how)),
-        ("确认新班子上任", poll.conclude),
-        ("登记工作移交", lambda: results.record_committee_handover(on=poll.today, **poll.how)),
-    ):
-        assert read_next_step() == label
-        advance()
+    assert read_next_step() == "办理选民名单"
+    poll.register(hung=21)  # the list was posted 21 days ago
+
+    assert read_next_step() == "确定候选人"
+    poll.nominate_seven()
+
+    assert read_next_step() == "新增投票站或流动票箱"
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
+
+    assert read_next_step() == "确定选票"
+    poll.print_ballots(printed=12)
+
+    assert read_next_step() == "登记封箱或交接"
+    ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
+
+    assert read_next_step() == "登记开箱票数"
+    poll.open(issued=12, seal="7")
+
+    assert read_next_step() == "确认票数"
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
+
+    assert read_next_step() == "设置计票桌"
+    poll.count(["o-oooo-"] * 12)
+
+    assert read_next_step() == "公布票数"
+    results.announce_vote_result(**poll.how)
+
+    assert read_next_step() == "确认新班子上任"
+    poll.conclude()
+
+    assert read_next_step() == "登记工作移交"
+    results.record_committee_handover(on=poll.today, **poll.how)
 
     page = office.get(get_election_url(poll, "keep")).text
     assert read_filled_button(page) is None
@@ -105,6 +120,7 @@ def test_voters_are_registered_one_after_another_or_by_building(world, office):
     response = office.post(register_url, form_values)
     assert response.url == f"{register_url}?do=voter"
 
+    # A resident is ticked in the list of her building.
     unregistered_before = count_unregistered()
     form_values = {"do": "voters", "key": uuid4().hex, "ground": "hukou", "chosen": [world.wang.uuid]}
     response = office.post(f"{buildings_url}?place={building.path}", form_values)

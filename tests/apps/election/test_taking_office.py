@@ -38,6 +38,7 @@ def build_write_in_ballot(marks, **names):
 
 
 def nominate_slate(hall, head):
+    """Nominate one person for the head's seat and five for the members' four."""
     hall.nominate(head, "head")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         hall.nominate(name)
@@ -45,8 +46,9 @@ def nominate_slate(hall, head):
 
 
 def test_a_wife_who_is_written_in_gives_way_to_her_husband(hall, world):
-    add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)
-    nominate_slate(hall, world.li).vote([build_write_in_ballot("oooo--", member="赵秀英")] * 41)
+    add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)  # at his door
+    nominate_slate(hall, head=world.li)
+    hall.vote([build_write_in_ballot("oooo--", member="赵秀英")] * 41)
 
     assert hall.elected == [world.li.name, "冯三", "刘四", "李五"]
     wifes_outcome = hall.state.votes[0].result.outcomes[4]  # after the four who are elected
@@ -112,7 +114,7 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     poll = Poll(branch, "party", members=2)
     office = signed_in("office-1", "office", world.street)
 
-    def follow(label):
+    def expect_next_step(label):
         """Assert that the page's filled button has this label and opens; return its address."""
         button, href = read_filled_button(office.get(f"/desk/elections/{poll.number}/").text)
         assert button == label
@@ -121,30 +123,30 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
 
     # The recommendation is made on papers without names.
     assert poll.row.voters.count() == 5
-    office.post(follow("确定推荐票"), {"printed": 12})
+    office.post(expect_next_step("确定推荐票"), {"printed": 12})
     letterhead = ElectionLetterhead(poll.file, link="", door="", day=poll.today, day_code="")
     ballot = voting.build_election_ballots(letterhead, first=1)[0]
     assert (ballot.title, ballot.write_in) == ("推荐票", "推荐他人")
+    # Neither post has a printed name; they have one and two lines to write on.
     assert ballot.contests == [typeset.Contest("书记（推荐 1 名）", [], 1), typeset.Contest("委员（推荐 2 名）", [], 2)]
 
-    office.post(follow("登记推荐票张数"), {"issued": 10, "spoiled": 0, "left": 2, "returned": 10})
-    poll.count(
-        [build_write_in_ballot("", head="丁一", member="冯三 刘四")] * 6
-        + [build_write_in_ballot("", head="王二", member="李五")] * 3
-        + [""]
-    )
-    office.post(follow("公布推荐结果"))
+    office.post(expect_next_step("登记推荐票张数"), {"issued": 10, "spoiled": 0, "left": 2, "returned": 10})
+    papers_for_ding = [build_write_in_ballot("", head="丁一", member="冯三 刘四")] * 6
+    papers_for_wang = [build_write_in_ballot("", head="王二", member="李五")] * 3
+    blank_paper = ""
+    poll.count([*papers_for_ding, *papers_for_wang, blank_paper])
+    office.post(expect_next_step("公布推荐结果"))
 
     # Those recommended become the candidates of the vote.
-    assert "丁一 · 书记 · 6 票" in office.get(follow("确定正式候选人")).text
-    office.post(follow("确定正式候选人"), {"orders": [1, 2, 3, 4, 5], "checker": "街道党工委"})
-    follow("确定选票")
+    assert "丁一 · 书记 · 6 票" in office.get(expect_next_step("确定正式候选人")).text
+    office.post(expect_next_step("确定正式候选人"), {"orders": [1, 2, 3, 4, 5], "checker": "街道党工委"})
+    expect_next_step("确定选票")
     poll.vote(["o-oo-"] * 5)
 
     # They take office only with an approval.
-    unapproved_response = office.post(follow("确认新班子上任"), {"where": "公告栏"})
+    unapproved_response = office.post(expect_next_step("确认新班子上任"), {"where": "公告栏"})
     assert unapproved_response.status_code == 422
-    office.post(follow("确认新班子上任"), {"where": "公告栏", "approved_by": "街道党工委 3 号"})
+    office.post(expect_next_step("确认新班子上任"), {"where": "公告栏", "approved_by": "街道党工委 3 号"})
     assert poll.state.approved_by == "街道党工委 3 号"
     assert list(checks.run_integrity_checks()) == []
 
@@ -159,16 +161,22 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
 
 def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):
     poll = Poll(branch, "party", members=2)
+    # Four members are recommended and confirmed.
     poll.vote([build_write_in_ballot("", head="丁一", member="冯三 刘四"), build_write_in_ballot("", head="王二")])
     candidates.confirm_several_candidates(orders=[1, 2, 3, 4], checker="街道党工委", **poll.how)
+
+    # In the vote, all five write in an outsider for head; she becomes the fifth candidate.
     poll.vote([build_write_in_ballot("--oo", head=world.wang.name)] * 5)
     candidates.confirm_candidate_eligible(order=5, checker="街道党工委", **poll.how)
+
     with pytest.raises(Refusal, match="不在本支部的党员名单上"):
         poll.conclude(approved_by="街道党工委")
 
 
 @pytest.fixture
 def nominating(world, monkeypatch):
+    """Give a function that opens an election by 41 representatives with this way of nomination."""
+
     def begin(way):
         rules = replace(SHIPPED["representatives"], nomination=way)
         monkeypatch.setattr(scheduling, "get_rules_in_force", lambda *_where: rules)
@@ -179,7 +187,7 @@ def nominating(world, monkeypatch):
 
 def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating):
     poll = nominating("vote")
-    poll.print_ballots().open(issued=20)
+    poll.print_ballots().open(issued=20)  # of 41
     ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
 
     assert poll.state.votes[0].phase == "void"

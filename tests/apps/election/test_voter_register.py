@@ -1,4 +1,7 @@
-"""The register, objections, proxies, stations and mobile boxes."""
+"""The register, objections, proxies, stations and mobile boxes.
+
+`register(hung=...)` registers twelve voters and posts their list that many days ago; with None it is not posted.
+"""
 
 from __future__ import annotations
 
@@ -82,18 +85,20 @@ def test_proxy_limits_are_enforced(town):
     for giver in (1, 2, 3):
         record_proxy(town, giver, holder=0)
 
-    for giver, holder, message in (
-        (4, 0, "已接受 3 人委托.*第 19 条"),
-        (4, 1, "本人已委托他人"),
-        (0, 4, "不能再委托他人"),
-        (1, 4, "已委托他人。如需更换受托人"),
-    ):
-        with pytest.raises(Refusal, match=message):
-            record_proxy(town, giver, holder)
+    # Voter 0 now holds the proxies of 1, 2 and 3.
+    with pytest.raises(Refusal, match=r"已接受 3 人委托.*第 19 条"):
+        record_proxy(town, giver=4, holder=0)
+    with pytest.raises(Refusal, match="本人已委托他人"):
+        record_proxy(town, giver=4, holder=1)
+    with pytest.raises(Refusal, match="不能再委托他人"):
+        record_proxy(town, giver=0, holder=4)
+    with pytest.raises(Refusal, match="已委托他人。如需更换受托人"):
+        record_proxy(town, giver=1, holder=4)
 
     with pytest.raises(Refusal, match="候选人不得接受委托"):
         town.nominate(town.people[0])
 
+    # Removing the holder ends her proxies.
     voters.remove_voter(voter=town.lines[0], **town.how)
 
     assert (town.state.proxies, town.state.listed) == (0, 11)
@@ -103,7 +108,8 @@ def test_proxy_limits_are_enforced(town):
 def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     poll = Poll(world.committee, "residents", days=20).register(hung=0).nominate_seven()
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
-    voters.object_to_voter_list(person=world.wang, text="漏了我", **poll.how | {"by": as_resident(world.wang)})
+    as_wang = poll.how | {"by": as_resident(world.wang)}
+    voters.object_to_voter_list(person=world.wang, text="漏了我", **as_wang)
 
     assert poll.file.row.due_on == poll.today + timedelta(days=3)
 
@@ -138,13 +144,16 @@ def test_voter_names_are_visible_only_to_voters_and_election_staff(world):
 
 
 def test_stations_and_a_mobile_box(town, world):
+    # Boxes 1 and 2 are stations, the second for Wang's building; box 3 is carried to voter 5.
     voters.register_voters(people=[world.wang], ground="hukou", **town.how)
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     ballot_boxes.add_ballot_box(name="三幢", mobile=False, places=[world.door.parent], **town.how)
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_ballot_box(voter=town.lines[5], box=3, **town.how)
+
+    # Voter 0 gives a proxy to Wang, and so moves to the sheet of her station.
     town.lines.append(town.row.voters.get(person=world.wang).uuid)
-    record_proxy(town, giver=0, holder=12)  # to Wang, who votes at the second station
+    record_proxy(town, giver=0, holder=12)
     town.post_notice("list").post_notice("proxies").nominate_seven().print_ballots(printed=15)
     letterhead = ElectionLetterhead(town.file, link="", door="", day=town.today, day_code="")
     _hall_sheet, station_sheet, mobile_sheet = voting.build_voter_signature_sheets(letterhead)
@@ -152,9 +161,11 @@ def test_stations_and_a_mobile_box(town, world):
     assert [name for name, *_cells in station_sheet.rows] == ["王桂芳", "选民00"]
     assert [name for name, *_cells in mobile_sheet.rows] == ["选民05"]
 
+    # The ballots are printed, so the proxies are fixed.
     with pytest.raises(Refusal, match="不能再修改名单和委托"):
         record_proxy(town, giver=1, holder=2)
 
+    # A mobile box needs three keepers, none of them a candidate.
     for keepers, message in (("甲一、乙二", "仅填写了 2 人"), ("甲一 乙二 丁一", "丁一 是候选人")):
         with pytest.raises(Refusal, match=message):
             ballot_boxes.record_ballot_box_custody(box=3, seal="A3", keepers=keepers, **town.how)
@@ -184,6 +195,7 @@ def test_stations_and_a_mobile_box(town, world):
     assert len(town.elected) == 5
     assert list(checks.run_integrity_checks()) == []
 
+    # A seal number that is changed afterwards is found.
     Custody.objects.filter(seal="A2").update(seal="A9")
     (finding,) = checks.run_integrity_checks()
     assert "票箱交接" in finding.what
@@ -209,7 +221,8 @@ def test_an_election_and_its_meeting_move_together(world):
     poll = Poll(world.committee, by=world.clerk, days=30)
     new_start = poll.now + timedelta(days=31)
     meeting = poll.row.meeting
-    meetings.call_meeting(starts_at=new_start, room="礼堂", **poll.how | {"number": meeting.thread.number})
+    meeting_arguments = poll.how | {"number": meeting.thread.number}
+    meetings.call_meeting(starts_at=new_start, room="礼堂", **meeting_arguments)
 
     assert (poll.state.starts_at, poll.state.room) == (new_start, "礼堂")
 
@@ -217,5 +230,6 @@ def test_an_election_and_its_meeting_move_together(world):
     meeting.refresh_from_db()
     assert (meeting.starts_at, meeting.room) == (poll.now, "食堂")
 
+    # Nobody opens a second election while this one runs.
     with pytest.raises(Refusal, match="正在进行中"):
         Poll(world.committee, by=replace(world.clerk, name="另一位"))

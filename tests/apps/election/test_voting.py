@@ -1,6 +1,8 @@
 """One vote: ballots that add up, turnout, tables and the majority, each limit tested on both sides.
 
 A paper is a character for each printed name, in the ballot's order: "o" for, "x" against, "-" blank.
+`build_ready_state` has 20 voters and one station. A and B stand for head, and W (a woman), C and D for two members'
+seats, in that order on the ballot. Box n is sealed with the number "Sn" and its handover has the digest "Dn".
 """
 
 from __future__ import annotations
@@ -50,6 +52,7 @@ def build_state_with_two_boxes():
 
 
 def build_confirmed_branch():
+    """A party branch after its recommendation, with all five candidates confirmed."""
     state = hold_vote(build_ready_state("party"), ["o-oo-"] * 3)
     for key in "ABWCD":
         state = apply_entry(state, "candidate_checked", key=key)
@@ -85,6 +88,7 @@ def build_state_with_mobile_box_only():
         (lambda: apply_entry(build_ready_state(), "voters_changed", by=0), "重新张贴"),
         (lambda: withdraw_candidates(build_ready_state(), "BD"), "至少需 4 名"),
     ],
+    ids=["vote_running", "seats_filled", "no_box", "mobile_box_only", "list_changed", "too_few_candidates"],
 )
 def test_what_stops_the_printing(build_state, message):
     state = build_state()
@@ -108,22 +112,34 @@ def test_a_box_keeps_its_own_seal_until_it_is_opened():
     assert seal_box(state).running.custody == ("D1", "D1")
 
     papers = Papers(issued=1, spoiled=0, left=0, returned=1)
-    for act, message in (
-        (lambda: seal_box(state, box=1, number="S9"), "与封箱时登记的不一致"),
-        (lambda: seal_box(state, box=2, number="S1"), "已用于其他票箱"),
-        (lambda: seal_box(state, box=3), "已开启"),
-        (lambda: seal_box(open_box(state, papers)), "已开启"),
-        (lambda: open_box(state, papers, seal="S9"), "与封箱时登记的不一致"),
-        (lambda: open_box(state, papers, box=2), "没有封箱记录"),
-        (lambda: open_box(state, papers, box=3), "该票箱不存在"),
-        (lambda: seal_box(build_ready_state()), "没有进行中的投票"),
-        (lambda: seal_box(begin_count(build_ready_state(), issued=12)), "计票已开始"),
-    ):
-        with expect_refusal(message):
-            act()
+    with expect_refusal("与封箱时登记的不一致"):
+        seal_box(state, box=1, number="S9")
+    with expect_refusal("已用于其他票箱"):
+        seal_box(state, box=2, number="S1")
+    with expect_refusal("已开启"):
+        seal_box(state, box=3)
+
+    opened_state = open_box(state, papers)
+    with expect_refusal("已开启"):
+        seal_box(opened_state)
+
+    with expect_refusal("与封箱时登记的不一致"):
+        open_box(state, papers, seal="S9")
+    with expect_refusal("没有封箱记录"):
+        open_box(state, papers, box=2)
+    with expect_refusal("该票箱不存在"):
+        open_box(state, papers, box=3)
+
+    # Nothing is sealed before the ballots are printed, or once the count has begun.
+    with expect_refusal("没有进行中的投票"):
+        seal_box(build_ready_state())
+    counting_state = begin_count(build_ready_state(), issued=12)
+    with expect_refusal("计票已开始"):
+        seal_box(counting_state)
 
 
 def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_before():
+    """Election day is 20 December."""
     state = seal_box(print_ballots(build_ready_state()))
     papers = Papers(issued=12, spoiled=1, left=12, returned=11)
     with expect_refusal("尚未到选举日"):
@@ -163,28 +179,39 @@ def test_the_papers_of_all_boxes_are_added_before_the_count():
     assert vote.turnout == Turnout(due=20, present=13, issued=13, returned=11)
 
 
+def build_ready_representatives():
+    return build_ready_state("representatives", members=4, others="WCDE")
+
+
+def build_ready_branch():
+    """A party branch before its recommendation."""
+    return build_ready_state("party")
+
+
+def build_branch_ready_to_elect():
+    return post_notice(build_confirmed_branch(), "result")
+
+
 @pytest.mark.parametrize(
     ("build_state", "issued", "returned", "present", "faults"),
     [
-        (build_ready_state, 11, 11, None, []),
+        (build_ready_state, 11, 11, None, []),  # villagers need over half of the ballots back
         (build_ready_state, 10, 10, None, ["too_few"]),
         (build_ready_state, 20, 11, None, []),
         (build_ready_state, 20, 10, None, ["too_few"]),
         (build_ready_state, 12, 13, None, ["more_than_issued"]),
-        (lambda: build_ready_state("representatives", members=4, others="WCDE"), 14, 14, 20, []),
-        (lambda: build_ready_state("representatives", members=4, others="WCDE"), 14, 13, 20, ["too_few"]),
-        (build_confirmed_branch, 16, 5, None, []),  # a branch counts those who came, not their ballots
-        (build_confirmed_branch, 15, 15, None, ["too_few"]),
-        (lambda: build_ready_state("party"), 1, 0, None, []),  # a recommendation needs no turnout
-        (lambda: build_ready_state("party"), 0, 0, None, []),
-        (lambda: build_ready_state("party"), 30, 30, None, []),  # and is open to residents who are on no list
-        (lambda: build_ready_state("party"), 30, 31, None, ["more_than_issued"]),
+        (build_ready_representatives, 14, 14, 20, []),  # representatives need over two thirds
+        (build_ready_representatives, 14, 13, 20, ["too_few"]),
+        (build_branch_ready_to_elect, 16, 5, None, []),  # a branch needs four fifths to come, whatever they return
+        (build_branch_ready_to_elect, 15, 15, None, ["too_few"]),
+        (build_ready_branch, 1, 0, None, []),  # a recommendation needs no turnout
+        (build_ready_branch, 0, 0, None, []),
+        (build_ready_branch, 30, 30, None, []),  # and is open to residents who are on no list
+        (build_ready_branch, 30, 31, None, ["more_than_issued"]),
     ],
 )
 def test_the_turnout_of_twenty_voters(build_state, issued, returned, present, faults):
     state = build_state()
-    if build_state is build_confirmed_branch:
-        state = post_notice(state, "result")
 
     state = begin_count(state, issued, returned, present)
     vote = state.votes[-1]
@@ -192,7 +219,7 @@ def test_the_turnout_of_twenty_voters(build_state, issued, returned, present, fa
     assert list(vote.faults) == faults
     if faults:
         assert (vote.phase, vote.ended_at) == ("void", moment(DAY))
-        assert state.stale == {"result"}
+        assert state.stale == {"result"}  # the notice that must be posted anew
     else:
         assert (vote.phase, vote.ended_at) == ("counting", None)
         assert state.stale == set()
@@ -213,7 +240,7 @@ def test_the_count_does_not_begin_on_another_list_than_the_one_that_hangs():
 
 
 def test_figures_corrected_during_the_count_are_judged_again():
-    state = begin_count(build_ready_state(), issued=12)
+    state = begin_count(build_ready_state(), issued=12)  # of 40 printed
 
     still_enough = open_box(state, Papers(issued=12, spoiled=0, left=28, returned=11))
     assert still_enough.running.turnout == Turnout(due=20, present=12, issued=12, returned=11)
@@ -254,14 +281,18 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     assert apply_entry(closed_state, "table_reopened", table=1) == state
     assert apply_entry(state, "seat_relieved") == state
 
-    for act, message in (
-        (lambda: decide(closed_state, 5), "已完成计票"),
-        (lambda: apply_entry(state, "table_reopened", table=1), "尚未完成计票"),
-        (lambda: decide(add_tables(print_ballots(build_ready_state()), None), 1), "计票尚未开始"),
-        (lambda: apply_entry(build_elected_state(), "seat_relieved"), "没有进行中的投票"),
-    ):
-        with expect_refusal(message):
-            act()
+    with expect_refusal("已完成计票"):
+        decide(closed_state, 5)
+    with expect_refusal("尚未完成计票"):
+        apply_entry(state, "table_reopened", table=1)
+
+    state_before_count = add_tables(print_ballots(build_ready_state()), None)
+    with expect_refusal("计票尚未开始"):
+        decide(state_before_count, 1)
+
+    elected_state = build_elected_state()
+    with expect_refusal("没有进行中的投票"):
+        apply_entry(elected_state, "seat_relieved")
 
 
 @pytest.mark.parametrize(
@@ -274,6 +305,7 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     ],
 )
 def test_the_tables_add_up_to_the_ballots_returned(sizes, message):
+    """`sizes` are the ballots counted at each table; None is a table that is still open."""
     state = add_tables(begin_count(build_ready_state(), issued=14, returned=12), *sizes)
     assert voting.describe_obstacle_to_announcing_result(state.running) == message
 
@@ -297,6 +329,7 @@ def test_no_result_without_a_table_even_if_no_ballot_came_back():
     ],
 )
 def test_a_table_of_fewer_than_ten_ballots_is_published_with_the_next_smallest(sizes, pools):
+    """`pools` hold the numbers of the tables that are published together."""
     state = add_tables(begin_count(build_ready_state(), issued=12), *sizes)
     assert voting.pool_small_counting_tables(state.running) == pools
 
@@ -314,9 +347,10 @@ def test_the_result_is_the_sum_of_the_published_piles():
     state = apply_entry(state, "result_announced", piles=piles, written=[])
     (vote,) = state.votes
     assert [table_group.tables for table_group in vote.piles] == [(1,), (2,)]
+    # One paper is void; "oo---" also voids its vote for head.
     assert (vote.sums.papers, vote.sums.void, vote.sums.void_posts) == (12, 1, {"head": 2, "member": 1})
     assert [line.yes for line in vote.sums.lines] == [9, 0, 9, 7, 0]
-    assert (vote.ended_at, vote.known) == (moment(DAY), 5)
+    assert (vote.ended_at, vote.known) == (moment(DAY), 5)  # `known` counts the candidates
     assert state.seated == {"head": ("A",), "member": ("W", "C")}
 
 
@@ -328,8 +362,11 @@ def test_published_sums_that_do_not_add_up_are_refused():
     for wrong_pile in (build_pile(state, ["o-oo-"] * 11), build_pile(state, ["o-oo-"] * 13), pile_with_wrong_line):
         with expect_refusal("票数合计不符"):
             apply_entry(state, "result_announced", piles=[wrong_pile], written=[])
+
+    state_with_open_table = add_tables(state, None)
+    valid_pile = build_pile(state, ["o-oo-"] * 12)
     with expect_refusal("第 2 桌尚未完成计票"):
-        apply_entry(add_tables(state, None), "result_announced", piles=[build_pile(state, ["o-oo-"] * 12)], written=[])
+        apply_entry(state_with_open_table, "result_announced", piles=[valid_pile], written=[])
 
 
 @pytest.mark.parametrize(("yes", "head"), [(7, ("A",)), (6, ())])
@@ -342,6 +379,7 @@ def test_over_half_of_the_ballots_returned_elect_void_ones_included(yes, head):
 
 @pytest.mark.parametrize(("yes", "members"), [(4, ("W", "C")), (3, ("W",))])
 def test_a_third_of_the_ballots_elects_in_a_further_vote(yes, members):
+    """W has one of the two members' seats; C and D stand again for the other."""
     papers = ["o-"] * yes + ["--"] * (12 - yes)
     state = hold_vote(build_state_with_open_seat(), papers)
 
@@ -378,23 +416,29 @@ def test_of_two_relatives_the_higher_post_stays(relatives, members):
 
 
 @pytest.mark.parametrize(
-    ("figures", "votes", "members"),
+    ("figures", "head_votes", "members"),
     [
-        ({}, [1, 4, 0, 11, 3], ("W",)),
-        ({"void": "whole"}, [0, 4, 0, 11, 3], ("W",)),
-        ({"two_posts": "void"}, [1, 0, 0, 11, 3], ("W",)),
-        ({"two_posts": "down"}, [1, 4, 0, 11, 3], ("W", "B")),
+        pytest.param({}, {"A": 1, "B": 4}, ("W",), id="default"),
+        pytest.param({"void": "whole"}, {"A": 0, "B": 4}, ("W",), id="too_many_marks_void_the_whole_paper"),
+        pytest.param({"two_posts": "void"}, {"A": 1, "B": 0}, ("W",), id="marks_under_two_posts_are_both_void"),
+        pytest.param({"two_posts": "down"}, {"A": 1, "B": 4}, ("W", "B"), id="votes_for_head_are_carried_down"),
     ],
 )
-def test_a_province_says_how_two_posts_and_too_many_marks_count(figures, votes, members):
+def test_a_province_says_how_two_posts_and_too_many_marks_count(figures, head_votes, members):
     state = build_ready_state(heads="A", others="", **figures)
     state = nominate_candidates(state, "B", "head member")
     state = nominate_candidates(state, "CW")
     # The lines are A and B for head, then B, C and W for member.
-    state = hold_vote(state, ["-oo-o"] * 4 + ["--o-o"] * 3 + ["----o"] * 4 + ["o-ooo"])
-    yes = {(line.post, line.name): line.yes for line in state.votes[0].sums.lines}
+    b_under_both_posts = ["-oo-o"] * 4
+    b_as_member = ["--o-o"] * 3
+    only_w = ["----o"] * 4
+    too_many_members = ["o-ooo"]
 
-    assert [yes["head", "A"], yes["head", "B"], yes["member", "C"], yes["member", "W"], yes["member", "B"]] == votes
+    state = hold_vote(state, b_under_both_posts + b_as_member + only_w + too_many_members)
+
+    lines = state.votes[0].sums.lines
+    assert {line.name: line.yes for line in lines if line.post == "head"} == head_votes
+    assert {line.name: line.yes for line in lines if line.post == "member"} == {"B": 3, "C": 0, "W": 11}
     assert state.seated["member"] == members
 
 
@@ -406,7 +450,7 @@ def test_a_name_written_in_is_elected_by_the_same_majority_unless_it_is_barred(b
 
     assert state.runners["Z"] == CandidateState(("member",), "d", woman=True, written=True, withdrawn=barred)
     assert state.seated["member"] == members
-    assert state.votes[0].known == 6
+    assert state.votes[0].known == 6  # the five printed candidates and Z
 
 
 def test_a_post_without_a_seat_is_left_out():

@@ -98,6 +98,7 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
     with pytest.raises(Refusal, match="监督委员会成员主持"):
         meetings.open_meeting_sitting(**sitting.how)
 
+    # 俞主任 is the committee's head, who is being appraised.
     with pytest.raises(Refusal, match="不能登记票数"):
         record_ratings(open_appraisal(town, chair), UNFIT, by=replace(town.secretary, name="俞主任"))
 
@@ -110,14 +111,18 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
 
 
 def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
+    # It is 24 November 2026. A community's representatives meet every half-year, and a village's every quarter.
+    new_years_eve = later(days=37)
+    new_year = later(days=38)
+    next_august = later(days=250)
     assert get_task_due_dates(town.secretary) == dict.fromkeys(("delegates", "appraisal"), date(2026, 12, 31))
 
     Sitting(town.gh, "delegates", "representative", listed=4).open().close()
-    assert "delegates" not in get_task_due_dates(town.secretary, later(days=37))
-    for days in (38, 250):
-        assert get_task_due_dates(town.secretary, later(days=days))["delegates"] == date(2027, 6, 30)
+    assert "delegates" not in get_task_due_dates(town.secretary, new_years_eve)
+    for now in (new_year, next_august):
+        assert get_task_due_dates(town.secretary, now)["delegates"] == date(2027, 6, 30)
 
-    village_due_dates = get_task_due_dates(make_viewer("secretary", town.yx), later(days=38))
+    village_due_dates = get_task_due_dates(make_viewer("secretary", town.yx), new_year)
     assert (village_due_dates["delegates"], village_due_dates["assembly"]) == (date(2027, 3, 31), date(2027, 12, 31))
 
     # The office shortens the period, and then the community does so again.
@@ -129,7 +134,7 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
         by=make_viewer("office", town.street),
         now=NOW,
     )
-    assert get_task_due_dates(town.secretary, later(days=38))["delegates"] == date(2027, 2, 28)
+    assert get_task_due_dates(town.secretary, new_year)["delegates"] == date(2027, 2, 28)
 
     local_rule = {
         "figures": {"every_months": 1},
@@ -139,7 +144,8 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
         "now": NOW,
     }
     override_procedure_locally(code="delegates", place=town.gh, **local_rule)
-    assert get_task_due_dates(town.secretary, later(days=38))["delegates"] == date(2026, 12, 31)
+    # December has now passed without a meeting.
+    assert get_task_due_dates(town.secretary, new_year)["delegates"] == date(2026, 12, 31)
 
 
 def test_the_three_grades_together_have_at_least_one_vote_and_no_more_than_are_present(town):
@@ -148,6 +154,7 @@ def test_the_three_grades_together_have_at_least_one_vote_and_no_more_than_are_p
         with pytest.raises(Refusal, match="1 至 6"):
             record_ratings(sitting, votes)
 
+    # "fit" and "unfit" need more than half of the six present; anything else is "fair".
     for votes, grade in (
         (Votes(fair=1), "fair"),
         (Votes(fit=3), "fair"),

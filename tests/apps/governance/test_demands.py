@@ -97,12 +97,13 @@ def test_only_representatives_demand_their_meeting(town, people):
 
     start_demand(town, people[0], "delegates")
 
-    assert get_missing_signatures() == {"representatives": 1}
+    assert get_missing_signatures() == {"representatives": 1}  # a fifth of six is two
 
 
 def test_owners_count_once_for_each_home_of_their_building(town, people):
     number = start_demand(town, people[0], "owners", area=town.three)
     demands.sign_meeting_demand(number=number, people=people[:4], **ACTING)
+    # The four live in two homes; a fifth of the building's homes is three.
     assert get_missing_signatures() == {"owners": 1}
 
 
@@ -145,7 +146,7 @@ def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people)
     Demand.objects.update(counts=[])
     assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 
-    original_demand.save()
+    original_demand.save()  # undoes the forgery for the check of integrity after each test
 
 
 def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_days(town, people):
