@@ -32,6 +32,7 @@ from mulin.apps.timebank.queries.person_lookup import resolve_card_holder, resol
 from mulin.apps.timebank.queries.rules import find_rules_end_date
 from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
 from mulin.core.people import actions as people
+from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from tests.apps.timebank.test_card_uses import card, get_balance  # noqa: F401
 from tests.apps.timebank.test_earning import (  # noqa: F401
@@ -104,14 +105,14 @@ def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world
         applications.create_card_application(**arguments, to=world.wang, relation="parent")
 
 
-def plan_errands_paid_from_lis_card(world: World, *, hours: int) -> HelpPlan:  # noqa: F811
+def plan_errands_paid_from_card(*, helper: Person, recipient: Person, hours: int) -> HelpPlan:
     starts = later(days=5)
     ends = starts + timedelta(hours=hours)
-    return HelpPlan(service="errands", helper=world.wang, recipient=world.li, starts=starts, ends=ends, from_card=True)
+    return HelpPlan(service="errands", helper=helper, recipient=recipient, starts=starts, ends=ends, from_card=True)
 
 
 def test_recipient_may_pay_with_own_hours(world: World, card: Holder) -> None:  # noqa: F811
-    plan = plan_errands_paid_from_lis_card(world, hours=1)
+    plan = plan_errands_paid_from_card(helper=world.wang, recipient=world.li, hours=1)
     help_session = helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
     ended = help_session.planned_until
     helping.record_help_given(
@@ -135,7 +136,7 @@ def test_recipient_may_pay_with_own_hours(world: World, card: Holder) -> None:  
 
 
 def test_recipient_with_too_few_hours_is_helped_with_newly_issued_hours(world: World, card: Holder) -> None:  # noqa: F811
-    plan = plan_errands_paid_from_lis_card(world, hours=3)
+    plan = plan_errands_paid_from_card(helper=world.wang, recipient=world.li, hours=3)
     help_session = helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOW)
     ended = help_session.planned_until
     helping.record_help_given(
