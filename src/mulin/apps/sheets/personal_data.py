@@ -21,7 +21,7 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     listings = Listed.objects.filter(person=person).order_by("pk")
     for done_at, title in listings.values_list("fill__done_at", "fill__title"):
-        yield PersonalDataRow(done_at, _("列入社区填报的表格"), title, _("填表记录"))
+        yield PersonalDataRow(when=done_at, what=_("列入社区填报的表格"), text=title, where=_("填表记录"))
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:

@@ -41,18 +41,17 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         invitations = Invitation.objects.filter(household=person.household_id).select_related("survey__thread")
         for invitation in invitations.order_by("pk"):
             yield PersonalDataRow(
-                invitation.survey.made_at,
-                _("本户被抽中参加问卷调查"),
-                invitation.survey.title,
-                invitation.survey.thread.number,
-                retention_reason,
+                when=invitation.survey.made_at,
+                what=_("本户被抽中参加问卷调查"),
+                text=invitation.survey.title,
+                where=invitation.survey.thread.number,
+                stays=retention_reason,
             )
 
     for answer in _list_person_survey_answers(person):
         texts = "　".join(words.text for words in answer.words.all())
-        yield PersonalDataRow(
-            answer.at, _("实名答卷"), f"{answer.survey.title}　{texts}".strip(), answer.survey.thread.number
-        )
+        text = f"{answer.survey.title}　{texts}".strip()
+        yield PersonalDataRow(when=answer.at, what=_("实名答卷"), text=text, where=answer.survey.thread.number)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -109,4 +108,7 @@ def register_personal_data() -> None:
         ("survey.doors", gettext_lazy("问卷样本户名单"), A_YEAR, _list_expired_invitations),
         ("survey.answers", gettext_lazy("问卷原始答卷"), THREE_YEARS, _list_expired_answers),
     ):
-        retention.register(RetentionCategory(name, title, days, ground, list_expired, retention.delete_rows))
+        category = RetentionCategory(
+            name=name, title=title, days=days, source=ground, due=list_expired, remove=retention.delete_rows
+        )
+        retention.register(category)

@@ -22,7 +22,7 @@ class SurveyPolicy:
 
         if purpose == "desk":
             # A survey of the whole sub-district is also carried out by the workers of each community.
-            encloses_own_place = Q(pk__in=[])
+            encloses_own_place = Q(pk__in=[])  # matches nothing to begin with
             for grant in viewer.grants:
                 if grant.verb == "voice.record":
                     encloses_own_place |= Q(place_path__in=list_path_prefixes(grant.path))

@@ -19,13 +19,15 @@ def _find_last_unreserved_day(item: Item, other_loans: list[Loan], last_day: dat
     stock = max(loans.count_lendable_copies(item), 1)
     today = to_local_date(now)
 
+    last_free_day = None
     day = today
     while day <= last_day:
         starts_at = max(now, start_of_day(day))
         if count_spare_copies(stock, other_loans, starts_at, end_of_day(day), now) <= 0:
             break
+        last_free_day = day
         day += DAY
-    return day - DAY if day > today else None
+    return last_free_day
 
 
 def compute_due_date(station: Station, last_day: date, now: datetime) -> date:

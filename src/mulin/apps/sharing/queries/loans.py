@@ -114,7 +114,8 @@ def count_item_uses_per_borrower(item: Item, year: int) -> TurnCounts:
 def list_competing_requests(loan: Loan, others: Iterable[Loan], now: datetime) -> list[Loan]:
     """Return the pending requests of other people or groups that overlap a loan's period."""
     pending = (other for other in others if other.state == State.ASKED and other.taker != loan.taker)
-    return [other for other in pending if is_loan_overlapping_period(other, *get_item_unavailable_period(loan), now)]
+    starts_at, ends_at = get_item_unavailable_period(loan)
+    return [other for other in pending if is_loan_overlapping_period(other, starts_at, ends_at, now)]
 
 
 def compute_request_priority(loan: Loan, turn_counts: TurnCounts) -> tuple[int, datetime, int]:
@@ -129,7 +130,7 @@ def list_room_loan_bookings(rooms: Collection[int], first: datetime, last: datet
     )
     bookings = []
     for loan in room_loans.select_related("item", "group"):
-        room_id = loan.item.facility_id or 0
+        room_id = loan.item.facility_id or 0  # never None here; the fallback is for the type checker
         starts_at, ends_at = get_requested_loan_period(loan)
         title = loan.group.title if loan.group else _("居民借用")
         bookings.append(Booking(room_id, starts_at, ends_at, str(loan.uuid), title))

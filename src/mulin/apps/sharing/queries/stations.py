@@ -37,7 +37,7 @@ def list_active_stations(today: date) -> QuerySet[Station]:
 def list_managed_stations(viewer: Viewer, today: date) -> QuerySet[Station]:
     """Return the stations that the viewer keeps, as an office holder of their group or a worker of the place."""
     is_keeper = viewer.build_scope_filter(LEND_PERMISSION) | Q(group__in=list_groups_managed_by(viewer, today))
-    return list_stations().filter(is_keeper).annotate(kept_by=Value(viewer.ref))
+    return list_stations().filter(is_keeper).annotate(kept_by=Value(viewer.ref))  # read by `is_station_keeper`
 
 
 def get_managed_station_or_404(viewer: Viewer, uuid: UUID, now: datetime) -> Station:

@@ -56,7 +56,8 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
     if not by.can(FILL_PERMISSION, place.path):
         raise Http404
 
-    fill = Fill(place=place, place_path=place.path, answers=json.dumps({"person": str(person)}) if person else "")
+    answers = json.dumps({"person": str(person)}) if person else ""
+    fill = Fill(place=place, place_path=place.path, answers=answers)
     return _store_upload(fill, upload, by, now)
 
 
@@ -92,8 +93,8 @@ def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
     if fill.collection:
         proposal = upload_setup.propose_completed_form(upload.data, fill.collection, fill.place, by, now)
     else:
-        opened = upload_setup.parse_uploaded_form(upload.data, upload.head_row, fill.place, by, now)
-        proposal = upload_setup.propose_uploaded_form(opened, fill.title, is_stored_blank=upload.is_stored_blank)
+        uploaded_form = upload_setup.parse_uploaded_form(upload.data, upload.head_row, fill.place, by, now)
+        proposal = upload_setup.propose_uploaded_form(uploaded_form, fill.title, is_stored_blank=upload.is_stored_blank)
 
     opened = proposal.opened
     # A community's copy of a converted form may go back in the format in which the blank one came.
@@ -102,6 +103,7 @@ def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
     setup = replace(opened.setup, old_format=old_format if is_convertible else "")
 
     names_a_record = opened.source is not None and bool(find_printed_record_key(opened, opened.source))
+    # A file that may name people is `sealed`: stored encrypted under the browser's key.
     fill.sealed = names_a_record or may_contain_personal_data(upload.data, opened.form)
     require(upload.secret or not fill.sealed, _("该文件可能含有居民信息，请重新上传。"))
     fill.file = encryption.encrypt_upload(upload.data, upload.secret) if fill.sealed else upload.data

@@ -42,7 +42,7 @@ def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
 
 def list_other_sheet_questions(sheet: PlannedSheet) -> list[Question]:
     """Return the questions of a further sheet, each under its name; one that cannot be filled says why."""
-    texts = [question.text for question in list_questions(*sheet)]
+    texts = [question.text for question in list_questions(sheet.opened, sheet.plan)]
     if sheet.plan.refusal:
         texts = [_("未填写。") + sheet.plan.refusal]
     return [Question(_("%(sheet)s：%(text)s") % {"sheet": sheet.opened.form.sheet, "text": text}) for text in texts]
@@ -57,10 +57,12 @@ def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
     first_row, last_row = layout.head_rows
     placeholders = {"sheet": _("、").join(sheets), "first": first_row, "last": last_row}
     for doubt in opened.doubts:
-        if doubt != "sheet":
-            yield Question(str(DOUBTS[doubt]) % placeholders, "layout")
-        elif any(table not in sheets for table in layout.tables):  # some sheet with a table is not being filled
-            yield Question(str(DOUBTS[doubt]) % placeholders, "sheets")
+        if doubt == "sheet":
+            has_unfilled_table = any(table not in sheets for table in layout.tables)
+            if has_unfilled_table:
+                yield Question(str(DOUBTS[doubt]) % placeholders, action="sheets")
+        else:
+            yield Question(str(DOUBTS[doubt]) % placeholders, action="layout")
 
 
 def _list_guessed_fields(opened: OpenForm) -> Iterator[Question]:
@@ -69,7 +71,10 @@ def _list_guessed_fields(opened: OpenForm) -> Iterator[Question]:
         return
 
     labels = dict(sources.list_data_source_choices(opened))
-    pairs = (f"{slot.label} → {labels.get(opened.setup.get(slot).source, '')}" for slot in guessed_slots)
-    yield Question(
-        _("以下栏目无法确定归属，暂按居民本人填写：%(fields)s。") % {"fields": _("；").join(pairs)}, "columns"
-    )
+    guesses = []
+    for slot in guessed_slots:
+        source_label = labels.get(opened.setup.get(slot).source, "")
+        guesses.append(f"{slot.label} → {source_label}")
+
+    text = _("以下栏目无法确定归属，暂按居民本人填写：%(fields)s。") % {"fields": _("；").join(guesses)}
+    yield Question(text, action="columns")

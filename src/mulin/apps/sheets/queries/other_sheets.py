@@ -42,7 +42,7 @@ def open_other_sheet(first: OpenForm, setup: FormSetup) -> OpenForm | None:
         form = parse_form_file(first.data, setup, first.viewer)
         other_sheet = replace(first, form=form, setup=setup, answers=answers, is_other_sheet=True)
         return other_sheet if other_sheet.layout else None
-    return None
+    return None  # the sheet was refused
 
 
 def open_other_sheets(first: OpenForm) -> list[OpenForm]:
@@ -89,5 +89,6 @@ def propose_other_setups(first: OpenForm) -> dict[str, FormSetup]:
 
 
 def _identify_sheet(opened: OpenForm) -> tuple[str, str, str]:
+    """Return what two sheets share if one repeats the other: the headings, and the title and name without dates."""
     form = opened.form
     return hash_form_headings(opened.slots), strip_dates_from_title(form.title), strip_dates_from_title(form.sheet)

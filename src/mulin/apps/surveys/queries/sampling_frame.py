@@ -1,4 +1,7 @@
-"""The sampling frame: households by community and kind of dwelling, identified only by UUID."""
+"""The sampling frame: households by community and kind of dwelling, identified only by UUID.
+
+A stratum's key is the community's path and the kind of dwelling, such as `BG/GH/|compound`.
+"""
 
 from __future__ import annotations
 
@@ -76,6 +79,7 @@ def format_stratum_label(stratum: str, names: dict[str, str]) -> str:
 
 def list_sample_invitations(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
     """Return the invitations of a survey's sample where the viewer works, those still waiting first."""
+    # An invitation without a stratum was not drawn into the sample.
     invitations = survey.invitations.exclude(stratum="").filter(viewer.build_scope_filter("voice.record"))
     # "waiting" is the last of the outcomes in alphabetical order.
     return invitations.select_related("household__door").order_by("-outcome", "place_path", "pk")
