@@ -13,6 +13,7 @@ STILL_OPEN = timedelta(days=2)
 def settle_old_attention_marks(now: datetime) -> None:
     """Remove the marks that a real community would have dealt with long ago."""
     cutoff = now - STILL_OPEN
+    # A danger that nobody acted on, a recording that nobody heard, and added words that nobody dealt with.
     Voice.objects.filter(danger_since__lt=cutoff).update(**NO_OPEN_DANGER)
     Voice.objects.filter(unheard_since__lt=cutoff).update(unheard_since=None)
     Voice.objects.filter(added_since__lt=cutoff).update(added_since=None)

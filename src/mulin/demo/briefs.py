@@ -45,12 +45,15 @@ def _publish_demo_briefing(stage: DemoContext, brief_text: BriefText, by: Viewer
     number = brief.create_brief(asking=brief_text, place=stage.ground.street, by=by, now=now).thread.number
     brief.add_matters_to_brief(number=number, matters=matters, by=by)
     brief.publish_brief(number=number, by=by, now=now)
-    stage.done += 3
+    stage.done += 3  # the count of actions run
     return number
 
 
 def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
-    """Seed a deputy's briefing on residents' matters, its answer four weeks later, and a recent office one."""
+    """Seed a deputy's briefing on residents' matters, its answer four weeks later, and a recent office one.
+
+    As a timeline, it yields the moment of its next step and is resumed when the demo's clock gets there.
+    """
     deputy = stage.cast.viewers[DEPUTY]
     now = _get_demo_datetime(stage, day=290, hour=10)
     yield now
@@ -63,4 +66,4 @@ def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
 
     now = _get_demo_datetime(stage, day=355, hour=10, minute=30)
     yield now
-    _publish_demo_briefing(stage, STREETS, stage.cast.get_office_member(0), now)
+    _publish_demo_briefing(stage, STREETS, stage.cast.get_office_member(turn=0), now)

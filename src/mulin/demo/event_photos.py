@@ -85,11 +85,16 @@ def hold_event_files(title: str, day: date, token: str, by: Viewer, now: datetim
 
 
 def seed_event_photos(stage: DemoContext) -> Iterator[datetime]:
-    """Add a photo to each meeting and activity held in the last weeks, every four weeks until last night."""
-    office = stage.cast.get_office_member(0)
-    for day in reversed(range(YEAR - 1, 0, -UPLOAD_INTERVAL_DAYS)):
+    """Add a photo to each meeting and activity held in the last weeks, every four weeks until last night.
+
+    As a timeline, it yields the moment of its next step and is resumed when the demo's clock gets there.
+    """
+    office = stage.cast.get_office_member(turn=0)
+    upload_days_from_the_last = range(YEAR - 1, 0, -UPLOAD_INTERVAL_DAYS)
+    for day in reversed(upload_days_from_the_last):
         today = get_demo_date(stage.today, day)
-        yield (now := start_of_day(today) + timedelta(hours=22))
+        now = start_of_day(today) + timedelta(hours=22)
+        yield now
 
         # A week more, for events whose attendance was typed in after the last upload.
         first_day = today - timedelta(days=UPLOAD_INTERVAL_DAYS + 7)

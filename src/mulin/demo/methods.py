@@ -18,8 +18,11 @@ AT = timedelta(hours=10, minutes=40)
 
 
 def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
-    """Write or adapt, then publish, each demo guide to a way of working on its day, as the secretary."""
-    numbers: dict[str, str] = {}
+    """Write or adapt, then publish, each demo guide to a way of working on its day, as the secretary.
+
+    As a timeline, it yields the moment of its next step and is resumed when the demo's clock gets there.
+    """
+    numbers: dict[str, str] = {}  # the register number of each method, by its key in the file
     methods = tomllib.loads(FILE.read_text("utf-8"))["method"]
     for raw in sorted(methods, key=lambda raw: raw["day"]):
         code = raw["community"]

@@ -43,8 +43,11 @@ class NameGenerator:
 
     def __init__(self, chance: random.Random) -> None:
         self.chance = chance
-        self.surnames = [character for characters, _ in SURNAMES for character in characters]
-        self.weights = [weight for characters, weight in SURNAMES for _ in characters]
+        self.surnames: list[str] = []
+        self.weights: list[int] = []
+        for surnames, weight in SURNAMES:  # each character is a surname
+            self.surnames += list(surnames)
+            self.weights += [weight] * len(surnames)
 
     def pick_surname(self) -> str:
         """Pick a random surname; one in 120 has two characters."""
@@ -66,8 +69,10 @@ class NameGenerator:
         # For variety, some names take their second character from another name of the period.
         if len(name) == 2 and self.chance.random() < 0.35:
             other_name = self.chance.choice(given_names)
-            if name[0] != other_name[-1]:
-                return name[0] + other_name[-1]
+            first_character = name[0]
+            second_character = other_name[-1]
+            if first_character != second_character:
+                return first_character + second_character
 
         return name
 

@@ -24,7 +24,8 @@ def use_seeded_urandom(seed: int | str) -> Iterator[None]:
     original_os_urandom = os.urandom
     original_random_urandom = random_globals["_urandom"]
     # The `random` module holds its own reference to os.urandom, which `secrets` uses, so both are replaced.
-    os.urandom = random_globals["_urandom"] = rng.randbytes
+    os.urandom = rng.randbytes
+    random_globals["_urandom"] = rng.randbytes
     try:
         yield
     finally:

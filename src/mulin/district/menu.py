@@ -18,10 +18,14 @@ register(
         "district:overview",
         pgettext_lazy("menu", "全区概览"),
         MenuGroup.WORKBENCH,
-        14,
+        order=14,
         when=may_see_district,
         tasks=("district.alarm",),
     ),
-    MenuEntry("district:streets", pgettext_lazy("menu", "街道接入"), MenuGroup.WORKBENCH, 15, when=may_see_district),
-    MenuEntry("district:cards", pgettext_lazy("menu", "各街道工作法"), MenuGroup.WORKBENCH, 16, when=may_see_district),
+    MenuEntry(
+        "district:streets", pgettext_lazy("menu", "街道接入"), MenuGroup.WORKBENCH, order=15, when=may_see_district
+    ),
+    MenuEntry(
+        "district:cards", pgettext_lazy("menu", "各街道工作法"), MenuGroup.WORKBENCH, order=16, when=may_see_district
+    ),
 )

@@ -47,7 +47,11 @@ def build_nightly_job_cell(street: Street, name: str) -> Cell:
 def build_indicator_cell(
     sums: dict[str, Any] | None, recounted_sums: dict[str, Any] | None, least: int, silent: str = ""
 ) -> Cell:
-    """Build a table cell with an indicator's rate or median, its counts, those left out, and any recount."""
+    """Build a table cell with an indicator's rate or median, its counts, those left out, and any recount.
+
+    In the sums, `good` of `n` cases count towards the rate and `silent` were left out. The argument `silent` is the
+    sentence that says so, and `least` is the smallest sample for which a rate is shown.
+    """
     if sums is None:
         return Cell(UNKNOWN, note=_("无可比数据"), style="soft")
 
