@@ -50,6 +50,7 @@ REJECTION = re.compile(
     r'authentication failed|no password supplied|pg_hba\.conf|(role|database) ".*" does not exist|'
     r"not permitted to log in|permission denied for database|认证失败|不存在"
 )
+# Each finds a lead-in and the password after it: "://mulin:" in postgresql://mulin:secret@host, and "password=".
 PASSWORDS = (re.compile(r"(://[^\s:/@]*:)(\S+)(?=@)"), re.compile(r"(password=)([^\s&]+)"))
 SHORTEST_SECRET = 8  # shorter ones would blank out ordinary words; inside an address they are hidden all the same
 
@@ -112,15 +113,21 @@ def describe_unexpected_error(fault: Exception) -> str:
 
 def redact_secrets(text: str, arguments: Iterable[str] = ()) -> str:
     """Hide passwords inside URLs, and the secrets of the settings and arguments wherever they occur in a text."""
+    for pattern in PASSWORDS:
+        text = pattern.sub(r"\1…", text)  # the lead-in stays
+
+    for secret in _collect_secrets(arguments):
+        if len(secret) >= SHORTEST_SECRET:
+            text = text.replace(secret, "…")
+
+    return text
+
+
+def _collect_secrets(arguments: Iterable[str]) -> set[str]:
+    """Return the secret settings, and the passwords in the arguments and database URLs, as written and unquoted."""
     sources = " ".join([*arguments, os.environ.get("DATABASE_URL", ""), os.environ.get("MULIN_MIGRATE_URL", "")])
     secrets = {os.environ.get(name, "") for name in ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY", "MULIN_ROBOT_URL")}
     for pattern in PASSWORDS:
         for _lead_in, password in pattern.findall(sources):
             secrets |= {password, unquote(password)}
-        text = pattern.sub(r"\1…", text)
-
-    for secret in secrets:
-        if len(secret) >= SHORTEST_SECRET:
-            text = text.replace(secret, "…")
-
-    return text
+    return secrets

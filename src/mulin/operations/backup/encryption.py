@@ -72,7 +72,10 @@ def _to_json_value(value: Any) -> Any:
 def export_encrypted_personal_texts(
     snapshot: Snapshot, columns: Sequence[str], keys: dict[UUID, bytes], nonce: bytes
 ) -> Iterator[bytes]:
-    """Yield each erasable personal text's row as an encrypted JSON line; a text without a key is left empty."""
+    """Yield the column names, then each erasable personal text's row, as JSON lines; the text is encrypted.
+
+    A text without a key is left empty. `nonce` is the set's salt, which the manifest keeps under that name.
+    """
     yield json.dumps(list(columns)).encode() + b"\n"
     uuid_index = columns.index("uuid")
     text_index = columns.index("text")

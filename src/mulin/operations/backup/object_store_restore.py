@@ -49,7 +49,10 @@ def require_empty_object_store(entry: dict[str, Any] | None) -> None:
 
 
 def upload_restored_files(entry: dict[str, Any] | None, work: Path) -> None:
-    """Move the restored files into the object store; the next restore resumes an interrupted upload."""
+    """Move the restored files into the object store; the next restore resumes an interrupted upload.
+
+    `entry` is the store's configuration from `pop_object_store_settings`, or None if there is no object store.
+    """
     if entry:
         (work / restore_marker.SETTLING).touch()
         names = [file.name for file in storage.list_files()]

@@ -44,6 +44,7 @@ def read_sort_key_from_manifest(manifest: Path) -> tuple[str, BackupRank]:
     """Read the installation id and sort key from an unverified backup manifest; an unreadable one sorts first."""
     try:
         header = json.loads(manifest.read_bytes())
-        return str(header["first"]), compute_backup_sort_key(header["heads"], get_backup_sequence_number(header))
+        installation = str(header["first"])  # the hash of the register's first entry
+        return installation, compute_backup_sort_key(header["heads"], get_backup_sequence_number(header))
     except (OSError, ValueError, LookupError, TypeError, AttributeError):
         return "", BackupRank()

@@ -7,10 +7,16 @@ after the other machine is lost, would bring back what was erased since this ser
 from __future__ import annotations
 
 from datetime import datetime
+from pathlib import Path
 
 from mulin.operations.backup import creation, status
 from mulin.operations.backup.backup_folder import BackupFolder, parse_backup_set_name
 from mulin.operations.backup.copies import copy_keys_file_to_mirror
+
+
+def _parse_keys_file_time(path: Path) -> datetime:
+    set_name, _dot, _suffixes = path.name.partition(".")
+    return parse_backup_set_name(set_name)
 
 
 def refresh_local_backup_keys(now: datetime) -> None:
@@ -25,11 +31,7 @@ def refresh_local_backup_keys(now: datetime) -> None:
     if not was_made_by_other_server or not backup_folder.list_complete_sets():
         return
 
-    keys_file_times = []
-    for path in backup_folder.list_keys_files():
-        set_name, _dot, _suffixes = path.name.partition(".")
-        keys_file_times.append(parse_backup_set_name(set_name))
-
+    keys_file_times = [_parse_keys_file_time(path) for path in backup_folder.list_keys_files()]
     if latest_backup.at > now:
         return
     if any(moment >= parse_backup_set_name(latest_backup.name) for moment in keys_file_times):

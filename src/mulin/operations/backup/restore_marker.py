@@ -65,7 +65,8 @@ def discard_unfinished_restore() -> None:
             "AND datname = current_database() AND pid <> pg_backend_pid()",
             [format_postgres_application_name(target)[:63]],  # PostgreSQL cuts the name to 63 bytes
         )
-        for name in {schemas.get_schema_comment(cursor, marker_schema), target} - {""}:
+        intermediate_schema = schemas.get_schema_comment(cursor, marker_schema)  # "" once the data is in `target`
+        for name in {intermediate_schema, target} - {""}:
             cursor.execute(f'DROP SCHEMA IF EXISTS "{schemas.validate_schema_name(name)}" CASCADE')
 
         cursor.execute(f'DROP SCHEMA "{marker_schema}"')

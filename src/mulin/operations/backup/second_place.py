@@ -28,7 +28,7 @@ def parse_typed_folder(typed: str) -> Path:
     if bare_drive:
         return Path(f"{bare_drive['letter'].upper()}:\\")
 
-    return Path(re.sub("^([A-Za-z])：", r"\1:", text))
+    return Path(re.sub("^([A-Za-z])：", r"\1:", text))  # E：\备份 becomes E:\备份
 
 
 def _require_no_other_installation(folder: Path) -> None:

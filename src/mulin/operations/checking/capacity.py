@@ -15,6 +15,7 @@ from mulin.operations.django_setup import NotReady
 from mulin.operations.serving import sizes
 
 SPARE_MB = 400  # for a drill, a newspaper or a long list
+# The connections that a role may open, those that others use, this role's name, and whether it may create a database.
 CONNECTION_LIMITS_SQL = """
 SELECT current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
        (SELECT count(*) FROM pg_stat_activity WHERE datname IS NOT NULL AND usename IS NOT NULL

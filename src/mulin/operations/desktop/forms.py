@@ -101,8 +101,9 @@ class RestoreForm(forms.Form):
         return cleaned_data | {"source": source}
 
     def _has_backup(self, source: Path) -> bool:
+        """Return whether a folder holds a usable backup; if not, add the error to the form."""
         try:
-            restore_plan.read_backup_keys(source, "")
+            restore_plan.read_backup_keys(source, "")  # without a key, so that only the backup is tried
         except (Unusable, OSError) as error:
             self.add_error("folder", _("该位置没有可用的备份：%(why)s") % {"why": error})
             return False
