@@ -34,7 +34,7 @@ def _verify_diary_entries() -> Iterator[int | Finding]:
         is_empty = not text and not has_photos
         if is_empty or len(text) > MAX_TEXT_LENGTH:
             yield Finding(f"日记 {uuid}", "日记内容为空或过长")
-        yield 1
+        yield 1  # reports progress: one more entry is checked
 
 
 def register_checks() -> None:

@@ -78,6 +78,7 @@ class DiaryForm(BaseEntryForm):
 
     uuid = forms.UUIDField(widget=forms.HiddenInput)
     written_at = MomentField(required=False, widget=forms.HiddenInput)
+    # The writing times of the earlier versions that this one contains or replaces.
     after = DateTimeListField(required=False, max_length=10_000, widget=forms.HiddenInput)
     way = forms.ChoiceField(label=_("处理方式"), required=False, choices=[("", _("暂不处理")), *Way.choices])
     whom = forms.CharField(label=_("协调或督办对象"), required=False, max_length=120)

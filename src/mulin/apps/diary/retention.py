@@ -30,11 +30,11 @@ def register_retention() -> None:
     legal_basis = gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）")
     retention.register(
         RetentionCategory(
-            "voice.diary",
-            gettext_lazy("社工的民情日记"),
-            TEN_YEARS,
-            legal_basis,
-            _select_expired_diary_entries,
-            _delete_diary_entries,
+            name="voice.diary",
+            title=gettext_lazy("社工的民情日记"),
+            days=TEN_YEARS,
+            source=legal_basis,
+            due=_select_expired_diary_entries,
+            remove=_delete_diary_entries,
         )
     )

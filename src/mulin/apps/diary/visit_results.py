@@ -7,6 +7,7 @@ import re
 from mulin.apps.diary.models import VisitResult
 
 _CLAUSE_END = r"(?=$|[\s，。；、！,.;!])"
+# Nobody answered: 没人应, 未见到, 敲不开, 关机, 人不在家. The 不在家 of 儿子不在家 is about somebody else.
 _NOT_REACHED = re.compile(
     rf"(?:没有?|无)人(?:应答?|答应|回应|在家?|开门|接听?|{_CLAUSE_END})|[没未][有能]?(?:见到|见着|遇到|碰到|开门|联系上|打通|接电话)|"
     r"未遇|敲不开|叫不应|不开门|打不通|联系不上|[没无]有?(?:回应|应答|动静)|(?:敲门|门铃)[不没未]应|[关停]机|扑了?个?空|"
@@ -14,9 +15,9 @@ _NOT_REACHED = re.compile(
 )
 _MAY_BE_AWAY = re.compile(r"[不没]在|外出|出门|住院|回老家|走亲戚|去.{1,4}家了|邻居说|门锁着|锁着门")
 _REACHED = re.compile(r"见到|见着|见了|打通了|联系上了|[都还很挺]好|不错|正常|聊|(?<![不没])在家|本人说")
-_BY_PHONE = re.compile(r"^\W*(?:打|通)?了?电话|电话(?:联系|问候|回访|询问)")
-_PHONE = re.compile(r"电话|手机|打通|打不通|[关停]机")
-_DOOR = re.compile(r"门|敲|家|见")
+_BY_PHONE = re.compile(r"^\W*(?:打|通)?了?电话|电话(?:联系|问候|回访|询问)")  # the contact itself was a call
+_PHONE_WORD = re.compile(r"电话|手机|打通|打不通|[关停]机")
+_DOOR_WORD = re.compile(r"门|敲|家|见")
 
 
 def infer_visit_result(text: str) -> str:
@@ -26,13 +27,13 @@ def infer_visit_result(text: str) -> str:
     ['seen', 'missed', 'unanswered', '']
     """
     says_missed = _NOT_REACHED.search(text) is not None
-    remaining_text = _NOT_REACHED.sub(" ", text)
+    remaining_text = _NOT_REACHED.sub(" ", text)  # so that the 见到 of 没见到 does not count as reached
     says_reached = _REACHED.search(remaining_text) is not None
 
     if says_missed and says_reached:
         return ""
     if says_missed:
-        is_call = _PHONE.search(text) and not _DOOR.search(text)
+        is_call = _PHONE_WORD.search(text) and not _DOOR_WORD.search(text)
         return VisitResult.UNANSWERED if is_call else VisitResult.MISSED
     if _MAY_BE_AWAY.search(remaining_text) and not says_reached:
         return ""

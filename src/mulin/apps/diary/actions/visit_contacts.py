@@ -50,7 +50,7 @@ def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
                     source_uuid=entry.uuid,
                 )
             )
-            if finding == Finding.NEEDS_HELP:  # one alarm for a household
+            if finding == Finding.NEEDS_HELP:  # one alarm for a household: the others count as reached
                 finding = Finding.REACHED
 
     replace_contacts([entry.uuid], records, now)

@@ -32,7 +32,7 @@ def select_diary_entries(viewer: Viewer, *, author: str = "", until: datetime | 
 def prefetch_diary_entry_relations(
     entries: QuerySet[DiaryEntry], until: datetime | None = None
 ) -> QuerySet[DiaryEntry]:
-    """Prefetch diary entries' people, issues and voices, the last two only as written up to `until`."""
+    """Prefetch diary entries' people, issues (`things`) and voices (`drawn`), the last two only up to `until`."""
     voice_links = DiaryVoice.objects.select_related("voice__thread")
     issues = DiaryThing.objects.all()
     if until:
@@ -107,7 +107,10 @@ def _build_author_filter(viewer: Viewer) -> Q:
 
 
 def select_open_diary_items(viewer: Viewer) -> QuerySet[Any, tuple[date, datetime, int, int | None]]:
-    """Return the keys of the viewer's open supervised issues and follow-ups, earliest due first."""
+    """Return the keys of the viewer's open supervised issues and follow-ups, earliest due first.
+
+    A key is the due day, the entry's time, the entry's id and the issue's id, which is None for a follow-up.
+    """
     issues = select_open_diary_issues(viewer)
     follow_ups = select_open_follow_ups(viewer)
     follow_ups_without_issue = follow_ups.annotate(thing=Value(None, output_field=BigIntegerField()))
@@ -119,10 +122,10 @@ def select_open_diary_items(viewer: Viewer) -> QuerySet[Any, tuple[date, datetim
 def load_due_diary_items(keys: Iterable[tuple[date, datetime, int, int | None]], *, today: date) -> list[DueDiaryItem]:
     """Load the diary entries and issues for some keys from `select_open_diary_items`."""
     keys = list(keys)
-    entries = DiaryEntry.objects.select_related("place").in_bulk(
-        {entry_id for _due_on, _heard_at, entry_id, _issue_id in keys}
-    )
-    issues = DiaryThing.objects.in_bulk({issue_id for *_rest, issue_id in keys if issue_id})
+    entry_ids = {entry_id for _due_on, _heard_at, entry_id, _issue_id in keys}
+    entries = DiaryEntry.objects.select_related("place").in_bulk(entry_ids)
+    issue_ids = {issue_id for _due_on, _heard_at, _entry_id, issue_id in keys if issue_id}
+    issues = DiaryThing.objects.in_bulk(issue_ids)
     return [
         DueDiaryItem(entries[entry_id], issues.get(issue_id), on=due_on, late=due_on < today)
         for due_on, _heard_at, entry_id, issue_id in keys

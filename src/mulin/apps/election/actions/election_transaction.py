@@ -54,6 +54,13 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
 
     def project_entry(self, _entry: EntryData, before: ElectionState, /) -> None:
         """Update the election's row and thread, and tell the candidates if the entry voided a vote."""
+        self._update_row_and_thread()
+
+        # Three different kinds of entry can void a vote, so this is noticed here.
+        if before.running and self.state.votes[-1].phase == "void":
+            self._notify_candidates_of_void_vote()
+
+    def _update_row_and_thread(self) -> None:
         changed_values = {
             name: value
             for name, value in build_election_column_values(self.state).items()
@@ -61,18 +68,17 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         }
         for name, value in changed_values.items():
             setattr(self.row, name, value)
-
         self.row.save(update_fields=changed_values)
+
         thread = self.row.thread
         if thread.state != self.row.phase or thread.changed_at != self.writer.now:
             self.writer.update_thread(thread, state=self.row.phase)
 
-        # Three different kinds of entry can void a vote, so this is noticed here.
-        if before.running and self.state.votes[-1].phase == "void":
-            ballot = self.state.votes[-1].ballot
-            candidate_keys = sorted({key for _post, key in ballot.lines} - ballot.struck)
-            people = [self.candidates[key].person for key in candidate_keys]
-            self.notify_people(people, "本次投票作废，将重新投票，您仍是候选人。")
+    def _notify_candidates_of_void_vote(self) -> None:
+        ballot = self.state.votes[-1].ballot
+        printed_keys = {key for _post, key in ballot.lines}
+        people = [self.candidates[key].person for key in sorted(printed_keys - ballot.struck)]
+        self.notify_people(people, "本次投票作废，将重新投票，您仍是候选人。")
 
     def require_no_conflict(self, person_or_name: PersonOrName) -> None:
         """Refuse a person who is a candidate or lives at the same door as one."""

@@ -25,17 +25,18 @@ class NextStep:
 def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
     file = desk.file
     state = desk.file.state
-    if any(objection.upheld is None for objection in state.list_objections.values()):
-        return NextStep(
-            _("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
-        )
+    has_open_objection = any(objection.upheld is None for objection in state.list_objections.values())
+    if has_open_objection:
+        link = Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
+        return NextStep(_("处理对选民名单的申诉。"), link)
 
     listed_count, _present_count = file.headcount
-    needs_posting = file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale
-    if listed_count and needs_posting:
+    has_current_posting = state.find_first_posting_date("list") and "list" not in state.stale
+    if listed_count and (file.row.meeting or not has_current_posting):
         text = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记完成后打印张贴。")
         return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
 
+    # An empty list of residents is begun on the page that registers whole buildings at once ("many").
     starts_by_building = not (listed_count or file.row.meeting or state.rules.party)
     page = "many" if starts_by_building else "register"
     return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
@@ -43,7 +44,8 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
 
 def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
-    has_unchecked = any(not (runner.checked or runner.withdrawn) for runner in state.runners.values())
+    has_unchecked = any(not (candidate.checked or candidate.withdrawn) for candidate in state.runners.values())
+    # `counted` are all votes with published totals, and `decided` those of them that were no recommendation round.
     is_recommendation_counted = state.rules.recommends and state.counted and not state.decided
     if has_unchecked and is_recommendation_counted:
         if state.rules.party:
@@ -64,13 +66,14 @@ def _find_next_ballot_printing_step(state: ElectionState) -> NextStep:
         return NextStep(_("设置投票站，办理委托后确定选票。"), "box")
     if state.recommending:
         return NextStep(_("如有人报名，请先在“候选人”中登记，再确定并打印推荐票。"), "print")
-    if state.decided:
+    if state.decided:  # an earlier vote has left seats open
         return NextStep(_("缺额另行选举，确定并打印选票。"), "print")
     return NextStep(_("确定并打印选票。"), "print")
 
 
 def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
-    if vote.boxes.keys() == state.boxes.keys():
+    are_all_boxes_opened = vote.boxes.keys() == state.boxes.keys()
+    if are_all_boxes_opened:
         return NextStep(_("各票箱已开箱，核对票数后开始计票。"), "begin")
     if not state.rules.in_hall and len(vote.seals) < len(state.boxes):
         return NextStep(_("当众验箱、封箱，登记封条号。"), "custody")
@@ -79,6 +82,7 @@ def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
 
 
 def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
+    # `vote.tables` has None for a table that is still counting.
     are_all_tables_closed = vote.tables and all(vote.tables.values())
     if are_all_tables_closed:
         return NextStep(_("还有选票未计。请增设计票桌，或由监票人重新开启计票有误的计票桌。"), "table")
@@ -133,7 +137,10 @@ def _find_next_preparation_step(desk: ElectionDesk, step: str) -> NextStep:
 
 
 def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep") -> NextStep:
-    """Return an election's next step, which is empty only once the election is over and handed over."""
+    """Return an election's next step, which is empty only once the election is over and handed over.
+
+    `step` is the stage that the election has reached, and `section` the name of the page being shown.
+    """
     state = desk.file.state
     if state.running:
         return _find_next_running_vote_step(desk, state.running, step, section)
