@@ -31,6 +31,7 @@ def _list_correctable_dates(meeting: Meeting) -> list[CorrectableDate]:
 
 
 def _refresh_after_date_correction(meeting: Meeting, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    """Bring a meeting's rows in line with a correction, which is queued in `writer` and not yet among those stored."""
     state_before = rules.replay_meeting_entries(load_thread_entries(meeting.thread))
     assert state_before is not None  # noqa: S101  the row exists only behind its first entry
     with meeting_transaction(meeting.thread.number, by=writer.by, now=writer.now) as locked:

@@ -169,8 +169,10 @@ def _instantiate_backend(way: str, name: str) -> GatewayBackend | None:
     if name == "console":
         return ConsoleBackend(way)
 
-    module_path, _colon, class_name = BUILT_IN.get((way, name), name).partition(":")
-    backend: GatewayBackend = getattr(import_module(module_path), class_name)(way)
+    class_path = BUILT_IN.get((way, name), name)  # package.module:Class
+    module_path, _colon, class_name = class_path.partition(":")
+    backend_class = getattr(import_module(module_path), class_name)
+    backend: GatewayBackend = backend_class(way)
     return backend
 
 

@@ -25,23 +25,22 @@ def mark_notifications_delivered(
 ) -> None:
     """Mark notifications as delivered with their current text and call their apps' hooks, once per row."""
     with transaction.atomic():
-        undelivered_notifications = Notification.objects.filter(
-            pk__in=[notification.pk for notification in notifications]
-        ).exclude(outcome__in=DELIVERED_OUTCOMES)
-        old_outcomes = dict(undelivered_notifications.order_by("pk").select_for_update().values_list("pk", "outcome"))
-        notifications = [notification for notification in notifications if notification.pk in old_outcomes]
-        for notification in notifications:
+        requested_rows = Notification.objects.filter(pk__in=[notification.pk for notification in notifications])
+        undelivered_rows = requested_rows.exclude(outcome__in=DELIVERED_OUTCOMES)
+        old_outcomes = dict(undelivered_rows.order_by("pk").select_for_update().values_list("pk", "outcome"))
+        newly_delivered = [notification for notification in notifications if notification.pk in old_outcomes]
+        for notification in newly_delivered:
             notification.done_at = now
             notification.done_by = by_ref
             notification.outcome = outcome
 
         Notification.objects.filter(pk__in=list(old_outcomes)).update(done_at=now, done_by=by_ref, outcome=outcome)
         reworded_notifications = [
-            notification for notification in notifications if kinds.get_notification_kind(notification.kind).reword
+            notification for notification in newly_delivered if kinds.get_notification_kind(notification.kind).reword
         ]
         Notification.objects.bulk_update(reworded_notifications, ["text", "short"], batch_size=200)
 
-        for notification in notifications:
+        for notification in newly_delivered:
             kind = kinds.get_notification_kind(notification.kind)
             # A row that already had an outcome had lapsed while it was being passed on.
             hook = kind.on_told_late if old_outcomes[notification.pk] else kind.on_told

@@ -44,13 +44,17 @@ def resolve_person_and_unit_contacts(numbers: Iterable[str]) -> dict[str, Contac
     contacts = {}
     for notification in notifications:
         if person := notification.person:
-            contacts[notification.number] = Contact(person.name, person.place.title, person.phone, person.uuid)
+            contacts[notification.number] = Contact(
+                name=person.name, door=person.place.title, phone=person.phone, subject=person.uuid
+            )
     contacts |= bare_names.find_name_only_contacts(recipient_numbers)
 
     if any(number.startswith(UNIT) for number in recipient_numbers):
         for unit in Group.objects.select_related("place"):
             unit_number = _format_unit_recipient_number(unit)
             if unit_number in recipient_numbers:
-                contacts[unit_number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)
+                contacts[unit_number] = Contact(
+                    name=unit.title, door=unit.place.title, phone=unit.phone, subject=unit.uuid
+                )
 
     return contacts

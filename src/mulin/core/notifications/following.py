@@ -28,7 +28,10 @@ def _require_self_or_worker(by: Viewer, person: Person) -> None:
 
 
 def follow_thread(*, thread: Thread, person: Person, by: Viewer, now: datetime, comes: bool = False) -> None:
-    """Subscribe a resident to a public thread's notifications; a worker may do so on the resident's behalf."""
+    """Subscribe a resident to a public thread's notifications; a worker may do so on the resident's behalf.
+
+    For a meeting, `comes` is the promise to attend.
+    """
     _require_self_or_worker(by, person)
     if not thread.public:
         raise Http404

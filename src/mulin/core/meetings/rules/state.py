@@ -222,6 +222,7 @@ class MeetingState:
     @property
     def seat_numbers(self) -> dict[str, int]:
         """Return each attendee's fixed number in the current sitting, assigned in order of signing in."""
+        # The endless sequence 1, 2, 3 ... without the numbers of sign-ins that were struck out.
         free_numbers = (number for number in count(1) if (self.sitting, number) not in self.struck_seats)
         return dict(zip(self.sitting_seats, free_numbers, strict=False))
 

@@ -42,7 +42,7 @@ _VOTING = Procedure(  # the base of those below, which give it a code and titles
     summary_days=7,
     posting_days=POSTING_DAYS,
 )
-# Names of rules that one article sets together.
+# A procedure's `sources` list, by article number, the rules that the article sets. These rules are set together:
 _CALLING = "convenes eligible least_age notice_days short_notice demand_share demand_representatives"
 _COUNTING = "quorum majority base"
 

@@ -27,7 +27,7 @@ from mulin.core.notifications.message import Message, UndeliverableError
 API = "https://dysmsapi.aliyuncs.com"
 ALGORITHM = "ACS3-HMAC-SHA256"
 EMPTY_BODY = hashlib.sha256(b"").hexdigest()
-MOBILE = re.compile(r"(?:\+?86)?(1[0-9]{10})")
+MOBILE = re.compile(r"(?:\+?86)?(?P<number>1[0-9]{10})")  # eleven digits, with or without +86
 MAX_VARIABLE_LENGTH = 35  # characters in a variable of a notification template
 VARIABLE_LENGTH_LIMITS = {"place": 30, "when": 30, "was": 30, "time": 30}  # variables of the types address and time
 BAD_VALUES = {"isv.PARAM_NOT_SUPPORT_URL", "isv.PARAM_LENGTH_LIMIT", "isv.TEMPLATE_PARAMS_ILLEGAL"}
@@ -59,7 +59,7 @@ class AliyunSms(FittingGateway):
 
     @staticmethod
     def accepts(name: str, ours: str, value: str) -> bool:  # noqa: ARG004 - the name says nothing of the type
-        """Return whether Alibaba Cloud accepts the value for a template variable."""
+        """Return whether Alibaba Cloud accepts the value for a template variable; `ours` is Mulin's name for it."""
         if len(value) > VARIABLE_LENGTH_LIMITS.get(ours, MAX_VARIABLE_LENGTH):
             return False
         return ours == "phone" or not UNSENDABLE.search(value)
@@ -70,7 +70,7 @@ class AliyunSms(FittingGateway):
         if mobile_match is None:
             raise UndeliverableError("not a mobile number")
 
-        mobile_number = mobile_match[1]
+        mobile_number = mobile_match["number"]
         if message.retry and self._was_sms_already_sent(mobile_number, message.key):
             return
 

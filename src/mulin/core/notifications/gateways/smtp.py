@@ -22,7 +22,7 @@ class SmtpMail:
     """The e-mail gateway, selected by `MULIN_EMAIL=smtp`."""
 
     def __init__(self, _way: str) -> None:
-        get_required_gateway_setting("MULIN_EMAIL_HOST")
+        get_required_gateway_setting("MULIN_EMAIL_HOST")  # only to refuse a missing one; Django's backend connects
         self.sender = get_required_gateway_setting("MULIN_EMAIL_FROM")
 
         security = settings.MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY")

@@ -106,8 +106,8 @@ class OfficialAccount(FittingGateway):
             body["url"] = message.link
 
         # The cached access token may have expired: try once more with a new one.
-        for fresh in (False, True):
-            query = urlencode({"access_token": self._get_access_token(renew=fresh)})
+        for is_retry in (False, True):
+            query = urlencode({"access_token": self._get_access_token(renew=is_retry)})
             code = _post_to_wechat(f"/cgi-bin/message/template/send?{query}", body).get("errcode")
             if code not in STALE_TOKEN:
                 break
@@ -132,8 +132,8 @@ class OfficialAccount(FittingGateway):
     def fetch_media(self, media_id: str) -> bytes:
         """Download a WeChat message's photo or audio; raise OSError on a JSON response, which is a refusal."""
         # The cached access token may have expired: try once more with a new one.
-        for fresh in (False, True):
-            query = urlencode({"access_token": self._get_access_token(renew=fresh), "media_id": media_id})
+        for is_retry in (False, True):
+            query = urlencode({"access_token": self._get_access_token(renew=is_retry), "media_id": media_id})
             content = download_from_provider(f"{API}/cgi-bin/media/get?{query}", LARGEST_MEDIA)
             if content and not content.startswith(b"{"):
                 return content
