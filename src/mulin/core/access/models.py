@@ -125,12 +125,11 @@ class SecondFactor(TOTPDevice):  # type: ignore[misc]
 
     def verify_token(self, token: str) -> bool:
         """Return whether a TOTP code is valid now, also for a device set up under a former secret key."""
-        # The loop sets `self.under`, because the parent class reads the key through `bin_key`.
-        for self.under in (None, *map(str, settings.SECRET_KEY_FALLBACKS)):
-            is_valid = bool(super().verify_token(token))
-            if is_valid:
-                break
-        return is_valid
+        for server_key in (None, *map(str, settings.SECRET_KEY_FALLBACKS)):
+            self.under = server_key  # the parent class reads the key through `bin_key`, which depends on this
+            if super().verify_token(token):
+                return True
+        return False
 
     def get_throttle_factor(self) -> int:
         """Turn off the device's own throttling: the shared rate limits count attempts and tell the user."""

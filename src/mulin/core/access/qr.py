@@ -22,7 +22,7 @@ def render_qr_svg(text: str, label: str) -> SafeString:
     for y, row in enumerate(code.matrix):
         for x, is_dark in enumerate(row):
             if is_dark:
-                dark_squares.append(f"M{x + QUIET_ZONE} {y + QUIET_ZONE}h1v1h-1z")
+                dark_squares.append(f"M{x + QUIET_ZONE} {y + QUIET_ZONE}h1v1h-1z")  # the SVG path of a unit square
 
     return format_html(
         '<svg class="qr" role="img" aria-label="{}" viewBox="0 0 {side} {side}" width="{wide}" height="{wide}" '

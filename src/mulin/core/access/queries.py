@@ -18,6 +18,7 @@ from mulin.core.people.models import Person
 
 _MAX_API_TOKEN_LENGTH = 200
 
+# A unit is a group with `answers`: one to which matters can be assigned.
 # The four ways to work for a unit. Built once, because every check for a conflict of interest needs them.
 _BY_LOGIN = Login.objects.filter(is_active=True, group__answers=True).values_list("group__uuid")
 _AS_STAFF = Login.objects.filter(

@@ -12,6 +12,12 @@ from mulin.core.refusals import catch_refusal
 _IGNORED_PARAMETERS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parameters of the residents' list
 
 
+def _list_filter_keys(query: str) -> set[str]:
+    """Return the parameters of a list's query string that have a value and filter the list."""
+    parameters = (parameter.partition("=") for parameter in query.split("&"))
+    return {key for key, _equals, value in parameters if value} - _IGNORED_PARAMETERS
+
+
 def list_saved_resident_lists(viewer: Viewer) -> list[tuple[str, str]]:
     """Return (query, name) of the viewer's saved resident lists that filter only on resident data fields."""
     if not viewer.ref.startswith("login:"):
@@ -22,10 +28,8 @@ def list_saved_resident_lists(viewer: Viewer) -> list[tuple[str, str]]:
     for view in views.order_by("name"):
         with catch_refusal():  # a view whose query is refused is left out
             selection = Selection.from_query(view.query)
-            parameters = (parameter.partition("=") for parameter in view.query.split("&"))
-            filter_keys = {key for key, _equals, value in parameters if value} - _IGNORED_PARAMETERS
             selection_keys = {condition.key for condition in selection.conditions}
-            if filter_keys.issubset(selection_keys):
+            if _list_filter_keys(view.query).issubset(selection_keys):  # otherwise the selection would drop a filter
                 query = Selection(selection.conditions).to_query().urlencode()
                 saved_lists.append((query, view.name))
 

@@ -145,7 +145,7 @@ def _get_last_seen_cookie_name() -> str:
 
 
 def _build_last_seen_cookie_values(request: HttpRequest, timestamp: int) -> list[str]:
-    """Return the session's last-request cookie value, signed with the current and then each former key."""
+    """Return the session's last-request cookie value, "timestamp.MAC", under the current and then each former key."""
     return [f"{timestamp}.{mac}" for mac in tokens.compute_macs_for_all_keys("seen", request.session.session_key or "")]
 
 

@@ -51,6 +51,6 @@ def apply_pending_cache_invalidations(**_signal: Any) -> None:
     database: Any = connections["default"]
     if supports_multiple_servers() and database.connection is not None:
         with suppress(database.Database.Error):  # the next query finds out that the connection is gone
-            readable, _writable, _failed = select([database.connection.fileno()], [], [], 0)
+            readable, _writable, _failed = select([database.connection.fileno()], [], [], 0)  # 0: do not wait
             if readable:
                 database.connection.execute("SELECT 1")  # handlers run when an answer is read

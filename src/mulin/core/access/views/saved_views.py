@@ -15,6 +15,7 @@ from mulin.core.access.actions.saved_views import create_saved_view, delete_save
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
+# A local path with a query string, such as /desk/people/?sort=name.
 LIST_ADDRESS = re.compile(r"(?P<path>/[\w-][\w/-]{0,198})\?(?P<query>[\w%=&+.~-]{1,2000})", re.ASCII)
 
 
