@@ -25,6 +25,7 @@ from mulin.core.records.day_corrections import (
 )
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
+# By the verb of an entry: the key of a date in its payload, and that date's label.
 HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}
 
 

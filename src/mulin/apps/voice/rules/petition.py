@@ -76,7 +76,10 @@ def list_petition_provisions() -> list[Provision]:
 
 @dataclass(frozen=True)
 class PetitionState:
-    """A petition's state: its last decision `stage`, taken on `since`; `due_on` is None if nothing is due."""
+    """A petition's state: its last decision `stage`, taken on `since`; `due_on` is None if nothing is due.
+
+    `unserved` is true until that decision's letter has been served. `extended` counts the days added to `answer_by`.
+    """
 
     limits: PetitionLimits
     stage: str
@@ -101,7 +104,7 @@ def _apply_petition_letter_delivered(state: PetitionState, entry: EntryData) -> 
     # The period for requesting a review runs only from an answer that actually reached the speaker.
     is_answer_received = state.stage == ANSWERED and entry.payload["way"] != UNREACHABLE
     review_by = day + timedelta(days=REVIEW_DAYS) if is_answer_received else None
-    due_on = state.answer_by if state.stage in NEXT_STAGES else None
+    due_on = state.answer_by if state.stage in NEXT_STAGES else None  # nothing is due after a final decision
     return replace(state, unserved=False, due_on=due_on, review_by=review_by)
 
 
@@ -110,10 +113,9 @@ def _apply_petition_deadline_extension(state: PetitionState, days: int) -> Petit
         raise Refusal(str(_("已超过期限，不能再延期，请立即答复。")))
 
     max_days = state.limits.extra_days
-    require(
-        0 < days <= max_days - state.extended,
-        _("累计最多延长 %(most)s 天，还可延长 %(left)s 天。") % {"most": max_days, "left": max_days - state.extended},
-    )
+    days_left = max_days - state.extended
+    message = _("累计最多延长 %(most)s 天，还可延长 %(left)s 天。") % {"most": max_days, "left": days_left}
+    require(0 < days <= days_left, message)
     return replace(state, extended=state.extended + days, answer_by=state.answer_by + timedelta(days=days))
 
 

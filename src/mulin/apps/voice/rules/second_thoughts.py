@@ -48,9 +48,9 @@ def apply_evaluation_undone(state: MatterState, entry: EntryData) -> MatterState
     voice = entry.payload["voice"]
     require(can_undo_evaluation(state, voice), _("这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。"))
 
-    restored = state.verdict.before if state.verdict else state
-    remaining = {other: answers for other, answers in restored.judged.items() if other != voice}
-    restored = replace(restored, judged=remaining)
+    earlier_state = state.verdict.before if state.verdict else state
+    remaining = {other: answers for other, answers in earlier_state.judged.items() if other != voice}
+    restored = replace(earlier_state, judged=remaining)
     if restored.window_ends is None:
         return restored
 
@@ -79,11 +79,13 @@ def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterSt
 
     if payload["round"] == state.round and voice in state.judged:
         state = _add_answers_to_evaluation(state, voice, answers)
+
     if "satisfied" in answers:
         rounds = list(state.rounds)
         position = payload["round"] - 1
         rounds[position] = _count_satisfaction(rounds[position], answers["satisfied"])
         state = replace(state, rounds=tuple(rounds))
+
     if state.verdict:
         # The answers must survive if a neighbour takes back the press that decided the matter.
         before = state.verdict.before

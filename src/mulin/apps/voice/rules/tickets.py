@@ -18,6 +18,7 @@ from mulin.core.refusals import require
 
 TICKET_DUE_SET = "ticket_due_set"  # an entry of the matter
 TICKET_REPLY_SAVED = "ticket_reply_saved"  # an entry of the voice
+# A mobile number (139 0000 1234), a landline with its area code (0512-66668888), or an 18-character identity number.
 _PHONE_OR_ID_NUMBER = re.compile(r"(?<!\d)(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}[ -]?\d{7,8}|\d{17}[\dXx])(?!\d)")
 # A name that tells nobody apart, such as 热心市民, an empty one, or a single character.
 _GENERIC_NAME = re.compile(r"(?:匿名|保密|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|.")
@@ -38,7 +39,7 @@ def redact_caller_details(text: str, name: str, phone: str) -> str:
     """
     digits = re.sub(r"\D", "", phone)[-_MOBILE_DIGITS:]  # without a country code
     if len(digits) >= _FEWEST_PHONE_DIGITS:
-        text = re.sub("[ -]?".join(digits), "***", text)
+        text = re.sub("[ -]?".join(digits), "***", text)  # a space or hyphen may stand between any two digits
     if not _GENERIC_NAME.fullmatch(name):
         text = text.replace(name, "***")
     return text
@@ -78,13 +79,21 @@ def restore_matter_own_deadline(state: MatterState | None) -> MatterState | None
 
 
 def cap_with_hotline_deadline(before: MatterState | None, after: MatterState) -> MatterState:
-    """Cap a new state's deadline at the hotline's, keeping escalation steps so that nobody is notified twice."""
-    own_due = after.due
-    limit = after.limit
-    if own_due is not None and limit is not None and limit < own_due:
-        after = replace(after, due=limit, unlimited=own_due)
+    """Cap a new state's deadline at the hotline's, keeping escalation steps so that nobody is notified twice.
 
-    if before is None or not (before.unlimited or after.unlimited):
+    While a deadline is capped, `unlimited` holds the matter's own. `told` counts the escalation steps taken.
+    """
+    own_due = after.due
+    hotline_due = after.limit
+    if own_due is not None and hotline_due is not None and hotline_due < own_due:
+        after = replace(after, due=hotline_due, unlimited=own_due)
+
+    if before is None:
         return after
-    same_clock = after.due is not None and before.due is not None and after.due <= before.due
-    return replace(after, told=before.told if same_clock else 0)
+    is_or_was_capped = before.unlimited or after.unlimited
+    if not is_or_was_capped:
+        return after
+
+    is_not_postponed = after.due is not None and before.due is not None and after.due <= before.due
+    steps_taken = before.told if is_not_postponed else 0
+    return replace(after, told=steps_taken)

@@ -74,19 +74,22 @@ _TROUBLES = {
 }
 _WHOLE_PROBLEMS = {"停水": "停水|没水", "停电": "停电", "水压低": "水压[^，。,]{0,3}[低小]", "油烟扰民": "油烟"}
 _LANDMARK = re.compile(f"(?:{'|'.join(_THINGS.values())})(?:口|旁|边上|附近|前面|对面)")  # 单元门口 only says where
-_BUILDING = re.compile(r"(?<![\d-])(\d{1,3}) ?(幢|栋|号楼)")
-_SPEAKERS_HOME = re.compile(r"(?:住在?|我是|我家在?)[^，。,\d]{0,8}\d{1,3} ?(?:幢|栋|号楼)")
+_BUILDING = re.compile(r"(?<![\d-])(\d{1,3}) ?(幢|栋|号楼)")  # the number and suffix of 12幢
+_SPEAKERS_HOME = re.compile(r"(?:住在?|我是|我家在?)[^，。,\d]{0,8}\d{1,3} ?(?:幢|栋|号楼)")  # 我家在桂花新村3幢
 _SENTENCE_END = re.compile(r"[。！？!?；;\n]")
 _READ_CHARACTERS = 120  # what is named later in a long letter is seldom its subject
 
 
 def _find_first(vocabulary: dict[str, str], text: str) -> tuple[str, int] | None:
     """Return the entry that a text says first, the longer saying if two begin together, and where it begins."""
-    matches = ((name, re.search(pattern, text)) for name, pattern in vocabulary.items())
-    mentions = [(match.start(), -match.end(), name) for name, match in matches if match]
+    mentions = []
+    for name, pattern in vocabulary.items():
+        if match := re.search(pattern, text):
+            mentions.append((match.start(), -len(match[0]), name))  # sorts by position, then the longest first
+
     if not mentions:
         return None
-    start, _end, name = min(mentions)
+    start, _negative_length, name = min(mentions)
     return name, start
 
 

@@ -95,9 +95,7 @@ def rate_silent_count(rate: str, silent: int, *, for_staff: bool) -> str:
     """Count the matters that had no answer or no assessment."""
     if rate == "answered":
         return _("未答复 %(n)s 件") % {"n": silent}
-    if for_staff:
-        return _("未评价 %(n)s 件") % {"n": silent}
-    if rate == "satisfied":
+    if rate == "satisfied" and not for_staff:
         return _("未评满意度 %(n)s 件") % {"n": silent}
     return _("未评价 %(n)s 件") % {"n": silent}
 

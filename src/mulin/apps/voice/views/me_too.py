@@ -86,18 +86,24 @@ def build_card_sign_in_url(number: str) -> str:
     return reverse("access:card") + "?" + urlencode({"next": return_url})
 
 
+def _reopen_receipt_from_signed_link(request: Request, number: str) -> HttpResponse:
+    """Open the receipt again if the link was signed for it and has not expired; otherwise ask for its secret."""
+    try:
+        signed_number = _get_return_link_signer().unsign(request.GET.get("t", ""), max_age=SIGN_IN_TIMEOUT)
+    except BadSignature:
+        signed_number = ""
+    if signed_number != number:
+        return redirect(reverse("voice:slip_door") + "?" + urlencode({"number": number}))
+
+    remember_receipt_in_session(request, number)
+    return redirect("voice:slip", number=number)
+
+
 @declare_page_access(everybody=True, post=True)
 def claim_voice_after_card_sign_in(request: Request, number: str) -> HttpResponse:
     """Reopen a receipt after card sign-in; a POST attributes its voice to the resident, who may then evaluate."""
     if request.method != "POST":
-        try:
-            signed_number = _get_return_link_signer().unsign(request.GET.get("t", ""), max_age=SIGN_IN_TIMEOUT)
-        except BadSignature:
-            signed_number = ""
-        if signed_number != number:
-            return redirect(reverse("voice:slip_door") + "?" + urlencode({"number": number}))
-        remember_receipt_in_session(request, number)
-        return redirect("voice:slip", number=number)
+        return _reopen_receipt_from_signed_link(request, number)
 
     with refusal_as_message(request):
         speakers.promote_follower_to_evaluator(number=number, by=request.viewer, now=timezone.now())
