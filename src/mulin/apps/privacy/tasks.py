@@ -44,15 +44,19 @@ def build_returned_compliance_filter(viewer: Viewer) -> Q:
     have been asked to change the subject, so a sheet with a new subject that the same author submits after
     the return counts too.
     """
-    kind = OuterRef("kind")
-    subject = OuterRef("subject")
-    pk = OuterRef("pk")
+    # Three queries are nested, and an `OuterRef` points one level out. From the innermost it means the newer sheet.
+    older_sheets_on_subject = Sheet.objects.filter(
+        kind=OuterRef("kind"), subject=OuterRef("subject"), pk__lt=OuterRef("pk")
+    )
+    has_new_subject = ~Exists(older_sheets_on_subject)
 
-    subject_existed = Exists(Sheet.objects.filter(kind=kind, subject=subject, pk__lt=pk))
-    resubmitted_with_new_subject = Q(~subject_existed, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
-    same_subject = Q(subject=subject) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))
-    is_replaced = Exists(Sheet.objects.filter(same_subject | resubmitted_with_new_subject, kind=kind, pk__gt=pk))
-    return Q(~is_replaced, approved=False, made_by=viewer.ref)
+    # These are conditions on the newer sheet, in which an `OuterRef` means the returned one.
+    resubmitted_with_new_subject = Q(has_new_subject, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
+    same_subject = Q(subject=OuterRef("subject")) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))
+    replacing_sheets = Sheet.objects.filter(
+        same_subject | resubmitted_with_new_subject, kind=OuterRef("kind"), pk__gt=OuterRef("pk")
+    )
+    return Q(~Exists(replacing_sheets), approved=False, made_by=viewer.ref)
 
 
 def _list_pending_compliance_sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:

@@ -28,7 +28,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Report.objects.filter(person=person), str(RETENTION_REASON))
+    yield ErasureOutcome(Report.objects.filter(person=person), stays=str(RETENTION_REASON))
 
 
 def _unlink_reports_from_person(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:

@@ -27,6 +27,7 @@ def _build_own_reports_filter(viewer: Viewer) -> Q:
         login__uuid__in=parse_ref_uuids([viewer.ref], "login:"),
         starts_on__lte=day,
     )
+    # For somebody who still has a role, only one at the report's community or street made it a report at work.
     if viewer.grants:
         grants_at_the_time = grants_at_the_time.filter(Q(place=OuterRef("place")) | Q(place=OuterRef("place__parent")))
 

@@ -16,12 +16,14 @@ class OverviewLinks:
     def __init__(self, place: str) -> None:
         self.place = place
         self.matters = reverse("voice:desk")
-        # The part before a figure's name, reversed once for all the links.
+        # The address that a figure's name is appended to, found by reversing once with a stand-in name.
         self.rows = reverse("reports:figure_rows", args=["name"]).removesuffix("name/")
 
     def _build_query(self, group: str, **more: str | Sequence[str]) -> str:
+        """Return the query for a table row; `group` is a community's path, or within one community a category."""
         scope = {"place": self.place, "category": group} if self.place else {"place": group}
-        return urlencode({name: value for name, value in (more | scope).items() if value}, doseq=True)
+        filled_parameters = {name: value for name, value in (more | scope).items() if value}
+        return urlencode(filled_parameters, doseq=True)
 
     def build_state_url(self, state: str, group: str = TOTAL, units: Sequence[str] = ()) -> str:
         """Return the URL of the list of matters that are currently in a state."""

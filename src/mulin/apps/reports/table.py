@@ -13,5 +13,14 @@ def list_brief_export_rows(rows: QuerySet[Brief]) -> Iterator[tuple[object, ...]
     """Yield a header and one row per brief with its addressee, request and answer."""
     yield "台账号", "建议", "哪里", "请谁办", "请他们办什么", "到哪一步", "什么时候公布的", "哪天答复的", "答复"
     for brief in rows:
-        cells = brief.thread.number, brief.title, brief.place.title, brief.asked, brief.ask, brief.get_state_display()
-        yield *cells, brief.published_at, brief.answered_on, brief.answer
+        yield (
+            brief.thread.number,
+            brief.title,
+            brief.place.title,
+            brief.asked,
+            brief.ask,
+            brief.get_state_display(),
+            brief.published_at,
+            brief.answered_on,
+            brief.answer,
+        )

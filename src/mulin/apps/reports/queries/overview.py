@@ -80,7 +80,7 @@ class Overview:
 
     year: Period
     period: Period
-    least: int
+    least: int  # the smallest sample for which a rate is shown
     monthly: Counter[tuple[str, str, int]] = field(default_factory=Counter)  # figure, group, month
     counts: Counter[tuple[str, str]] = field(default_factory=Counter)  # state or figure, group
     channels: Counter[tuple[str, str]] = field(default_factory=Counter)  # of this month's requests: channel, community
@@ -88,8 +88,8 @@ class Overview:
     buildings: list[Building] = field(default_factory=list)
 
     def add_count(self, name: str, group: str, n: int, month: int = 0) -> None:
-        """Add a count to the overview's figure for one community or category, and to the total."""
-        for key in {group, TOTAL}:
+        """Add a count to a figure, for one community or category and for the total; with `month`, to that month's."""
+        for key in {group, TOTAL}:  # a set, so that the total's own key is counted only once
             if month:
                 self.monthly[name, key, month] += n
             else:
@@ -109,8 +109,10 @@ class Overview:
 
     def get_solved_rate(self, group: str = TOTAL) -> Rate:
         """Return the share of evaluated attempts at a matter (rounds) that the residents called solved."""
-        good, judged, silent = (self.sum_period(name, group) for name in ("solved", "judged", "unjudged"))
-        return Rate(good, judged, silent, self.least)
+        solved_count = self.sum_period("solved", group)
+        judged_count = self.sum_period("judged", group)
+        unjudged_count = self.sum_period("unjudged", group)
+        return Rate(solved_count, judged_count, silent=unjudged_count, least=self.least)
 
     def count_channels(self) -> list[tuple[str, int]]:
         """Return this month's number of residents' reports (voices) by intake channel, largest first."""
@@ -167,10 +169,10 @@ class _OverviewCounter:
     def count_rounds(self) -> None:
         """Count the ended attempts at matters (rounds) per month: evaluated, unevaluated and solved."""
         judged = self.figures["judged"]
-        ended = judged._replace(rows=judged.rows | self.figures["unjudged"].rows)
-        rows = self.select_grouped_rows(ended).filter(
-            end_month__in=[month.number for month in self.overview.year.months]
-        )
+        judged_or_not = judged.rows | self.figures["unjudged"].rows
+        ended = judged._replace(rows=judged_or_not)  # grouped by the same fields as the judged ones
+        month_numbers = [month.number for month in self.overview.year.months]
+        rows = self.select_grouped_rows(ended).filter(end_month__in=month_numbers)
         for group, month, result, count in rows.values_list("group", "end_month", "result").annotate(n=Count("pk")):
             figure_name = "unjudged" if result == RoundResult.UNJUDGED else "judged"
             solved_count = count if result == RoundResult.SOLVED else 0
@@ -186,21 +188,25 @@ class _OverviewCounter:
             self.overview.add_count("on-time", group, on_time_count)
 
     def count_open_matters(self) -> None:
-        open_matters = Matter.objects.filter(phase__in=[*LIVE])
+        """Count the open matters that are in each of `STATES`."""
         state_counts = {
             name: Count("pk", filter=build_state_condition(name, self.now, compute_week_end(self.now)))
             for name in STATES
         }
-        rows = self.select_grouped_rows(self.figures["opened"]._replace(rows=open_matters))
-        for group, *counts in rows.values_list("group").annotate(**state_counts):
+        open_matters = Matter.objects.filter(phase__in=[*LIVE])
+        figure = self.figures["opened"]._replace(rows=open_matters)  # grouped by the same fields as the opened ones
+        for group, *counts in self.select_grouped_rows(figure).values_list("group").annotate(**state_counts):
             for name, count in zip(STATES, counts, strict=True):
                 self.overview.add_count(name, group, count)
 
+    def count_late_units(self) -> None:
+        """Count the overdue matters of each responsible unit, the unit with most first."""
+        open_matters = Matter.objects.filter(phase__in=[*LIVE])
         overdue_matters = open_matters.filter(self.build_place_filter(), due_at__lte=self.now)
         units = overdue_matters.values_list("holder__uuid", "holder__name", "holder__name_en")
+        unit_rows = units.annotate(n=Count("pk"), since=Min("due_at")).order_by("-n", "since", "holder")
         self.overview.late_units = [
-            LateUnit(str(uuid), *columns)
-            for uuid, *columns in units.annotate(n=Count("pk"), since=Min("due_at")).order_by("-n", "since", "holder")
+            LateUnit(str(uuid), name, name_en, count, since) for uuid, name, name_en, count, since in unit_rows
         ]
 
     def count_buildings(self) -> None:
@@ -211,6 +217,7 @@ class _OverviewCounter:
         self.overview.buildings = [Building(*row) for row in building_rows.order_by("-n", "-late", "place__path")]
 
     def count_voices(self) -> None:
+        """Count by community the residents' reports that are waiting, and those heard this month, also by channel."""
         month = self.overview.year.months[-1]
         is_waiting = Q(state=Voice.State.WAITING)
         voices = Voice.objects.filter(
@@ -223,7 +230,7 @@ class _OverviewCounter:
         for community_path, channel, waiting, heard in count_rows:
             self.overview.add_count("waiting", community_path, waiting)
             self.overview.add_count("heard", community_path, heard)
-            self.overview.channels += Counter({(channel, community_path): heard})
+            self.overview.channels += Counter({(channel, community_path): heard})  # this leaves out a count of 0
 
     def count_all(self) -> Overview:
         """Run every count and return the filled-in overview."""
@@ -232,6 +239,7 @@ class _OverviewCounter:
         self.count_rounds()
         self.count_due_commitments()
         self.count_open_matters()
+        self.count_late_units()
         self.count_buildings()
         self.count_voices()
         return self.overview
