@@ -65,6 +65,14 @@ def build_service_gap_export_rows(rows: Sequence[ServiceGap]) -> Iterator[tuple[
     compound_names = dict(Place.objects.filter(path__in=[gap.part for gap in rows]).values_list("path", "name"))
     for gap in rows:
         nearest_minutes = "45 以上" if gap.nearest is None else gap.nearest
-        straight_metres = gap.straight_m if gap.straight_m >= 0 else ""
-        location = get_community_title(gap.part), compound_names.get(gap.part, "")
-        yield *location, len(gap.buildings), gap.people, gap.old, nearest_minutes, straight_metres
+        straight_metres = gap.straight_m if gap.straight_m >= 0 else ""  # -1 if there is no such facility at all
+        compound_path = gap.part
+        yield (
+            get_community_title(compound_path),
+            compound_names.get(compound_path, ""),
+            len(gap.buildings),
+            gap.people,
+            gap.old,
+            nearest_minutes,
+            straight_metres,
+        )

@@ -97,6 +97,7 @@ class FacilityForm(MapItemForm):
     ]  # fmt: skip
 
     def __init__(self, *args: Any, needs: list[tuple[str, str]], mapped: bool = True, **kwargs: Any) -> None:
+        """Offer the kinds of service in `needs`; without `mapped`, there is no map to click on."""
         super().__init__(*args, **kwargs)
         self.fields["need"].choices = needs  # type: ignore[attr-defined]
         points_field = self.fields["points"]

@@ -34,7 +34,7 @@ class MapAreaForm(forms.Form):
         cleaned_data: dict[str, Any] = super().clean() or {}
         text = normalize_input(cleaned_data.get("where", ""))
         coordinate_system = cleaned_data.pop("coordinates", "")
-        is_place_name = not re.fullmatch(r"[-\d.,\s]+", text)
+        is_place_name = not re.fullmatch(r"[-\d.,\s]+", text)  # coordinates look like "120.1551, 30.2741"
         if is_place_name:
             return cleaned_data
 

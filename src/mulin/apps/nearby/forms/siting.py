@@ -66,7 +66,12 @@ class StudyForm(TokenForm):
         """Return the cleaned data as a siting question."""
         cleaned = self.cleaned_data
         return SitingQuestion(
-            cleaned["need"], cleaned["count"], cleaned["who"], cleaned["pace"], cleaned["aim"], only=cleaned["points"]
+            need=cleaned["need"],
+            count=cleaned["count"],
+            who=cleaned["who"],
+            pace=cleaned["pace"],
+            aim=cleaned["aim"],
+            only=cleaned["points"],
         )
 
 

@@ -32,12 +32,12 @@ def _load_facility_value_labels() -> ValueLabels:
 
 
 FACILITIES = ImportType(
-    "facilities",
-    gettext_lazy("设施名单"),
-    "map.edit",
-    columns.FACILITIES,
-    FacilitiesImport,
-    columns.FACILITY_STATUSES,
+    code="facilities",
+    title=gettext_lazy("设施名单"),
+    verb="map.edit",
+    fields=columns.FACILITIES,
+    make=FacilitiesImport,
+    statuses=columns.FACILITY_STATUSES,
     rank=60,
     points=True,
     has_total_rows=True,

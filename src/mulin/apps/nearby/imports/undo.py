@@ -18,16 +18,17 @@ def _close_imported_facilities(rows: Sequence[Facility], by: Viewer, now: dateti
     """Close imported facilities instead of deleting them, because the register recorded their opening."""
     for facility in rows:
         close_facility(facility=facility, by=by, now=now)
-    return {}
+    return {}  # the rows that must stay: none
 
 
 def _revert_facility(facility: Facility, old: Values, by: Viewer, now: datetime) -> None:
+    """Write back the values that the import changed, which are all that `old` holds."""
     old_details = {field.name: old.get(field.name, getattr(facility, field.name)) for field in fields(FacilityDetails)}
     update_facility(facility=facility, said=FacilityDetails(**old_details), by=by, now=now)
-    if "ends_on" in old:
+    if "ends_on" in old:  # the import closed it
         reopen_facility(facility=facility, by=by, now=now)
 
 
 def register_undo_handlers() -> None:
     """Register how imported facilities are taken back."""
-    handlers.register("places.Facility", UndoHandler(_close_imported_facilities, _revert_facility))
+    handlers.register("places.Facility", UndoHandler(remove=_close_imported_facilities, restore=_revert_facility))

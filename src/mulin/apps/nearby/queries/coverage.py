@@ -16,7 +16,7 @@ from mulin.apps.nearby.rules.paces import OLD, WALK_LIMIT_SECONDS
 from mulin.core.places.models import Facility
 from mulin.core.places.walking_network import load_walking_map
 
-# Facilities that were imported as already closed, so that the day they closed is unknown.
+# Facilities that were imported as already closed, so that the day they closed is unknown. Only an import sets `key`.
 LISTED_AS_CLOSED = Q(ends_on__isnull=False, ends_on=F("starts_on")) & ~Q(key="")
 QUARTER = timedelta(days=91)
 Ints = NDArray[np.int64]
@@ -58,14 +58,18 @@ def compute_walking_coverage(
     return Coverage(needs=int(reachable_needs), people=int(counted_people.sum()))
 
 
+def _cut_to_community_path(building_path: str) -> str:
+    """Return a building's path up to its second slash: "BG/GH/" of "BG/GH/3/"."""
+    first_slash = building_path.index("/")
+    second_slash = building_path.index("/", first_slash + 1)
+    return building_path[: second_slash + 1]
+
+
 def compute_community_coverage(
     times: WalkingTimes, service_counts: Ints, people: Ints, paths: Sequence[str]
 ) -> dict[str, Coverage]:
     """Compute the walking coverage of each community."""
-    # A building's path up to its second slash is the path of its community.
-    building_communities = np.array(
-        [path[: path.index("/", path.index("/") + 1) + 1] for path in times.ground.buildings], str
-    )
+    building_communities = np.array([_cut_to_community_path(path) for path in times.ground.buildings], str)
     return {path: compute_walking_coverage(service_counts, people, building_communities == path) for path in paths}
 
 
@@ -93,7 +97,7 @@ def compute_quarterly_coverage(
         times = walking_times.compute_walking_times(walking_map, OLD)
         service_counts = count_reachable_service_types(times)
         is_before_records = quarters_ago > 0 and (first_facility_day is None or day < first_facility_day)
-        counted_people = people * 0 if is_before_records else people
+        counted_people = people * 0 if is_before_records else people  # the coverage of nobody is shown as a dash
 
         overall = compute_walking_coverage(service_counts, counted_people)
         by_community = compute_community_coverage(times, service_counts, counted_people, paths)
@@ -104,6 +108,6 @@ def compute_quarterly_coverage(
 
 def list_facility_changes(since: date, until: date) -> QuerySet[Facility]:
     """Return the facilities added or closed between two days, newest first; imports do not count."""
-    added = Q(starts_on__gt=since, starts_on__lte=until, key="")
+    added = Q(starts_on__gt=since, starts_on__lte=until, key="")  # an imported facility has a `key`
     closed = Q(ends_on__gt=since, ends_on__lt=until)
     return Facility.objects.filter(added | closed).exclude(LISTED_AS_CLOSED).order_by("-starts_on", "-pk")

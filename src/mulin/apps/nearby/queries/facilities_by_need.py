@@ -24,7 +24,7 @@ def group_facilities_by_service_type(
     needs: Iterable[Need], facilities: Iterable[Facility], now: datetime
 ) -> list[NeedFacilities]:
     """Group facilities and their hours by need, in the order of the needs, omitting unmet needs."""
-    openings = list_facility_hours(list(facilities), "", now)
+    openings = list_facility_hours(list(facilities), home_path="", now=now)
     offers = []
     for need in needs:
         need_openings = [opening for opening in openings if opening.facility.need == need.code]

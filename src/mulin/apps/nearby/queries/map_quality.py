@@ -32,8 +32,9 @@ def list_buildings_without_coordinates(viewer: Viewer) -> QuerySet[Place]:
 
 def list_disconnected_places(walking_map: WalkingMap, viewer: Viewer) -> list[MapFault]:
     """Return the buildings and facilities that no mapped path leads to, with the engine's reason."""
-    building_faults = [MapFault(reason, walking_map.buildings[number]) for number, reason in walking_map.doors.report()]
-    facilities = [(walking_map.facilities[number], reason) for number, reason in walking_map.places.report()]
+    # `doors` and `places` are the buildings and the facilities as points on the network, in the same order.
+    building_faults = [MapFault(reason, walking_map.buildings[index]) for index, reason in walking_map.doors.report()]
+    facilities = [(walking_map.facilities[index], reason) for index, reason in walking_map.places.report()]
 
     faults = [fault for fault in building_faults if viewer.can("map.edit", fault.path)]
     faults += [

@@ -22,4 +22,5 @@ def round_up_minutes(seconds: int) -> int:
     >>> round_up_minutes(1), round_up_minutes(60), round_up_minutes(61), round_up_minutes(600), round_up_minutes(601)
     (1, 1, 2, 10, 11)
     """
-    return max(1, -(-seconds // 60))
+    minutes_rounded_up = -(-seconds // 60)
+    return max(1, minutes_rounded_up)

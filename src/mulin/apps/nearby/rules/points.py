@@ -6,6 +6,7 @@ import re
 
 from mulin.core.places.geometry import E7
 
+# Matches "120.01,30.002"; the comma may also be a full-width one or a blank.
 _LON_LAT_PAIR = re.compile(r"\s*(?P<lon>-?\d{1,3}(?:\.\d{1,9})?)\s*[,，\s]\s*(?P<lat>-?\d{1,2}(?:\.\d{1,9})?)\s*")
 Point = tuple[int, int]  # lon_e7, lat_e7
 

@@ -28,21 +28,25 @@ def _request_relayout_of_unprinted_issues(permit: Permit, by: Viewer, now: datet
         request_new_newspaper_layout(issue, by=by, now=now)
 
 
+def _require_valid_internal_permit(permit: Permit) -> None:
+    require(
+        not rules.is_reserved_newspaper_name(permit.name),
+        _("内部资料不得使用“××报”“××刊”“××杂志”等名称，请按准印证填写。"),
+    )
+    require(rules.is_within_one_year(permit.starts_on, permit.ends_on), _("准印证的有效期最长 1 年。"))
+    require(permit.readers and permit.copies, _("内部资料须填写发送对象和印数。"))
+
+
 def create_printing_permit(*, permit: Permit, by: Viewer, now: datetime, key: str = "") -> None:
-    """Validate and store an unsaved printing permit."""
+    """Validate and store an unsaved printing permit, for internal material or for a public newspaper."""
     gate.require_permission(by, PUBLISH, permit)
     require(permit.ends_on >= max(permit.starts_on, to_local_date(now)), _("有效期不正确，请核对。"))
     if permit.internal:
-        require(
-            not rules.is_reserved_newspaper_name(permit.name),
-            _("内部资料不得使用“××报”“××刊”“××杂志”等名称，请按准印证填写。"),
-        )
-        require(rules.is_within_one_year(permit.starts_on, permit.ends_on), _("准印证的有效期最长 1 年。"))
-        require(permit.readers and permit.copies, _("内部资料须填写发送对象和印数。"))
+        _require_valid_internal_permit(permit)
     else:
         permit.number = unicodedata.normalize("NFKC", permit.number).upper().replace("—", "-")
         require(rules.SERIAL.fullmatch(permit.number), _("国内统一连续出版物号的格式应为 CN 00-0000。"))
-        require(permit.record, _("公开发行的报纸须填写版本记录。"))
+        require(permit.record, _("公开发行的报纸须填写版本记录。"))  # `record` is the newspaper's imprint
 
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is None:
