@@ -42,7 +42,7 @@ def hold_cross_server_lock(lock: int) -> Iterator[None]:
         yield
         return
 
-    with suppress(OperationalError), connection.cursor() as cursor:
+    with suppress(OperationalError), connection.cursor() as cursor:  # after the timeout, go on without the lock
         cursor.execute(
             "SELECT pg_advisory_lock(oid::int, %s) FROM pg_namespace WHERE nspname = current_schema()", [lock]
         )
@@ -74,6 +74,7 @@ def release_advisory_lock(lock: int, *, shared: bool = False) -> None:
 
 def list_running_server_tokens() -> set[int]:
     """Return the tokens of the running servers, read from the advisory locks that they hold."""
+    # In `pg_locks`, `objsubid = 2` marks a lock with two numbers; `classid` is the first and `objid` the second.
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT objid::bigint FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 AND mode = 'ShareLock'"
