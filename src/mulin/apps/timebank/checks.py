@@ -65,7 +65,7 @@ def _select_credited_or_held_help() -> QuerySet[Help]:
 
 
 def _count_ledger_rows() -> int:
-    return sum(Head.objects.values_list("number", flat=True))
+    return sum(Head.objects.values_list("number", flat=True))  # the one head has the last row's number
 
 
 def register_checks() -> None:

@@ -39,7 +39,9 @@ def register_ledger_append_only_triggers() -> None:
     """Register the ledger's append-only guards, which every migration restores and `mulin verify` checks."""
     appendonly.register_custom_triggers(
         appendonly.CustomTriggers(
-            f"{PREFIX}_row", _build_append_only_trigger_sql, lambda vendor: build_drop_triggers_sql(vendor, PREFIX)
+            table=f"{PREFIX}_row",
+            put=_build_append_only_trigger_sql,
+            take=lambda vendor: build_drop_triggers_sql(vendor, PREFIX),
         )
     )
 
@@ -55,10 +57,10 @@ def build_ledger_policy(rule_set: RuleSet) -> Policy:
     rates = {service: (numerator, denominator) for service, (numerator, denominator) in figures.pop("rates").items()}
     relatives = frozenset(figures.pop("relatives"))
     return Policy(
-        rule_set.code,
-        rule_set.starts_on,
-        rule_set.ends_on,
-        rule_set.source,
+        id=rule_set.code,
+        valid_from=rule_set.starts_on,
+        valid_until=rule_set.ends_on,
+        source=rule_set.source,
         rates=rates,
         relatives=relatives,
         **figures,
@@ -86,7 +88,7 @@ def _build_open_system_accounts_commands(at: int) -> list[Command]:
         "fund": Settings(kind="fund", owner="fund"),
     }
     return [
-        Command(f"open-{kind}", "open", number, at=at, made_by=SYSTEM, settings=settings[kind])
+        Command(key=f"open-{kind}", kind="open", src=number, at=at, made_by=SYSTEM, settings=settings[kind])
         for kind, number in _SYSTEM_ACCOUNTS
     ]
 

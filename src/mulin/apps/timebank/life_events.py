@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 from datetime import datetime
 
 from django.db.models import Q, QuerySet
@@ -43,30 +42,38 @@ def _save_appointments_for_undo(work: DepartureContext) -> None:
         work.add_undo_note([help_session.pk, work.person.pk, help_session.insurance, times])
 
 
+def _try_restore_appointment(
+    help_session: Help, helper_id: int, insurance: str, times: list[str], now: datetime
+) -> bool:
+    """Give a request back to its helper; return False if it is arranged otherwise, past, or the helper is busy."""
+    planned_at, planned_from, planned_until = (datetime.fromisoformat(timestamp) for timestamp in times)
+    if help_session.state != State.ASKED or planned_from <= now:
+        return False
+
+    try:
+        availability.require_helpers_available([availability.BusyPeriod(helper_id, planned_from, planned_until)])
+        help_session.state = State.PLANNED
+        help_session.helper_id = helper_id
+        help_session.insurance = insurance
+        help_session.planned_at = planned_at
+        help_session.planned_from = planned_from
+        help_session.planned_until = planned_until
+        help_session.save()
+        notices.notify_help_planned(help_session, now)
+    except Refusal:
+        return False
+    return True
+
+
 def _restore_help_appointments(work: DepartureUndoContext) -> None:
-    for help_id, helper_id, insurance, times in work.notes:
+    for help_id, helper_id, insurance, times in work.notes:  # as saved by `_save_appointments_for_undo`
         help_session = Help.objects.select_for_update(of=("self",)).filter(pk=help_id, served__left_on=None).first()
         if help_session is None or help_session.helper_id == helper_id:
             continue
 
-        planned_at, planned_from, planned_until = (datetime.fromisoformat(timestamp) for timestamp in times)
-        if help_session.state == State.ASKED and planned_from > work.now:
-            with suppress(Refusal):
-                availability.require_helpers_available(
-                    [availability.BusyPeriod(helper_id, planned_from, planned_until)]
-                )
-                help_session.state = State.PLANNED
-                help_session.helper_id = helper_id
-                help_session.insurance = insurance
-                help_session.planned_at = planned_at
-                help_session.planned_from = planned_from
-                help_session.planned_until = planned_until
-                help_session.save()
-                notices.notify_help_planned(help_session, work.now)
-                continue
-
-        warning = _("本人原定提供的“%(what)s”服务未恢复：已另作安排或时间已过。")
-        work.add_warning(warning % {"what": help_session.get_service_display()})
+        if not _try_restore_appointment(help_session, helper_id, insurance, times, work.now):
+            warning = _("本人原定提供的“%(what)s”服务未恢复：已另作安排或时间已过。")
+            work.add_warning(warning % {"what": help_session.get_service_display()})
 
 
 def _preview_help_lost_on_departure(person: Person, now: datetime) -> Iterator[str]:

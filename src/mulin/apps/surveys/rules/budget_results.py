@@ -32,7 +32,11 @@ def describe_budget_rule(question: Question) -> str:
 def allocate_survey_budget(
     question: Question, ballots: Sequence[Sequence[int]], hidden: Collection[int]
 ) -> dict[str, Any]:
-    """Allocate a budget by the announced rule, omitting any figure that reveals a suppressed option's votes."""
+    """Allocate a budget by the announced rule, omitting any figure that reveals a suppressed option's votes.
+
+    `hidden` holds the numbers of the suppressed options. A line's `ticks` are its votes, and `ticks_missing` the
+    further votes with which it would have been chosen.
+    """
     prices = {str(number): cost for number, cost in enumerate(question.costs, 1)}
     rule = budget.equal_shares if question.rule == SHARES else budget.most_ticks
     outcome = rule(prices, [map(str, ballot) for ballot in ballots], question.money)
@@ -45,7 +49,7 @@ def allocate_survey_budget(
             shares_missing = HIDDEN if line.shares_missing else 0
             shown_line = replace(line, ticks=HIDDEN, ticks_missing=0, shares_missing=shares_missing)
         elif ticks_needed in hidden_counts or ticks_needed - 1 in hidden_counts:
-            # The number of ticks that were missing could reveal a suppressed option's count.
+            # An option needs as many ticks as a rival, or one more, so this would reveal a suppressed rival's count.
             shown_line = replace(line, ticks_missing=0)
         else:
             shown_line = line
@@ -56,6 +60,10 @@ def allocate_survey_budget(
 
 def parse_budget_outcome(question: Question, plain: dict[str, Any]) -> budget.Outcome:
     """Convert a published budget result back to the budget engine's `Outcome`."""
-    lines = tuple(budget.Line(**line | {"state": budget.State(line["state"])}) for line in plain["lines"])
+    lines = []
+    for plain_line in plain["lines"]:
+        line_fields = plain_line | {"state": budget.State(plain_line["state"])}
+        lines.append(budget.Line(**line_fields))
+
     ties = tuple(tuple(tie) for tie in plain["ties"])
-    return budget.Outcome(question.money, plain["voters"], lines, ties)
+    return budget.Outcome(question.money, plain["voters"], tuple(lines), ties)

@@ -9,7 +9,7 @@ from mulin.core.records.models import Chain
 
 def anchor_latest_ledger_hash() -> None:
     """Add the time-bank ledger's latest hash to the hashes that the next daily check code covers."""
-    head = Head.objects.exclude(number=0).values_list("number", "hash").first()
+    head = Head.objects.exclude(number=0).values_list("number", "hash").first()  # an empty ledger has number 0
     if not head:
         return
 

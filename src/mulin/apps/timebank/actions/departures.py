@@ -48,19 +48,20 @@ def on_person_stayed(event: PersonStayed) -> None:
     has_departed_party = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
 
     for help_session in dropped_sessions.exclude(has_departed_party).select_for_update(of=("self",)):
-        if help_session.planned_at is None:
+        if help_session.planned_at is None:  # it was an offer or a request that had not been matched
             help_session.state = State.OFFERED if help_session.helper_id else State.ASKED
         else:
             _restore_plan_if_possible(help_session, event.at)
 
-        if help_session.state == State.DROPPED and help_session.requested:
+        is_restored = help_session.state != State.DROPPED
+        if is_restored:
+            help_session.decided_at = None
+            help_session.save(update_fields=["state", "decided_at"])
+        elif help_session.requested:
             # Its time is past or taken. Calling it off as planned help reopens the request for another helper.
             help_session.state = State.PLANNED
             help_session.decided_at = None
             call_off_help(help_session, still_wanted=True, by=SYSTEM, now=event.at)
-        elif help_session.state != State.DROPPED:
-            help_session.decided_at = None
-            help_session.save(update_fields=["state", "decided_at"])
 
 
 def _restore_plan_if_possible(help_session: Help, now: datetime) -> None:

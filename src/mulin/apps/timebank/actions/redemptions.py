@@ -23,6 +23,7 @@ UNPAID = (State.ASKED, State.PLANNED, State.GIVEN, State.CONFIRMED)
 
 
 def _sum_reserved_minutes(person: Person) -> int:
+    """Return the minutes that a person has agreed to pay (`redeemed`) for help that is not yet approved."""
     unpaid_sessions = Help.objects.filter(served=person, from_card=True, state__in=UNPAID)
     return unpaid_sessions.aggregate(n=Sum("redeemed"))["n"] or 0
 
@@ -37,7 +38,8 @@ def require_redemptions_covered(holder: Holder) -> None:
     message = _("卡内须保留 %(time)s，用于已兑换但未完成的服务。如不再需要，请先取消该服务。") % {
         "time": format_minutes(reserved_minutes)
     }
-    require(card.posted - card.held_out >= reserved_minutes, message)
+    available_minutes = card.posted - card.held_out  # the balance, less what the ledger holds for pending transfers
+    require(available_minutes >= reserved_minutes, message)
 
 
 def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> None:
@@ -52,7 +54,7 @@ def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> No
         require(card.status == "open", describe_ledger_refusal(f"account_{card.status}"))
         spendable_minutes = max(0, card.posted - card.held_out - _sum_reserved_minutes(person))
 
-    require(minutes <= spendable_minutes, describe_ledger_refusal("floor", f"room={spendable_minutes}"))
+    require(minutes <= spendable_minutes, describe_ledger_refusal(code="floor", detail=f"room={spendable_minutes}"))
     require(timedelta(minutes=minutes) <= helping.MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
 
 

@@ -62,6 +62,7 @@ class CardUseForm(forms.Form):
     words = forms.CharField(label=_("需求或原因"), required=False, max_length=200, help_text=_("仅社工可见"))
 
     def __init__(self, use: str, *args: Any, own: bool = False, **kwargs: Any) -> None:
+        """Keep the fields of this use; with `own`, the holder fills in the form, not a worker."""
         super().__init__(*args, **kwargs)
         _title, _note, field_names = CARD_USES[use]
         for name in set(self.fields) - {"key", *field_names}:

@@ -37,21 +37,19 @@ def find_rules_end_date() -> date | None:
 def summarise_rule_set(rule_set: RuleSet) -> RuleSetSummary:
     """Describe time-bank rules: a city's preset by its own summary, local rules from their numeric limits."""
     pack = load_city_rule_packs().get(rule_set.pack)
-    if pack is not None:
-        # The pack may have been corrected since it was chosen; its summary then no longer fits.
-        if rule_set.figures == canon.to_canonical_json(pack.figures):
-            note = pack.note
-        else:
-            note = _describe_timebank_rule_limits(build_ledger_policy(rule_set))
-        return RuleSetSummary(rule_set.starts_on, rule_set.ends_on, pack.title, note, pack.source)
+    # The pack may have been corrected since it was chosen; its summary then no longer fits.
+    if pack is not None and rule_set.figures == canon.to_canonical_json(pack.figures):
+        note = pack.note
+    else:
+        note = _describe_timebank_rule_limits(build_ledger_policy(rule_set))
 
-    return RuleSetSummary(
-        rule_set.starts_on,
-        rule_set.ends_on,
-        _("本地自定规则"),
-        _describe_timebank_rule_limits(build_ledger_policy(rule_set)),
-        rule_set.source,
-    )
+    if pack is None:
+        title = _("本地自定规则")
+        source = rule_set.source
+    else:
+        title = pack.title
+        source = pack.source
+    return RuleSetSummary(starts_on=rule_set.starts_on, ends_on=rule_set.ends_on, title=title, note=note, source=source)
 
 
 def _describe_timebank_rule_limits(rules: Policy) -> str:
