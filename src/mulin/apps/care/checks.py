@@ -18,7 +18,7 @@ def _verify_active_pairs() -> Iterator[int | Finding]:
     """Report active pairs that are banned or whose helper has left, and helpers over capacity."""
     bans = Ban.objects.filter(helper=OuterRef("helper"), person=OuterRef("person"))
     active_pairs = Pair.objects.filter(state=ACTIVE)
-    yield active_pairs.count()
+    yield active_pairs.count()  # the number of rows examined
     for pair in active_pairs.filter(Exists(bans)):
         yield Finding(str(pair.uuid), "两人已设置回避，但仍在结对")
 
@@ -26,6 +26,7 @@ def _verify_active_pairs() -> Iterator[int | Finding]:
         yield Finding(str(pair.uuid), "帮扶人已退出，但仍在结对")
 
     is_active = Q(pairs__state=ACTIVE)
+    # A helper may be over capacity while the successor of one of the pairs is still being asked.
     replacements = Pair.objects.filter(
         replaces__helper=OuterRef("pk"), replaces__state=ACTIVE, state=Pair.State.PROPOSED
     )

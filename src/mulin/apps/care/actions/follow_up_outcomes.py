@@ -37,16 +37,17 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
     with transaction.atomic():
         cause = {"pair": row.pair, "visit": row.visit, "contact": row.contact}
         was_tried_before = FollowUp.objects.filter(**cause, result=Result.MISSING).exists()
-        escalate = escalate or was_tried_before or row.kind == Kind.MISSING
-        result = Result.ESCALATED if escalate else Result.MISSING
-        row = _close_urgent_follow_up(row, result, by, now)
+        goes_up = escalate or was_tried_before or row.kind == Kind.MISSING
+        result = Result.ESCALATED if goes_up else Result.MISSING
+        closed = _close_urgent_follow_up(row, result, by, now)
 
-        kind = Kind.NOT_MET if row.pair else Kind.UNREACHED
-        successor = FollowUp(**cause, kind=kind, owner=row.owner, raised_at=now)
-        if escalate:
-            successor.kind = Kind.MISSING
-            successor.owner = follow_ups.find_escalation_recipient(row, by)
-        return follow_ups.save_assigned_follow_up(successor)
+        if goes_up:
+            kind = Kind.MISSING
+            owner = follow_ups.find_escalation_recipient(closed, by)
+        else:
+            kind = Kind.NOT_MET if closed.pair else Kind.UNREACHED
+            owner = closed.owner
+        return follow_ups.save_assigned_follow_up(FollowUp(**cause, kind=kind, owner=owner, raised_at=now))
 
 
 def report_resident_in_hospital(*, row: FollowUp, until: date, by: Viewer, now: datetime) -> None:

@@ -73,8 +73,10 @@ def _list_preferred_assignees(follow_up: FollowUp) -> list[str]:
 def _choose_follow_up_assignee(follow_up: FollowUp) -> Login | None:
     """Return the first preferred worker who still works there, else the nearest colleague."""
     workers = {f"login:{login.uuid}": login for login in _list_uninvolved_workers(follow_up, CARE_PERMISSION)}
-    candidate_refs = [*_list_preferred_assignees(follow_up), *workers]
-    return next((workers[ref] for ref in candidate_refs if ref in workers), None)
+    for ref in _list_preferred_assignees(follow_up):
+        if ref in workers:
+            return workers[ref]
+    return next(iter(workers.values()), None)
 
 
 def find_escalation_recipient(follow_up: FollowUp, by: Viewer) -> Login | None:
@@ -133,7 +135,7 @@ def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:
     """Reassign an open follow-up to the acting worker."""
     with transaction.atomic():
         row = _lock_open_follow_up(row, by)
-        _prefix, _colon, login_uuid = by.ref.partition(":")
+        _prefix, _colon, login_uuid = by.ref.partition(":")  # "login:<uuid>"
         row.owner = Login.objects.get(uuid=login_uuid)
         row.save(update_fields=["owner"])
 
@@ -149,6 +151,7 @@ def close_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime)
     follows_visit_outcome = follow_up.kind in {*KIND_BY_OUTCOME.values(), Kind.MISSING}
     is_still_missing = result in {Result.MISSING, Result.ESCALATED}
     if follow_up.visit and follows_visit_outcome and not is_still_missing:
+        # `asked_at` is when a worker asked about the problem that the visit found.
         Visit.objects.filter(pk=follow_up.visit.pk).update(asked_at=now)
 
     return follow_up
@@ -160,7 +163,8 @@ def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: date
         row = _lock_open_follow_up(row, by)
         require(result in Result.values and result not in CONSEQUENTIAL, _("请选择处理结果。"))
         row = close_follow_up(row, result, by, now)
-        if row.pair and row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE:
+        was_news_passed_on = row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE
+        if row.pair and was_news_passed_on:
             notices.record_pair_notified_in_person(row.pair, by, now)
         elif row.visit is not None and row.kind in {Kind.DANGER, Kind.NOT_MET, Kind.MISSING}:
             notices.notify_follow_up_done(row.visit, now)

@@ -25,7 +25,10 @@ def delete_imported_rows(
     now: datetime,
     but: Collection[str] = (),
 ) -> dict[int, str]:
-    """Delete imported rows of one model that nothing uses; return the rows kept, with the model using each."""
+    """Delete imported rows of one model that nothing uses; return the rows kept, with the model using each.
+
+    References from the models named in `but` do not count as a use.
+    """
     for path in {row.person.place_path for row in rows}:
         require_permission_at(by, CARE_PERMISSION, path)
 

@@ -56,6 +56,10 @@ _STOPPED_WORDS = "退出|退队|离队|除名|终止|停止|取消|解除|结案
 
 
 def _build_care_import_status_words(label: str | Promise, harmless: str) -> StatusVocabulary:
+    """Return the residents' status words, with those for having stopped and a pattern of further `harmless` ones.
+
+    Both ways of ending get the same `label`; for having stopped, the command assumes no answer by default.
+    """
     gone_status = replace(GONE, label=label)
     stopped_status = replace(gone_status, words=f"{_STOPPED_WORDS}|{MISSING}", default="", default_elsewhere="")
     return replace(RESIDENT_STATUSES, harmless=f"{PRESENT}|{harmless}", endings=(gone_status, stopped_status))
