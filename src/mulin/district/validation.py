@@ -89,7 +89,8 @@ def validate_register_history_response(answer: Any) -> dict[str, Any]:
 def validate_matter_statistics_response(answer: Any, months: Sequence[str]) -> dict[str, Any]:
     """Validate and return a sub-district's counts: exactly the requested months, with no duplicate rows."""
     figures: dict[str, Any] = conform_to_schema(answer, api_schemas.FIGURES)
-    _require_valid_api_response(figures["months"] == list(months) == [row["month"] for row in figures["requests"]])
+    _require_valid_api_response(figures["months"] == list(months))
+    _require_valid_api_response([row["month"] for row in figures["requests"]] == list(months))
     _require_valid_api_response({row["month"] for row in figures["monthly"]} <= set(months))
     _require_distinct_rows(figures["monthly"], "month", "category")
     _require_distinct_rows(figures["standing"], "category")

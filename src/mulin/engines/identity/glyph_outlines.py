@@ -75,7 +75,7 @@ class Letters:
 
     def __init__(self, files: Sequence[tuple[Path | str, int]]) -> None:
         self._files = tuple(files)
-        self._drawn = lru_cache(maxsize=4000)(self._draw_glyph)
+        self._get_glyph = lru_cache(maxsize=4000)(self._draw_glyph)  # each at size 1
         # Cached because the plates of one estate repeat most of their words.
         self.path = lru_cache(maxsize=2000)(self._build_svg_path)
 
@@ -95,7 +95,7 @@ class Letters:
         if font is None:
             if char == MISSING_GLYPH:  # no font has even that: leave a space
                 return Line(Outline(()), wide=1)
-            return self._drawn(MISSING_GLYPH)
+            return self._get_glyph(MISSING_GLYPH)
 
         with _FONT_LOCK:
             glyph = font.glyphs[font.names[ord(char)]]
@@ -106,7 +106,7 @@ class Letters:
     def wide(self, text: str, size: float, spacing: float = 0) -> float:
         """Return the width of a line of text; `spacing` is the letter spacing as a fraction of the size."""
         gap_count = max(0, len(text) - 1)
-        return size * (sum(self._drawn(char).wide for char in text) + spacing * gap_count)
+        return size * (sum(self._get_glyph(char).wide for char in text) + spacing * gap_count)
 
     def _build_svg_path(self, text: str, size: float, spacing: float, at: Point) -> str:
         """Return the SVG path data of a line of text that begins at `at`."""
@@ -117,7 +117,7 @@ class Letters:
         parts = []
         right = 0.0
         for char in text:
-            glyph = self._drawn(char)
+            glyph = self._get_glyph(char)
             parts.append(glyph.outline.scaled(size).moved(right, 0))
             right += size * (glyph.wide + spacing)
 

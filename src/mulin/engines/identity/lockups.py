@@ -1,4 +1,7 @@
-"""Logo lock-ups (mark plus name): horizontal, vertical and small, each in colour, reversed and black."""
+"""Logo lock-ups (mark plus name): horizontal, vertical and small, each in colour, reversed and black.
+
+Lengths are millimetres. `drawing.words` takes a text, its (x, baseline), its size, a font and a colour.
+"""
 
 from __future__ import annotations
 
@@ -36,9 +39,13 @@ def lying(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     mark_side = 30
     gap = 6
     if face.name_en:
-        size, english_size, name_baseline = 17.0, 5.6, 17.6
+        size = 17.0
+        english_size = 5.6
+        name_baseline = 17.6
     else:
-        size, english_size, name_baseline = 19.0, 0.0, 22
+        size = 19.0
+        english_size = 0.0
+        name_baseline = 22
     name_width = type_.serif.wide(face.name, size, spacing=0.04)
     english_width = type_.plain.wide(face.name_en, english_size, spacing=0.03)
 
@@ -94,14 +101,14 @@ def draw_small_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
 def draw_logo_without_text(face: Face, look: Look = "colour") -> Drawing:
     """Draw the logo mark alone, for stickers, stamps and screens."""
     drawing = Drawing(40, 40, face.name)
-    draw_logo_mark(drawing, face, (0, 0), 40, look)
+    draw_logo_mark(drawing, face, at=(0, 0), side=40, look=look)
     return drawing
 
 
 def favicon(face: Face) -> str:
     """Return the logo mark as a 32-pixel SVG favicon."""
     drawing = Drawing(32, 32, face.name)
-    draw_logo_mark(drawing, face, (0, 0), 32, ring=False)
+    draw_logo_mark(drawing, face, at=(0, 0), side=32, ring=False)
     return drawing.svg().replace('width="32mm" height="32mm"', 'width="32" height="32"')
 
 
@@ -110,6 +117,7 @@ def render_motif_sprite(hue: int) -> str:
     symbols = []
     for code, motif in MOTIFS.items():
         drawing = Drawing(40, 40, motif.name)
-        draw_logo_mark(drawing, Face(motif.name, "", hue, code), (0, 0), 40)
+        face = Face(name=motif.name, name_en="", hue=hue, motif=code)
+        draw_logo_mark(drawing, face, at=(0, 0), side=40)
         symbols.append(f'<symbol id="{code}" viewBox="0 0 40 40">{drawing.inner}</symbol>')
     return f'<svg xmlns="http://www.w3.org/2000/svg">{"".join(symbols)}</svg>'

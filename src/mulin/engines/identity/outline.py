@@ -108,12 +108,12 @@ def build_rectangle(x: float, y: float, wide: float, high: float, corner: float 
     """Build the outline of a rectangle whose corners are rounded by the radius `corner`."""
     right = x + wide
     bottom = y + high
-    r = corner
-    # k is the distance from a corner to the Bézier handles beside it.
-    k = corner * (1 - BEZIER_CIRCLE_RATIO)
     if not corner:
         return parse_svg_path(f"M{x} {y}L{right} {y}L{right} {bottom}L{x} {bottom}Z")
 
+    r = corner
+    k = corner * (1 - BEZIER_CIRCLE_RATIO)  # the distance from a corner to the Bézier handles beside it
+    # Clockwise from the top: each line is one side and the corner after it.
     return parse_svg_path(
         f"M{x + r} {y}L{right - r} {y}C{right - k} {y} {right} {y + k} {right} {y + r}"
         f"L{right} {bottom - r}C{right} {bottom - k} {right - k} {bottom} {right - r} {bottom}"

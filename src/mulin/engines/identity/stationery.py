@@ -1,4 +1,8 @@
-"""Stationery: letterhead, notice board header, staff badge and contact card."""
+"""Stationery: letterhead, notice board header, staff badge and contact card.
+
+Lengths are millimetres. `drawing.words` takes a text, its (x, baseline), its size, a font and a colour; it shrinks
+the text to `most` wide and returns the width drawn. A band that starts at -3 runs over the edge into the bleed.
+"""
 
 from __future__ import annotations
 
@@ -49,12 +53,13 @@ def draw_letterhead(face: Face, type_: Type, contact: Contact) -> Drawing:
     """Draw an A4 letterhead: logo and name above a double rule, contact details at the foot."""
     colours = face.palette
     drawing = Drawing(210, 297, f"{face.name} 信纸")
-    draw_logo_mark(drawing, face, (25, 13), 17)
-    _draw_community_names(drawing, face, type_, (46, 21.5), 9, inks=(colours.main, colours.quiet), most=139)
-    drawing.fill(build_rectangle(25, 34, 160, 0.9), colours.main)
-    drawing.fill(build_rectangle(25, 35.7, 160, 0.25), colours.main)
+    draw_logo_mark(drawing, face, (25, 13), side=17)
+    _draw_community_names(drawing, face, type_, (46, 21.5), size=9, inks=(colours.main, colours.quiet), most=139)
+    drawing.fill(build_rectangle(25, 34, wide=160, high=0.9), colours.main)
+    drawing.fill(build_rectangle(25, 35.7, wide=160, high=0.25), colours.main)
 
-    drawing.fill(build_rectangle(25, 277, 160, 0.25), colours.main)
+    # The foot.
+    drawing.fill(build_rectangle(25, 277, wide=160, high=0.25), colours.main)
     drawing.words(contact.address, (25, 283.4), 3.4, type_.plain, colours.quiet, most=100)
     if contact.phone:
         line = f"{_get_phone_label(contact.phone)} {contact.phone}"
@@ -68,14 +73,14 @@ def draw_notice_board_header(face: Face, type_: Type, contact: Contact, parts: s
     colours = face.palette
     drawing = Drawing(1200, 200, f"{face.name} 公告栏")
     drawing.ground(colours.main)
-    drawing.fill(build_rectangle(-3, 190, 1206, 13), colours.gold)
-    draw_logo_mark(drawing, face, (40, 25), 140, "reversed")
-    _draw_community_names(drawing, face, type_, (208, 95), 66, inks=(PAPER, colours.soft), most=424)
+    drawing.fill(build_rectangle(-3, 190, wide=1206, high=13), colours.gold)
+    draw_logo_mark(drawing, face, (40, 25), side=140, look="reversed")
+    _draw_community_names(drawing, face, type_, (208, 95), size=66, inks=(PAPER, colours.soft), most=424)
 
     right = 1160.0  # where the texts on the right end; a QR code moves them to the left
     if contact.link:
-        drawing.fill(build_rectangle(1022, 26, 138, 138, 6), WHITE)
-        drawing.code(contact.link, (1036, 40), 110, colours.ink)
+        drawing.fill(build_rectangle(1022, 26, wide=138, high=138, corner=6), WHITE)  # the code's quiet zone
+        drawing.code(contact.link, (1036, 40), side=110, colour=colours.ink)
         right = 992
 
     drawing.words("公告栏", (right, 94), 72, type_.bold, colours.gold, anchor="end", spacing=0.12)
@@ -89,9 +94,9 @@ def badge(face: Face, type_: Type, bearer: Bearer) -> Drawing:
     colours = face.palette
     drawing = Drawing(90, 60, f"{face.name} 胸牌")
     drawing.ground(PAPER)
-    drawing.fill(build_rectangle(-3, -3, 96, 20), colours.main)
-    draw_logo_mark(drawing, face, (6, 3.4), 10.4, "reversed")
-    _draw_community_names(drawing, face, type_, (20, 8.6), 6.6, inks=(PAPER, colours.soft), most=64)
+    drawing.fill(build_rectangle(-3, -3, wide=96, high=20), colours.main)
+    draw_logo_mark(drawing, face, (6, 3.4), side=10.4, look="reversed")
+    _draw_community_names(drawing, face, type_, (20, 8.6), size=6.6, inks=(PAPER, colours.soft), most=64)
 
     if bearer.name:
         drawing.words(bearer.name, (6, 39), 17, type_.bold, colours.main, most=78, spacing=0.04)
@@ -99,7 +104,7 @@ def badge(face: Face, type_: Type, bearer: Bearer) -> Drawing:
     else:
         for title, y in (("姓名", 35), ("岗位", 51)):
             drawing.words(title, (6, y), 5, type_.plain, colours.quiet)
-            drawing.stroke(parse_svg_path(f"M19 {y + 1.4}L84 {y + 1.4}"), colours.line, 0.4)
+            drawing.stroke(parse_svg_path(f"M19 {y + 1.4}L84 {y + 1.4}"), colours.line, pen=0.4)
 
     return drawing
 
@@ -109,14 +114,14 @@ def card(face: Face, type_: Type, bearer: Bearer, contact: Contact) -> Drawing:
     colours = face.palette
     drawing = Drawing(90, 54, f"{face.name} 联系卡")
     drawing.ground(PAPER)
-    draw_logo_mark(drawing, face, (6, 5), 10)
-    _draw_community_names(drawing, face, type_, (19, 10), 6, inks=(colours.main, colours.quiet), most=65)
+    draw_logo_mark(drawing, face, (6, 5), side=10)
+    _draw_community_names(drawing, face, type_, (19, 10), size=6, inks=(colours.main, colours.quiet), most=65)
 
     name = bearer.name or "有事找我们"
     name_width = drawing.words(name, (6, 27.6), 7.8, type_.bold, colours.ink, most=50, spacing=0.03)
     drawing.words(bearer.role, (9 + name_width, 27.2), 4, type_.plain, colours.quiet, most=75 - name_width)
 
-    # The foot band, which runs over the edge into the bleed.
+    # The foot band.
     phone = bearer.phone or contact.phone
     drawing.fill(build_rectangle(-3, 33, wide=96, high=24), colours.main)
     drawing.words(_get_phone_label(phone), (6, 39.6), 3.4, type_.plain, colours.soft)

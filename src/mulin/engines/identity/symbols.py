@@ -1,6 +1,8 @@
 """Original pictograms with the meanings of GB/T 10001, bold enough to be read from across a yard.
 
-Each is drawn round the origin within 22 units to every side, in one colour; `ground` cuts out.
+Each is drawn round the origin within 22 units to every side, in one colour; `ground` cuts out. A `Shape` is an
+outline, its tone and, if it is stroked and not filled, the width of the pen. A circle is given by radius, x and y, and
+a rectangle by x, y, width, height and the radius of its corners.
 """
 
 from __future__ import annotations

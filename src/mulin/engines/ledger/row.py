@@ -84,4 +84,4 @@ FIELDS: tuple[str, ...] = Row._fields
 
 def serialize_row_for_hash(row: Sequence[Any]) -> str:
     """Return the canonical text of a journal row without its hash, which is the text that is hashed."""
-    return to_canonical_json(row[:-1])
+    return to_canonical_json(row[:-1])  # the hash is the last field

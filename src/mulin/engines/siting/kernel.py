@@ -17,7 +17,8 @@ def load_siting_c_library() -> Any | None:
     """Return the compiled siting library, or None if it cannot be compiled."""
     library = load_c_library(_SOURCE)
     if library is not None:
-        library.siting_search.restype = library.siting_ascend.restype = ctypes.c_longlong
+        library.siting_search.restype = ctypes.c_longlong
+        library.siting_ascend.restype = ctypes.c_longlong
     return library
 
 
