@@ -18,7 +18,8 @@ from typing import Any
 
 _TABLES = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 MODULES: dict[str, str] = {f"mulin.{old}": f"mulin.{new}" for old, new in _TABLES["modules"].items()}
-# `from old.package import module` looks for the module under the package's path of today.
+# `from old.package import module` looks for the module under the package's path of today. So a module of a renamed
+# package gets a second alias: the package's new path with the module's old name.
 for _old, _new in list(MODULES.items()):
     _package, _dot, _name = _old.rpartition(".")
     if _package in MODULES and f"{MODULES[_package]}.{_name}" != _new:
@@ -64,7 +65,7 @@ def _get_attribute_by_former_name(module: ModuleType, old: str) -> Any:
     if new is None:
         raise AttributeError(f"module {module.__name__!r} has no attribute {old!r}")
     _warn_renamed(f"{module.__name__}.{old}", new)
-    is_in_other_module = ":" in new
+    is_in_other_module = ":" in new  # written as "module:name"
     return resolve_name(new) if is_in_other_module else getattr(module, new)
 
 
@@ -79,7 +80,7 @@ class _FormerNamesLoader(SourceFileLoader):
         vars(module)["__getattr__"] = partial(_get_attribute_by_former_name, module)
         for old, new in NAMES[module.__name__].items():
             owner, _dot, method = old.rpartition(".")
-            if owner:
+            if owner:  # "Class.method"; other names are served by `__getattr__`
                 setattr(getattr(module, owner), method, _FormerMethod(old, new))
 
 

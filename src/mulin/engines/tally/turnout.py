@@ -40,7 +40,7 @@ def faults(rules: Rules, turnout: Turnout) -> tuple[Fault, ...]:
     >>> [str(fault) for fault in faults(Rules(), Turnout(due=60, present=41, issued=41, returned=42))]
     ['more_than_issued']
     """
-    took_part: int = getattr(turnout, rules.turnout_of)
+    took_part: int = getattr(turnout, rules.turnout_of)  # the rules name the figure that counts as the turnout
     checks = {
         Fault.MORE_THAN_ISSUED: turnout.returned > turnout.issued,
         Fault.MORE_THAN_DUE: turnout.issued > turnout.due,

@@ -97,19 +97,20 @@ class TextSanitizer:
 
 def _estimate_text_width(run: str) -> float:
     """Return an upper bound of a string's width, in full-width characters."""
-    return len(run) - len(NARROW_CHARACTERS.findall(run)) / 3
+    narrow_count = len(NARROW_CHARACTERS.findall(run))
+    return len(run) - narrow_count / 3  # each is two thirds of a full character
 
 
 def _insert_line_break_points(text: str, room: int) -> str:
     """Insert zero-width spaces into unbroken runs wider than `room`, so that a line can end anywhere in them."""
     position = 0
     parts = []
-    for gap in [*CAN_BREAK_ANYWHERE.finditer(text), None]:  # None stands for the end, after the last run
-        end = gap.start() if gap else len(text)
-        run = text[position:end]
+    for gap in CAN_BREAK_ANYWHERE.finditer(text):
+        run = text[position : gap.start()]
         parts.append(ZERO_WIDTH_SPACE.join(run) if _estimate_text_width(run) > room else run)
-        if gap:
-            parts.append(gap.group())
-            position = gap.end()
+        parts.append(gap.group())
+        position = gap.end()
 
+    last_run = text[position:]
+    parts.append(ZERO_WIDTH_SPACE.join(last_run) if _estimate_text_width(last_run) > room else last_run)
     return "".join(parts)

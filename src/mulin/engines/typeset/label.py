@@ -34,7 +34,7 @@ def draw_barcode(code: str) -> SvgImage:
     for is_light, run in groupby(first_pixel_row):
         width = len(list(run))
         if not is_light:
-            bars.append(f"M{x} 0h{width}v1h-{width}z")
+            bars.append(f"M{x} 0h{width}v1h-{width}z")  # the SVG path of a bar
         x += width
 
     svg_start = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {total_width} 1" preserveAspectRatio="none">'
@@ -67,7 +67,7 @@ class Label:
     def __post_init__(self) -> None:
         document.validate_text("名称", self.title)
         document.validate_text("是谁的", self.owner)
-        document.validate_text("索书号", self.spine, 40, needed=False)
+        document.validate_text("索书号", self.spine, most=40, needed=False)
         if not (0 < len(self.code) <= 40 and self.code.isascii() and self.code.isprintable()):
             raise BadSheet("条码", "要有 1 到 40 位，只能是字母和数字")
 

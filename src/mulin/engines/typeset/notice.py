@@ -60,9 +60,9 @@ class Notice:
     def __post_init__(self) -> None:
         document.validate_text("社区", self.community)
         document.validate_text("标题", self.title)
-        document.validate_text_list("正文", self.paragraphs, 20_000, needed=True)
+        document.validate_text_list("正文", self.paragraphs, most=20_000, needed=True)
         document.validate_text("落款", self.signed, needed=False)
-        document.validate_text("类别", self.kind, 24)
+        document.validate_text("类别", self.kind, most=24)
         document.validate_phone(self.phone)
         document.validate_url_for_qr_code(self.link, needed=False)
         document.validate_alphanumeric_code("校验码", self.day_code, needed=False)

@@ -48,11 +48,12 @@ class PhonePicture:
 
     def __post_init__(self) -> None:
         document.validate_text("社区", self.community)
-        document.validate_text("类别", self.kind, 24)
-        document.validate_text("标题", self.title, 200)
-        document.validate_text("正文", self.text, document.MANY, needed=False)
+        document.validate_text("类别", self.kind, most=24)
+        document.validate_text("标题", self.title, most=200)
+        document.validate_text("正文", self.text, most=document.MANY, needed=False)
         document.validate_text("扫码", self.scan)
-        document.validate_text_list("内容", [text for fact in self.facts for text in fact], document.MANY, at_most=80)
+        labels_and_values = [text for fact in self.facts for text in fact]
+        document.validate_text_list("内容", labels_and_values, most=document.MANY, at_most=80)
         document.validate_text_list("落款", self.foot, at_most=4)
         document.validate_url_for_qr_code(self.link, needed=False)
 

@@ -50,12 +50,12 @@ class WordTable(NamedTuple):
                 index = area_index_by_column.get(cell.left)
                 if cell.continues and index is not None:
                     area, first_cell = areas[index]
-                    if area.bottom == number - 1:
+                    if area.bottom == number - 1:  # the area ends in the row above, so the cell extends it
                         areas[index] = area._replace(bottom=number), first_cell
                         continue
 
                 area_index_by_column[cell.left] = len(areas)
-                areas.append((Area(number, cell.left, number, cell.right), cell))
+                areas.append((Area(top=number, left=cell.left, bottom=number, right=cell.right), cell))
 
         return areas
 
@@ -78,22 +78,26 @@ def _list_blocks(parent: Element) -> list[WordPassage | WordTable]:
     for element in iter_word_children(parent, "p", "tbl"):
         if element.tag == f"{W}p":
             blocks.append(WordPassage([element]))
-        elif element.find(f"{W}tr/{W}tc/{W}tbl") is not None:  # it only places the tables inside it
+        elif element.find(f"{W}tr/{W}tc/{W}tbl") is not None:  # a table that only places the tables inside it
             for cell in element.iterfind(f"{W}tr/{W}tc"):
                 blocks += _list_blocks(cell)
-        elif rows := [row for row in map(_read_row, iter_word_children(element, "tr")) if row.cells]:
-            blocks.append(WordTable(_align_columns(rows)))
+        else:
+            rows = [row for row in map(_read_row, iter_word_children(element, "tr")) if row.cells]
+            if rows:
+                blocks.append(WordTable(_align_columns(rows)))
 
     return blocks
 
 
 def _read_row(element: Element) -> WordRow:
     cells = []
-    left = 1 + int(read_word_value(element, "trPr/gridBefore", "0") or 0)
+    skipped_columns = int(read_word_value(element, "trPr/gridBefore", "0") or 0)
+    left = 1 + skipped_columns
     for cell in iter_word_children(element, "tc"):
         span = max(1, int(read_word_value(cell, "tcPr/gridSpan", "1") or 1))
+        # A `vMerge` element without a value means "continue".
         continues = read_word_value(cell, "tcPr/vMerge", "continue") == "continue"
-        cells.append(WordCell(cell, left, left + span - 1, continues))
+        cells.append(WordCell(cell, left=left, right=left + span - 1, continues=continues))
         left += span
     return WordRow(element, cells)
 

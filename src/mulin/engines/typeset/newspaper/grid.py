@@ -12,7 +12,8 @@ COLUMNS: Final = 5
 class Grid:
     """A newspaper page's grid in points; `measure` is the length of a line in characters.
 
-    Everything on the page is printed `times` as large as it is measured, the page itself with it.
+    `size` is the width of a character and `pitch` the height of a row. Everything on the page is printed `times`
+    as large as it is measured, the page itself with it.
 
     Examples
     --------

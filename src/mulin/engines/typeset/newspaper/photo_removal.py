@@ -12,6 +12,7 @@ from PIL import Image, ImageChops, ImageStat
 
 from mulin.engines.typeset.newspaper.story import Photo
 
+# The header of a JPEG's stream in a PDF, with its length in bytes, its width and its height.
 PICTURE: Final = re.compile(rb"<</Length (\d+)[^>]*/DCTDecode/Width (\d+)/Height (\d+)[^>]*>>\s*stream\r?\n")
 EMPTY: Final = (238, 236, 230)
 MAX_PIXEL_DIFFERENCE: Final = 3  # of 255, on average: what saving the same cut once more changes, and no more
