@@ -12,7 +12,7 @@ from datetime import datetime, timedelta
 from mulin.core import storage
 from mulin.core.records.models import Attachment, Entry
 
-NAME = re.compile(r"[0-9a-f]{2}/([0-9a-f]{32})\.\w+")
+NAME = re.compile(r"[0-9a-f]{2}/(?P<uuid>[0-9a-f]{32})\.\w+")  # an attachment's file: "3f/<32 hex digits>.jpg"
 MIN_AGE = timedelta(hours=1)  # a younger file may belong to a transaction that is still open
 
 
@@ -25,7 +25,7 @@ def delete_orphaned_duplicates(*, now: datetime) -> None:
     candidates = []
     for file in old_files:
         if match := NAME.fullmatch(file.name):
-            uuid_in_name = match[1]
+            uuid_in_name = match["uuid"]
             candidates.append((uuid_in_name, file.name))
     if not candidates:
         return
@@ -42,5 +42,7 @@ def delete_orphaned_duplicates(*, now: datetime) -> None:
 def _is_file_duplicate_or_erased(sha256: str) -> bool:
     if paths := list(Attachment.objects.filter(sha256=sha256).values_list("path", flat=True)):
         # The duplicate may go only if the copy that a row refers to is really in the storage.
-        return any(map(storage.get_file_size, paths))
+        return any(map(storage.get_file_size, paths))  # the size of a missing file is 0
+
+    # A hash that the register names, but no row has, is that of an erased file.
     return Entry.objects.filter(payload__contains=sha256).exists()

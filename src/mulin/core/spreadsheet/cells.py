@@ -20,12 +20,13 @@ _INVISIBLE_CHARACTERS = (
 _FORMULA_ERROR = re.compile(r"#(N/A|REF!|VALUE!|DIV/0!|NAME\?|NUM!|NULL!|SPILL!|CALC!|GETTING_DATA)")
 _COMBINING_MARKS = re.compile("[\u0300-\u036f]")
 _TOO_NARROW_MARKS = re.compile(r"#{4,}")
-_SCIENTIFIC = re.compile(r"([1-9])(?:\.(\d+))?E\+(\d{2,3})")
+_SCIENTIFIC = re.compile(r"([1-9])(?:\.(\d+))?E\+(\d{2,3})")  # 1.38E+10: first digit, decimals, exponent
 _QUOTED_AS_FORMULA = re.compile(r'="([^"]*)"')  # how exports keep a spreadsheet from reading a number
 # An apostrophe, which Mulin and other programs put before a text that would begin a formula.
 _APOSTROPHE_ESCAPED = re.compile(r"'[\d-]+|'[=+@＝＋－＠-].*", re.DOTALL)
 _MONTH_DAY = re.compile(r"(\d{1,2})月(\d{1,2})日")
 _FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*!].|\[[^\]]*\]')  # the parts of a number format that are no placeholders
+# A number format that shows a unit, like `0.00"元"`, or scales the number, like `0!.0000` or `0,`.
 _UNIT_OR_SCALE = re.compile(r'[元万千亿亩㎡]|平[方米]|公顷|m[2²]|[!\\"]\.|0,(?![#0])')
 # formats that Chinese Excel and WPS know by number only (ECMA-376, 18.8.30)
 _DATE_FORMAT = 'yyyy"年"m"月"d"日"'
@@ -62,7 +63,7 @@ def build_text_cell(text: str) -> SheetCell:
     if _COMBINING_MARKS.search(text):  # a Mac writes é as two code points; other texts stay unchanged
         text = unicodedata.normalize("NFC", text)
 
-    first_character = text[0]
+    first_character = text[0]  # tested first, so that an ordinary cell meets none of these patterns
     if first_character == "#" and (_FORMULA_ERROR.fullmatch(text) or _TOO_NARROW_MARKS.fullmatch(text)):
         return build_error_cell(text)
     if first_character == "=" and (quoted_match := _QUOTED_AS_FORMULA.fullmatch(text)):
@@ -119,7 +120,8 @@ def _expand_exponent_notation(text: str, first_digit: str, decimals: str, expone
     """Expand exponent notation if no digit is lost: 1.944E+03 is 1944, but 1.38E+10 is flagged as rounded."""
     if len(decimals) < exponent:
         return SheetCell(text, fault=_format_rounded_number_error(text))
-    return SheetCell(f"{first_digit}{decimals[:exponent]}.{decimals[exponent:]}".rstrip("0").rstrip("."))
+    shifted = f"{first_digit}{decimals[:exponent]}.{decimals[exponent:]}"  # the point moved `exponent` places right
+    return SheetCell(shifted.rstrip("0").rstrip("."))
 
 
 def _format_rounded_number_error(text: str) -> str:
@@ -129,36 +131,37 @@ def _format_rounded_number_error(text: str) -> str:
 
 @lru_cache(maxsize=512)
 def _classify_number_format(number_format: str) -> str:
-    """Classify a number format: zero-padded, duration, date without year, date, percent, unit, or plain."""
+    """Return a number format's kind: zero_padded, duration, percent, unit, plain, date_without_year or date."""
     from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # slow to load
 
     if re.fullmatch(r"0{2,}", number_format):
-        return "noughts"
+        return "zero_padded"
     if is_timedelta_format(number_format):
         return "duration"
     if not is_date_format(number_format):
         if "%" in _FORMAT_LITERAL.sub("", number_format):
             return "percent"
-        return "unit" if _UNIT_OR_SCALE.search(number_format) else ""
+        return "unit" if _UNIT_OR_SCALE.search(number_format) else "plain"
 
+    # Drop quoted and escaped text, brackets and later sections: m"月"d"日";@ leaves md.
     placeholders = re.sub(r'"[^"]*"|\\.|\[[^\]]*\]|;.*', "", number_format.lower())
     shows_year_or_time = set(placeholders) & set("yhse")  # e is the year of an era
     lacks_year = "m" in placeholders and "d" in placeholders and not shows_year_or_time
-    return "short" if lacks_year else "date"
+    return "date_without_year" if lacks_year else "date"
 
 
 def build_number_cell(value: float, form: str, epoch: datetime) -> SheetCell:
-    """Build a cell from a number, as a date, time or percentage if its format says so."""
+    """Build a cell from a number, as a date, time or percentage if its number format `form` says so."""
     kind = _classify_number_format(form)
+    if kind == "plain":
+        return _build_plain_number_cell(value)
     if kind == "percent":
         return SheetCell(f"{value * 100:.12g}%")
     if kind == "unit":
         return _build_plain_number_cell(value)._replace(format=form)
-    if kind == "noughts":  # as in 0000, which pads to four digits
+    if kind == "zero_padded":  # as in 0000, which pads to four digits
         return _build_plain_number_cell(value, digits=len(form))
-    if kind:
-        return _convert_serial_date(value, kind, epoch)
-    return _build_plain_number_cell(value)
+    return _convert_serial_date(value, kind, epoch)
 
 
 def _build_plain_number_cell(value: float, digits: int = 0) -> SheetCell:
@@ -187,6 +190,7 @@ def may_lack_leading_zero(text: str) -> bool:
 
 
 def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
+    """Build a cell from a duration, time or date, which a spreadsheet stores as a number of days."""
     from openpyxl.utils.datetime import from_excel  # slow to load
 
     try:
@@ -202,7 +206,7 @@ def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
         return SheetCell(moment.isoformat(timespec))
     if not isinstance(moment, datetime):
         return build_error_cell("####")
-    return build_date_cell(moment, short=kind == "short")
+    return build_date_cell(moment, short=kind == "date_without_year")
 
 
 def build_date_cell(moment: datetime, *, short: bool = False) -> SheetCell:

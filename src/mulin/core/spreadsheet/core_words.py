@@ -74,6 +74,7 @@ def find_core_heading(heading: str) -> CoreHeading | None:
 
     matches = ((pattern.fullmatch(key), word) for word, pattern in _PATTERNS.items())
     candidates = [CoreHeading(match["owner"], word) for match, word in matches if match]
+    # The shortest owner is left by the pattern that explains most of the heading.
     return min(candidates, key=lambda candidate: len(candidate.owner), default=None)
 
 

@@ -72,11 +72,11 @@ class ImportField:
             return cell
 
         whole_number = cell.text.removesuffix(".0")
-        if whole_number != cell.text and whole_number.isdecimal():  # 88 among decimals
+        if whole_number != cell.text and whole_number.isdecimal():  # a column with decimals shows 88 as 88.0
             return cell._replace(text=whole_number)
         if not cell.date:
             return cell
-        if cell.typed:
+        if cell.typed:  # what was typed before it became a date, where the format proves it
             return cell._replace(text=cell.typed)
 
         message = gettext("内容被表格软件转成了日期（%(date)s）。请将该列设为“文本”格式后重新填写。")

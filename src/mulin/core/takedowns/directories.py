@@ -21,6 +21,7 @@ def lock_directory_columns(threads: Collection[Thread]) -> list[StoredText]:
     """
     columns = []
     for directory in registry.list_directories():
+        # `KIND` is the kind of a take-down thread, and `directory.place` the lookup of a row's place path.
         owning_threads = [thread for thread in threads if thread.kind in {KIND, directory.thread_kind}]
         if not owning_threads:
             continue

@@ -24,7 +24,7 @@ class SearchText(NamedTuple):
 
     pk: int
     text: str
-    marks: Sequence[str] = ()
+    marks: Sequence[str] = ()  # tags, indexed so that no typed word matches them
 
 
 @dataclass(frozen=True)

@@ -44,7 +44,7 @@ def rebuild_search_index(*, using: str = DEFAULT_DB_ALIAS, progress: Progress = 
         for kind in list_search_kinds():
             size = kind.size()
             done_of_kind = 0
-            for batch in iter_batches(kind.texts(None)):
+            for batch in iter_batches(kind.texts(None)):  # None: of all objects
                 index_search_texts(kind.name, batch, using=using)
                 done_of_kind += len(batch)
                 progress(str(kind.title), done_of_kind, size)
@@ -63,7 +63,7 @@ def _clear_search_index(using: str) -> None:
 
 def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
     """Yield a finding wherever an object type's search index differs from its texts, and progress counts."""
-    start = compute_search_key_offset(kind.name)
+    start = compute_search_key_offset(kind.name)  # an object's key in the index is this plus its pk
     checked_up_to = start
     for batch in iter_batches(kind.texts(None)):
         last_key = start + batch[-1].pk
@@ -99,6 +99,7 @@ def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:
         stored = Findable.objects.filter(id__in=list(expected)).values_list("id", "terms", "text")
         return sorted(key for key, terms, text in stored if (terms, text) != (expected[key].terms, expected[key].text))
 
+    # PostgreSQL returns a `tsvector` in its own form, so the expected rows are sent to it as three parallel arrays.
     field = Findable._meta.get_field("terms")
     expected_terms = [field.get_db_prep_save(row.terms, connection) for row in expected.values()]
     expected_texts = [row.text for row in expected.values()]
