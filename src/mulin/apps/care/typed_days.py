@@ -54,7 +54,7 @@ def _apply_visit_time_correction(visit: Visit, _was: Mapping[str, Any], writer: 
         _("此事与您本人有关，请交由同事办理。"),
     )
     if visit.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
-        publish_event(VisitMoved(str(visit.uuid), by.ref, get_actor_uuid(by), now))
+        publish_event(VisitMoved(help=str(visit.uuid), by=by.ref, person=get_actor_uuid(by), at=now))
         visit.state = Visit.State.ENDED
         visit.recorder = get_actor_uuid(by)
         visit.confirmer = ""

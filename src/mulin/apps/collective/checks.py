@@ -57,9 +57,10 @@ def _verify_payout(payout: Payout) -> Iterator[Finding]:
     if [portion.fen for portion in portions] != expected_amounts or expected_proof != payout.proof:
         yield Finding(payout.thread.number, "成员分红金额与重新核算的结果不一致")
 
-    net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
+    net_income = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
+    paid_out_fen = -net_income
     unpaid_fen = sum(portion.fen for portion in portions if portion.unpaid)
-    if -net != payout.paid or unpaid_fen != payout.unpaid:
+    if paid_out_fen != payout.paid or unpaid_fen != payout.unpaid:
         yield Finding(payout.thread.number, "已发、未发金额与账目不符")
 
 
@@ -74,7 +75,8 @@ def _list_approvals_without_exact_motion() -> Iterator[Finding]:
             model.objects.filter(revoked=False).exclude(resolution="").exclude(state="dropped").order_by("pk")
         )
         for number, resolution in approved_rows.values_list("thread__number", "resolution"):
-            if not latest_payloads.get(number, {}).get("own_motion"):
+            was_approved_on_own_motion = latest_payloads.get(number, {}).get("own_motion")
+            if not was_approved_on_own_motion:
                 title = Thread.objects.filter(number=resolution).values_list("title", flat=True).first()
                 message = (
                     f"凭决议 {resolution}（“{title}”）记为通过，表决的不是本草案的表决案。请核对该决议是否表示同意"
@@ -85,9 +87,9 @@ def _list_approvals_without_exact_motion() -> Iterator[Finding]:
 def register_checks() -> None:
     checks.register(
         checks.Check(
-            "集体资产",
-            lambda: sum(model.objects.count() for model in MODELS),
-            _verify_collective_rows,
-            _list_approvals_without_exact_motion,
+            name="集体资产",
+            size=lambda: sum(model.objects.count() for model in MODELS),
+            run=_verify_collective_rows,
+            notes=_list_approvals_without_exact_motion,
         )
     )

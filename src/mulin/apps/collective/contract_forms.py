@@ -95,9 +95,12 @@ class ContractTermsForm(AssetSelectionForm):
         """Build an unsaved contract from the cleaned data."""
         cleaned_data = self.cleaned_data
         rise, years, rise_fen = cleaned_data["rise"] or _NO_RENT_INCREASE
-        names = ("tenant", "insider", "starts_on", "ends_on", "yearly", "months", "found", "because", "ground")
+        names = ("tenant", "insider", "starts_on", "ends_on", "yearly", "months", "found")
+        names_of_subclasses = ("because", "ground", "signed_on")
         filled_values = {
-            name: cleaned_data[name] for name in (*names, "signed_on") if cleaned_data.get(name) not in (None, "")
+            name: cleaned_data[name]
+            for name in (*names, *names_of_subclasses)
+            if cleaned_data.get(name) not in (None, "")
         }
         filled_values.setdefault("yearly", 0)  # a household land contract may have no rent
         return Contract(**filled_values, rise=rise, rise_years=years, rise_fen=rise_fen)
@@ -169,6 +172,7 @@ class RentForm(PaymentForm):
     def __init__(self, *args: Any, contract: Contract, paid: dict[date, int], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         unpaid_instalments = rent.list_unpaid_instalments(queries.list_contract_instalments(contract), paid)
+        # The next unpaid instalments by their due day; `clean` sums those of the chosen periods.
         self.left = {instalment.day: instalment for instalment in islice(unpaid_instalments, DUES_OFFERED)}
         due_labels = {
             day.isoformat(): format_rent_due_choice_label(contract, instalment) for day, instalment in self.left.items()

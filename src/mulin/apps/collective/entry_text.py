@@ -63,10 +63,11 @@ UNDECIDED = {
 
 
 def _list_phrases_describing_changes(verb: str, facts: Mapping[str, Any]) -> Iterator[str]:
+    """Yield a phrase for each fact that an entry has; "was" is the old arrears, or else the old last day."""
     if "order" in facts:
         yield _("第 %(order)s 次变更") % facts
 
-    if "first" in facts:
+    if "first" in facts:  # the first instalment that an amendment changes
         is_remission = facts["kind"] == rent.REMISSION
         phrase = _("自%(day)s一期起共减免 %(sum)s") if is_remission else _("自%(day)s一期起年租金调整为 %(sum)s")
         yield phrase % {"day": format_full_date(facts["first"]), "sum": format_yuan(facts["fen"])}

@@ -24,9 +24,11 @@ def select_paused_assessments() -> QuerySet[Assessment]:
 def filter_pairs_responsible_for_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the active pairs that are responsible for a household's next visit.
 
-    During a helper's absence that is the stand-in's pair; while visits are paused it is none.
+    During a helper's absence that is the stand-in's pair, which `covers` hers from `first_on` to `last_on`. While
+    visits are paused it is none.
     """
     stand_in_pairs = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
+    # A stand-in who has not begun takes over already if the absent helper's next visit falls in the stand-in's time.
     has_taken_over = Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))
     covered_ids = stand_in_pairs.filter(has_taken_over).values("covers")
 
@@ -60,9 +62,9 @@ def filter_pairs_with_reported_problems(rows: QuerySet[Pair]) -> QuerySet[Pair]:
     """Return the pairs whose last visit found a problem that no worker has asked about yet."""
     visits = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.ENDED, Visit.State.CONFIRMED])
     latest_visits = visits.order_by("-ended_at", "-pk")
-    rows = rows.annotate(
-        said=Subquery(latest_visits.values("outcome")[:1]), asked=Subquery(latest_visits.values("asked_at")[:1])
-    )
+    last_outcome = Subquery(latest_visits.values("outcome")[:1])
+    asked_about_at = Subquery(latest_visits.values("asked_at")[:1])
+    rows = rows.annotate(said=last_outcome, asked=asked_about_at)
     return rows.filter(state=Pair.State.ACTIVE, said__in=FOLLOW_UP_OUTCOMES, asked=None)
 
 

@@ -11,6 +11,7 @@ def pair_households_with_nearest_helper(problem: Problem, walk: dict[tuple[str, 
     """Map each household, highest risk first, to the nearest eligible helper with spare capacity."""
     spare_capacity = dict(zip(problem.helpers, problem.capacity.tolist(), strict=True))
     helpers_by_home: dict[str, list[str]] = {home: [] for home in problem.households}
+    # Each edge of the problem is a candidate pair: its row is the household, and its column the helper.
     for row, column in zip(problem.rows.tolist(), problem.cols.tolist(), strict=True):
         helpers_by_home[problem.households[row]].append(problem.helpers[column])
 
@@ -20,8 +21,9 @@ def pair_households_with_nearest_helper(problem: Problem, walk: dict[tuple[str, 
         home = problem.households[row]
         free_helpers = [helper for helper in helpers_by_home[home] if spare_capacity[helper]]
         if free_helpers:
-            helper_by_home[home] = min(free_helpers, key=lambda helper: (walk[home, helper], helper))
-            spare_capacity[helper_by_home[home]] -= 1
+            nearest_helper = min(free_helpers, key=lambda helper: (walk[home, helper], helper))
+            helper_by_home[home] = nearest_helper
+            spare_capacity[nearest_helper] -= 1
 
     return helper_by_home
 

@@ -29,7 +29,10 @@ PLACES = (PlaceKind.VILLAGE, PlaceKind.COMMUNITY, PlaceKind.HAMLET, PlaceKind.CO
 
 
 def open_account_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime, months: int = 3) -> Books:
-    """Open the named group's account books, founding the group if needed; return existing books unchanged."""
+    """Open the named group's account books, founding the group if needed; return existing books unchanged.
+
+    Accounts are posted every `months` months; `Books.next_on` is the last day of the first period not yet posted.
+    """
     require_permission_at(by, KEEPER_PERMISSION, place.path)
     require(kind in GROUPS and place.kind in PLACES, _("组织类别无效。"))
     with write_to_register(by=by, now=now) as writer:
@@ -92,5 +95,6 @@ def create_local_finance_thresholds(
         raise Http404
     require(starts_on >= to_local_date(now), _("新规定的生效日期不能早于今天。"))
     with write_to_register(by=by, now=now):
-        if idempotency.claim_form_token(key, now=now) is None:
+        is_first_submission = idempotency.claim_form_token(key, now=now) is None
+        if is_first_submission:
             LocalRule.objects.create(starts_on=starts_on, source=source, set_by=by.ref, **figures)
