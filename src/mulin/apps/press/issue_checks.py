@@ -15,25 +15,31 @@ from mulin.core.records.models import Entry
 ISSUE_FILE_EVENTS = ("issue_printed", "issue_photo_gone", "issue_recalled", "issue_reprinted", "issue_taken_back")
 
 
-def _verify_printed_issues() -> Iterator[int | Finding]:
+def _replay_recorded_file_hashes() -> dict[tuple[str, int], dict[str, str]]:
+    """Return the hashes that the register holds for each edition of an issue, by place path and issue number."""
     hashes_by_issue: dict[tuple[str, int], dict[str, str]] = defaultdict(dict)
     entries = Entry.objects.filter(thread__kind=KIND, verb__in=ISSUE_FILE_EVENTS).order_by("seq")
     for path, verb, payload in entries.values_list("thread__place_path", "verb", "payload"):
         details = json.loads(payload)
+        issue_key = (path, details["issue"])
         if verb == "issue_taken_back":
-            hashes_by_issue.pop((path, details["issue"]), None)
+            hashes_by_issue.pop(issue_key, None)
             continue
         # A recalled issue has no files until it is reprinted.
         if verb == "issue_recalled":
-            hashes_by_issue[path, details["issue"]].clear()
-        hashes_by_issue[path, details["issue"]] |= details.get("files", {})
+            hashes_by_issue[issue_key].clear()
+        hashes_by_issue[issue_key] |= details.get("files", {})
+    return hashes_by_issue
 
+
+def _verify_printed_issues() -> Iterator[int | Finding]:
+    hashes_by_issue = _replay_recorded_file_hashes()
     for issue in Issue.objects.exclude(printed_at=None).prefetch_related("outputs__file").defer("content", "sheet"):
         files = {output.kind: output.file.sha256 for output in issue.outputs.all()}
         recorded_files = hashes_by_issue.pop((issue.place_path, issue.number), None)
         if recorded_files != files:
             yield Finding(str(issue), "报纸文件与台账不一致")
-        yield 1
+        yield 1  # one more issue examined
 
     # The issues still left are in the register but not in the database.
     for path, number in hashes_by_issue:

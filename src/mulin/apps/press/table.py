@@ -17,14 +17,15 @@ def build_article_export_rows(rows: QuerySet[Article]) -> Iterator[tuple[object,
     articles = list(rows)
     writer_names = get_public_actor_names({article.made_by for article in articles})
     for article in articles:
-        cells = (
+        yield (
             article.thread.number,
             article.title,
             article.get_kind_display(),
             article.place.title,
             writer_names.get(article.made_by, ""),
+            article.get_state_display(),
+            article.publish_at,
         )
-        yield *cells, article.get_state_display(), article.publish_at
 
 
 def build_sign_export_rows(rows: QuerySet[Sign]) -> Iterator[tuple[object, ...]]:
@@ -32,5 +33,11 @@ def build_sign_export_rows(rows: QuerySet[Sign]) -> Iterator[tuple[object, ...]]
     yield "立在哪里", "社区", "是什么", "现在", "从哪天起", "牌子上写什么"
     for sign in rows:
         sign_text = "\n".join(f"{arrow.name} {arrow.minutes} 分钟" for arrow in sign.printed)
-        cells = sign.name, get_community_title(sign.place_path), sign.get_kind_display(), sign.get_state_display()
-        yield *cells, sign.installed_on, sign_text
+        yield (
+            sign.name,
+            get_community_title(sign.place_path),
+            sign.get_kind_display(),
+            sign.get_state_display(),
+            sign.installed_on,
+            sign_text,
+        )

@@ -51,7 +51,10 @@ class NewIssueForm(PlaceChoicesMixin, IssueSettingsForm):
 
 
 class SlotForm(forms.Form):
-    """The form for an editor's decisions about one newspaper piece."""
+    """The form for an editor's decisions about one newspaper piece.
+
+    A slot's title, deck and text are empty until an editor rewrites them; till then the form shows the `offered` ones.
+    """
 
     version = forms.IntegerField(widget=forms.HiddenInput)
     out = forms.BooleanField(label=_("本期不刊登"), required=False)

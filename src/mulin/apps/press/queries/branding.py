@@ -37,7 +37,8 @@ def find_home_photo(path: str) -> Attachment | None:
 
 def build_default_logo(place: Place) -> identity.Face:
     """Build the logo of a community that has not chosen one."""
-    return identity.Face(place.name[: identity.LONGEST], place.name_en[: identity.LONGEST_EN], *DEFAULT_HUE_AND_MOTIF)
+    hue, motif = DEFAULT_HUE_AND_MOTIF
+    return identity.Face(place.name[: identity.LONGEST], place.name_en[: identity.LONGEST_EN], hue, motif)
 
 
 def get_community_logo(place: Place) -> identity.Face:
