@@ -1,4 +1,8 @@
-"""Who gets a place: the window, the draw, slips, parties, kept places, and places given back."""
+"""Who gets a place: the window, the draw, slips, parties, kept places, and places given back.
+
+A `Class` is announced on day 0, signing up ends at 17:00 on day 1, the draw is just after midnight on day 2, and it
+meets from day 3. Slips are lottery tickets. Kept places are reserved for people who cannot sign up themselves.
+"""
 
 from __future__ import annotations
 
@@ -79,6 +83,7 @@ def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, peopl
         course = Class(world.gh, day=day, seats=1)
         course.sign_up(*entrants)
         course.draw()
+        # Everybody starts with one slip.
         extra_slips = {sign_up.person: sign_up.slips - 1 for sign_up in course.row.sign_ups.all()}
         assert extra_slips == losses
         for sign_up in course.list_sign_ups("waiting"):
@@ -89,7 +94,9 @@ def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, peopl
     _luckiest, excused, unexcused = sorted(entrants, key=losses.get)
     course = Class(world.gh, day=30, seats=5)
     course.sign_up(excused, unexcused)
-    course.draw().record_attendance([world.li], excused=[course.row.sign_ups.get(person=excused)])
+    course.draw()
+    excused_sign_up = course.row.sign_ups.get(person=excused)
+    course.record_attendance([world.li], excused=[excused_sign_up])
 
     assert losses[unexcused] > 1
     counted_losses = sign_up_lists.count_lost_seat_lotteries([excused.pk, unexcused.pk])
@@ -98,20 +105,21 @@ def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, peopl
 
 
 def test_returned_place_is_offered_for_a_day_to_the_next_party_that_fits(world, people):
+    leaving, staying, *latecomers = people[:6]
+    *pair, slow, quick = latecomers
     course = Class(world.gh, seats=2, dates=4)
-    cancelled_code, _remaining_code = course.sign_up(people[0], people[1])
+    cancelled_code, _remaining_code = course.sign_up(leaving, staying)
     course.draw()
-    party_code = sign_ups.sign_up_party(party=people[2:4], **course.build_arguments(days=2))
-    slow_code = sign_ups.sign_up_party(party=[people[4]], **course.build_arguments(days=2))
-    quick_code = sign_ups.sign_up_party(party=[people[5]], **course.build_arguments(days=2))
+    party_code = sign_ups.sign_up_party(party=pair, **course.build_arguments(days=2))
+    slow_code = sign_ups.sign_up_party(party=[slow], **course.build_arguments(days=2))
+    quick_code = sign_ups.sign_up_party(party=[quick], **course.build_arguments(days=2))
 
     # Another resident cannot give the place back. Its holder does, and it goes to the first who waits alone.
     with pytest.raises(Http404):
-        sign_ups.cancel_sign_up(code=cancelled_code, **course.build_arguments(days=2, by=build_card_viewer(people[5])))
+        sign_ups.cancel_sign_up(code=cancelled_code, **course.build_arguments(days=2, by=build_card_viewer(quick)))
 
-    sign_ups.cancel_sign_up(
-        code=cancelled_code, **course.build_arguments(days=2, hour=10, by=build_card_viewer(people[0]))
-    )
+    as_holder = course.build_arguments(days=2, hour=10, by=build_card_viewer(leaving))
+    sign_ups.cancel_sign_up(code=cancelled_code, **as_holder)
 
     assert [sign_up.code for sign_up in course.list_sign_ups("offered")] == [slow_code]
 
@@ -128,10 +136,9 @@ def test_returned_place_is_offered_for_a_day_to_the_next_party_that_fits(world, 
     with pytest.raises(Refusal, match="已超过确认时间"):
         sign_ups.accept_offered_seat(code=slow_code, **course.build_arguments(days=3, hour=11))
 
-    sign_ups.accept_offered_seat(
-        code=quick_code, **course.build_arguments(days=3, hour=11, by=build_card_viewer(people[5]))
-    )
-    assert [sign_up.person for sign_up in course.list_sign_ups("in")] == [people[1], people[5]]
+    as_quick = course.build_arguments(days=3, hour=11, by=build_card_viewer(quick))
+    sign_ups.accept_offered_seat(code=quick_code, **as_quick)
+    assert [sign_up.person for sign_up in course.list_sign_ups("in")] == [staying, quick]
     assert not Notification.objects.filter(text__contains="轮到您了", done_at=None).exists()
     assert not list_integrity_findings()
 
@@ -176,12 +183,13 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
         with pytest.raises(Refusal, match=message):
             course.sign_up(party)
 
+    # Once it is confirmed to be another 小宝, the party is taken. Outsiders cannot sign anybody up.
     sign_ups.sign_up_party(party=[world.li, "小宝"], namesake=True, **course.build_arguments())
     for stranger in (world.stranger, build_card_viewer(people[1])):
         with pytest.raises(Http404):
             sign_ups.sign_up_party(party=[people[0]], **course.build_arguments(by=stranger))
 
-    assert SignUp.objects.count() == 4
+    assert SignUp.objects.count() == 4  # two parties of two
 
 
 def give_the_winners_place_to_the_last(rows):
@@ -197,6 +205,7 @@ def give_the_winners_place_to_the_last(rows):
         (give_the_winners_place_to_the_last, "与重新计算的不一致"),
         (lambda rows: Activity.objects.update(words="别的话"), "与台账不一致"),
     ],
+    ids=["added_slip", "deleted_entrant", "swapped_winner", "other_seed_phrase"],
 )
 def test_verify_sees_what_was_changed_after_closing(world, people, change, finding):
     course = Class(world.gh, seats=1)

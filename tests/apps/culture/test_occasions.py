@@ -1,4 +1,7 @@
-"""Dates, rooms, helpers, rolls, hours and certificates."""
+"""Dates, rooms, helpers, rolls, hours and certificates.
+
+A `Class` is announced on its `day`, by default today, and meets daily from three days later, from 9 to 11.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +52,7 @@ def test_helper_on_the_attendance_list_is_credited_two_hours(world):
 
     course.sign_up(pupil)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments(by=build_card_viewer(world.li)))
+    # Once the first date is over, its attendance (the roll) is to be taken.
     assert list_task_kinds(world.worker, at_day_hour(3, 12)) == ["culture.roll"]
 
     occasion = course.record_attendance([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True)
@@ -107,7 +111,7 @@ def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(w
 
 def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who_is_busy(world):
     course = Class(world.gh, dates=2, helpers=1)
-    shift = Class(world.gh, day=5, kind="shift", helpers=1)
+    shift = Class(world.gh, day=5, kind="shift", helpers=1)  # on day 8 from 9 to 11, where the course will move
     course.sign_up(world.wang)
     for activity in (course, shift):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **activity.build_arguments())
@@ -166,6 +170,7 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
     dates.move_or_cancel_activity_day(day=on_day(3), room=hall, why="下雨", **festival.build_arguments(days=2))
     dates.move_or_cancel_activity_day(day=on_day(4), why="还下雨", **festival.build_arguments(days=2))
 
+    # The first day has moved indoors and the second is cancelled, for the festival and its stalls alike.
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
         (1, hall.pk, False),
         (2, ground.pk, True),
@@ -178,26 +183,24 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
 
 
 def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_of_the_festival(world):
+    # The festival has the morning of day 3, and the afternoons of days 3 and 4.
     festival = Class(world.gh, kind="festival")
-    dates.add_occasions_to_activity(
-        when=[OccasionPlan(at_day_hour(day, 12), at_day_hour(day, 17), spot="广场") for day in (3, 4)],
-        **festival.build_arguments(),
-    )
+    afternoons = [OccasionPlan(at_day_hour(day, 12), at_day_hour(day, 17), spot="广场") for day in (3, 4)]
+    dates.add_occasions_to_activity(when=afternoons, **festival.build_arguments())
+
+    # On day 3 it has one show in the morning, and a film in the afternoon.
     morning = Class(world.gh, kind="show", parent=festival.row)
     film = Class(world.gh, kind="show", parent=festival.row)
-    dates.reschedule_activity_occasion(
-        order=1,
-        to=OccasionPlan(at_day_hour(3, 15), at_day_hour(3, 16), spot="草坪"),
-        why="等天黑",
-        **film.build_arguments(),
-    )
-    dates.move_or_cancel_activity_day(
-        day=on_day(3), to=on_day(4), why="下雨", **festival.build_arguments(days=3, hour=11.5)
-    )
+    film_plan = OccasionPlan(at_day_hour(3, 15), at_day_hour(3, 16), spot="草坪")
+    dates.reschedule_activity_occasion(order=1, to=film_plan, why="等天黑", **film.build_arguments())
+
+    before_noon = festival.build_arguments(days=3, hour=11.5)
+    dates.move_or_cancel_activity_day(day=on_day(3), to=on_day(4), why="下雨", **before_noon)
 
     assert morning.row.occasions.get(cancelled=False).starts_at == at_day_hour(3, 9)
     assert film.row.occasions.get(cancelled=False).starts_at == at_day_hour(4, 15)
 
+    # Cancelling all that is left of the film leaves the festival as it is.
     dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.build_arguments(days=4))
     assert festival.row.thread.state == "planned"
     assert film.row.thread.state == "cancelled"
@@ -245,7 +248,7 @@ def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
     issued_again = attendance.issue_course_certificates(person=world.wang, **as_wang)
     assert issued_again == [wang_certificate]
 
-    course.record_attendance([world.li], order=2)
+    course.record_attendance([world.li], order=2)  # a correction: Wang missed the second date
     assert certificates.recount_certificate_minutes(wang_certificate) == 120
 
 
@@ -267,7 +270,7 @@ def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reac
     ground = get_or_create_room("小游园", seats=None)
     festival = Class(world.gh, kind="festival", room=ground, leader=world.li)
     stall = Class(world.gh, kind="stall", room=ground, parent=festival.row)
-    Class(world.gh, day=1, room=ground)
+    Class(world.gh, day=1, room=ground)  # takes the ground on day 4, the day after the festival
     with pytest.raises(Refusal, match="已有安排"):
         dates.reschedule_activity_occasion(
             order=1,

@@ -1,4 +1,8 @@
-"""Announcing and changing dates, tested on both sides of each limit."""
+"""Announcing and changing dates, tested on both sides of each limit.
+
+Unless a test says otherwise, it is 07:00 on Monday 1 March 2027 and a date lasts two hours. `refusal_of` returns the
+text of an action's refusal, or "" if it succeeds.
+"""
 
 from __future__ import annotations
 
@@ -125,8 +129,10 @@ def test_places_and_closing_time_follow_from_the_smallest_room_and_the_first_dat
         build_occasion_plan("2027-03-10 09:00", room=big_room),
     )
 
+    # Signing up ends three days before the first date.
     assert (course.places, course.kept, course.closes_at, course.stage) == (12, 0, moment("2027-03-07 17:00"), "open")
 
+    # At such short notice there is no draw, which is the stage "fits".
     course_tomorrow = announce_on_dates(
         world, build_occasion_plan("2027-03-02 09:00", room=small_room), now="2027-03-01 11:01"
     )
@@ -137,7 +143,8 @@ def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
     plan = build_occasion_plan("2027-03-10 09:00", room=add_room("小间", seats=12))
 
     def try_announcing(places: int = 12, kept: int = 0, closes: str = "2027-03-07 17:00") -> str:
-        refusal = refusal_of(announce_on_dates, world, plan, seats=PlaceSettings(places, kept, moment(closes)))
+        seats = PlaceSettings(places=places, kept=kept, closes_at=moment(closes))
+        refusal = refusal_of(announce_on_dates, world, plan, seats=seats)
         Occasion.objects.update(cancelled=True)  # frees the room for the next try
         return refusal
 

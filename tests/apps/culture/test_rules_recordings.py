@@ -45,6 +45,7 @@ def build_nested_boxes(depth: int) -> bytes:
 
 def test_the_container_is_read_from_the_first_bytes() -> None:
     image_heads = [b"1234ftyp" + brand + b"more" for brand in (b"heic", b"heix", b"mif1", b"avif")]
+    # The bytes "1234" stand for a size. An empty format means that it is neither film nor sound.
     heads_by_format = {
         "mp4": [b"1234ftypisom", b"1234moov", b"1234mdat", b"1234wide"],
         "mp3": [b"ID3", b"\xff\xfb", b"\xff\xe2\x00", b"\xff\xf3\x00"],
@@ -128,6 +129,7 @@ def test_metadata_that_runs_to_the_end_keeps_its_length() -> None:
 
 
 def test_a_range_includes_its_last_byte_and_ends_with_the_file() -> None:
+    # An empty range lies beyond the end; with None the header is ignored.
     expected = {
         " bytes=10-19 ": range(10, 20),
         "bytes=0-0": range(1),

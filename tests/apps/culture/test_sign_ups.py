@@ -1,4 +1,9 @@
-"""Places and shifts, tested on both sides of each limit."""
+"""Places and shifts, tested on both sides of each limit.
+
+Unless a test says otherwise, it is 07:00 on Monday 1 March 2027 and a date lasts two hours. Kept places are reserved.
+A sign-up is "entered" until the list closes, and "in" once it has a place. `refusal_of` returns the text of an
+action's refusal, or "" if it succeeds.
+"""
 
 from __future__ import annotations
 
@@ -30,11 +35,8 @@ CLOSES = "2027-03-02 07:30"
 
 
 def announce_with_seats(world: World, seats: int, kept: int = 0, **occasion_options: object) -> Activity:
-    return announce_on_dates(
-        world,
-        build_occasion_plan("2027-03-10 09:00", **occasion_options),
-        seats=PlaceSettings(seats, kept, moment(CLOSES)),
-    )
+    plan = build_occasion_plan("2027-03-10 09:00", **occasion_options)
+    return announce_on_dates(world, plan, seats=PlaceSettings(places=seats, kept=kept, closes_at=moment(CLOSES)))
 
 
 def sign_up_new_party(activity: Activity, size: int = 1, now: str = NOW, **options: bool) -> str:
@@ -64,17 +66,20 @@ def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world
     large_course = announce_with_seats(world, seats=20)
     small_course = announce_with_seats(world, seats=5, kept=2)
 
-    for course, size, kept, expected_outcome in (
-        (large_course, 9, False, "每次最多 8 人一起报名，请分开报名。"),
-        (large_course, 8, False, "entered"),
-        (small_course, 4, False, "本次报名共 4 人，但只有 3 个名额。"),
-        (small_course, 3, False, "entered"),
-        (small_course, 3, True, "预留名额仅剩 2 个。"),
-        (small_course, 1, True, "in"),
-        (small_course, 2, True, "预留名额仅剩 1 个。"),
-        (small_course, 1, True, "in"),
-    ):
-        outcome = sign_up_new_party(course, size, kept=kept)
+    outcome_for_nine = sign_up_new_party(large_course, size=9)
+    outcome_for_eight = sign_up_new_party(large_course, size=8)
+    assert outcome_for_nine == "每次最多 8 人一起报名，请分开报名。"
+    assert outcome_for_eight == "entered"
+
+    # The small course has three open places.
+    outcome_for_four = sign_up_new_party(small_course, size=4)
+    outcome_for_three = sign_up_new_party(small_course, size=3)
+    assert outcome_for_four == "本次报名共 4 人，但只有 3 个名额。"
+    assert outcome_for_three == "entered"
+
+    # Its two kept places are taken one by one.
+    for size, expected_outcome in ((3, "预留名额仅剩 2 个。"), (1, "in"), (2, "预留名额仅剩 1 个。"), (1, "in")):
+        outcome = sign_up_new_party(small_course, size, kept=True)
         assert outcome == expected_outcome
 
     assert sign_up_lists.compute_sign_up_totals(small_course) == sign_up_lists.SignUpTotals(
@@ -113,7 +118,9 @@ def test_the_list_closes_on_the_minute_and_needs_no_draw_if_all_just_fit(world: 
     closed_course = advance_lottery(course, CLOSES)
     late_outcome = sign_up_new_party(course, now=CLOSES)
 
-    assert (closed_course.stage, closed_course.closed_on, closed_course.drawn_for) == ("fits", day("2027-03-02"), 3)
+    assert closed_course.stage == "fits"  # no draw is needed
+    assert closed_course.closed_on == day("2027-03-02")
+    assert closed_course.drawn_for == 3  # the places that are not kept
     assert late_outcome == "waiting"
     assert list_sign_up_states(course) == ["in", "in", "in", "waiting"]
     assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
@@ -129,7 +136,8 @@ def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day
     closed_course = advance_lottery(course, "2027-03-02 23:59")
     late_outcome = sign_up_new_party(course, now="2027-03-02 23:59")
 
-    assert (closed_course.stage, closed_course.look_at) == ("closed", moment("2027-03-03 00:00"))
+    assert closed_course.stage == "closed"
+    assert closed_course.look_at == moment("2027-03-03 00:00")  # when the tick next turns to it
     assert late_outcome == "waiting"
 
     drawn_course = advance_lottery(course, "2027-03-03 00:00")
@@ -143,10 +151,12 @@ def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day
     ]
     assert list_task_due_days(world, "culture.post", "2027-03-03 08:00") == ["2027-03-03"]
 
+    # Posting the result ends that task.
     lottery.record_lottery_result_posted(**build_action_arguments(course, "2027-03-04 07:00"))
     assert Activity.objects.get().posted_on == day("2027-03-04")
     assert list_task_due_days(world, "culture.post", "2027-03-04 08:00") == []
 
+    # A further place is offered, and accepting it takes back the loss.
     lottery.change_activity_seat_counts(places=5, kept=1, **build_action_arguments(course, "2027-03-04 09:00"))
     assert course.sign_ups.get(state="offered").rank == 4, "who lost the draw goes before the latecomer"
 
@@ -256,7 +266,7 @@ def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World)
     assert try_sign_up_helpers(stall, "赵春兰") == ""
     assert "志愿者已招满" in try_sign_up_helpers(stall, "钱春兰", "孙春兰", "周春兰")
     activity_view = activities.get_activity_or_404(stall.number, SYSTEM, moment(NOW))
-    assert activity_view.slots[0].gap == 2
+    assert activity_view.slots[0].gap == 2  # the helpers still wanted
     assert "该场次已结束" in try_sign_up_helpers(stall, "钱春兰", now="2027-03-10 11:00")
     assert try_sign_up_helpers(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
     assert not activities.list_understaffed_occasions(moment(NOW)).exists()

@@ -18,11 +18,11 @@ from tests.pending_notifications import deliver_pending_notifications, list_pend
 
 
 class Outing:
-    """An outing with one place. Sign-up ended on Monday 1 March 2027; the first person has the place and two wait."""
+    """An outing with one place. Sign-up ended on Monday 1 March 2027; one person has the place and two wait."""
 
     def __init__(self, world, *days: str, kept: int = 0) -> None:
         self.world = world
-        self.people = add_neighbours(world.door, 4)
+        holder, self.first_in_line, self.second_in_line, _bystander = add_neighbours(world.door, 4)
         self.number = planning.announce_activity(
             kind="outing",
             words=ActivityDescription("看梅花"),
@@ -32,11 +32,11 @@ class Outing:
             by=SYSTEM,
             now=moment("2027-02-25 09:00"),
         ).number
-        self.codes = [sign_ups.sign_up_party(party=self.people[:1], **self.build_arguments("2027-02-26 09:00"))]
-        self.codes += [
-            sign_ups.sign_up_party(party=[person], **self.build_arguments("2027-03-02 09:00"))
-            for person in self.people[1:3]
-        ]
+
+        self.holder_code = sign_ups.sign_up_party(party=[holder], **self.build_arguments("2027-02-26 09:00"))
+        after_closing = self.build_arguments("2027-03-02 09:00")
+        self.first_code = sign_ups.sign_up_party(party=[self.first_in_line], **after_closing)
+        self.second_code = sign_ups.sign_up_party(party=[self.second_in_line], **after_closing)
 
     @staticmethod
     def when(day: str) -> OccasionPlan:
@@ -46,13 +46,13 @@ class Outing:
         return {"number": self.number, "by": self.world.worker, "now": moment(when)}
 
     def free_seat(self, when: str) -> Outing:
-        sign_ups.cancel_sign_up(code=self.codes[0], **self.build_arguments(when))
+        sign_ups.cancel_sign_up(code=self.holder_code, **self.build_arguments(when))
         return self
 
     def list_states(self, when: str) -> list[str]:
         """Run the minute's tasks at that moment; return the states of the two who waited."""
         run_minute_tick(moment(when))
-        return [SignUp.objects.filter(code=code).earliest("pk").state for code in self.codes[1:]]
+        return [SignUp.objects.filter(code=code).earliest("pk").state for code in (self.first_code, self.second_code)]
 
     def list_task_texts(self, when: str) -> list[str]:
         return [task.text for task in tasks.list_open_tasks(self.world.worker, now=moment(when), only="culture.offer")]
@@ -60,13 +60,12 @@ class Outing:
 
 def test_time_to_answer_starts_with_the_phone_call_and_skips_the_weekend(world):
     outing = Outing(world, "2027-03-25").free_seat("2027-03-05 17:30")
-    first_in_line, second_in_line = outing.people[1:3]
 
     assert outing.list_states("2027-03-12 08:00") == ["offered", "waiting"]
     assert outing.list_task_texts("2027-03-12 08:00") == ["看梅花"]
-    assert Notification.objects.filter(person=first_in_line).count() == 1
+    assert Notification.objects.filter(person=outing.first_in_line).count() == 1
 
-    delivered_texts = deliver_pending_notifications(first_in_line, moment("2027-03-12 09:20"))
+    delivered_texts = deliver_pending_notifications(outing.first_in_line, moment("2027-03-12 09:20"))  # a Friday
     assert delivered_texts == [
         "“看梅花”：有名额空出，已轮到您。如参加，请在3月15日（星期一）下午5点前致电社区或到窗口确认。"
     ]
@@ -74,34 +73,34 @@ def test_time_to_answer_starts_with_the_phone_call_and_skips_the_weekend(world):
     assert outing.list_states("2027-03-15 16:59") == ["offered", "waiting"]
 
     with pytest.raises(Refusal, match="已超过确认时间"):
-        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.build_arguments("2027-03-15 17:00"))
+        sign_ups.accept_offered_seat(code=outing.first_code, **outing.build_arguments("2027-03-15 17:00"))
     assert outing.list_states("2027-03-15 17:00") == ["lapsed", "offered"]
-    assert "3月16日（星期二）下午5点" in list_pending_texts(second_in_line, moment("2027-03-15 17:00"))[0]
+    assert "3月16日（星期二）下午5点" in list_pending_texts(outing.second_in_line, moment("2027-03-15 17:00"))[0]
 
 
 def test_offer_ends_when_the_outing_starts_and_does_not_lapse_if_never_delivered(world):
     outing = Outing(world, "2027-03-10").free_seat("2027-03-09 18:00")
 
-    assert "3月10日（星期三）上午8点前" in list_pending_texts(outing.people[1], moment("2027-03-09 18:05"))[0]
-    assert list_pending_texts(outing.people[1], moment("2027-03-10 08:00")) == []
+    assert "3月10日（星期三）上午8点前" in list_pending_texts(outing.first_in_line, moment("2027-03-09 18:05"))[0]
+    assert list_pending_texts(outing.first_in_line, moment("2027-03-10 08:00")) == []
 
     with pytest.raises(Refusal, match="已开始、结束或取消"):
-        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.build_arguments("2027-03-10 08:00"))
+        sign_ups.accept_offered_seat(code=outing.first_code, **outing.build_arguments("2027-03-10 08:00"))
     assert outing.list_states("2027-03-10 08:00") == ["waiting", "waiting"]
 
 
 def test_a_place_in_a_course_is_offered_beyond_its_next_lesson(world):
     outing = Outing(world, "2027-03-10", "2027-03-17").free_seat("2027-03-09 18:00")
-    deliver_pending_notifications(outing.people[1], moment("2027-03-09 18:00"))
+    deliver_pending_notifications(outing.first_in_line, moment("2027-03-09 18:00"))
     assert outing.list_states("2027-03-10 17:59") == ["offered", "waiting"]
 
 
 def test_offer_cannot_be_accepted_while_cancelled_and_returns_after_rescheduling(world):
     outing = Outing(world, "2027-03-25").free_seat("2027-03-08 09:00")
-    deliver_pending_notifications(outing.people[1], moment("2027-03-08 09:00"))
+    deliver_pending_notifications(outing.first_in_line, moment("2027-03-08 09:00"))
     dates.cancel_activity_occasion(order=1, why="下雨", **outing.build_arguments("2027-03-08 10:00"))
     with pytest.raises(Refusal, match="结束或取消"):
-        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.build_arguments("2027-03-08 10:00"))
+        sign_ups.accept_offered_seat(code=outing.first_code, **outing.build_arguments("2027-03-08 10:00"))
     assert outing.list_states("2027-03-08 10:01") == ["waiting", "waiting"]
 
     dates.reschedule_activity_occasion(
@@ -112,13 +111,13 @@ def test_offer_cannot_be_accepted_while_cancelled_and_returns_after_rescheduling
 
 def test_shorter_deadline_is_notified_when_the_outing_is_brought_forward(world):
     outing = Outing(world, "2027-03-25").free_seat("2027-03-05 09:00")
-    deliver_pending_notifications(outing.people[1], moment("2027-03-05 09:00"))
+    deliver_pending_notifications(outing.first_in_line, moment("2027-03-05 09:00"))
     dates.reschedule_activity_occasion(
         order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.build_arguments("2027-03-05 10:00")
     )
     run_minute_tick(moment("2027-03-05 10:01"))
 
-    delivered_texts = deliver_pending_notifications(outing.people[1], moment("2027-03-05 11:00"))
+    delivered_texts = deliver_pending_notifications(outing.first_in_line, moment("2027-03-05 11:00"))
     assert "3月6日（星期六）上午8点前致电社区或到窗口确认" in delivered_texts[-1]
 
 
@@ -127,11 +126,11 @@ def test_lost_offer_notification_is_created_again(world):
     Notification.objects.all().delete()
 
     assert outing.list_states("2027-03-09 00:00") == ["offered", "waiting"]
-    assert "已轮到您" in list_pending_texts(outing.people[1], moment("2027-03-09 09:00"))[0]
+    assert "已轮到您" in list_pending_texts(outing.first_in_line, moment("2027-03-09 09:00"))[0]
 
 
 def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
-    outing = Outing(world, "2027-03-15", kept=3)
+    outing = Outing(world, "2027-03-15", kept=3)  # a Monday, so the last working day before it is the 12th
 
     assert outing.list_states("2027-03-12 11:59") == ["waiting", "waiting"]
     assert outing.list_states("2027-03-12 12:00") == ["offered", "offered"]
@@ -166,6 +165,7 @@ def course(world):
     return arguments
 
 
+# Signing up ends three days before the first date, or at short notice on the evening before it.
 @pytest.mark.parametrize(
     ("day", "closes"),
     [("2027-04-19", "2027-04-17 17:00"), ("2027-03-20", "2027-03-17 17:00"), ("2027-03-02", "2027-03-01 23:00")],
