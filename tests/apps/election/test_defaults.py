@@ -63,8 +63,9 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     parsed_rules = parse_election_rules(facts)
     assert parsed_rules == rules
     assert parsed_rules.get_legal_source("proxies") == "省选举办法"
-    assert parsed_rules.get_legal_source("void") == "local"
+    assert parsed_rules.get_legal_source("void") == "local"  # a figure without a source
 
+    # An entry without sources takes those that are passed beside it.
     del facts["sources"]
     assert parse_election_rules(facts).sources == {}
     assert parse_election_rules(facts, {"void": "县里"}).sources == {"void": "县里"}
@@ -103,19 +104,27 @@ def test_each_figure_in_words(code, name, words):
 
 
 @pytest.mark.parametrize(
-    ("code", "name", "local_sources", "expected"),
+    ("code", "name", "local_sources", "source", "checked", "since"),
     [
-        ("residents", "proxies", {}, (ARTICLE_19, True, date(2026, 1, 1))),
-        ("residents", "proxies", {"proxies": "省办法"}, (f"省办法 · {ARTICLE_19}", True, date(2026, 1, 1))),
-        ("residents", "void", {"void": "省办法"}, ("省办法", True, None)),
-        ("party", "turnout", {}, ("", False, None)),
+        pytest.param("residents", "proxies", {}, ARTICLE_19, True, date(2026, 1, 1), id="law"),
+        pytest.param(
+            "residents",
+            "proxies",
+            {"proxies": "省办法"},
+            f"省办法 · {ARTICLE_19}",
+            True,
+            date(2026, 1, 1),
+            id="local_rule_and_law",
+        ),
+        pytest.param("residents", "void", {"void": "省办法"}, "省办法", True, None, id="local_rule_only"),
+        pytest.param("party", "turnout", {}, "", False, None, id="source_not_checked"),
     ],
 )
-def test_each_figure_names_its_source(code, name, local_sources, expected):
+def test_each_figure_names_its_source(*, code, name, local_sources, source, checked, since):
     rules = replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local_sources})
     figure = rules_text.get_election_rule_description(rules, name)
 
-    assert (figure.source, figure.checked, figure.since) == expected
+    assert (figure.source, figure.checked, figure.since) == (source, checked, since)
 
 
 @pytest.mark.parametrize(

@@ -121,6 +121,7 @@ def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it
 @pytest.mark.once
 def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
     hall.nominate_seven()
+    # The third and the seventh, 冯三 and 黄七, are the women.
     for order in range(1, 8):
         pledges = [("给七号楼装上扶手", hall.today + timedelta(days=90))]
         candidates.update_candidate_profile(
@@ -130,8 +131,9 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
     hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude()
     letterhead = build_letterhead(hall, public_url="https://example.org/")
 
-    page_counts = {typeset.sheet(kind, make(letterhead)).pages for kind, make in PUBLIC_PRINTOUTS.values()}
-    assert page_counts == {1}
+    sheets = [typeset.sheet(kind, build_printout(letterhead)) for kind, build_printout in PUBLIC_PRINTOUTS.values()]
+
+    assert {sheet.pages for sheet in sheets} == {1}
 
 
 @pytest.mark.once
@@ -161,14 +163,14 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
 @pytest.mark.once
 @pytest.mark.full
 def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
-    rare_names = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]
+    rare_names = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]  # in the ballot's order
     hall.nominate_seven().nominate("王𪚥")
     for name in reversed(rare_names):
         hall.nominate(name)
 
     hall.print_ballots()
     office = signed_in("office-1", "office", world.street)
-    last_stub_number = 45
+    last_stub_number = 45  # printing from the last stub gives a single ballot
     address = reverse("election:ballots", args=[hall.number, last_stub_number])
 
     assert "字体缺少“𪚥”" in office.get(address, follow=True).text
@@ -255,8 +257,9 @@ def test_no_page_sends_a_query_per_row(counting_town, world):
     office = signed_in("office-1", "office", world.street)
     names = ("election", "wall", "mine", "keep", "register", "candidates", "day", "tables")
     pages = [(office, reverse(f"election:{name}", args=[poll.number])) for name in names]
-    for client, path in (*pages, open_seat(poll, "first"), open_seat(poll, "scrutineer")):
-        client.get(path)
+    pages += [open_seat(poll, "first"), open_seat(poll, "scrutineer")]
+    for client, path in pages:
+        client.get(path)  # fills the caches
         with no_query_per_row():
             assert client.get(path).status_code == 200
 
@@ -323,7 +326,7 @@ def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
     (sheet,) = notices.build_posted_voter_list(build_letterhead(town))
 
     names_by_row = [[name for name in cells if name] for _place, *cells in sheet.rows]
-    assert [len(names) for names in names_by_row] == [6, 6, 1]
+    assert [len(names) for names in names_by_row] == [6, 6, 1]  # the town's twelve voters, then Wang
     assert sheet.number_head == "行"
 
     wangs_place, *_names = sheet.rows[-1]

@@ -73,6 +73,7 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
         open_keys = {task.key for task in records_tasks.list_open_tasks(viewer, now=poll.now, only=only)}
         return open_keys & {poll.number, electing_meeting, other_meeting}
 
+    # The clerk takes all three tasks, and then becomes the second candidate.
     for kind, key in ((hold_kind, electing_meeting), (hold_kind, other_meeting), ("election.next", poll.number)):
         claim_or_release_tasks(tokens=[f"{kind} {key}"], taking=True, by=clerk, now=poll.now)
     poll.nominate("丁一").nominate(clerk.name)
@@ -81,11 +82,13 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
     assert get_task_keys(clerk, only=hold_kind) == {other_meeting}
     assert get_task_keys(colleague) == {poll.number, electing_meeting, other_meeting}
 
+    # To her colleague, the two tasks that she may no longer do show as free.
     tasks = records_tasks.list_open_tasks(colleague, now=poll.now)
     assignees = task_assignment.find_task_assignees(tasks, colleague, poll.today, poll.now)
     taken_tasks = [task for task in tasks if assignees[task_assignment.compute_task_hash(task)].taken]
     assert [task.key for task in taken_tasks] == [other_meeting]
 
+    # When she withdraws, they return to her list.
     candidates.withdraw_candidate(order=2, reason="本人退出", **poll.how)
     assert get_task_keys(clerk) == get_task_keys(colleague)
 
@@ -187,6 +190,7 @@ def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, wor
 @pytest.mark.parametrize("checker", ["周审", "周审的老伴"])
 def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall, world, checker):
     late_nominee = add_person(name="周审", place=world.door, birth_year=1960, by=SYSTEM, now=hall.now)
+    # 周审 or her husband checks the rival, who is the eighth candidate; then 周审 is nominated herself.
     add_person(name="周审的老伴", place=world.door, by=SYSTEM, now=hall.now)
     rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     hall.nominate_seven().nominate(rival, checker=f"老严、{checker}").nominate(late_nominee)
@@ -200,7 +204,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
 
     candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)
     hall.print_ballots()
-    assert len(hall.state.running.ballot.lines) == 9
+    assert len(hall.state.running.ballot.lines) == 9  # the seven, the rival and 周审
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -227,7 +231,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
         poll.print_ballots()
 
     office = signed_in("office-1", "office", world.street)
-    candidate_url = reverse("election:candidate", args=[poll.number, 8])
+    candidate_url = reverse("election:candidate", args=[poll.number, 8])  # she follows the seven nominees
     assert candidate_url in office.get(reverse("election:candidates", args=[poll.number])).text
     assert "登记资格审查" in office.get(candidate_url).text
 
@@ -259,21 +263,22 @@ def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
     appoint_to_office(
         group=world.committee, title="主任", person=world.li, starts_on=starts_on, by=SYSTEM, now=hall.now
     )
-    sixth = add_person(name="陈六", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
+    # 陈六 misses the first vote's majority by one. He needs a resident's record to be notified.
+    chen = add_person(name="陈六", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     for name, post in SEVEN.items():
-        nominee = sixth if name == "陈六" else name
+        nominee = chen if name == "陈六" else name
         hall.nominate(nominee, post)
 
     hall.vote(FOUR_WIN)
 
-    assert "仍是下一次投票的候选人" in list_notices(sixth)[-1]
+    assert "仍是下一次投票的候选人" in list_notices(chen)[-1]
 
     hall.vote(["o-"] * 41)
     results.install_elected_officers(where="墙上", **hall.how)
     assert "您的主任任期至" in list_notices(world.li)[-1]
 
 
-@pytest.mark.parametrize("registered", [True, False])
+@pytest.mark.parametrize("registered", [True, False], ids=["residents", "names_only"])
 def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall, world, client, registered):
     hall.nominate("丁一", "head").nominate("王二", "head").nominate("冯三").nominate("刘四")
     for note in ("东区", "西区"):

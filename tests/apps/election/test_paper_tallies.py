@@ -29,19 +29,19 @@ from tests.browsers import signed_in
 from tests.markup import compact_markup
 from tests.staff_pages import read_filled_button
 
-# `yes` and `no` have one figure for each of the seven printed names.
+# One of the 41 ballots is void. `yes` and `no` have one figure for each of the seven printed names: 丁一 and 王二 for
+# head, then 冯三 and four more for member.
 SUMS = PaperSums(
     papers=41, void=1, spoiled={"head": 0, "member": 0}, yes=[30, 10, 40, 30, 30, 20, 10], no=[0] * 7, written={}
 )
 
 
-@pytest.mark.parametrize("role", ["secretary", "election"])
-def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(world, role):
-    Place.objects.filter(pk=world.gh.pk).update(kind="village")
+def make_village(community, population):
+    """Turn the community into a village, and add adults until it has this many residents."""
+    Place.objects.filter(pk=community.pk).update(kind="village")
     now = timezone.now()
-    today = timezone.localdate()
-    home = {"place": world.gh, "place_path": world.gh.path}
-    missing_count = 200 - Person.objects.filter(place_path__startswith=world.gh.path).count()
+    home = {"place": community, "place_path": community.path}
+    missing_count = population - Person.objects.filter(place_path__startswith=community.path).count()
     villagers = Person.objects.bulk_create(
         Person(name=f"村民{index}", name_key=f"村民{index}", birth_year=1970, added_at=now, **home)
         for index in range(missing_count)
@@ -49,15 +49,46 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     for villager in villagers:
         search.index_person(villager)
 
+
+def enter_tally_sheet_twice(send, code_by_role):
+    """Two typists enter the sheet. The second mistypes 120, and is told where but not what the first typed."""
+    # The fields "yes0", "no1" and so on are numbered by the line on the ballot; "member" holds the write-ins.
+    sheet = {"papers": 180, "void": 2, "spoiled_head": 1, "no1": 5, "member": "赵九 3"}
+    sheet |= {f"yes{index}": votes for index, votes in enumerate((120, 50, 60, 110, 150, 140, 100, 95))}
+    mistyped_sheet = sheet | {"yes0": 102}
+
+    first_typist = Client()
+    first_seat_url = send(first_typist, "/count/", code=code_by_role["first"])
+    send(first_typist, first_seat_url, **sheet)
+
+    second_typist = Client()
+    second_seat_url = send(second_typist, "/count/", code=code_by_role["second"])
+    send(second_typist, second_seat_url, **mistyped_sheet)
+    mismatch_page = second_typist.get(second_seat_url).text
+    assert "主任 丁一 赞成" in mismatch_page
+    assert 'value="120"' not in mismatch_page
+
+    send(second_typist, second_seat_url, **sheet)
+
+
+@pytest.mark.parametrize("role", ["secretary", "election"])
+def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(world, role):
+    make_village(world.gh, population=200)
+    today = timezone.localdate()
     secretary = signed_in("gh-colleague", role, world.gh)
     posted_urls = []
 
     def send(client, url, **fields):
+        """Post a form that must succeed, count it, and return where it leads."""
         response = client.post(url, {"key": uuid4().hex, **fields})
         assert response.status_code == 302, re.findall(r"(?s)error.{300}", response.text)
 
         posted_urls.append(url)
         return response["Location"]
+
+    # Open the election.
+    opening = {"group": world.committee.uuid, "code": "villagers", "room": "礼堂", "deputies": 1, "members": 3}
+    record_url = send(secretary, reverse("election:new"), starts_at=f"{today}T00:00", **opening)
 
     def follow(label):
         """Check that the record's filled button has this label, and return where it leads."""
@@ -70,9 +101,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
 
         return href
 
-    # Open the election and post the list of voters.
-    opening = {"group": world.committee.uuid, "code": "villagers", "room": "礼堂", "deputies": 1, "members": 3}
-    record_url = send(secretary, reverse("election:new"), starts_at=f"{today}T00:00", **opening)
+    # Post the list of voters.
     register_url = follow("办理选民名单")
     send(secretary, f"{register_url}?place={world.gh.path}", ground="hukou", everybody="on")
     posting = {"on": today - timedelta(days=25), "where": "公开栏"}
@@ -98,26 +127,12 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     send(secretary, follow("登记开箱票数"), box=1, seal="A1", issued=182, spoiled=0, left=28, returned=180)
     send(secretary, follow("确认票数"))
 
-    # Set up a table that counts on paper.
+    # Set up a table that counts on paper, and enter its tally sheet.
     crew = {seat_role: f"{name} 不在册" for seat_role, name in zip(Seat.Role.values, CREW, strict=True)}
     send(secretary, follow("设置计票桌"), on_paper="yes", declared="on", **crew)
     tables_page = secretary.get(follow("查看计票进度")).text
-    code_by_role = dict(re.findall(r'data-code="(\w+)">([^<]+)', tables_page))
-
-    # Two typists enter its tally sheet. The second mistypes 120, and is told where but not what the first typed.
-    sheet = {"papers": 180, "void": 2, "spoiled_head": 1, "no1": 5, "member": "赵九 3"}
-    sheet |= {f"yes{index}": votes for index, votes in enumerate((120, 50, 60, 110, 150, 140, 100, 95))}
-    mistyped_sheet = sheet | {"yes0": 102}
-    first_typist = Client()
-    second_typist = Client()
-    first_seat_url = send(first_typist, "/count/", code=code_by_role["first"])
-    send(first_typist, first_seat_url, **sheet)
-    second_seat_url = send(second_typist, "/count/", code=code_by_role["second"])
-    send(second_typist, second_seat_url, **mistyped_sheet)
-    mismatch_page = second_typist.get(second_seat_url).text
-    assert "主任 丁一 赞成" in mismatch_page
-    assert 'value="120"' not in mismatch_page
-    send(second_typist, second_seat_url, **sheet)
+    code_by_role = dict(re.findall(r'data-code="(\w+)">([^<]+)', tables_page))  # as in data-code="first">CODE<
+    enter_tally_sheet_twice(send, code_by_role)
 
     # Announce the result, which needs a photo of the sheet, and hand over.
     response_without_photo = secretary.post(follow("公布票数"), {"key": uuid4().hex})
@@ -149,12 +164,14 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
 @pytest.mark.parametrize(
     ("change", "message"),
     [
-        ({"papers": 42}, "只剩 41 张"),
-        ({"void": 42}, "无效票多于本桌选票总数"),
-        ({"no": [11, 0, 0, 0, 0, 0, 0]}, "丁一的票数多于有效票 40 张"),
-        ({"yes": [30, 11, 40, 30, 30, 20, 10]}, "40 张有效票不可能有 41 票赞成"),
-        ({"written": {"member": {"冯三": 1}}}, "冯三的票数多于有效票"),
-        ({"written": {"member": {"丁一": 11}}}, "丁一的票数多于有效票"),
+        pytest.param({"papers": 42}, "只剩 41 张", id="more_papers_than_returned"),
+        pytest.param({"void": 42}, "无效票多于本桌选票总数", id="more_void_than_papers"),
+        pytest.param({"no": [11, 0, 0, 0, 0, 0, 0]}, "丁一的票数多于有效票 40 张", id="30_for_and_11_against"),
+        pytest.param(
+            {"yes": [30, 11, 40, 30, 30, 20, 10]}, "40 张有效票不可能有 41 票赞成", id="41_votes_for_one_seat"
+        ),
+        pytest.param({"written": {"member": {"冯三": 1}}}, "冯三的票数多于有效票", id="40_for_and_1_written_in"),
+        pytest.param({"written": {"member": {"丁一": 11}}}, "丁一的票数多于有效票", id="30_as_head_and_11_as_member"),
     ],
 )
 def test_sums_that_no_ballots_can_give_are_refused(hall, change, message):
@@ -184,7 +201,7 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
     assert "第 1 桌纸面画“正”字" in count.list_vote_reports(hall.file)[0].method
     assert list(checks.run_integrity_checks()) == []
 
-    Sheet.objects.filter(number=0).update(agreed=SUMS.text)
+    Sheet.objects.filter(number=0).update(agreed=SUMS.text)  # the first table's sums are stored as its sheet 0
     (finding,) = checks.run_integrity_checks()
     assert "第 1 桌录的票被改动过" in finding.what
 
@@ -196,7 +213,7 @@ def test_reopened_table_needs_both_entries_again(hall):
     counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
     counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=SUMS, now=hall.now)
 
-    assert hall.state.running.tables == {1: None}
+    assert hall.state.running.tables == {1: None}  # table 1 is still open
 
 
 def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world):
@@ -208,6 +225,7 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
     url = f"/desk/elections/{hall.number}/?do=announce"
 
     offered_joins = re.findall(r'name="joins" value="([^"]+)"', office.get(url).text)
+    # A join names the spelling, then after " +" the written-in name that gets its votes.
     assert offered_joins == ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]
 
     response = office.post(url, {"joins": offered_joins})  # both directions at once
@@ -225,16 +243,19 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
 def test_the_wall_draws_every_vote_on_one_scale(hall):
     vote = hall.nominate_seven().print_ballots().state.running
     for paper_count, view_box in ((100, "0 0 400 20"), (101, "0 0 800 40"), (1500, "0 0 1600 80")):
-        sums = count.compute_vote_totals(hall.file, vote)
+        yes_counts = [50, 51, paper_count, 0, 1, 49, 99]  # the third candidate has every vote
+        empty_sums = count.compute_vote_totals(hall.file, vote)
         lines = [
             replace(line, yes=yes_count, blank=paper_count - yes_count)
-            for line, yes_count in zip(sums.lines, (50, 51, paper_count, 0, 1, 49, 99), strict=True)
+            for line, yes_count in zip(empty_sums.lines, yes_counts, strict=True)
         ]
-        posts = count.build_vote_results_per_office(hall.file, vote, replace(sums, papers=paper_count, lines=lines))
-        rows = [row for post in posts for row in post.rows]
+        sums = replace(empty_sums, papers=paper_count, lines=lines)
 
+        posts = count.build_vote_results_per_office(hall.file, vote, sums)
+
+        rows = [row for post in posts for row in post.rows]
         # Each stroke of a 正 is an SVG path segment that begins with "M" and its x coordinate.
-        assert [row.strokes.count("M") for row in rows] == [50, 51, paper_count, 0, 1, 49, 99]
+        assert [row.strokes.count("M") for row in rows] == yes_counts
         assert {row.view_box for row in rows} == {view_box}
 
         unanimous_row = rows[2]

@@ -1,4 +1,7 @@
-"""Who runs an election, and who reads its voters and objections."""
+"""Who runs an election, and who reads its voters and objections.
+
+Each test returns named rows, and its table lists the roles that get a yes for each; see `tests.access.tables`.
+"""
 
 from mulin.apps.election import policies
 from mulin.apps.election.models import Box, Candidate, Custody, Election, Objection, Seat, Table, Voter

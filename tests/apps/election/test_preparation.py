@@ -28,7 +28,9 @@ from tests.apps.election.states import (
     withdraw_candidates,
 )
 
+# Election day, `DAY`, is 20 December 2026; the ready state's list of 20 voters was posted on 30 November.
 # A ballot has one mark for each printed name: "o" for, "-" blank. In the first vote these are A, B, W, C and D.
+# `state.stale` holds the kinds of notice that must be posted anew.
 
 
 def build_state_with_ballots():
@@ -56,6 +58,7 @@ def build_state_with_open_box():
     ],
 )
 def test_head_deputies_and_members_together_make_the_seats(code, accepted, rejected):
+    """`accepted` and `rejected` are totals, of which the head and one deputy take two seats."""
     state = build_opened_state(code, deputies=1, members=accepted - 2)
     assert state.seats == {"head": 1, "deputy": 1, "member": accepted - 2}
 
@@ -127,7 +130,7 @@ def test_an_election_is_cancelled_only_while_nobody_is_elected_and_no_vote_runs(
 @pytest.mark.parametrize(
     ("verb", "fact"),
     [
-        ("voters_changed", {"by": 1}),
+        ("voters_changed", {"by": 1}),  # "by" is the change in number
         ("proxy_changed", {"by": 1, "on": "2026-12-01"}),
         ("list_objected", {"on": "2026-12-01"}),
     ],
@@ -223,6 +226,7 @@ def test_thirty_are_nominated_at_most_beside_those_written_in():
 
 def test_somebody_is_nominated_only_for_posts_with_an_open_seat():
     state = nominate_candidates(build_state_with_open_seat(), "X", checked=False, kin=["A"])
+    # `since` counts the votes decided before the nomination.
     assert state.runners["X"] == CandidateState(("member",), "X", woman=True, kin=frozenset("A"), since=1)
 
     for posts in ("head", "head member", "deputy", ""):
@@ -263,6 +267,7 @@ def test_description_is_frozen_once_a_candidate_was_voted_on():
         lambda state: describe_candidate(state, "C"),
         lambda state: apply_entry(state, "candidate_check_lapsed", key="C"),
     ],
+    ids=["nomination", "description", "lapsed_check"],
 )
 def test_a_change_of_candidates_outdates_their_notice_and_is_refused_once_ballots_are_printed(change):
     assert change(build_ready_state()).stale == set()
@@ -297,6 +302,7 @@ def test_a_candidate_is_checked_once_and_again_after_the_check_lapsed():
 
 
 def test_printed_ballots_hold_while_one_more_stands_than_there_are_seats():
+    """Two stand for the head's seat and three for the members' two."""
     state = withdraw_candidates(build_state_with_ballots(), "D")
 
     assert state.running.ballot.struck == {"D"}
