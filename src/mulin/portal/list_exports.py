@@ -48,6 +48,7 @@ def _build_list_request(facts: Mapping[str, Any], viewer: Viewer) -> ListRequest
 
 
 def _report_progress(table: Iterable[Sequence[object]], size: int, work: JobRun) -> Iterator[Sequence[object]]:
+    """Yield the table's rows, saving the job's progress after each batch and at the end."""
     for rows_done, row in enumerate(table):
         if rows_done % list_export.EXPORT_BATCH == 0 or rows_done == size:
             with work.step(done=rows_done, size=size):
@@ -71,9 +72,9 @@ def _run_export_job(work: JobRun) -> None:
             table = list(list_export.build_export_table(list_request, export, rows))
         row_count = len(table) - 1  # without the headings
         content = build_xlsx(_report_progress(table, row_count, work))
-        metadata = {"title": str(list_request.listing.title), "people": people, "field": disclosure.field}
+        title = str(list_request.listing.title)
 
-    metadata["purpose"] = disclosure.purpose
+    metadata = {"title": title, "people": people, "field": disclosure.field, "purpose": disclosure.purpose}
     with work.keep_lease_alive():
         for role, file_content in ((PEOPLE, json.dumps(metadata).encode()), (SHEET, content)):
             file = TemporaryFile(

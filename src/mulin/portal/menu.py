@@ -16,7 +16,7 @@ register(
         "desk",
         pgettext_lazy("menu", "待办"),
         MenuGroup.WORKBENCH,
-        10,
+        order=10,
         when=is_staff_or_unit_member,
         near=("/desk/tasks/",),
     ),
@@ -24,19 +24,19 @@ register(
         "desk",
         pgettext_lazy("bar", "待办"),
         MenuGroup.BOTTOM_BAR,
-        10,
+        order=10,
         when=is_staff_or_unit_member,
         icon="layout-list",
     ),
-    MenuEntry("practices", pgettext_lazy("menu", "功能开关"), MenuGroup.SETTINGS, 15),
+    MenuEntry("practices", pgettext_lazy("menu", "功能开关"), MenuGroup.SETTINGS, order=15),
     MenuEntry(
-        "grids", pgettext_lazy("menu", "网格"), MenuGroup.RESIDENTS, 25, verbs=("people.read",), tasks=("grids.",)
+        "grids", pgettext_lazy("menu", "网格"), MenuGroup.RESIDENTS, order=25, verbs=("people.read",), tasks=("grids.",)
     ),
     MenuEntry(
         "groups",
         pgettext_lazy("menu", "单位与组织"),
         MenuGroup.RESIDENTS,
-        30,
+        order=30,
         verbs=("people.read",),
         near=("/desk/unit-link/", "/desk/import/units/", "/desk/offices/"),
     ),

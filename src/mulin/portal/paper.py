@@ -14,6 +14,7 @@ from mulin.core.exports.pdf_response import build_pdf_unavailable_response
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 
+# By name in the address. The personal data request is no form of the voice app; it is built below.
 FORMS = {"say": Sheet.Form.SAY, "judge": Sheet.Form.JUDGE, "own": Sheet.Form.OWN, "my-data": None}
 
 

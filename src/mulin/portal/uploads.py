@@ -56,14 +56,19 @@ class UploadLimitMiddleware(MiddlewareMixin):
         if int(length) > READ_BYTES:
             raise RequestDataTooBig
 
-        handler = DiscardingUploadHandler()
-        request.upload_handlers = [handler]
-        resubmit_context = errors.build_form_resubmit_context(request)
-        has_several_files = {name: handler.fields.count(name) > 1 for name in handler.fields}
-        return errors.render_too_large_page(
-            request,
-            **resubmit_context,
-            files=has_several_files,
-            each=attachments.MEGABYTES,
-            together=FORM_BYTES // 2**20,
-        )
+        return _render_too_large_form(request)
+
+
+def _render_too_large_form(request: HttpRequest) -> HttpResponse:
+    """Read the form without its files, and return the page that gives its text back."""
+    handler = DiscardingUploadHandler()
+    request.upload_handlers = [handler]
+    resubmit_context = errors.build_form_resubmit_context(request)  # reads the form, which fills `handler.fields`
+    has_several_files = {name: handler.fields.count(name) > 1 for name in handler.fields}
+    return errors.render_too_large_page(
+        request,
+        **resubmit_context,
+        files=has_several_files,
+        each=attachments.MEGABYTES,
+        together=FORM_BYTES // 2**20,
+    )

@@ -39,7 +39,7 @@ class SearchSource:
     labels: Mapping[str, Any] = field(default_factory=dict)
     order: tuple[str, ...] = ("-pk",)
     near: bool = False
-    read: Callable[[str], str] = str
+    read: Callable[[str], str] = str  # turns the stored column `text` into what is shown
     verb: str = ""
 
 

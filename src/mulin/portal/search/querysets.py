@@ -52,7 +52,10 @@ KINDS_WITH_OWN_SOURCE = (
 
 
 def _build_words_or_phone_filter(words: str, *columns: str, phone: str = "") -> Q:
-    """Return a filter matching rows that have every word in some column, or the query as their telephone."""
+    """Return a filter matching rows that have every word in some column, or the query as their telephone.
+
+    `phone` names the telephone column; the rows must then have its digits under the alias `bare`.
+    """
     may_be_number = _LATIN_LETTER_OR_DIGIT.search(normalize_input(words)) is not None
     useful_columns = [column for column in columns if may_be_number or column not in NUMBERS]
     has_words = index.build_column_search_filter(words, useful_columns or columns)
@@ -60,7 +63,7 @@ def _build_words_or_phone_filter(words: str, *columns: str, phone: str = "") -> 
     digits = phones.parse_phone_search(words) if phone else ""
     if not digits:
         return has_words
-    return has_words | Q(bare__contains=digits)  # callers alias `bare` to the digits of the telephone column
+    return has_words | Q(bare__contains=digits)
 
 
 def make_column_search_function(
@@ -107,7 +110,7 @@ def search_services_at_facilities(viewer: Viewer, words: str) -> QuerySet[Errand
 def search_notices_by_subject(_viewer: Viewer, words: str) -> QuerySet[Article]:
     """Search the published notices for a question's subjects, by any of their everyday words."""
     subjects = parse_everyday_words(words).subjects
-    notices = list_published_articles("", timezone.now(), kinds=[ArticleKind.NOTICE])
+    notices = list_published_articles(place="", now=timezone.now(), kinds=[ArticleKind.NOTICE])
     for subject in subjects:
         mentions = Q(pk__in=[])  # matches nothing
         for word in list_subject_words(subject):
@@ -162,6 +165,7 @@ def search_public_units(viewer: Viewer, words: str) -> QuerySet[Group]:
 
 
 def search_matters_by_responsible_unit(viewer: Viewer, words: str) -> QuerySet[Matter]:
+    """Search the matters of the units that the words name; `own` marks those in the viewer's communities."""
     # One more than the limit is read, to notice that there are too many.
     unit_ids = list(search_public_units(viewer, words).values_list("pk", flat=True)[: MOST_UNITS + 1])
     if len(unit_ids) > MOST_UNITS:

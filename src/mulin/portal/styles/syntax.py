@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 
 STRING = r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'"""
+# A string, an escaped character, or one bracket or separator.
 TOKEN = re.compile(rf"{STRING}|\\.|[()\[\]{{}};, ]")
 
 
@@ -16,6 +17,7 @@ def collapse_css_whitespace(css: str) -> str:
 
 
 def _find_delimiters_outside_brackets(text: str, delimiters: str) -> Iterator[int]:
+    """Yield the position of each delimiter that no bracket encloses; an outermost bracket may itself be one."""
     depth = 0
     for match in TOKEN.finditer(text):
         lexeme = match[0]
@@ -44,6 +46,7 @@ def parse_css_rules(css: str) -> Iterator[tuple[str, str | None]]:
     start = 0
     prelude = ""
     for position in _find_delimiters_outside_brackets(css, "{};"):
+        # `part` is what stands since the last delimiter: a prelude before "{", a block before "}", else a statement.
         part = css[start:position].strip()
         start = position + 1
         if css[position] == "{":

@@ -185,12 +185,17 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     if days < 0:
         return ngettext("逾期 %(days)d 天", "逾期 %(days)d 天", -days) % {"days": -days}
     if isinstance(value, datetime) and isinstance(now, datetime) and not _is_last_minute_of_day(value):
-        minutes_left = int((value - now).total_seconds()) // 60 or 1  # the last minute shows as 1, not 0
-        if minutes_left >= 0:
-            return _("还有 %(time)s") % {"time": minutes(minutes_left)}
-        return _("逾期 %(time)s") % {"time": minutes(-minutes_left)}
-
+        return _describe_minutes_left(value, now)
     return _("今天到期")
+
+
+def _describe_minutes_left(deadline: datetime, now: datetime) -> str:
+    minutes_left = int((deadline - now).total_seconds()) // 60
+    if minutes_left == 0:  # the last minute shows as 1, not 0
+        minutes_left = 1
+    if minutes_left > 0:
+        return _("还有 %(time)s") % {"time": minutes(minutes_left)}
+    return _("逾期 %(time)s") % {"time": minutes(-minutes_left)}
 
 
 def _is_last_minute_of_day(value: datetime) -> bool:
