@@ -43,10 +43,11 @@ def _postpone_duties_after_date_correction(
     resolution: Resolution, _was: Mapping[str, Any], writer: RegisterWriter
 ) -> None:
     with resolution_transaction(resolution.thread.number, by=writer.by, now=writer.now) as locked:
-        if locked.state.state == Resolution.State.POSTED and locked.state.posted_until:
-            postpone_duties_due_too_early(locked, locked.state.posted_until)
-            if locked.state.posted_until != locked.row.posted_until:
-                notify_corrected_objection_period(locked, locked.state.posted_until)
+        posted_until = locked.state.posted_until  # as corrected; the row still has the old day
+        if locked.state.state == Resolution.State.POSTED and posted_until:
+            postpone_duties_due_too_early(locked, posted_until)
+            if posted_until != locked.row.posted_until:
+                notify_corrected_objection_period(locked, posted_until)
 
 
 register(

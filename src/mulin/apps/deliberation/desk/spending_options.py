@@ -30,7 +30,9 @@ def build_options_snapshot(ballot_summary: OptionBallotSummary | None) -> str:
 def bind_options_form(request: HttpRequest, meeting: Meeting, item: int) -> forms.Form:
     """Bind the form to a POST; one that a device sends again is not merged, because it would conflict with itself."""
     entries = load_thread_entries(meeting.thread)
-    if request.POST.get("act", "") in {entry.payload.get("act") for entry in entries}:
+    action_id = request.POST.get("act", "")  # the uuid that the device gave this submission
+    recorded_action_ids = {entry.payload.get("act") for entry in entries}
+    if action_id in recorded_action_ids:
         return SpendingOptionsForm(request.POST)
 
     _state, room = compute_meeting_and_room_states(entries)

@@ -21,7 +21,7 @@ from mulin.engines import budget
 
 def format_option_ballot(slip: OptionBallot) -> str:
     """Format one ballot as its ticked numbers, or as blank, void or deleted."""
-    if isinstance(slip, str):
+    if isinstance(slip, str):  # `STRUCK` or `VOID`; any other ballot is a tuple of option numbers
         return _("已删除") if slip == STRUCK else _("废票")
     if not slip:
         return _("空白")
@@ -92,7 +92,7 @@ class OptionBallotSummary:
 
 def find_option_ballots(room_state: Room, order: int, title: str) -> OptionBallotSummary | None:
     """Return the summary of an agenda item's option ballots, or None if it has no options."""
-    if order not in room_state.tickings:
+    if order not in room_state.tickings:  # the polls on spending options, by agenda item
         return None
     return OptionBallotSummary(title, room_state.tickings[order])
 

@@ -16,6 +16,7 @@ from mulin.core.worklog.models import Note
 
 def build_matter_origin_meetings_filter(numbers: Collection[str]) -> Q:
     """Return a filter for the meetings at which an attendee's remark gave rise to one of these matters."""
+    # A thread that was merged into another has that one's number in `continues_in`.
     voice_numbers = Thread.objects.filter(Q(number__in=numbers) | Q(continues_in__in=numbers)).values("number")
     remark_meetings = Remark.objects.filter(number__in=voice_numbers).values("meeting")
     writeup_threads = Note.objects.filter(report_number__in=voice_numbers).values("writeup__thread")

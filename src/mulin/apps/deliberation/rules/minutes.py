@@ -50,21 +50,28 @@ def parse_minutes(text: str) -> ParsedMinutes:
     if lines and not FACT.fullmatch(lines[0]):
         title = lines.pop(0)
 
+    facts, body_lines = _split_off_header(lines)
+    return ParsedMinutes(title, tuple(facts), tuple(_split_into_sections(body_lines)))
+
+
+def _split_off_header(lines: list[str]) -> tuple[list[tuple[str, str]], list[str]]:
+    """Return the named facts with which the lines begin, and the lines after them."""
     facts: list[tuple[str, str]] = []
-    while lines and not _is_section_heading(lines[0], facts):
-        match = FACT.fullmatch(lines[0])
+    for index, line in enumerate(lines):
+        if _is_section_heading(line, facts):
+            return facts, lines[index:]
+
+        match = FACT.fullmatch(line)
         if match:
             name, value = match.groups()
             facts.append((name, value))
-        elif facts:
-            # A line without a name continues the previous header line.
+        elif facts:  # a line without a name continues the previous fact
             name, value = facts[-1]
-            facts[-1] = (name, f"{value}\n{lines[0]}".strip())
-        else:
-            break
-        lines.pop(0)
+            facts[-1] = (name, f"{value}\n{line}".strip())
+        else:  # there is no header
+            return facts, lines
 
-    return ParsedMinutes(title, tuple(facts), tuple(_split_into_sections(lines)))
+    return facts, []
 
 
 def _is_section_heading(line: str, facts: Sequence[tuple[str, str]]) -> bool:
@@ -76,12 +83,13 @@ def _is_section_heading(line: str, facts: Sequence[tuple[str, str]]) -> bool:
 def _split_into_sections(lines: Iterable[str]) -> list[MinutesSection]:
     sections: list[tuple[str, list[str]]] = []
     for line in lines:
-        if HEADING.fullmatch(line) and not line[0].isdigit():
+        starts_section = HEADING.fullmatch(line) and not line[0].isdigit()  # "1. 停车" is a point within a section
+        if starts_section:
             sections.append((line, []))
-        else:
-            if not sections:
-                sections.append(("", []))
+        elif sections:
             _heading, paragraphs = sections[-1]
             paragraphs.append(line)
+        else:  # text before the first heading
+            sections.append(("", [line]))
 
     return [MinutesSection(heading, tuple(paragraphs)) for heading, paragraphs in sections]

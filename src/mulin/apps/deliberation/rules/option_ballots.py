@@ -28,6 +28,17 @@ SPECIAL_BALLOT_WORDS: dict[str, OptionBallot] = {
 }
 
 
+def _split_into_option_numbers(text: str, option_count: int) -> list[str]:
+    pieces = [piece for piece in re.split(r"[\s,、.。;/+]+", text) if piece]
+    numbers: list[str] = []
+    for piece in pieces:
+        if option_count < 10 and piece.isdecimal():
+            numbers += list(piece)  # "135" means 1, 3 and 5
+        else:
+            numbers.append(piece)
+    return [parsing.convert_chinese_numerals(number) for number in numbers]
+
+
 def parse_option_ballot(line: str, option_count: int) -> OptionBallot:
     """Parse a typed ballot into option numbers; digits may run together only if there are under ten options."""
     # Each numeral is an option of its own, except that with 十 in the line, Chinese numerals may form one number.
@@ -37,14 +48,7 @@ def parse_option_ballot(line: str, option_count: int) -> OptionBallot:
     if text in SPECIAL_BALLOT_WORDS:
         return SPECIAL_BALLOT_WORDS[text]
 
-    pieces = [piece for piece in re.split(r"[\s,、.。;/+]+", text) if piece]
-    if option_count < 10:
-        split_pieces: list[str] = []
-        for piece in pieces:
-            split_pieces += list(piece) if piece.isdecimal() else [piece]  # "135" means 1, 3 and 5
-        pieces = split_pieces
-
-    numbers = [parsing.convert_chinese_numerals(piece) for piece in pieces]
+    numbers = _split_into_option_numbers(text, option_count)
     # A line of separators alone has no numbers; its whole text is checked instead, and so refused.
     for piece in numbers or [text]:
         if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= option_count:
@@ -56,7 +60,7 @@ def parse_option_ballot(line: str, option_count: int) -> OptionBallot:
 
 def get_spending_option_poll(room: Room, item: int) -> OptionPoll:
     """Return an agenda item's poll on spending options, refusing if it has none."""
-    poll = room.tickings.get(item)
+    poll = room.tickings.get(item)  # `tickings` are these polls, by agenda item
     if poll is None:
         raise Refusal(_("该议题暂无选项，请先设置选项。"))
     return poll
@@ -142,5 +146,5 @@ def apply_option_ballot_corrected(room: Room, meeting: MeetingState, entry: Meet
 def compute_spending_poll_outcome(poll: OptionPoll) -> budget.Outcome:
     """Compute which options the budget pays for under the ballots so far, most ticks first."""
     prices = {str(number): cost for number, (_name, cost) in enumerate(poll.options, 1)}
-    ballots = [map(str, slip) for slip in poll.slips if not isinstance(slip, str)]
+    ballots = [map(str, slip) for slip in poll.slips if not isinstance(slip, str)]  # neither void nor deleted
     return budget.most_ticks(prices, ballots, poll.money)

@@ -103,12 +103,12 @@ def compute_meeting_and_room_states(entries: Iterable[MeetingEntry]) -> tuple[Me
     meeting: MeetingState | None = None
     room = Room()
     for entry in entries:
-        if entry.verb not in ROOM_EVENT_TYPES:
-            meeting = rules.apply_meeting_entry(meeting, entry)
-        elif meeting is None:
-            break
-        else:
+        if entry.verb in ROOM_EVENT_TYPES:
+            if meeting is None:  # a room entry cannot come first; refused below
+                break
             room = apply_meeting_room_entry(room, meeting, entry)
+        else:
+            meeting = rules.apply_meeting_entry(meeting, entry)
 
     if meeting is None:
         raise Refusal(_("该会议不存在。"))
