@@ -51,7 +51,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for upload in list_pending_uploads():
         if _is_person_in_upload(person, upload):
             uploaded_at = datetime.fromisoformat(upload.at)
-            yield PersonalDataRow(uploaded_at, _("待导入的名单中含有本人信息"), upload.name or upload.kind, _("导入"))
+            yield PersonalDataRow(
+                when=uploaded_at, what=_("待导入的名单中含有本人信息"), text=upload.name or upload.kind, where=_("导入")
+            )
 
 
 def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
@@ -110,7 +112,14 @@ def register_personal_data() -> None:
         rank=30,
     )
     jobs.register(DROP_EARLIER, _run_upload_deletion_job, title=gettext_lazy("删除文件"))
-    source = gettext_lazy("仅保留一天，供确认是否导入")
     retention.register(
-        RetentionCategory("imports.staged", title, 1, source, _list_expired_uploads, _delete_uploads, most=1)
+        RetentionCategory(
+            name="imports.staged",
+            title=title,
+            days=1,
+            source=gettext_lazy("仅保留一天，供确认是否导入"),
+            due=_list_expired_uploads,
+            remove=_delete_uploads,
+            most=1,  # the most days that can be set
+        )
     )

@@ -55,9 +55,10 @@ def format_money_with_scale(fen: int) -> str:
         return exact_text
 
     size, unit = (YI, "亿元") if fen >= YI else (WAN, "万元")
-    rounded_hundredths = (fen * 100 + size // 2) // size
-    approximately = "" if rounded_hundredths * size == fen * 100 else "≈"
-    return f"{exact_text}（{approximately}{amounts.format_hundredths(rounded_hundredths)} {unit}）"
+    hundredths_of_unit = (fen * 100 + size // 2) // size  # rounded half up
+    is_exact = hundredths_of_unit * size == fen * 100
+    approximately = "" if is_exact else "≈"
+    return f"{exact_text}（{approximately}{amounts.format_hundredths(hundredths_of_unit)} {unit}）"
 
 
 def append_column_measurement_unit(text: str, unit: str) -> str:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-_PREFIX_AND_NUMBER = re.compile(r"(\D{0,6})(\d{1,5})")
+_PREFIX_AND_NUMBER = re.compile(r"(\D{0,6})(\d{1,5})")  # A01 is the prefix A and the number 01
 LONGEST = 4  # a bare number of up to this many digits is always taken for a row number
 
 

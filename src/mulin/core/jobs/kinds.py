@@ -56,7 +56,17 @@ def register(
     `lease` must be longer than one step and the computing before it, unless that runs in `JobRun.keep_lease_alive()`.
     `attempts` is how often a job may fail, or be killed without finishing a step, before it is given up.
     """
-    _kinds.add(name, JobType(name, run, title, title_for, dict(tells or {}), leads_to, lease, attempts))
+    job_type = JobType(
+        name=name,
+        run=run,
+        title=title,
+        title_for=title_for,
+        tells=dict(tells or {}),
+        leads_to=leads_to,
+        lease=lease,
+        attempts=attempts,
+    )
+    _kinds.add(name, job_type)
 
 
 def find_job_type(name: str) -> JobType | None:

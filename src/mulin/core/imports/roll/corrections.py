@@ -23,20 +23,26 @@ TAKE_LIST = "list"
 MOST_NAMED = 8
 
 
+def _names_changed_people(draft: ImportDraft) -> bool:
+    names = sorted({build_name_key(draft.get_row_text(line, "name")) for line in draft.sheet.lines})
+    scope = get_viewer_for_resident_lookups(draft.by).build_scope_filter("people.read", "person__place_path")
+    changes = FormerValue.objects.filter(scope)
+    return any(
+        changes.filter(person__in=select_people_ever_named(batch)).exists() for batch in split_into_batches(names)
+    )
+
+
+def _may_overwrite_corrected_dwellings(draft: ImportDraft) -> bool:
+    has_dwellings = any(draft.get_row_text(line, code) for line in draft.sheet.lines for code in DWELLING_TEXTS)
+    return has_dwellings and Dwelling.objects.filter(corrected_by_hand=True).exists()
+
+
 def ask_about_newer_corrections(draft: ImportDraft) -> None:
     """Ask which values win, if the list names somebody whose record, or gives a door's use, that was changed since."""
     if draft.open_questions or "name" not in draft.mapped:
         return
 
-    names = sorted({build_name_key(draft.get_row_text(line, "name")) for line in draft.sheet.lines})
-    scope = get_viewer_for_resident_lookups(draft.by).build_scope_filter("people.read", "person__place_path")
-    changes = FormerValue.objects.filter(scope)
-    has_changed_people = any(
-        changes.filter(person__in=select_people_ever_named(batch)).exists() for batch in split_into_batches(names)
-    )
-    has_dwellings = any(draft.get_row_text(line, code) for line in draft.sheet.lines for code in DWELLING_TEXTS)
-
-    if has_changed_people or (has_dwellings and Dwelling.objects.filter(corrected_by_hand=True).exists()):
+    if _names_changed_people(draft) or _may_overwrite_corrected_dwellings(draft):
         text = _("部分档案后来有过修改。名单与修改后的内容不一致时，以哪个为准？")
         choices = ((KEEP, _("以档案为准")), (TAKE_LIST, _("名单较新，以名单为准")))
         draft.ask_question(ImportQuestion(QUESTION, text, choices, preselected=KEEP, remember=False))

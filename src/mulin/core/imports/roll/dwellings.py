@@ -69,6 +69,7 @@ class DwellingChanges:
         return values_before != (listed_dwelling.use, listed_dwelling.owner)
 
     def _keeps_stored_value(self, stored_dwelling: Dwelling, value: object, title: str, label: str) -> bool:
+        """Return whether a stored value stays because a worker corrected it by hand, and note that for the user."""
         is_kept = bool(value and stored_dwelling.corrected_by_hand and not self._corrections.takes_list)
         if is_kept:
             self._corrections.note_kept_value(title, label)
@@ -106,22 +107,26 @@ class DwellingChanges:
         """Save the uses and owners; the doors must already exist."""
         for paths in split_into_batches(list(self._changes)):
             journal.track_changes(Dwelling, [self._stored[path].pk for path in paths if path in self._stored])
-            plain_uses = []
+            new_dwellings_without_owner = []  # these are created in bulk
             for door in Place.objects.filter(path__in=paths):
                 listed_dwelling = self._changes[door.path]
                 if door.path not in self._stored and listed_dwelling.owner is None:
-                    plain_uses.append(Dwelling(door=door, use=listed_dwelling.use or ""))
+                    new_dwellings_without_owner.append(Dwelling(door=door, use=listed_dwelling.use or ""))
                     continue
                 dwelling = update_dwelling(
                     door=door, use=listed_dwelling.use, owner=listed_dwelling.owner, by_hand=False, by=by, now=now
                 )
                 journal.track_created([dwelling])
 
-            journal.track_created(Dwelling.objects.bulk_create(plain_uses))
+            journal.track_created(Dwelling.objects.bulk_create(new_dwellings_without_owner))
 
 
 def _is_stored_owner(listed_owner: GuestDetails, stored_owner: Person | None) -> bool:
+    """Return whether the listed owner adds nothing to the stored one: the same name, and no new telephone number."""
     if stored_owner is None or stored_owner.name_key != build_name_key(listed_owner.name):
         return False
-    keeps_own_phone = bool(stored_owner.phone) and not stored_owner.guest
-    return keeps_own_phone or extract_phone_digits(listed_owner.phone) in {"", extract_phone_digits(stored_owner.phone)}
+
+    is_resident_with_phone = bool(stored_owner.phone) and not stored_owner.guest
+    if is_resident_with_phone:  # a resident keeps her own number
+        return True
+    return extract_phone_digits(listed_owner.phone) in {"", extract_phone_digits(stored_owner.phone)}

@@ -47,12 +47,12 @@ def build_add_column_url(heading: str, viewer: Viewer, back_url: str) -> str:
 
 
 PEOPLE = ImportType(
-    "people",
-    gettext_lazy("居民名单"),
-    "people.edit",
-    columns.PEOPLE,
-    PeopleImport,
-    columns.RESIDENT_STATUSES,
+    code="people",
+    title=gettext_lazy("居民名单"),
+    verb="people.edit",
+    fields=columns.PEOPLE,
+    make=PeopleImport,
+    statuses=columns.RESIDENT_STATUSES,
     rank=20,
     batch=1000,
     remarks=list_resident_warnings,

@@ -1,4 +1,4 @@
-"""Undoing an import of residents."""
+"""Undoing an import of residents. A function that removes rows returns those that must stay, with the reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Undoing an import of places, units or accounts."""
+"""Undoing an import of places, units or accounts.
+
+A function that removes rows returns those that must stay. One that reverts a row gets in `old` the earlier values of
+the fields that the import changed.
+"""
 
 from __future__ import annotations
 

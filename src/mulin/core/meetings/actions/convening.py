@@ -44,7 +44,10 @@ def build_convening_details_payload(details: CallDetails | None, state: MeetingS
 
 
 def find_applicable_procedure(state: MeetingState, code: str | None, starts_at: datetime) -> Procedure | None:
-    """Return the procedure version in force on a meeting's day; a meeting that keeps its time keeps its version."""
+    """Return the procedure version in force on a meeting's day; a meeting that keeps its time keeps its version.
+
+    A `code` of None keeps the meeting's procedure, and "" means no procedure.
+    """
     current_code = state.procedure.code if state.procedure else ""
     chosen_code = current_code if code is None else code
     if (chosen_code, starts_at) == (current_code, state.starts_at):

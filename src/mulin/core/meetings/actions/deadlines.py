@@ -15,7 +15,7 @@ def compute_meeting_papers_deadline(procedure: Procedure | None, starts_at: date
         return ""
 
     day = to_local_date(starts_at)
-    if "material_days" in procedure.working:
+    if "material_days" in procedure.working:  # the periods that are counted in working days
         return load_working_calendar().subtract_working_days(day, procedure.material_days).isoformat()
     return (day - timedelta(days=procedure.material_days)).isoformat()
 
