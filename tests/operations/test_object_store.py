@@ -108,7 +108,7 @@ def test_what_was_erased_while_the_store_was_away_goes_when_it_is_back(town: Tow
     with make_store_unreachable(store):
         attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
         erase_person(person=town.world.li, by=town.world.worker, now=timezone.now())
-    assert len(list_names()) == 3
+    assert len(list_names()) == 3  # the photo, and the two files of the staged list
 
     run_all_jobs(later=timedelta(minutes=1))
     assert list_names() == []
@@ -146,17 +146,22 @@ def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
     number = lessons.create_lesson(
         words=lessons.LessonContent("量血压", "先歇五分钟。"), place=town.world.gh, by=by, now=now
     ).number
-    # The first 1,000 bytes are sent twice, then the rest.
-    received_sizes = [
-        recording_uploads.receive_upload_chunk(
+
+    def send_chunk(*, start: int, end: int) -> int:
+        """Send these bytes of the recording, and return how many have arrived in all."""
+        return recording_uploads.receive_upload_chunk(
             number=number, size=len(recording), mark="m", offset=start, data=[recording[start:end]], by=by, now=now
         )
-        for start, end in ((0, 1000), (0, 1000), (1000, None))
-    ]
 
-    assert received_sizes == [1000, 1000, 10243]
+    after_first_chunk = send_chunk(start=0, end=1000)
+    after_repeating_it = send_chunk(start=0, end=1000)
+    after_the_rest = send_chunk(start=1000, end=len(recording))
 
-    settings.HOME = tmp_path
+    assert after_first_chunk == 1000
+    assert after_repeating_it == 1000
+    assert after_the_rest == 10243  # 3 + 256 * 40
+
+    settings.HOME = tmp_path  # the other server has a home of its own
     run_all_jobs()
     name = f"lessons/{Lesson.objects.get().sound}"
     assert storage.read_file(name) == recording
@@ -190,11 +195,12 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
 
     assert (old_backup.manifest.files, old_backup.manifest.missing) == (2, [])
 
+    # The first photo is erased. The old backup, with the newer one's keys, is refused in the prefix that is in use.
     attachments.delete_attachment(town.photo, by=town.world.worker, now=now)
     new_backup = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     with new_home(tmp_path / "new") as home:
         arguments = ("restore", str(old_backup.folder), "--keys", str(new_backup.keys), "--to-home", str(home.folder))
-        home.extra = store
+        home.extra = store  # further environment variables of its commands
         refused_run = home.run(*arguments)
         assert refused_run.returncode == 2
         assert "name a new MULIN_S3_PREFIX" in refused_run.stderr
@@ -207,6 +213,7 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
         assert list_names() == [kept_photo.path]
         assert list(file_checks.verify_attachment_files()) == []
 
+    # A drill, too, restores somewhere else.
     for name, value in store.items():
         monkeypatch.setenv(name, value)
     drill = restore_drill.run_restore_drill(shelf, now=timezone.now())
@@ -220,6 +227,7 @@ def move_files(*, into_store: bool) -> int:
 
 
 def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dict[str, str]) -> None:
+    # Two photos are stored in the home folder, while no store is set.
     with use_storage({}):
         town = populate_town()
         kept_photo = attachments.create_attachment(
@@ -229,19 +237,21 @@ def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dic
             move_files(into_store=True)
     assert "names files that are not in" in peer_checks.check_storage_matches_database()
 
-    moved_count = move_files(into_store=True)
-    assert moved_count == 2
+    first_move_count = move_files(into_store=True)
+    assert first_move_count == 2
     assert peer_checks.check_storage_matches_database() == ""
     assert list(file_checks.verify_attachment_files()) == []
 
+    # A second move does not bring back a photo that has been erased since.
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
-    moved_count = move_files(into_store=True)
-    assert moved_count == 1
+    second_move_count = move_files(into_store=True)
+    assert second_move_count == 1
     assert list_names() == [kept_photo.path]
 
+    # The move back takes a newer photo along.
     newer_photo = attachments.create_attachment(kept_photo.thread, build_jpeg("teal"), role="photo", now=timezone.now())
-    moved_count = move_files(into_store=False)
-    assert moved_count == 2
+    move_back_count = move_files(into_store=False)
+    assert move_back_count == 2
 
     with use_storage({}):
         assert set(list_names()) == {kept_photo.path, newer_photo.path}

@@ -26,6 +26,7 @@ from mulin.operations.backup.command import create_backup_key
 from tests.project.homes import SAID, SECOND, Home, Town, new_home, populate_town
 
 RULE = BackupRetention()
+# Runs in a restored installation and prints what it holds.
 LOOK = """
 from mulin.core.records.models import *
 from mulin.core.people.models import Person
@@ -39,10 +40,10 @@ print(json.dumps({
     "keys": SealKey.objects.count(),
     "people": sorted(Person.objects.values_list("name", flat=True)),
     "files": Attachment.objects.count(),
-    "names": sorted(Voice.objects.values_list("thread__number", "state", "speaker__name")),
-    "said": list(Entry.objects.filter(verb="redacted").values_list("thread__number", flat=True)),
+    "voices": sorted(Voice.objects.values_list("thread__number", "state", "speaker__name")),
+    "redacted_threads": list(Entry.objects.filter(verb="redacted").values_list("thread__number", flat=True)),
     "sessions": Session.objects.count(),
-    "next": Sealed.objects.create(text="").pk,
+    "next_text_id": Sealed.objects.create(text="").pk,
     "entries": Entry.objects.count(),
 }, ensure_ascii=False))
 """
@@ -105,16 +106,17 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
         assert "erased again" in process.stdout
         assert home.folder.stat().st_mode & 0o077 == 0  # nothing for the group or for others
 
+        # `SAID` is Wang's report. `SECOND` was Li's, and `town.second` is its number.
         restored = json.loads(home.ask(LOOK))
         assert SAID in restored["texts"]
         assert SECOND not in restored["texts"]
         assert restored["people"] == ["王桂芳"]
         assert restored["files"] == restored["sessions"] == 0
         assert not [path for path in (home.folder / "files").rglob("*") if path.is_file()]
-        assert [town.second, "withdrawn", None] in restored["names"]
-        assert town.second in restored["said"]
+        assert [town.second, "withdrawn", None] in restored["voices"]
+        assert town.second in restored["redacted_threads"]
         assert restored["entries"] > entry_count
-        assert restored["next"] > 2
+        assert restored["next_text_id"] > 2  # the ids of the two reports' texts are not given out again
         assert restored["findings"] == []
 
         # A second restore does not overwrite the first.
@@ -178,7 +180,7 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     assert expected_checks <= set(drill.checked)
     assert drill.name == backup.folder.name
     assert (backup.folder / "files/lessons/film.mp4").exists()
-    assert unpacked_names == {"sound.mp3"}
+    assert unpacked_names == {"sound.mp3"}  # a drill leaves the films out
 
     stored_drill = status.find_latest_restore_drill(shelf.root)
     assert stored_drill is not None

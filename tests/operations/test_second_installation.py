@@ -124,7 +124,7 @@ def sign_in(username: str, first_password: str) -> Client:
     page = submit(client, open_page(client, "/in/staff/"), "password", username=username, password=first_password)
     page = submit(client, page, "again", password=own_password, again=own_password)
     if page.path.startswith("/in/"):  # this role has to set up a second factor
-        key = re.search(r"(?:[A-Z2-7]{4} ?){8}", read_text(page))
+        key = re.search(r"(?:[A-Z2-7]{4} ?){8}", read_text(page))  # eight groups of four characters in Base32
         assert key, read_text(page)
         secret = b32decode(key[0].replace(" ", ""))
         submit(client, page, "code", code=f"{TOTP(secret).token():06d}")
@@ -157,9 +157,12 @@ def issue_card(worker: Client) -> Client:
 
 
 def submit_first_step(client: Client, path: str, **typed: object) -> str:
-    """Send the page's own form and confirm what it reads back; return the refusal. A choice is given by its label."""
+    """Send the page's own form and confirm what it reads back. A choice is given by its label.
+
+    Return the text of the refusal, or "" if the form was accepted.
+    """
     page = open_page(client, path)
-    for _press in range(2):
+    for _press in range(2):  # the second press confirms
         form = page.tree.xpath("//main//form[@method='post'][not(contains(@action, '/call/'))]")[0]
         fields: dict[str, object] = dict(form.form_values())
         for name, value in typed.items():
@@ -173,20 +176,24 @@ def submit_first_step(client: Client, path: str, **typed: object) -> str:
     return f"{path}: {' '.join(main_text.split())[:300]}"
 
 
+def build_blank_list() -> bytes:
+    book = openpyxl.Workbook()
+    book.active.append(["序号", "姓名", "住址"])
+    file = io.BytesIO()
+    book.save(file)
+    return file.getvalue()
+
+
 def begin_every_practice(office: Client) -> None:
     """Take the first step of each practice. The four distances have none: they are counted from these."""
     uuid = find_first_person_uuid(open_page(office, "/desk/people/?q=王桂芳"))
     day = str(timezone.localdate() + timedelta(days=60))
     community = "桂花社区"
-    form = openpyxl.Workbook()
-    form.active.append(["序号", "姓名", "住址"])
-    file = io.BytesIO()
-    form.save(file)
     method = dict.fromkeys(("problem", "steps", "people", "cost", "result"), "挨家挨户问一遍")
     steps: dict[str, dict[str, object]] = {
         "/desk/press/new/?kind=notice": {"place": community, "title": "停水", "text": "星期五上午停水。"},
         "/desk/diary/": {"text": "楼道里堆了纸箱", "door": "3-201"},
-        "/desk/sheets/?do=upload": {"file": SimpleUploadedFile("表.xlsx", file.getvalue()), "place": community},
+        "/desk/sheets/?do=upload": {"file": SimpleUploadedFile("表.xlsx", build_blank_list()), "place": community},
         "/desk/mediation/new/": {"first": "王桂芳", "second": "何田", "text": "漏水", "place": community},
         f"/desk/care/people/{uuid}/?do=assess": {"needs": "company", "risk": "高度关注", "agreed": "on"},
         "/desk/care/pairing/?do=propose": {"place": community},
@@ -239,7 +246,10 @@ def begin_every_practice(office: Client) -> None:
 
 
 def crawl(client: Client) -> Iterator[tuple[str, Page]]:
-    """Yield the offering page and the page of each link; of one view and query, the first two addresses."""
+    """Follow the links from the home page, and yield the path that offered each link with the page it leads to.
+
+    A view is visited at two addresses without a query, and once for each set of query parameters.
+    """
     queue = deque([("", "/")])
     seen_paths = {"/"}
     visits = Counter[object]()
@@ -295,23 +305,25 @@ def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     # Each of them follows every link.
     read_logins_once(monkeypatch)
     faults = []
-    count = 0
+    page_count = 0
     for role, client in roles.items():
         for origin, page in crawl(client):
-            count += 1
+            page_count += 1
             if page.answer.status_code >= 400:
                 faults.append(f"{role}: {page.answer.status_code} {page.path}, offered on {origin}")
             elif invented := INVENTED.search(read_text(page)):
                 faults.append(f"{role}: {invented[0]} on {page.path}")
     assert not faults, "\n".join(faults)
-    assert count > 500
+    assert page_count > 500
 
 
 def find_community(client: Client) -> str:
-    return next(value for value in find_form(open_page(client, "/say/"), "words").fields["community"].options if value)
+    """Return the first community that the report form offers."""
+    form = find_form(open_page(client, "/say/"), "words")
+    return next(value for value in form.fields["community"].options if value)
 
 
 def read_first_password(text: str) -> str:
-    match = re.search(r"\b[0-9A-Za-z]{4}(?:-[0-9A-Za-z]{4}){2,}\b", text)
+    match = re.search(r"\b[0-9A-Za-z]{4}(?:-[0-9A-Za-z]{4}){2,}\b", text)  # such as 7KQ4-M2XP-9R4T
     assert match, text
     return match[0]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import partial
 from typing import Any
 
@@ -29,11 +29,31 @@ from tests.pages.samples_voice import as_office, as_worker
 HELPER = "李志强"
 
 
+def _add_elderly_resident(name: str, door: Place, now: datetime) -> Person:
+    household = Household.objects.create(door=door, label=name)
+    return Person.objects.create(
+        name=name, name_key=name, household=household, place=door, place_path=door.path, birth_year=1940, added_at=now
+    )
+
+
+def _create_visits(pair: Pair, worker: Viewer, now: datetime) -> None:
+    """Three visits: one whose slip is still out, one that found danger, and one to come."""
+    plan_visit = partial(visits.plan_visit, pair=pair, by=worker, now=now - timedelta(hours=3))
+    plan_visit(starts_at=now - timedelta(minutes=70), minutes=20, service="errands")
+
+    began_at = now - timedelta(hours=2)
+    finished_visit = plan_visit(starts_at=began_at, minutes=40, service="company")
+    visits.begin_visit(visit=finished_visit, how="phone", by=worker, now=began_at)
+    visits.end_visit(visit=finished_visit, outcome="danger", by=worker, now=began_at + timedelta(minutes=30))
+
+    plan_visit(starts_at=now + timedelta(hours=1), minutes=40, service="company")
+
+
 @world
 def create_pairs_and_visits() -> None:
     """王桂芳 is helped by 李志强, 孙阿婆 is too or by 钱师傅; 周阿婆 is proposed, 赵阿公 waits for both to say yes."""
     now = timezone.now()
-    place = Place.objects.get(path="BG/GH/3/201/")
+    door = Place.objects.get(path="BG/GH/3/201/")
     today = to_local_date(now)
     until = today + timedelta(days=90)
     wang = Person.objects.get(name="王桂芳")
@@ -42,24 +62,15 @@ def create_pairs_and_visits() -> None:
         ref=f"login:{Login.objects.get(username='gh-worker').uuid}",
         grants=tuple(Grant(verb, "BG/GH/") for verb in ROLES["worker"].verbs),
     )
-    residents = [
-        Person.objects.create(
-            name=name,
-            name_key=name,
-            household=Household.objects.create(door=place, label=name),
-            place=place,
-            place_path=place.path,
-            birth_year=1940,
-            added_at=now,
-        )
-        for name in ("赵阿公", "周阿婆", "孙阿婆", "钱师傅")
-    ]
+    residents = [_add_elderly_resident(name, door, now) for name in ("赵阿公", "周阿婆", "孙阿婆", "钱师傅")]
     search.index_people(residents)
     zhao, zhou, sun, qian = residents
 
-    # Two helpers, and three residents who need one.
-    enlist_helper(person=li, said=HelperOffer("party", until, capacity=3, skills=["company"]), by=worker, now=now)
-    enlist_helper(person=qian, said=HelperOffer("volunteer", until, skills=["company"]), by=worker, now=now)
+    # Two helpers, and three residents who need one and are to be visited every seven days.
+    lis_offer = HelperOffer(kind="party", trained_until=until, capacity=3, skills=["company"])
+    qians_offer = HelperOffer(kind="volunteer", trained_until=until, skills=["company"])
+    enlist_helper(person=li, said=lis_offer, by=worker, now=now)
+    enlist_helper(person=qian, said=qians_offer, by=worker, now=now)
     for person, risk in ((wang, 4), (zhao, 3), (sun, 2)):
         assessment = AssessmentInput(["company", "errands"], risk=risk, every=7, expires_on=until, tips=["slow"])
         record_assessment(person=person, said=assessment, wording="我同意登记。", by=worker, now=now)
@@ -75,24 +86,15 @@ def create_pairs_and_visits() -> None:
     }
     pairing.record_pair_agreements(willing=agreements, by=worker, now=now)
 
-    # Three visits to 王桂芳: one whose slip is still out, one that found danger, and one to come.
-    pair = next(candidate_pair for candidate_pair in pairs if candidate_pair.person_id == wang.pk)
-    plan_visit = partial(visits.plan_visit, pair=pair, by=worker, now=now - timedelta(hours=3))
-    plan_visit(starts_at=now - timedelta(minutes=70), minutes=20, service="errands")
-
-    began_at = now - timedelta(hours=2)
-    finished_visit = plan_visit(starts_at=began_at, minutes=40, service="company")
-    visits.begin_visit(visit=finished_visit, how="phone", by=worker, now=began_at)
-    visits.end_visit(visit=finished_visit, outcome="danger", by=worker, now=began_at + timedelta(minutes=30))
-
-    plan_visit(starts_at=now + timedelta(hours=1), minutes=40, service="company")
+    wangs_pair = next(candidate_pair for candidate_pair in pairs if candidate_pair.person_id == wang.pk)
+    _create_visits(wangs_pair, worker, now)
 
     # A second run that nobody has adopted, and an absence.
     assessment = AssessmentInput(["company"], risk=2, every=7, expires_on=until)
     record_assessment(person=zhou, said=assessment, wording="我同意登记。", by=worker, now=now)
     pairing.create_pairing_run(path="BG/GH/", by=worker, now=now)
     absence.record_helper_absence(
-        helper=pair.helper, first_on=until - timedelta(days=30), last_on=until, by=worker, now=now
+        helper=wangs_pair.helper, first_on=until - timedelta(days=30), last_on=until, by=worker, now=now
     )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Mapping
+from datetime import datetime
 from io import BytesIO
 from typing import Any
 
@@ -28,22 +29,20 @@ from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office, as_worker
 
 
-@world
-def create_ways_and_facilities() -> None:
-    home = Place.objects.get(path="BG/GH/")
-    now = timezone.now()
-    street_map.build_street_map(home)
+def _create_map_files(community: Place, now: datetime) -> None:
+    """Two map files. The second is in use, and names a bus stop and building 77, which can be taken over from it."""
     ways = Survey.objects.latest("pk").data
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，map.osm", state="ready", data=ways, added_at=now)
 
-    Place.objects.create(kind="building", code="77", parent=home, path=f"{home.path}77/", name="77幢", name_key="77幢")
-    # The second map file is in use, and names a bus stop and building 77, which can be taken over from it.
+    Place.objects.create(
+        kind="building", code="77", parent=community, path=f"{community.path}77/", name="77幢", name_key="77幢"
+    )
     spot = street_map.build_point(east=700, north=20)
     lon_e7 = spot["lon_e7"]
     lat_e7 = spot["lat_e7"]
     features = {
         "facilities": [["node/1", "bus", "桂花路口", lon_e7, lat_e7]],
-        "buildings": [["77幢", home.name, lon_e7, lat_e7]],
+        "buildings": [["77幢", community.name, lon_e7, lat_e7]],
     }
     active_map_fields = {
         "survey": Survey.objects.latest("pk"),
@@ -52,6 +51,14 @@ def create_ways_and_facilities() -> None:
         "data": ways,
     }
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，街道.osm", added_at=now, **active_map_fields)
+
+
+@world
+def create_ways_and_facilities() -> None:
+    community = Place.objects.get(path="BG/GH/")
+    now = timezone.now()
+    street_map.build_street_map(community)
+    _create_map_files(community, now)
 
     market = Facility.objects.get(need="market")
     add_facility_errand(facility=market, name="办菜篮子卡", papers="身份证\n一寸照片", by=SYSTEM, now=now)
@@ -63,14 +70,14 @@ def create_ways_and_facilities() -> None:
     add_map_correction(
         kind="gate",
         points=[(street_map.LON, street_map.LAT)],
-        place_path=home.path,
+        place_path=community.path,
         source="看过",
         name="西门",
         by=SYSTEM,
         now=now,
     )
     add_home_service(
-        place=home,
+        place=community,
         name="王师傅",
         does="上门理发",
         phone="000-12345678",
@@ -99,6 +106,7 @@ def create_siting_studies() -> None:
     siting.compute_siting_study(number=study.thread.number, now=now)
     siting.request_siting_study(asked=SitingQuestion("clinic", count=2), place=place, by=SYSTEM, now=now)
 
+    # A plan for the rooms of a community centre.
     spot = street_map.build_point(east=450)
     question = RoomPlanQuestion(
         area_m2=5000,

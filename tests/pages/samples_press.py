@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from datetime import timedelta
+from datetime import date, datetime, timedelta
+from functools import partial
 from typing import Any
+from uuid import UUID
 
 from django.utils import timezone
 
@@ -28,14 +30,24 @@ READER = Viewer(ref="login:b", name="b", grants=GRANTS)
 LIGHT = "楼道灯亮了，王奶奶晚上敢下楼了"
 
 
-@world
-def create_articles_in_every_state() -> None:
-    """Create one article in each state: returned, in review, scheduled, published, corrected and withdrawn."""
-    now = timezone.now()
-    place = Place.objects.get(path="BG/GH/")
-    since = str(to_local_date(now) - timedelta(days=30))
-    until = str(to_local_date(now))
-    blocks = (
+def _submit_article(content: ArticleContent, place: Place, now: datetime, *, with_photo: bool = False) -> UUID:
+    """Start an empty draft, write the content into it, and submit it for review."""
+    empty_content = ArticleContent(content.title, (), content.kind)
+    uuid = articles.create_article(said=empty_content, place=place, by=WRITER, now=now).uuid
+    if with_photo:
+        image = build_jpeg(size=(900, 600))
+        photos.add_article_photo(uuid=uuid, data=image, taken=PhotoDetails("一盏亮着的灯", "李敏"), by=WRITER, now=now)
+
+    articles.update_article_draft(uuid=uuid, said=content, based_on=1, by=WRITER, now=now)
+    article_review.submit_article_for_review(uuid=uuid, by=WRITER, now=now)
+    return uuid
+
+
+def _build_light_blocks(today: date) -> tuple[Any, ...]:
+    """Return the blocks of the article `LIGHT`, with a picture and two live figures."""
+    since = str(today - timedelta(days=30))
+    until = str(today)
+    return (
         Paragraph("三幢二单元的灯坏了两个月，昨天下午换好了。"),
         Picture(1, "新换的灯"),
         Heading("谁去换的"),
@@ -45,52 +57,42 @@ def create_articles_in_every_state() -> None:
         LiveFigure("visits", "BG/GH/", since, until),
         Paragraph("还有哪里不亮，打值班电话说一声。"),
     )
+
+
+@world
+def create_articles_in_every_state() -> None:
+    """Create one article in each state: returned, in review, scheduled, published, corrected and withdrawn."""
+    now = timezone.now()
+    today = to_local_date(now)
+    submit = partial(_submit_article, place=Place.objects.get(path="BG/GH/"), now=now)
+
+    returned = submit(ArticleContent("重阳节一起包饺子", (Paragraph("活动室坐满了人。"),)))
+    article_review.return_article_to_writer(uuid=returned, note="请写上来了多少人", by=READER, now=now)
+
+    # This one stays in review.
+    submit(ArticleContent("科普大学开课了", (Paragraph("第一课讲用药。"),), section="学堂"))
+
+    scheduled = submit(ArticleContent("周末理发", (Paragraph("义工队来。"),), kind="notice"))
+    article_review.approve_article(uuid=scheduled, on=now + timedelta(days=3), by=READER, now=now)
+
+    light_blocks = _build_light_blocks(today)
+    light_details = {"deck": "坏了两个月，一个下午修好", "byline": "李敏", "section": "邻里"}
+    light = submit(ArticleContent(LIGHT, light_blocks, **light_details), with_photo=True)
+    article_review.approve_article(uuid=light, by=READER, now=now)
+
     notice_facts = Facts((("时间", "星期五上午八点到十二点"), ("哪几幢", "一幢到六幢"), ("电话", "000-12345678")))
+    notice_blocks = (Paragraph("请先存一点水。"), notice_facts)
+    notice = submit(ArticleContent("周五停水半天", notice_blocks, kind="notice", until=today + timedelta(days=9)))
+    article_review.approve_article(uuid=notice, by=READER, now=now)
 
-    states_and_contents = [
-        ("draft", ArticleContent("重阳节一起包饺子", (Paragraph("活动室坐满了人。"),))),
-        ("review", ArticleContent("科普大学开课了", (Paragraph("第一课讲用药。"),), section="学堂")),
-        ("scheduled", ArticleContent("周末理发", (Paragraph("义工队来。"),), kind="notice")),
-        ("published", ArticleContent(LIGHT, blocks, deck="坏了两个月，一个下午修好", byline="李敏", section="邻里")),
-        (
-            "published",
-            ArticleContent(
-                "周五停水半天",
-                (Paragraph("请先存一点水。"), notice_facts),
-                kind="notice",
-                until=to_local_date(now) + timedelta(days=9),
-            ),
-        ),
-        ("withdrawn", ArticleContent("写错了的一篇", (Paragraph("地方写错了。"),))),
-    ]
-    for state, content in states_and_contents:
-        article = articles.create_article(
-            said=ArticleContent(content.title, (), content.kind), place=place, by=WRITER, now=now
-        )
-        if content.title == LIGHT:
-            image = build_jpeg(size=(900, 600))
-            photos.add_article_photo(
-                uuid=article.uuid, data=image, taken=PhotoDetails("一盏亮着的灯", "李敏"), by=WRITER, now=now
-            )
+    withdrawn = submit(ArticleContent("写错了的一篇", (Paragraph("地方写错了。"),)))
+    article_review.approve_article(uuid=withdrawn, by=READER, now=now)
+    article_review.withdraw_article(uuid=withdrawn, why="地方写错了，重写了一篇。", by=READER, now=now)
 
-        articles.update_article_draft(uuid=article.uuid, said=content, based_on=1, by=WRITER, now=now)
-        article_review.submit_article_for_review(uuid=article.uuid, by=WRITER, now=now)
-        if state == "draft":
-            article_review.return_article_to_writer(uuid=article.uuid, note="请写上来了多少人", by=READER, now=now)
-        elif state == "scheduled":
-            article_review.approve_article(uuid=article.uuid, on=now + timedelta(days=3), by=READER, now=now)
-        elif state != "review":
-            article_review.approve_article(uuid=article.uuid, by=READER, now=now)
-
-        if state == "withdrawn":
-            article_review.withdraw_article(uuid=article.uuid, why="地方写错了，重写了一篇。", by=READER, now=now)
-
-    article = Article.objects.get(title=LIGHT)
-    corrected_content = ArticleContent(
-        LIGHT, blocks[:-1], deck="坏了两个月，一个下午修好", byline="李敏", section="邻里"
-    )
+    # The correction drops the last paragraph.
+    corrected_content = ArticleContent(LIGHT, light_blocks[:-1], **light_details)
     articles.correct_article(
-        uuid=article.uuid, said=corrected_content, correction="最后一句多写了。", based_on=2, by=READER, now=now
+        uuid=light, said=corrected_content, correction="最后一句多写了。", based_on=2, by=READER, now=now
     )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import partial
 from typing import Any
 from uuid import UUID, uuid4
@@ -38,6 +38,56 @@ SAID = {
 NUMBERS: dict[str, str] = {}  # thread numbers by the keys of SAID; set anew whenever the sample data is rebuilt
 ENTRY = UUID("7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c0d1")
 STACK = "7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c001"
+
+
+def _create_topic(voice: Any, now: datetime) -> None:
+    topic = Topic.objects.create(
+        rank=1,
+        place_path="BG/GH/",
+        place="桂花新村社区",
+        words="石阶、松了",
+        people=3,
+        first_at=now,
+        last_at=now,
+        heat=250,
+        made_at=now,
+    )
+    topic.voices.set([voice])
+
+
+def _create_classifier_versions(now: datetime) -> None:
+    """Two versions of the classifier that suggests categories: one with measured shares, and one in use."""
+    measured_version = Learnt.objects.create(
+        version=1,
+        made_at=now,
+        examples=240,
+        last_decision=0,
+        sha256="0" * 64,
+        measured=240,
+        right=891,
+        right_of_three=988,
+        sure=512,
+        sure_right=984,
+        table='{"shared shared":101,"shared utilities":7}',
+    )
+    assert measured_version.right_share == "89.1 %"  # shares are stored in thousandths
+
+    Learnt.objects.create(version=2, made_at=now, examples=250, last_decision=0, sha256="1" * 64, in_use=True)
+
+
+def _create_recategorised_matter(town: street.World, number: str, now: datetime) -> None:
+    matter = matters.open_matter(
+        number=number,
+        title="石阶松了",
+        description="单元门口。",
+        category="other",
+        klass="ordinary",
+        by=town.worker,
+        now=now,
+    )
+    categories.recategorise_matter(
+        number=matter.thread.number, category="shared", reason="是公共设施", by=town.worker, now=now
+    )
 
 
 @world
@@ -79,55 +129,18 @@ def create_voices_and_matters() -> None:
     for form in Sheet.Form.values:
         paper_forms.create_coded_paper_forms(form=form, place=town.gh, copies=1, by=town.worker, now=now)
 
+    # A second voice about the loose steps, for the pages of topics and categories.
     similar_slip = intake.record_voice(
         by=town.worker, now=now, words=SAID["waiting"], channel="counter", place=town.door
     )
-    topic = Topic.objects.create(
-        rank=1,
-        place_path="BG/GH/",
-        place="桂花新村社区",
-        words="石阶、松了",
-        people=3,
-        first_at=now,
-        last_at=now,
-        heat=250,
-        made_at=now,
-    )
-    topic.voices.set([similar_slip.voice])
-
-    learnt = Learnt.objects.create(
-        version=1,
-        made_at=now,
-        examples=240,
-        last_decision=0,
-        sha256="0" * 64,
-        measured=240,
-        right=891,
-        right_of_three=988,
-        sure=512,
-        sure_right=984,
-        table='{"shared shared":101,"shared utilities":7}',
-    )
-    Learnt.objects.create(version=2, made_at=now, examples=250, last_decision=0, sha256="1" * 64, in_use=True)
-
-    recategorised_matter = matters.open_matter(
-        number=similar_slip.voice.thread.number,
-        title="石阶松了",
-        description="单元门口。",
-        category="other",
-        klass="ordinary",
-        by=town.worker,
-        now=now,
-    )
-    categories.recategorise_matter(
-        number=recategorised_matter.thread.number, category="shared", reason="是公共设施", by=town.worker, now=now
-    )
-
-    assert learnt.right_share == "89.1 %"  # shares are stored in thousandths
+    _create_topic(similar_slip.voice, now)
+    _create_classifier_versions(now)
+    _create_recategorised_matter(town, similar_slip.voice.thread.number, now)
 
     duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": town.clerk.ref}
     Route.objects.create(place=town.gh, place_path=town.gh.path, unit=town.property, set_at=now, **duty)
 
+    # The unit asks for a call about the running matter, and finishes the other.
     unit_actions.request_call_to_reporting_resident(
         number=NUMBERS["running"], text="问她周六在不在家", by=town.unit, now=now
     )
@@ -208,6 +221,7 @@ def as_office(client: Client) -> None:
 
 
 def with_slip(which: str, client: Client) -> None:
+    """Give the browser the receipt of one of the voices of `SAID`."""
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [NUMBERS[which]]
     session.save()
