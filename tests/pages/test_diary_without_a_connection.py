@@ -1,4 +1,7 @@
-"""Entries in a stairwell without a connection, the browser killed, opened again: each arrives once."""
+"""Entries in a stairwell without a connection, the browser killed, opened again: each arrives once.
+
+In the scripts, `kept` is the phone's store of drafts and `o` is the login that owns them.
+"""
 
 from __future__ import annotations
 
@@ -45,32 +48,34 @@ def phone(
 
 @pytest.mark.browser
 @pytest.mark.django_db(transaction=True)
-@pytest.mark.parametrize("many", [4, pytest.param(40, marks=pytest.mark.soak)])
-def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, many: int) -> None:
+@pytest.mark.parametrize("entry_count", [4, pytest.param(40, marks=pytest.mark.soak)])
+def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, entry_count: int) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
     page.wait_for_selector("[data-diary][data-ready]")
     cut_off(phone.page())
     page = phone.open()
 
-    minutes = [(7 * index) % many for index in range(many)]  # not written in the order in which things were heard
+    # The entries are not written in the order in which things were heard.
+    minutes = [(7 * index) % entry_count for index in range(entry_count)]
     for minute in minutes:
         write_draft(page, f"第{minute}件", f"2026-03-02T10:{minute:02}")
-    assert count_drafts(page) == many
+    assert count_drafts(page) == entry_count
 
     page.fill("[name=text]", "没写完的半句")
     wait_for_store_value(page, "async o => (await kept.noted('typing:' + o))?.text", "没写完的半句")
 
+    # The drafts and the half-typed sentence survive the browser's death.
     phone.kill()
     cut_off(phone.page())
     page = phone.open()
-    assert count_drafts(page) == many
+    assert count_drafts(page) == entry_count
     assert page.input_value("[name=text]") == "没写完的半句"
     stored_drafts = page.evaluate("async o => kept.of(o)", get_store_owner(page))
 
     phone.context.set_offline(False)  # the session ended with the browser: the worker is asked to sign in
     page.wait_for_selector("[data-standing] a[href*='/in/']")
-    assert count_drafts(page) == many
+    assert count_drafts(page) == entry_count
     assert DiaryEntry.objects.count() == 0
 
     phone.sign_in("gh-colleague")  # a colleague on the same phone neither sees nor sends them
@@ -85,13 +90,13 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
     page = phone.open()
     wait_until_all_sent(page)
     texts = list(DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True))
-    assert texts == [f"第{minute}件" for minute in range(many)]
+    assert texts == [f"第{minute}件" for minute in range(entry_count)]
 
     # As if the server's replies had been lost.
     page.evaluate("async all => { for (const one of all) await kept.put(one); }", stored_drafts)
     page = phone.open()
     wait_until_all_sent(page)
-    assert DiaryEntry.objects.count() == many
+    assert DiaryEntry.objects.count() == entry_count
     assert set(DiaryEntry.objects.values_list("author", flat=True)) == {f"login:{get_store_owner(page)}"}
 
 
@@ -100,7 +105,7 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
 def test_a_server_that_dies_in_mid_send_gets_each_entry_once(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
-    failures = ["request lost", "answer lost", "answer lost"]
+    failures = ["request lost", "answer lost", "answer lost"]  # of the first three tries; later ones get through
 
     def die(route: Any) -> None:
         if not failures:
@@ -116,6 +121,7 @@ def test_a_server_that_dies_in_mid_send_gets_each_entry_once(phone: Phone) -> No
     for minute in range(3):
         write_online(page, f"断线{minute}")
 
+    # Each "online" event makes the page try again.
     for _ in range(4):
         page.evaluate("dispatchEvent(new Event('online'))")
         page.wait_for_timeout(400)

@@ -29,6 +29,7 @@ __all__ = ["town"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 DOORS = {"周德明": "701", "沈桂英": "702", "蒋宝林": "703", "蒋保林": "704"}
+# Everything that the phone stores about the round, as one text.
 STORED_TEXT = """async () => {
   const pack = await kept.noted("doors"), drafts = await kept.of(pack.owner, "/desk/rounds/doors/");
   const parts = drafts.flatMap((draft) => draft.parts.map((part) => new TextDecoder().decode(part.bytes)));
@@ -124,7 +125,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
         phone.page().wait_for_selector("[data-door-outbox] a[href*='/in/']")
         phone.sign_in(logins[index])
         wait_for_arrivals(open_walk(phone), count=3)
-        open_walk(phone)
+        open_walk(phone)  # opening the page again must send nothing twice
 
     assert sorted(Attempt.objects.values_list("stop__person__name", "outcome")) == [
         ("周德明", "reached"),

@@ -24,6 +24,7 @@ KEY_PRESSES = {"-": 0, "o": 1, "x": 2}  # how often the candidate's number is ty
 
 
 def submit_action(page: Page, do: str, **fields: object) -> None:
+    """Follow the filled button to the action `do`, fill in its form and send it; True ticks a box."""
     with page.expect_navigation():
         page.locator(f"main a.button--primary[href$='do={do}']").click()
 
@@ -71,7 +72,7 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
     world = build_world()
     poll = Poll(world.committee).list_representatives(listed=7, came=7).nominate_seven()
     url = live_server.url
-    keeper, first, second, scrutineer = devices
+    keeper, first_typist, second_typist, scrutineer = devices
     cookies = signed_in("office-1", "office", world.street).cookies.items()
     keeper.context.add_cookies([{"name": key, "value": cookie.value, "url": url} for key, cookie in cookies])
 
@@ -80,6 +81,7 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
         return keeper
 
     def begin_count() -> None:
+        """Print the ballots, enter the box's figures, set up a table, and seat its three devices."""
         submit_action(open_desk("day"), "print", printed=9)
         submit_action(keeper, "papers", issued=7, left=2, returned=7)
 
@@ -87,13 +89,14 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
         crew = dict(zip(("caller", "first", "second", "scrutineer"), crew_names, strict=True))
         submit_action(keeper, "table", on_paper="no", declared=True, **crew)
 
-        for page, role in ((first, "first"), (second, "second"), (scrutineer, "scrutineer")):
+        for page, role in ((first_typist, "first"), (second_typist, "second"), (scrutineer, "scrutineer")):
             page.goto("about:blank")
             access_code = keeper.locator(f"[data-code={role}]").text_content()
             page.goto(f"{url}/count/#{access_code}")
             press_button(page, "进入计票")
 
     def end_count() -> None:
+        """Close the table and announce the result."""
         expect(scrutineer.get_by_text("核对一致 7 张")).to_be_visible()
         press_button(scrutineer, "完成本桌计票")
         submit_action(open_desk("keep"), "announce")
@@ -101,22 +104,22 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
     # First vote: the second typist mistypes ballot 2, and is offline from then on.
     begin_count()
     open_desk("wall")
-    second.evaluate("navigator.serviceWorker.ready")
+    second_typist.evaluate("navigator.serviceWorker.ready")
     for number, marks in enumerate(PAPERS, start=1):
-        type_ballot(first, number, marks)
+        type_ballot(first_typist, number, marks)
         second_marks = "o-oo-o-" if number == 2 else marks
-        type_ballot(second, number, second_marks)
+        type_ballot(second_typist, number, second_marks)
         if number == 2:
             expect(keeper.get_by_text("第 1 桌第 2 张：两人录入不一致")).to_be_visible()
             press_button(scrutineer, "以甲为准")
-            cut_off(second)
+            cut_off(second_typist)
         if number == 4:
-            second.reload()  # as after a power cut: the device alone knows where it was
+            second_typist.reload()  # as after a power cut: the device alone knows where it was
 
     later_sheets = Sheet.objects.filter(number__gt=2)
     assert not later_sheets.exclude(second="").exists()  # nothing that was typed offline has arrived yet
 
-    second.context.set_offline(False)
+    second_typist.context.set_offline(False)
     end_count()
     expect(keeper.get_by_text("尚有 1 个缺额")).to_be_visible()
 
@@ -124,7 +127,7 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
     begin_count()
     second_papers = ["o-"] * 3 + ["-o"] * 2 + ["xx"] * 2
     for number, marks in enumerate(second_papers, start=1):
-        for page in (first, second):
+        for page in (first_typist, second_typist):
             type_ballot(page, number, marks)
     end_count()
 

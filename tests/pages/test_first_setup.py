@@ -61,6 +61,7 @@ def click_and_wait(page: Page, name: str, role: str = "button") -> None:
 
 def type_lines(page: Page, step: str, lines: str) -> None:
     click_and_wait(page, step, "link")
+    """Open a step of the checklist, type its lines, check them and save."""
     page.locator("textarea").fill(lines)
     click_and_wait(page, "检查")
     click_and_wait(page, "保存")
@@ -139,7 +140,7 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     username, first_password = create_or_reset_admin(
         name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now()
     )
-    page = windows(live_server, "m", width=1280)
+    page = windows(live_server, "m", width=1280)  # "m" is the standard text size
     page.goto(f"{url}/in/staff/")
     page.get_by_label("登录名").fill(username)
     page.locator("[name=password]").fill(first_password)
@@ -166,6 +167,7 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     page.get_by_label("在哪里").fill("桂花园3幢门口")
     click_and_wait(page, "发给社区")
     *_, number, _after_last_slash = page.url.split("/")
+    # The secret looks like 7K2M-9QXA; the number is taken out of the text first.
     slip_text = page.locator("main").inner_text().replace(number, "")
     secret = re.findall(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", slip_text)[0]
 

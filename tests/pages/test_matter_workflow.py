@@ -24,6 +24,18 @@ Window = Callable[..., Page]
 WHY = "补得不平，还是绊脚"
 
 
+def read_number_and_secret(slip_page: Page) -> tuple[str, str]:
+    """Return the slip's number, such as GH-2026-000001-3, and its secret, such as 7K2M-9QXA."""
+    slip_text = slip_page.locator("main").inner_text()
+    number_match = re.search(r"GH-\d{4}-\d{6}-\d", slip_text)
+    assert number_match is not None
+
+    text_without_number = slip_text.replace(number_match.group(), "")
+    secret_match = re.search(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", text_without_number)
+    assert secret_match is not None
+    return number_match.group(), secret_match.group()
+
+
 def read_cookies(client: Client) -> dict[str, str]:
     return {name: morsel.value for name, morsel in client.cookies.items()}
 
@@ -73,14 +85,7 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     resident.get_by_label("照片").set_input_files([large, small, small])
     resident.get_by_role("button", name="发给社区").click()
     resident.wait_for_url("**/said/**")
-
-    slip_text = resident.locator("main").inner_text()
-    number_match = re.search(r"GH-\d{4}-\d{6}-\d", slip_text)
-    assert number_match is not None
-    text_without_number = slip_text.replace(number_match.group(), "")
-    secret_match = re.search(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", text_without_number)
-    assert secret_match is not None
-    matter_number = number_match.group()
+    matter_number, secret = read_number_and_secret(resident)
 
     # A worker accepts the report and assigns it to the property company.
     worker = open_desk_window("gh-worker", role="worker")
@@ -117,7 +122,7 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     # The resident says that it is not solved, and why.
     resident = windows(server, "m", script=script)
     resident.goto(f"{server.url}/slip/?number={matter_number}")
-    resident.get_by_label("密码").fill(secret_match.group().lower())
+    resident.get_by_label("密码").fill(secret.lower())
     resident.get_by_role("button", name="查询").click()
     resident.wait_for_url(f"**/slip/{matter_number}/")
 
@@ -143,10 +148,12 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     unit.get_by_label("答复内容").fill("明天再补一次")
     submit_action_form(unit, "答复反映人")
     matter = Matter.objects.get(thread__number=matter_number)
+    # It is open for a second round, one level up, at the community.
     assert (matter.level, matter.round, matter.phase) == (1, 2, "open")
 
+    # The resident reads the reply.
     resident_client = Client()
-    resident_client.post("/slip/", {"number": matter_number, "secret": secret_match.group()})
+    resident_client.post("/slip/", {"number": matter_number, "secret": secret})
     resident = windows(server, "m", script=script, cookies=read_cookies(resident_client))
     resident.goto(f"{server.url}/slip/{matter_number}/")
     assert "明天再补一次" in resident.locator("main section").first.inner_text()

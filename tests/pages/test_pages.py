@@ -48,25 +48,38 @@ def group_samples_by_visitor() -> list[object]:
 
     parameters = []
     for (app, visitor), pages in groups.items():
-        visitor_name = getattr(visitor, "__name__", visitor)
+        visitor_name = getattr(visitor, "__name__", visitor)  # a sign-in function has a name
         parameters.append(pytest.param(pages, id=f"{app}-{visitor_name}"))
     return parameters
 
 
-def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
-    """Every state in the largest print at 320 px, and in the standard print with axe.
+def check_in_english(sample: Sample, url: str, window: Page, served_html: str, *, frame: bool) -> None:
+    """Check the open page in English and the largest print; one with a script of its own is loaded anew."""
+    options = {"desk": sample.desk, "frame": frame}
+    if SOAK or has_own_script(served_html):
+        window.context.add_cookies([{"name": "language", "value": "en", "url": urljoin(url, "/")}])
+        check_page(window, url, "xl", status=sample.status, axe=False, **options)
+        window.context.clear_cookies(name="language")
+    else:
+        switch_to_english(window)
+        assert not list_page_faults(window, "xl", axe=False, **options), f"{url} in English"
 
-    The first state of a page also in English and, for residents, in the large print. Staff pages stay at 320 px.
-    With MULIN_SOAK every state gets all of it.
+
+def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
+    """Check one state of a page; with `frame`, also the parts that all pages share.
+
+    The text sizes are "m" (standard), "l" (large) and "xl" (largest). With MULIN_SOAK every sample gets every check.
     """
     first_sample_of_page = next(other for other in samples.PAGES if other.name == sample.name)
     check_fully = SOAK or sample is first_sample_of_page
-    resize_window = SOAK or not sample.desk
+    resize_window = SOAK or not sample.desk  # staff pages stay at 320 px
     options = {"desk": sample.desk, "frame": frame}
-    served_html = check_page(window, url, "xl", status=sample.status, axe=False, **options)
 
+    # In the largest print at 320 px, and without scripts.
+    served_html = check_page(window, url, "xl", status=sample.status, axe=False, **options)
     assert not list_faults_without_script(window, served_html), url
 
+    # In the standard print with axe; the first sample of a residents' page also in the large print.
     if resize_window:
         window.set_viewport_size(WINDOWS["m"])
 
@@ -79,16 +92,8 @@ def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None
     if resize_window:
         window.set_viewport_size(WINDOWS["xl"])
 
-    if not check_fully:
-        return
-
-    if SOAK or has_own_script(served_html):
-        window.context.add_cookies([{"name": "language", "value": "en", "url": urljoin(url, "/")}])
-        check_page(window, url, "xl", status=sample.status, axe=False, **options)
-        window.context.clear_cookies(name="language")
-    else:
-        switch_to_english(window)
-        assert not list_page_faults(window, "xl", axe=False, **options), f"{url} in English"
+    if check_fully:
+        check_in_english(sample, url, window, served_html, frame=frame)
 
 
 @pytest.mark.browser

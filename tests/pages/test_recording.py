@@ -137,7 +137,7 @@ def test_silent_recording_and_unopened_microphone_are_reported(phones: Phones) -
     # A microphone that never opens.
     page.evaluate("() => { navigator.mediaDevices.getUserMedia = () => new Promise(() => {}); }")
     page.click("[data-key]")
-    page.clock.fast_forward(16_000)
+    page.clock.fast_forward(16_000)  # the page waits 15 seconds
     expect(page.locator("[data-state]")).to_contain_text("麦克风未能开启")
     expect(page.locator("[name=recording]")).to_be_visible()
 

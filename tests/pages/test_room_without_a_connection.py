@@ -73,6 +73,7 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
 
     cut_off(page)
     page = laptop.open()  # the browser was closed and opened again: the room is still there
+    # A speaker is given by seat or by name; the seats follow the order of NAMES.
     enter_remark(page, "1", "北门晚上没有灯")
     enter_remark(page, "沈国强", "垃圾没人收")
     enter_remark(page, "3", "车没地方停")
@@ -87,6 +88,7 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
     assert Remark.objects.count() == 0
     assert Motion.objects.count() == 0
 
+    # Back online, the drafts arrive and the motion is put to the vote.
     laptop.context.set_offline(False)
     expect(page.locator("[data-drafts]")).to_have_text("", timeout=45_000)
     page.click("[data-keep=vote] button")
@@ -166,6 +168,8 @@ def test_meeting_is_recorded_by_keyboard(laptop: Laptop) -> None:
         expect(page.locator("#who")).to_have_value("")
 
     expect(page.locator("#queue li")).to_have_count(3)
+
+    # The down arrow gives the floor to the next speaker.
     page.focus("#words")
     page.keyboard.press("ArrowDown")
     expect(page.locator("[data-speaker]")).to_have_text("1 陆春梅")
@@ -196,6 +200,7 @@ def test_meeting_is_recorded_by_keyboard(laptop: Laptop) -> None:
     expect(page.locator("#said-1 li")).to_have_count(2)
     expect(page.locator("[data-speaker]")).to_have_text("2 沈国强")
 
+    # Escape leads back to the sign-in, where an unknown name stays in the field.
     page.keyboard.press("Escape")
     expect(page.locator("#coming")).to_be_focused()
     page.keyboard.type("没有这个人")

@@ -18,7 +18,7 @@ STAFF = (("worker", "BG/GH/"), ("secretary", "BG/YX/"), ("office", "BG/"), ("cal
 
 
 def test_staff_can_open_every_sampled_public_page(sampled: Callable[[], None]) -> None:
-    sampled()
+    sampled()  # fills the database with the samples' rows
     urls = {sample.url() for sample in samples.PAGES if not sample.desk}
     public_urls = sorted(url for url in urls if Client().get(url).status_code == 200)
 

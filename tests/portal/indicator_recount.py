@@ -26,7 +26,10 @@ DAY = timedelta(days=1)
 
 
 class Recount:
-    """`sums[key, place]` is (good, n), and for a median (median, n)."""
+    """Count one month when it is created. `sums[key, place]` is (good cases, all cases), for "walk" (median, cases).
+
+    A key names an indicator. Each `_count_` method hands every case of its indicators to `add`.
+    """
 
     def __init__(self, month: date) -> None:
         self.first = month
@@ -35,16 +38,14 @@ class Recount:
         self.values = defaultdict(list)
         self.people = {person.pk: person for person in Person.objects.all()}
         self.doors = [place.path for place in Place.objects.all() if place.kind == "door"]
-        for count_part in (
-            self.voices,
-            self.care,
-            self.contacts,
-            self.nearby,
-            self.residents,
-            self.places,
-            self.survey,
-        ):
-            count_part()
+
+        self._count_voices()
+        self._count_care()
+        self._count_contacts()
+        self._count_nearby_activities()
+        self._count_participation()
+        self._count_activity_places()
+        self._count_surveys()
 
         self.sums = {}
         for (key, place), values in self.values.items():
@@ -52,7 +53,7 @@ class Recount:
             self.sums[key, place] = (figure, len(values))
 
     def add(self, key, path, value):
-        """Count the value for the street and for the community that contain `path`."""
+        """Count one case, good if `value` is true, for the street and the community that contain `path`."""
         codes = path.split("/")
         street_path = f"{codes[0]}/"
         community_path = "/".join(codes[:2]).rstrip("/") + "/"
@@ -66,6 +67,7 @@ class Recount:
         return 0 <= months_ago < months
 
     def by_the_end(self, at):
+        """Whether `at` is set and lies no later than the month's last day."""
         return at is not None and to_local_date(at) <= self.last
 
     def is_resident(self, person_id):
@@ -73,8 +75,8 @@ class Recount:
         left_on = self.people[person_id].left_on
         return left_on is None or left_on > self.last
 
-    def voices(self):
-        month = int(f"{self.first:%Y%m}")
+    def _count_voices(self):
+        month = int(f"{self.first:%Y%m}")  # as a round stores it: 202603
         for round_ in Round.objects.all():
             if round_.due_month == month and round_.result != "merged":
                 answered_in_time = bool(round_.answered_at) and round_.answered_at < round_.answer_due
@@ -88,13 +90,14 @@ class Recount:
             if self.is_within(voice.recorded_at + DAY) and voice.state != "mistake":
                 self.add("left-waiting", voice.place_path, voice.state == "waiting")
 
-    def care(self):
+    def _count_care(self):
         pairs = [pair for pair in Pair.objects.order_by("pk") if self.by_the_end(pair.began_at)]
-        running_pairs = [
-            pair
-            for pair in pairs
-            if not self.by_the_end(pair.ended_at) and not pair.covers_id and self.is_resident(pair.person_id)
-        ]
+        running_pairs = []
+        for pair in pairs:
+            is_stand_in = bool(pair.covers_id)
+            if not self.by_the_end(pair.ended_at) and not is_stand_in and self.is_resident(pair.person_id):
+                running_pairs.append(pair)
+
         assessments = {}  # the latest that is in force, for each person
         for assessment in Assessment.objects.order_by("pk"):
             is_in_force = assessment.assessed_on <= self.last and not self.by_the_end(assessment.ended_at)
@@ -113,7 +116,8 @@ class Recount:
 
         self._count_visited(helped_ids, pairs, assessments)
 
-    def _count_visited(self, helped_ids, pairs, assessments):
+    def _list_visit_days(self):
+        """Return by person the days of visits in the month and the 30 days before, and whether each is confirmed."""
         # Confirmed visits come last, so that they win over unconfirmed ones of the same day.
         visits = defaultdict(dict)
         for visit in Visit.objects.select_related("pair").order_by("-state"):
@@ -122,58 +126,70 @@ class Recount:
             ended_on = to_local_date(visit.ended_at)
             if self.first - 30 * DAY <= ended_on <= self.last:
                 visits[visit.pair.person_id][ended_on] = visit.state == "confirmed"
+        return visits
 
+    def _count_visited(self, helped_ids, pairs, assessments):
+        visits = self._list_visit_days()
         for person_id in helped_ids:
-            interval = assessments[person_id].every if person_id in assessments else 7
+            interval_days = assessments[person_id].every if person_id in assessments else 7
             began_on = min(to_local_date(pair.began_at) for pair in pairs if pair.person_id == person_id)
-            due_on = began_on + min(interval, 7) * DAY
+            first_due_on = began_on + min(interval_days, 7) * DAY  # the first visit is due within a week
             confirmed_by_day = visits[person_id]
-            if due_on <= self.last or confirmed_by_day:
-                is_late = self._was_visited_late(confirmed_by_day, due_on, interval)
+            if first_due_on <= self.last or confirmed_by_day:
+                is_late = self._was_visited_late(confirmed_by_day, first_due_on, interval_days)
                 self.add("visited", self.people[person_id].place_path, not is_late)
 
-    def _was_visited_late(self, confirmed_by_day, due_on, interval):
+    def _was_visited_late(self, confirmed_by_day, due_on, interval_days):
         """Whether no visit was confirmed at all, or one was overdue on some day of the month."""
-        is_late = not any(confirmed_by_day.values())
+        if not any(confirmed_by_day.values()):
+            return True
+
+        # Go from 30 days before the month to its end; each confirmed visit sets the day on which the next is due.
         for offset in range(-30, self.last.day):
             day = self.first + offset * DAY
             is_visited = confirmed_by_day.get(day)
             is_overdue = day > due_on or (day == due_on and not is_visited)
             if day >= self.first and is_overdue:
-                is_late = True
+                return True
             if is_visited:
-                due_on = day + interval * DAY
-        return is_late
+                due_on = day + interval_days * DAY
+        return False
 
-    def contacts(self):
+    def _list_waits(self, door):
+        """Return how long each request from this door in the last 90 days waited for its contact's answer."""
         end = start_of_day(self.last + DAY)
-        covered_paths = [
-            contact.place_path
-            for contact in Contact.objects.all()
-            if contact.starts_on <= self.last < (contact.ends_on or date.max)
-        ]
+        waits = []
+        for ask in Ask.objects.filter(person__place_path=door):
+            if not end - 90 * DAY <= ask.asked_at <= end:
+                continue
+            if ask.answered_at:
+                waits.append(ask.answered_at - ask.asked_at)
+            elif end - ask.asked_at > DAY:  # until then it can still be answered in time
+                waits.append(end - ask.asked_at)
+        return waits
 
+    def _count_contacts(self):
+        # A door that asked is a good case if every answer came within a day.
         unasked_doors = set(self.doors)
         for door in {person.place_path for person in self.people.values()}:
-            waits = []
-            for ask in Ask.objects.filter(person__place_path=door):
-                if not end - 90 * DAY <= ask.asked_at <= end:
-                    continue
-                if ask.answered_at:
-                    waits.append(ask.answered_at - ask.asked_at)
-                elif end - ask.asked_at > DAY:  # until then it can still be answered in time
-                    waits.append(end - ask.asked_at)
-
+            waits = self._list_waits(door)
             if waits:
                 self.add("contact-asked", door, max(waits) <= DAY)
                 self.add("contact", door, max(waits) <= DAY)
                 unasked_doors.discard(door)
 
+        # A door that did not ask counts only if it has no contact at all, and then as a bad case.
+        covered_paths = [
+            contact.place_path
+            for contact in Contact.objects.all()
+            if contact.starts_on <= self.last < (contact.ends_on or date.max)
+        ]
         for door in unasked_doors:
             if not any(door.startswith(path) for path in covered_paths):
                 self.add("contact", door, False)
 
-    def nearby(self):
+    def _count_nearby_activities(self):
+        """A door is a good case if an old person walks in ten minutes to a room in use in the last three months."""
         walking_map = load_walking_map(start_of_day(self.last))
         if walking_map is None:
             return
@@ -199,9 +215,10 @@ class Recount:
             building_index = walking_map.number.get("/".join(building_codes) + "/")
             is_on_the_network = building_index is not None and walking_map.doors.edge[building_index] >= 0
             if is_on_the_network:
-                self.add("nearby", door, seconds[building_index].max() >= 0)
+                reaches_a_room = seconds[building_index].max() >= 0
+                self.add("nearby", door, reaches_a_room)
 
-    def residents(self):
+    def _count_participation(self):
         attendee_ids = {
             presence.person_id
             for presence in Presence.objects.select_related("occasion")
@@ -233,17 +250,20 @@ class Recount:
             return person.birth_year + 75 < self.last.year
         return False
 
-    def places(self):
+    def _count_activity_places(self):
+        """Count who got a place, in activities with a limit whose sign-up closed in the month."""
         for sign_up in SignUp.objects.select_related("activity", "person"):
             activity = sign_up.activity
-            if activity.places is None or sign_up.occasion_id or not self.is_within(activity.closes_at):
+            is_helper = bool(sign_up.occasion_id)  # a helper signs up for one occasion
+            if activity.places is None or is_helper or not self.is_within(activity.closes_at):
                 continue
             left_after_losing = sign_up.state == "gone" and sign_up.lost
             if sign_up.state in {"in", "lapsed", "waiting", "full"} or left_after_losing:
                 place_path = sign_up.person.place_path if sign_up.person else activity.place_path
                 self.add("places", place_path, sign_up.state == "in")
 
-    def survey(self):
+    def _count_surveys(self):
+        """Count the yearly surveys that ended in the month; only the drawn sample has a `stratum`."""
         for survey in Survey.objects.filter(yearly=1).exclude(opened_at=None):
             closed_on = to_local_date(survey.closed_at) if survey.closed_at else date.max
             if not self.first <= min(survey.closes_on, closed_on) <= self.last:
@@ -256,7 +276,8 @@ class Recount:
             forms = [form for form in survey.answers.all() if form.stratum and not form.replaced_at]
             for form in forms:
                 for number, key in enumerate(("recognition", "participation", "respect", "happiness"), start=1):
-                    if choices := json.loads(form.values).get(f"q{number}"):
+                    choices = json.loads(form.values).get(f"q{number}")
+                    if choices:
                         self.add(key, form.place_path, choices == [1])  # 1 is yes
 
 
