@@ -100,11 +100,11 @@ def find_fact_change_time(person: Person, fact: Fact) -> datetime | None:
     if fact.key == ID_NUMBER:
         return IdentityNumber.objects.filter(person=person).values_list("recorded_at", flat=True).first()
 
-    field = fact.column or fact.key
+    changed_field = fact.column or fact.key
     if fact.column == "birth_date":
-        field = former_values.BIRTH
+        changed_field = former_values.BIRTH  # changes of the date and of the year are recorded under one name
 
-    changes = person.former_values.filter(field=field).order_by("-replaced_at")
+    changes = person.former_values.filter(field=changed_field).order_by("-replaced_at")
     return changes.values_list("replaced_at", flat=True).first()
 
 

@@ -81,7 +81,8 @@ class EditPersonForm(UnshownValuesMixin, PersonForm):
 
     def __init__(self, *args: Any, stored_phone: str, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.unshown_values = dict.fromkeys(("phone", "no_phone"), (stored_phone, mask_phone(stored_phone)))
+        stored_and_masked = (stored_phone, mask_phone(stored_phone))
+        self.unshown_values = {"phone": stored_and_masked, "no_phone": stored_and_masked}
 
 
 class DepartureForm(forms.Form):

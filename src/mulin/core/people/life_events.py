@@ -112,6 +112,7 @@ class DepartureContext:
     """The context given to an app's departure handler; all that is done through it can be undone.
 
     With `quiet` only the date or cause is being corrected: nobody is notified or given a task again.
+    The methods below fill the four lists, which `departures.py` saves or sends once the handler has returned.
     """
 
     person: Person
@@ -122,6 +123,7 @@ class DepartureContext:
     quiet: bool = False
     steps: list[merging.UndoStep] = field(default_factory=list)
     notes: list[Any] = field(default_factory=list)
+    # Each item holds the recipients, the text, the text for an undo, and the subject.
     news: list[tuple[list[Person], str, str, str]] = field(default_factory=list)
     vacancies: list[Vacancy] = field(default_factory=list)
 
@@ -151,9 +153,20 @@ class DepartureContext:
         concerns: Person | None = None,
     ) -> None:
         """Give staff with permission `verb` a task to find a successor, until filled; `url` needs `url_verb`."""
-        if not self.quiet:
-            details = {"subject": subject, "title": title[:160], "url": url, "url_verb": url_verb, "verb": verb}
-            self.vacancies.append(Vacancy(person=concerns, place_path=place_path, opened_at=self.now, **details))
+        if self.quiet:
+            return
+
+        vacancy = Vacancy(
+            person=concerns,
+            place_path=place_path,
+            opened_at=self.now,
+            subject=subject,
+            title=title[:160],
+            url=url,
+            url_verb=url_verb,
+            verb=verb,
+        )
+        self.vacancies.append(vacancy)
 
 
 @dataclass
@@ -162,6 +175,7 @@ class DepartureUndoContext:
 
     `since` is when the departure was recorded, and `notes` are the stored undo notes. The handler adds to
     `replaced` the subjects that a successor keeps, so that nobody is told that all is as before.
+    `said` collects warnings for the worker. `mistake` is False if the person really was away and has moved back.
     """
 
     since: datetime

@@ -22,22 +22,23 @@ class CandidateIndex:
     """
 
     def __init__(self, listed: ImportedListIndex) -> None:
-        self._listed = listed
+        self._imported_list = listed
         self._by_key: dict[str, tuple[RegisteredPerson, ...]] = {}  # tuples take half the memory of lists
         self._by_door: dict[str, list[RegisteredPerson]] = {}
+        # The people who are absent from the imported list: by door and similarity key, their positions in `_by_door`.
         # Built for a door when a row first names it, so that a short list does not index the whole sub-district.
-        self._unlisted: dict[str, dict[str, list[int]]] = {}  # by door and similarity key, positions in `_by_door`
+        self._absent_positions: dict[str, dict[str, list[int]]] = {}
 
     def add(self, person: RegisteredPerson) -> None:
         """Add a registered person to the index."""
         for key in list_person_lookup_keys(person):
             self._by_key[key] = (*self._by_key.get(key, ()), person)
-        if person.former:
+        if person.former:  # an entry for a door or name that the person no longer has
             return
 
         if door := get_door_or_building_path(person.path):
             self._by_door.setdefault(door, []).append(person)
-            if door in self._unlisted:
+            if door in self._absent_positions:
                 self._index_person_absent_from_import(door, position=len(self._by_door[door]) - 1)
 
     def list_at_door(self, door: str) -> Sequence[RegisteredPerson]:
@@ -50,35 +51,42 @@ class CandidateIndex:
 
     def list_candidates(self, row: PersonInRow) -> list[RegisteredPerson]:
         """Return the people an imported row may match: namesakes first, then people of another name."""
-        indexed = [person for key in list_person_lookup_keys(row) for person in self._by_key.get(key, ())]
-        namesakes = [person for person in indexed if person.name == row.name]
-        return list(dict.fromkeys((*namesakes, *self._list_similar_housemates(row), *indexed)))
+        sharing_a_key = [person for key in list_person_lookup_keys(row) for person in self._by_key.get(key, ())]
+        namesakes = [person for person in sharing_a_key if person.name == row.name]
+        candidates = (*namesakes, *self._list_similar_housemates(row), *sharing_a_key)
+        return list(dict.fromkeys(candidates))  # each once, in this order
 
     def _list_similar_housemates(self, row: PersonInRow) -> list[RegisteredPerson]:
+        """Return the people at a row's door who are absent from the list and share a similarity key with the row."""
         door = row.path
-        housemates = self.list_at_door(row.path)
-        if housemates and door not in self._unlisted:
-            self._unlisted[door] = {}
+        housemates = self.list_at_door(door)
+        if housemates and door not in self._absent_positions:  # the first row that names this door
+            self._absent_positions[door] = {}
             for position in range(len(housemates)):
                 self._index_person_absent_from_import(door, position)
 
-        index = self._unlisted.get(door)
-        if not index:
+        positions_by_key = self._absent_positions.get(door)
+        if not positions_by_key:
             return []
-        positions = {position for key in _list_person_similarity_keys(row) for position in index.get(key, ())}
+
+        positions = {
+            position for key in _list_person_similarity_keys(row) for position in positions_by_key.get(key, ())
+        }
         return [housemates[position] for position in sorted(positions)]
 
     def _index_person_absent_from_import(self, door: str, position: int) -> None:
+        """Enter one person of a door in `_absent_positions`, unless the imported list has their name."""
         person = self._by_door[door][position]
-        if not self._listed.has_name(person):
+        if not self._imported_list.has_name(person):
             for key in _list_person_similarity_keys(person):
-                self._unlisted[door].setdefault(key, []).append(position)
+                self._absent_positions[door].setdefault(key, []).append(position)
 
 
 def _list_person_similarity_keys(person: PersonInRow | RegisteredPerson) -> Iterator[str]:
     """Yield a person's index keys for finding the same person under another name at one door.
 
-    That is the number; year and telephone; or one of the two with the name, whole or without one of its characters.
+    The keys are the list number; the birth year with the telephone; and the year or the telephone with the name.
+    The name is given whole, and also with each of its characters left out in turn.
 
     >>> list(_list_person_similarity_keys(PersonInRow("王芳", "BG/GH/3/201/", 1944)))
     ['1944/ 王芳', '1944/ 芳', '1944/ 王']

@@ -70,9 +70,9 @@ class ImportedListIndex:
 
     def add(self, row: PersonInRow) -> None:
         """Add a row to the index; needed only for a name that occurs more than once in a community."""
-        described = _strip_row_number(row)
-        self._rows[described] += 1
-        self._rows_by_name[get_community_path(row.path) + row.name].add(described)
+        stripped_row = _strip_row_number(row)
+        self._rows[stripped_row] += 1
+        self._rows_by_name[get_community_path(row.path) + row.name].add(stripped_row)
 
         door = get_door_or_building_path(row.path)
         for door_or_phone in (door, row.phone):
@@ -106,19 +106,24 @@ class ImportedListIndex:
         return get_community_path(person.path) + person.name in self.names
 
     def has_other_row_for(self, person: RegisteredPerson, row: PersonInRow) -> bool:
-        """Return whether another row of the imported list describes the registered person."""
+        """Return whether another row of the imported list describes the registered person.
+
+        If `row` has another name, any row with the person's name does. If it has the same name, the other row must
+        also have the person's door or telephone, and no conflicting birth year.
+        """
         if person.name != row.name:
             return self.has_name(person)
 
         years_conflict = compare_values_if_known(row.year, person.year) == _CONFLICT
-        value_pairs = (
-            (get_door_or_building_path(person.path), get_door_or_building_path(row.path)),
-            (person.phone, row.phone),
-        )
-        for person_value, row_value in value_pairs:
+        doors = (get_door_or_building_path(person.path), get_door_or_building_path(row.path))
+        phones = (person.phone, row.phone)
+        for person_value, row_value in (doors, phones):
+            # The birth years of all rows that have the person's name and this door or telephone.
             listed_years = self._years.get((person.name, person_value))
             if not listed_years:
                 continue
+
+            # `row` may be one of those rows, so a fit proves another row only if `row` itself does not fit.
             this_row_conflicts = years_conflict or compare_values_if_known(person_value, row_value) == _CONFLICT
             if not this_row_conflicts:
                 continue
@@ -128,6 +133,7 @@ class ImportedListIndex:
 
 
 def _strip_row_number(row: PersonInRow) -> PersonInRow:
+    """Return a row as it is compared with other rows: without a mere row counter, the user's answer or a birth date."""
     has_identifying_number = row.number and not is_mere_row_counter(row.number)
     number = row.number if has_identifying_number else ""
     return row._replace(number=number, same=None, born=None)

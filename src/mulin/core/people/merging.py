@@ -28,7 +28,9 @@ from mulin.core.people.models import Person
 from mulin.core.registry import Registry
 
 Text = str | Promise
-UndoStep = tuple[str, str, str | None, list[tuple[str | None, list[int]]]]  # model, field, new value, rows by old value
+# One update of one field: the model's label, the field's name, the new value, and for each old value the primary keys
+# of the rows that had it. Values are held as text.
+UndoStep = tuple[str, str, str | None, list[tuple[str | None, list[int]]]]
 
 
 @dataclass
@@ -112,19 +114,20 @@ def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping
     """Update fields of rows and append their old values to the list of undo steps."""
     model = rows.model
     keys = list(rows.order_by("pk").values_list("pk", flat=True))
-    for name, value in values.items():
-        column = _get_model_field(model, name)
-        old_values = dict(_get_unfiltered_queryset(model).filter(pk__in=keys).values_list("pk", column.attname))
-        # Rows that the database refused are dropped, so that no undo step is recorded for them.
-        updated_keys = _update_rows_skipping_conflicts(model, keys, name, value)
+    for field_name, value in values.items():
+        model_field = _get_model_field(model, field_name)
+        old_values = dict(_get_unfiltered_queryset(model).filter(pk__in=keys).values_list("pk", model_field.attname))
+        updated_keys = _update_rows_skipping_conflicts(model, keys, field_name, value)
+        # A row that the database refused gets no undo step, and none of the remaining fields.
         keys = [key for key in keys if key in updated_keys]
 
         keys_by_old_value: dict[str | None, list[int]] = defaultdict(list)
         for key in keys:
             keys_by_old_value[_serialize_value(old_values[key])].append(key)
         if keys_by_old_value:
-            new_value = _serialize_value(value.pk if isinstance(value, Model) else value)
-            steps.append((get_stored_label(model), name, new_value, list(keys_by_old_value.items())))
+            new_value = value.pk if isinstance(value, Model) else value
+            new_text = _serialize_value(new_value)
+            steps.append((get_stored_label(model), field_name, new_text, list(keys_by_old_value.items())))
 
 
 def apply_merge_rules(merging: MergeContext) -> None:
@@ -135,22 +138,29 @@ def apply_merge_rules(merging: MergeContext) -> None:
             rules.settle(merging)
 
     for rules in list_merge_rules():
-        for name in rules.moves:
-            model, column = _parse_model_and_field_name(name)
-            spared_keys = [key for spared_model, key in merging.spared if spared_model is model]
-            rows = _get_unfiltered_queryset(model).filter(**{column: merging.other.pk}).exclude(pk__in=spared_keys)
-            merging.update_rows(rows, **{column: merging.kept})
-
-        for name in rules.names:
-            model, column = _parse_model_and_field_name(name)
-            merging.update_rows(
-                _get_unfiltered_queryset(model).filter(**{column: merging.other.uuid}),
-                **{column: str(merging.kept.uuid)},
-            )
+        for foreign_key in rules.moves:
+            _move_foreign_key(merging, foreign_key)
+        for uuid_field in rules.names:
+            _replace_uuid_text(merging, uuid_field)
 
     for rules in list_merge_rules():
         if rules.joined is not None:
             rules.joined(merging)
+
+
+def _move_foreign_key(merging: MergeContext, dotted_name: str) -> None:
+    """Point a foreign key (`app.Model.field`) from the duplicate to the kept record, except in the spared rows."""
+    model, field_name = _parse_model_and_field_name(dotted_name)
+    spared_keys = [key for spared_model, key in merging.spared if spared_model is model]
+    rows = _get_unfiltered_queryset(model).filter(**{field_name: merging.other.pk}).exclude(pk__in=spared_keys)
+    merging.update_rows(rows, **{field_name: merging.kept})
+
+
+def _replace_uuid_text(merging: MergeContext, dotted_name: str) -> None:
+    """Replace the duplicate's uuid with the kept record's in a text field (`app.Model.field`)."""
+    model, field_name = _parse_model_and_field_name(dotted_name)
+    rows = _get_unfiltered_queryset(model).filter(**{field_name: merging.other.uuid})
+    merging.update_rows(rows, **{field_name: str(merging.kept.uuid)})
 
 
 def undo_stored_steps(text: str) -> None:
@@ -160,15 +170,16 @@ def undo_stored_steps(text: str) -> None:
 
 def undo_recorded_steps(steps: list[UndoStep]) -> None:
     """Restore the old values of recorded steps, last first; values that changed again since are kept."""
-    for label, name, new_value, keys_by_old_value in reversed(steps):
+    for label, field_name, new_text, keys_by_old_text in reversed(steps):
         model = get_model_by_stored_label(label)
-        column = _get_model_field(model, name)
-        for old_value, keys in keys_by_old_value:
-            unchanged_rows = _get_unfiltered_queryset(model).filter(
-                pk__in=keys, **{name: _deserialize_value(column, new_value)}
-            )
+        model_field = _get_model_field(model, field_name)
+        for old_text, keys in keys_by_old_text:
+            new_value = _deserialize_value(model_field, new_text)
+            unchanged_rows = _get_unfiltered_queryset(model).filter(pk__in=keys, **{field_name: new_value})
             unchanged_keys = list(unchanged_rows.values_list("pk", flat=True))
-            _update_rows_skipping_conflicts(model, unchanged_keys, name, _deserialize_value(column, old_value))
+
+            old_value = _deserialize_value(model_field, old_text)
+            _update_rows_skipping_conflicts(model, unchanged_keys, field_name, old_value)
 
 
 def _update_rows_skipping_conflicts(model: type[Model], keys: list[int], name: str, value: Any) -> set[int]:
@@ -193,18 +204,18 @@ def _get_unfiltered_queryset(model: type[Model]) -> QuerySet[Any]:
 
 
 def _get_model_field(model: type[Model], name: str) -> Field[Any, Any]:
-    column: Field[Any, Any] = model._meta.get_field(name)  # type: ignore[assignment]
-    return column
+    model_field: Field[Any, Any] = model._meta.get_field(name)  # type: ignore[assignment]
+    return model_field
 
 
-def _parse_model_and_field_name(name: str) -> tuple[type[Model], str]:
-    label, _, column = name.rpartition(".")
-    return apps.get_model(label), column
+def _parse_model_and_field_name(dotted_name: str) -> tuple[type[Model], str]:
+    label, _, field_name = dotted_name.rpartition(".")
+    return apps.get_model(label), field_name
 
 
 def _serialize_value(value: Any) -> str | None:
     return None if value is None else str(value)
 
 
-def _deserialize_value(column: Field[Any, Any], text: str | None) -> Any:
-    return None if text is None else column.to_python(text)
+def _deserialize_value(model_field: Field[Any, Any], text: str | None) -> Any:
+    return None if text is None else model_field.to_python(text)
