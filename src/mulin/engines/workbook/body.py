@@ -171,6 +171,8 @@ class _RowClassifier:
         body = self.body
         while row <= grid.last:
             content = self.read_content(row)
+            # Merged cells may make one entry several rows high.
+            next_row = min(grid.find_area(row, column).bottom for column in self.columns) + 1
             if content and self.is_repeated_header(row):
                 header_height = self.heads.bottom - self.heads.rows[0] + 1
                 body.repeated_heads += range(row, row + header_height)
@@ -189,8 +191,7 @@ class _RowClassifier:
                 if not is_in_table:
                     return row
 
-            # Merged cells may make one entry several rows high.
-            row = min(grid.find_area(row, column).bottom for column in self.columns) + 1
+            row = next_row
 
         return row
 

@@ -143,7 +143,8 @@ class PageSolver:
         if fillers:
             min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
             filler_heights = np.arange(min_filler_rows, max_filler_rows + 1)
-            self._strip[filler_heights] = FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * filler_heights
+            filler_costs = FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * filler_heights
+            self._strip[min_filler_rows : max_filler_rows + 1] = filler_costs
 
         self.nodes = 0  # the work done so far, which the search holds against its budget
 
