@@ -28,8 +28,11 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
     for notification in Notification.objects.filter(person=person).exclude(text="").order_by("pk"):
         state = str(notification.get_outcome_display()) or _("待通知")
-        number = notification.about if notification.app == direct_recipients.APP else notification.number
-        yield PersonalDataRow(notification.at, f"{notification.get_way_display()} · {state}", notification.text, number)
+        # A direct message's `number` is only derived from a uuid, so the number of its topic is shown instead.
+        is_direct = notification.app == direct_recipients.APP
+        number = notification.about if is_direct else notification.number
+        label = f"{notification.get_way_display()} · {state}"
+        yield PersonalDataRow(notification.at, label, notification.text, where=number)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:

@@ -41,7 +41,8 @@ def _list_notification_history_items(person: Person, viewer: Viewer, limit: int)
         text = notification.text
         if notification.app != direct_recipients.APP:  # only the other apps' messages are about a register number
             text = f"{text} {notification.about}"
-        yield HistoryItem(notification.at, OUTCOMES[notification.outcome], text, str(CHANNEL_LABELS[notification.way]))
+        channel_label = str(CHANNEL_LABELS[notification.way])
+        yield HistoryItem(at=notification.at, what=OUTCOMES[notification.outcome], text=text, stands=channel_label)
 
 
 def _build_notification_profile_section(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
@@ -53,7 +54,7 @@ def _build_notification_profile_section(person: Person, viewer: Viewer, _now: da
     channel_label = CHANNEL_LABELS[wish.way] if wish else _("未设置")
     return profile.ProfileSection(
         glances=[(_("通知方式"), Cell(channel_label, href=url))],
-        links=[Link(_("设置通知方式"), url, "megaphone", _("服务"))],
+        links=[Link(_("设置通知方式"), url, icon="megaphone", group=_("服务"))],
     )
 
 

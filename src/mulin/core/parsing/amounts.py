@@ -17,15 +17,19 @@ LARGEST = parsing.LARGEST
 _QUOTED_CHARS = 40  # of a line that a refusal repeats
 _CHINESE_NUMERALS = "零一二两三四五六七八九十百千万"
 _DOT_AND_THREE_DIGITS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
+# The number that begins a line of a list: "1. ", "二、", "(3) " or "① ", but not the "1." of "1.5米".
 _LIST_NUMBER = re.compile(
     r"\s*(?:(?:\d{1,2}|[一二三四五六七八九十]{1,3})(?:[、）)]|[.．](?!\d))|[（(]\d{1,2}[)）]|[①-⑳])\s*"
 )
 _TWO_NUMERALS = re.compile(r"\s*(?:\d+、\d|[一二三四五六七八九十]+、[一二三四五六七八九十])")  # 三、四号楼
 _NAME_COST_SEPARATORS = " \t\u3000，,：:（(=—-"
+# Two groups, a name and a cost: "雨棚1.2万". A cost in Chinese numerals must follow a separator: "长凳两张，四千六百".
 _NAME_THEN_COST = re.compile(
     rf"(.+?)([¥￥]?\s*\d[\d,.．]*\s*[千万]?|(?<=[{_NAME_COST_SEPARATORS}])[{_CHINESE_NUMERALS}]+)"
 )
-_UNCLEAR_NAME = re.compile(  # the name ends in part of a number or a price apiece, or holds an amount
+# A name after which the cost may not be the total. It ends in part of a number ("长凳 3000到"), or leads to a price
+# apiece ("长凳 2 ×", "长凳每张"), or holds an amount itself ("长凳 300元").
+_UNCLEAR_NAME = re.compile(
     r"(?:\d[百千万]?|[一二两三四五六七八九][十百千万])\s*[x~～到至+＋]?$|(?:[×*]|\sx|单价)$"
     r"|每(?:[个张盏只把台米套件棵户人份条层根块处幢栋平㎡]|平方?米|平方)$|\d\s*[元块](?:[\s,，]|$)"
 )
@@ -79,6 +83,7 @@ def strip_line_numbers(lines: Sequence[str]) -> list[str]:
 
 
 def _parse_option_name_and_cost(line: str, bare_line: str, unit: str) -> tuple[str, int]:
+    """Return an option's name and cost; `bare_line` is `line` without its list number, and a refusal quotes `line`."""
     bare_line = " ".join(bare_line.split())
     require(len(bare_line) <= LONGEST_LINE, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
 

@@ -15,10 +15,14 @@ OLD_LENGTH = 15
 # A number is 6 digits of area, 8 of birth date, 3 of sequence (odd for men) and a check character.
 _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 _CHECK_CHARACTERS = "10X98765432"
+# White space, hyphens and invisible signs, and the = or quotes with which a spreadsheet marks a cell as text.
 _NOISE = re.compile(r"[\s\-\u200b-\u200f\u202a-\u202e\ufeff]|^[=`'‘’\"“]+|['’\"”]+$")
-_MASKED = re.compile(r"[\dX]*[*#●•?]+[\dX*#●•?]*|\d*X{2,}\d*X?")
-_SCIENTIFIC_NOTATION = re.compile(r"\d(?:\.\d+)?E\+?1[47]")
-_NUMBER_IN_TEXT = re.compile(r"(?<!\d)(\d{6})[ -]?(?:1[89]|20|１[８９]|２０)\d{6}[ -]?(\d{3}[\dXxＸ×])(?!\d)")
+_MASKED = re.compile(r"[\dX]*[*#●•?]+[\dX*#●•?]*|\d*X{2,}\d*X?")  # 990101********0124 or 990101XXXXXXXX0124
+_SCIENTIFIC_NOTATION = re.compile(r"\d(?:\.\d+)?E\+?1[47]")  # 9.90101E+17: a number of 15 or 18 digits
+# An area, a birth date and the last four characters, as in "990101 19350308 012X".
+_NUMBER_IN_TEXT = re.compile(
+    r"(?<!\d)(?P<area>\d{6})[ -]?(?:1[89]|20|１[８９]|２０)\d{6}[ -]?(?P<ending>\d{3}[\dXxＸ×])(?!\d)"
+)
 _FIRST_YEAR = 1880
 
 
@@ -96,4 +100,4 @@ def mask_identity_numbers_in_text(text: str) -> str:
     >>> mask_identity_numbers_in_text("号码 99010119350308012X，电话 13800000001")
     '号码 990101********012X，电话 13800000001'
     """
-    return _NUMBER_IN_TEXT.sub(lambda match: f"{match[1]}{'*' * 8}{match[2]}", text)
+    return _NUMBER_IN_TEXT.sub(r"\g<area>********\g<ending>", text)

@@ -32,6 +32,7 @@ _NAME_WITH_PLAIN_SURNAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_S
 _NAME_WITH_TYPICAL_ENDING = re.compile(
     f"(?:[{EVERYDAY_SURNAMES}][一-鿿]?|[{_RARE_SURNAMES}][一-鿿])[{_GIVEN_NAME_ENDINGS}]"
 )
+# After a name, words that add people: 带孩子, 一起, 全家, 两人.
 _ACCOMPANYING_WORDS = re.compile(
     r"^[和跟与及同带携陪领送加]|(?<![自已不])带|陪|一[起同块]|同[行去来]|还有|另|[们俩仨]|[全一]家|等人?$|^[的之]|^家$"
     r"|[两二三四五六七八九几多双][人位名口个张份]"
@@ -40,6 +41,7 @@ _PERSON_NOUN = re.compile(
     r"孩|娃|宝宝|儿童|大人|成人|朋友|邻居|同事|同学|亲戚|家人|家里人|闺[女蜜]|保姆|护工|[夫妻妈爸爹娘孙甥侄媳婿姑舅嫂弟]"
     r"|奶奶|爷爷|姥|外[公婆]|姐姐|哥哥|妹妹|老头|老太婆|太太|对象|[女儿]儿|儿子"
 )
+# Before a name, words that say that its bearer comes with somebody or is stood in for: 我和, 代, 我们俩.
 _LEADS_TO_A_NAME = re.compile(r"(?:[和跟与及同带携陪替代帮给]|还有)$|^[带陪送]|^我们|[俩仨]")
 
 

@@ -33,7 +33,8 @@ def deduplicate_access_log() -> Iterator[None]:
 def log_person_access(subjects: Iterable[UUID], *, field: str, purpose: str, viewer: Viewer, now: datetime) -> None:
     """Record in the access log that the viewer read a field of these people; fail if no writer is set."""
     (writer,) = _writers.values()
-    if (logged := _logged.get()) is not None:
-        subjects = [subject for subject in subjects if (subject, field, purpose) not in logged]
-        logged.update((subject, field, purpose) for subject in subjects)
+    already_logged = _logged.get()
+    if already_logged is not None:  # inside `deduplicate_access_log`
+        subjects = [subject for subject in subjects if (subject, field, purpose) not in already_logged]
+        already_logged.update((subject, field, purpose) for subject in subjects)
     writer(subjects=subjects, field=field, purpose=purpose, by=viewer, now=now)

@@ -33,13 +33,13 @@ def erase_person(*, person: Person, by: Viewer, now: datetime) -> list[AppErasur
     """
     with transaction.atomic():
         current = Person.records.select_for_update().get(pk=person.pk)
-        person_records = personal_data.list_records_of_person(current)
+        main_record, *merged_records = personal_data.list_records_of_person(current)
+        records_to_erase = [*reversed(merged_records), main_record]
 
         results = []
+        # By rank, dependent data goes first and the person's own row last.
         for store in sorted(personal_data.list_personal_data_stores(), key=lambda store: store.rank):
-            total = personal_data.sum_erasure_results(
-                store.erase(record, by, now) for record in reversed(person_records)
-            )
+            total = personal_data.sum_erasure_results(store.erase(record, by, now) for record in records_to_erase)
             results.append(AppErasureResult(store, total))
 
         vacuum.optimize_fts_tables()
