@@ -104,7 +104,10 @@ class SubjectForm(TokenForm):
 
 
 class CommitteeVotesForm(TokenForm):
-    """The form for each committee member's fit, fair and unfit votes."""
+    """The form for each committee member's fit, fair and unfit votes.
+
+    `rows` pairs each member with their three bound fields, for the template's table.
+    """
 
     confirmed = forms.BooleanField(label=_("票数核对无误"), required=False, widget=forms.HiddenInput)
 
@@ -112,9 +115,12 @@ class CommitteeVotesForm(TokenForm):
         super().__init__(*args, **kwargs)
         self.rows = []
         for member in members:
+            field_names = {grade: f"{member.uuid}-{grade}" for grade in GRADES}
             for grade, label in GRADES.items():
-                self.fields[f"{member.uuid}-{grade}"] = WholeNumberField(label=label, min_value=0, max_value=100_000)
-            self.rows.append((member, [self[f"{member.uuid}-{grade}"] for grade in GRADES]))
+                self.fields[field_names[grade]] = WholeNumberField(label=label, min_value=0, max_value=100_000)
+
+            bound_fields = [self[name] for name in field_names.values()]
+            self.rows.append((member, bound_fields))
 
     def votes(self) -> dict[Listed, tuple[Any, ...]]:
         """Return the three vote counts, by committee member."""

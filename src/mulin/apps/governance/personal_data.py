@@ -34,7 +34,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_personal_data(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     signature_count = Signature.objects.filter(person=person).update(person=None, recorded_by="")
     rating_count = Rating.objects.filter(person=person).update(person=None)
-    kept_counts = ((rating_count, str(RETENTION_REASON)),) if rating_count else ()
+    kept_counts = ((rating_count, str(RETENTION_REASON)),) if rating_count else ()  # ratings keep the member's name
     return ErasureResult(signature_count, kept_counts)
 
 
@@ -44,10 +44,11 @@ def register_personal_data() -> None:
         "governance",
         _("联名和民主评议"),
         lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
+        fates=_list_erasure_outcomes,  # what an erasure would remove or keep
         erase=_erase_personal_data,
         covers=["governance.Signature", "governance.Rating"],
         rank=48,
+        # These people are not erased merely because a retention period has passed.
         busy=lambda: Signature.objects.exclude(person=None).values("person"),
     )
     merging.register(

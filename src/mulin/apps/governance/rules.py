@@ -20,7 +20,7 @@ PROCEDURES = {
     "appraisal": {"community": "yearly_appraisal", "village": "village_appraisal"},
     "owners": {"community": "owners", "village": "owners"},
 }
-REGULAR = ("assembly", "delegates", "appraisal")
+REGULAR = ("assembly", "delegates", "appraisal")  # the meetings that fall due in every period
 COUNTING_METHODS = {
     "adults": _("按成年居民计"),
     "households": _("按户计"),
@@ -30,17 +30,17 @@ COUNTING_METHODS = {
 GRADES = {"fit": _("称职"), "fair": _("基本称职"), "unfit": _("不称职")}
 
 DEMANDS = (Provision(_("达到法定人数后，30 天内确定会议日期。")),)
-_EMPOWERED = _("代表会议经授权可决定涉及全体居民利益的事项；重要事项先经党组织研究讨论。")
-_TERM = Provision(_("每次授权期限不超过五年。"))
+_MANDATE_RULE = _("代表会议经授权可决定涉及全体居民利益的事项；重要事项先经党组织研究讨论。")
+_MANDATE_TERM = Provision(_("每次授权期限不超过五年。"))
 MANDATES = {
-    "community": (Provision(_EMPOWERED, laws.RESIDENTS, (30,)), _TERM),
-    "village": (Provision(_EMPOWERED, laws.VILLAGERS, (27, 28)), _TERM),
+    "community": (Provision(_MANDATE_RULE, laws.RESIDENTS, articles=(30,)), _MANDATE_TERM),
+    "village": (Provision(_MANDATE_RULE, laws.VILLAGERS, articles=(27, 28)), _MANDATE_TERM),
 }
-_TWICE = _("由监督委员会主持；连续两次被评议不称职的，职务终止")
+_DISMISSAL_RULE = _("由监督委员会主持；连续两次被评议不称职的，职务终止")
 _GRADING = Provision(_("到会人员过半数评为称职或不称职的，按该等次确定；其余为基本称职。"))
 APPRAISALS = {
-    "community": (Provision(_TWICE, laws.RESIDENTS, (37,)), _GRADING),
-    "village": (Provision(_TWICE, laws.VILLAGERS, (38,)), _GRADING),
+    "community": (Provision(_DISMISSAL_RULE, laws.RESIDENTS, articles=(37,)), _GRADING),
+    "village": (Provision(_DISMISSAL_RULE, laws.VILLAGERS, articles=(38,)), _GRADING),
 }
 
 

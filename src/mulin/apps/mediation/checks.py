@@ -23,6 +23,7 @@ def _list_case_register_mismatches(thread: Thread) -> Iterator[str]:
     case = Case.objects.filter(thread=thread).first()
     entries = load_thread_entries(thread)
     state = rules.compute_mediation_state(entries)
+    # An entry holds a private text only as the UUID of its `Sealed` row.
     text_uuids = [entry.payload["text"]["sealed"] for entry in entries if "text" in entry.payload]
     if case is None or not _case_matches_entries(case, state, text_uuids):
         yield "调解卷宗和台账不一致"

@@ -49,7 +49,10 @@ class CaseForm(TokenForm):
 
 
 class StepForm(TokenForm):
-    """A base form for a step in a mediation case, which fills in the choices of party."""
+    """A base form for a step in a mediation case, which fills in the choices of party.
+
+    `parties` holds each party's `order` and label. A step has a `party` field, a `parties` field or neither.
+    """
 
     def __init__(self, *args: Any, parties: list[tuple[int, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

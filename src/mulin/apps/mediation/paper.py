@@ -18,6 +18,7 @@ _MAX_NAME_LENGTH = 60  # the longest label that a signature line takes
 
 
 def _build_case_document(file: CaseFile, title: str, blocks: list[Block], day: date, standing: str = "") -> Record:
+    """Build a document that opens with the parties and the mediator; `standing` names the copy or the case's phase."""
     case = file.case
     party_facts = [(_("当事人"), file.format_party_label(party)) for party in file.parties]
     participants = Facts([*party_facts, (_("调解员"), case.mediator)])
@@ -66,13 +67,13 @@ def build_agreement_copies(file: CaseFile, day: date) -> list[Record]:
 
     holders = [*party_names, _("调解委员会")]
     copy_labels = [_("第 %(n)s 稿 · %(name)s 保存") % {"n": file.state.draft, "name": name} for name in holders]
-    return [_build_case_document(file, _("人民调解协议书"), blocks, day, copy_label) for copy_label in copy_labels]
+    return [_build_case_document(file, _("人民调解协议书"), blocks, day, standing=label) for label in copy_labels]
 
 
 def build_termination_notices(file: CaseFile, day: date) -> list[Record]:
     """Build a notice for each party that mediation has ended, naming the remaining legal remedies."""
     blocks: list[Block] = [Paragraph(str(rules.OTHER_WAYS)), Signing([_("调解员"), _("日期")])]
-    return [_build_case_document(file, _("终止调解告知书"), blocks, day, party.name) for party in file.parties]
+    return [_build_case_document(file, _("终止调解告知书"), blocks, day, standing=party.name) for party in file.parties]
 
 
 def build_complete_case_file(file: CaseFile, day: date) -> list[Record]:
@@ -99,10 +100,16 @@ PAPERS = {
 def list_printable_documents(file: CaseFile) -> dict[str, str]:
     """Return the titles, by name, of the documents that the viewer can print at a case's current phase."""
     phase = file.state.phase
-    papers = (
-        ("consent", _("调解征询单"), phase == "asking"),
-        ("agreement", _("人民调解协议书"), file.state.perform_by and phase != "ended"),
-        ("ending", _("终止调解告知书"), phase == "ended"),
-        ("file", _("调解卷宗"), file.working),
-    )
-    return {name: title for name, title, is_printable in papers if is_printable}
+    has_valid_draft = file.state.perform_by is not None
+    is_worker = file.working
+
+    titles = {}
+    if phase == "asking":
+        titles["consent"] = _("调解征询单")
+    if has_valid_draft and phase != "ended":
+        titles["agreement"] = _("人民调解协议书")
+    if phase == "ended":
+        titles["ending"] = _("终止调解告知书")
+    if is_worker:
+        titles["file"] = _("调解卷宗")
+    return titles

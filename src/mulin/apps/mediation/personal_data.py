@@ -48,15 +48,15 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_party_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     own_parties = Party.objects.filter(person=person)
     erased_count = anonymize_parties(own_parties.filter(case__phase="ended"), by, now)
+    # Only the person's other cases still match. They keep the name and lose just the link to the record.
     kept_count = own_parties.update(person=None)
     kept_counts = ((kept_count, str(RETENTION_REASON)),) if kept_count else ()
     return ErasureResult(erased_count, kept_counts)
 
 
 def _require_not_opposing_parties(work: merging.MergeContext) -> None:
-    opposing_parties = Party.objects.filter(person=work.kept, case__parties__person=work.other).exclude(
-        case__phase="ended"
-    )
+    shared_case_parties = Party.objects.filter(person=work.kept, case__parties__person=work.other)
+    opposing_parties = shared_case_parties.exclude(case__phase="ended")
     require(not opposing_parties.exists(), _("这两份档案是同一调解的双方当事人，不能合并。"))
 
 
@@ -66,10 +66,11 @@ def register_personal_data() -> None:
         "mediation",
         _("调解卷宗"),
         lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
+        fates=_list_erasure_outcomes,  # what an erasure would remove or keep
         erase=_erase_party_data,
         covers=["mediation.Case", "mediation.Party", "mediation.Note"],
         rank=47,
+        # These people are not erased merely because a retention period has passed.
         busy=lambda: Party.objects.exclude(person=None).values("person"),
     )
     merging.register(

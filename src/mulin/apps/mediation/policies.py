@@ -29,7 +29,7 @@ def _list_cases_viewer_may_handle(viewer: Viewer) -> QuerySet[Case]:
 class CaseFilePolicy:
     """The access policy for a mediation case's rows: its workers read all, its parties only those shared.
 
-    `case` is the column pointing to the case; parties may read `shared`.
+    `case` is the column pointing to the case. Parties may read the rows that match `shared`; an empty `Q()` shares all.
     """
 
     def __init__(self, case: str, shared: Q) -> None:
@@ -38,10 +38,10 @@ class CaseFilePolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the rows of cases the viewer works on and, unless the purpose is `work`, is a party to."""
-        is_visible = Q((self.lookup, _list_cases_viewer_may_handle(viewer)))
+        is_visible = Q(**{self.lookup: _list_cases_viewer_may_handle(viewer)})
         if viewer.person and purpose != "work":
             own_cases = Party.objects.filter(person__uuid=viewer.person).values("case")
-            is_visible |= Q((self.lookup, own_cases)) & self.shared
+            is_visible |= Q(**{self.lookup: own_cases}) & self.shared
         return rows.filter(is_visible)
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:

@@ -18,6 +18,7 @@ from mulin.core.records.day_corrections import (
 )
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
+# By entry verb: the payload key that holds the date, and its label.
 DAYS = {
     "session_noted": ("on", _("调解日期")),
     "agreement_signed": ("on", _("签订日期")),
@@ -26,12 +27,15 @@ DAYS = {
 
 
 def _on_case_date_corrected(case: Case, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    """Bring the case's deadline and the dates of its session notes in line with the corrected entries."""
     entries = writer.list_thread_entries(case.thread)
     case.due_on = rules.compute_mediation_state(entries).due_on
     case.save(update_fields=["due_on"])
+
     for entry in entries:
         if entry.verb == "session_noted":
-            case.notes.filter(text__uuid=entry.payload["text"]["sealed"]).update(on=entry.payload["on"])
+            text_uuid = entry.payload["text"]["sealed"]
+            case.notes.filter(text__uuid=text_uuid).update(on=entry.payload["on"])
 
 
 register(

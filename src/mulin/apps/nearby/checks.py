@@ -25,8 +25,8 @@ def _verify_facilities() -> Iterator[int | Finding]:
     entries = Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).order_by("seq")
     for payload_json in entries.annotate(shown=SHOWN_PAYLOAD).values_list("shown", flat=True):
         payload = json.loads(payload_json)
-        payloads_by_uuid[payload["place"]] = payload
-        yield 1
+        payloads_by_uuid[payload["place"]] = payload  # a later entry replaces an earlier one
+        yield 1  # one more row for the progress bar
 
     facilities = {str(facility.uuid): facility for facility in Facility.objects.filter(uuid__in=list(payloads_by_uuid))}
     for uuid, payload in payloads_by_uuid.items():
@@ -34,6 +34,11 @@ def _verify_facilities() -> Iterator[int | Finding]:
             yield Finding(payload["name"], "台账中的设施在地图上缺失")
         elif build_facility_payload(facilities[uuid]) != payload:
             yield Finding(payload["name"], "设施信息与台账不一致")
+
+
+def _is_proof_registered(study: Study, registered_code: str) -> bool:
+    """Return whether the register, the study's row and its stored proof all have the same check code."""
+    return registered_code == study.code and compute_proof_check_code(bytes(study.proof)) == study.code
 
 
 def _verify_siting_studies() -> Iterator[int | Finding]:
@@ -45,14 +50,10 @@ def _verify_siting_studies() -> Iterator[int | Finding]:
 
     for study in Study.objects.exclude(code="").select_related("thread").iterator(chunk_size=20):
         yield 1
-        payload_of_study = payloads_by_number.pop(study.thread.number, None)
-        if (
-            payload_of_study is None
-            or payload_of_study["code"] != study.code
-            or compute_proof_check_code(bytes(study.proof)) != study.code
-        ):
+        result = payloads_by_number.pop(study.thread.number, None)
+        if result is None or not _is_proof_registered(study, result["code"]):
             yield Finding(study.thread.number, "选址证明与台账中的校验码不一致")
-        elif payload_of_study["proven"] and not is_stored_siting_study_verified(study):
+        elif result["proven"] and not is_stored_siting_study_verified(study):
             yield Finding(study.thread.number, "选址证明未通过重新验证")
 
     # What is left was recorded in the register but has no study.

@@ -22,12 +22,17 @@ MAX_OPEN_REPORTS = 5  # per facility; more open reports would add nothing
 def report_facility_error(
     *, facility: Facility, what: str, words: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Record a resident's report that a facility's page is wrong; a repeat without text is ignored."""
+    """Record a resident's report that a facility's page is wrong; a repeat without text is ignored.
+
+    `what` is the kind of problem, `words` the resident's own description and `key` the form's token.
+    """
     if what not in ReportedProblem.values:
         raise Refusal(_("请选择问题类型。"))
 
+    # A report changes nothing on the map, so the map keeps its version (`moves=False`).
     with map_transaction(facility.place_path, by=by, now=now, moves=False) as entry_writer:
-        if idempotency.claim_form_token(key, now=now) is not None:
+        is_resubmitted = idempotency.claim_form_token(key, now=now) is not None
+        if is_resubmitted:
             return
 
         open_reports = Report.objects.filter(facility=facility, looked_at=None)

@@ -51,6 +51,7 @@ def compute_facility_version(facility: Facility) -> str:
 
 
 def _apply_facility_details(details: FacilityDetails, facility: Facility) -> Facility:
+    """Validate the details and copy them onto the facility, which is returned unsaved."""
     if not Need.objects.filter(code=details.need).exists():
         raise Refusal(_("请选择类别。"))
     if not details.source.strip():
@@ -67,7 +68,7 @@ def _apply_facility_details(details: FacilityDetails, facility: Facility) -> Fac
 
 
 def add_facility(*, said: FacilityDetails, by: Viewer, now: datetime, key: str = "") -> Facility:
-    """Create a facility and record it in the register."""
+    """Create a facility from the details `said` and record it in the register; `key` is the form's token."""
     require_permission_at(by, MAP_EDIT_PERMISSION, said.place_path)
     with map_transaction(said.place_path, by=by, now=now) as entry_writer:
         earlier_uuid = idempotency.claim_form_token(key, now=now)
@@ -85,7 +86,10 @@ def add_facility(*, said: FacilityDetails, by: Viewer, now: datetime, key: str =
 def update_facility(
     *, facility: Facility, said: FacilityDetails, by: Viewer, now: datetime, based_on: str = ""
 ) -> Facility:
-    """Update a facility's details; nothing is saved if nothing changed."""
+    """Update a facility to the details `said`; nothing is saved if nothing changed.
+
+    `based_on` is the version that the editor saw, from `compute_facility_version`.
+    """
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
     require_permission_at(by, MAP_EDIT_PERMISSION, said.place_path)
     with map_transaction(facility.place_path, by=by, now=now) as entry_writer:

@@ -47,7 +47,7 @@ def list_facility_history(facility: Facility) -> list[TimelineItem]:
     for entry in entries:
         title, icon, detail_key = STEPS[entry.verb]
         text = _describe_facility_history_detail(detail_key, json.loads(entry.shown_payload))
-        tone = "gold" if detail_key == "what" else ""
+        tone = "gold" if entry.verb == "place_reported" else ""
         items.append(TimelineItem(entry.at, title, names.get(entry.actor, ""), text, icon=icon, tone=tone))
 
     # An imported facility has no opening entry of its own, so one is made from its source.
