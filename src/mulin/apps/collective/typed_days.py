@@ -61,6 +61,7 @@ def _list_correctable_stake_dates(stake: Stake) -> list[CorrectableDate]:
     dates = []
     if not continues_earlier_stake:
         dates.append(CorrectableDate("starts_on", _("起始日期"), stake.starts_on, planned=True))
+    # `ended` is the reason why the stake ended, or "" while it lasts.
     if stake.ended not in {"", "died", CHANGED}:
         dates += list_column_dates(stake, ends_on=_("终止日期"))
     return dates
@@ -81,6 +82,7 @@ def _on_stake_dates_corrected(stake: Stake, old_dates: Mapping[str, Any], writer
     BooksTransaction(writer, stake.books).record_row_hashes(stake.books.thread, APPLIED, [stake])
 
 
+# `follow` checks and saves a row whose dates were corrected; `parent` is the row that is locked first.
 _source = partial(CorrectableDateSource, may_correct=_may_correct_dates, parent=attrgetter("books"))
 register(
     Statement,

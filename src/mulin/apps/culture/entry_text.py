@@ -31,9 +31,11 @@ def _describe_activity_entry(line: EntryData) -> tuple[str, str]:
     payload = line.payload
     sentence = str(ENTRY_TEXTS[line.verb]) % payload
 
-    if digest := payload.get("list"):
-        digest_groups = [digest[start : start + 8] for start in range(0, len(digest), 8)]
-        return sentence, " ".join(digest_groups)
+    if list_hash := payload.get("list"):  # of the closed sign-up list
+        hash_groups = [list_hash[start : start + 8] for start in range(0, len(list_hash), 8)]
+        return sentence, " ".join(hash_groups)
+
+    # The draw is seeded with the announced phrase (`words`) and the closing day's `code`.
     return sentence, payload.get("words") or payload.get("code", "")
 
 

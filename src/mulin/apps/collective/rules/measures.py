@@ -14,19 +14,23 @@ TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year":
 _PERIOD = re.compile("|".join(TIMES_A_YEAR))
 # A payment interval or a calendar year is not the period that the amount covers: 年租金（按季支付）, 2026年月租金.
 _NOT_THE_COVERED_PERIOD = re.compile(r"[每按]?(?:半年|[季月年])度?(?:支付|缴纳|[交付缴结])|\d{4}年(?=月)")
-_SEVERAL_PERIODS = re.compile(r"(?<![\d第])(?:[2-9]|[1-9]\d) ?(?:个?[月季]|年|months|years)|half")
+_SEVERAL_PERIODS = re.compile(r"(?<![\d第])(?:[2-9]|[1-9]\d) ?(?:个?[月季]|年|months|years)|half")  # 3年, 6个月
 MOST_RISE = 100 * 100  # 100 %, in hundredths of a percent
 _NO_RISE = {"", "0", "无", "否", "不递增", "无递增", "不涨", "不变", "none"}
 _APPROXIMATE_NUMBER = re.compile("(?<!点)[一二两三四五六七八九]{2}")  # such as 每两三年
 _RISE_VERB = "(?:递增|上涨|上浮|上调|增加|增长|涨|增)"
-_RISE_BY_PERCENT = re.compile(  # 每隔一年 is refused: it means every year to some people, every other year to others
-    rf"(?P<before>(?:每隔(?=\d)(?!1年)|每|逐)?(?P<years>[1-9]\d?)?年)?(?:1?{_RISE_VERB}(?:1次,?)?|按)?"
+# The interval stands before the percentage (每3年递增5%) or after it (5%/3年).
+# 每隔一年 is refused: it means every year to some people, every other year to others.
+_RISE_BY_PERCENT = re.compile(
+    r"(?P<interval_before>(?:每隔(?=\d)(?!1年)|每|逐)?(?P<years_before>[1-9]\d?)?年)?"
+    rf"(?:1?{_RISE_VERB}(?:1次,?)?|按)?"
     rf"(?P<percent>百分之[\d.点]+|[\d.]+%){_RISE_VERB}?"
-    r"(?P<behind>(?:/|每|every)(?P<every>[1-9]\d?)?(?:年|years?))?"
+    r"(?P<interval_after>(?:/|每|every)(?P<years_after>[1-9]\d?)?(?:年|years?))?"
 )
+# The first line matches 每2年递增500元, and the second 500元/2年.
 _RISE_BY_SUM = re.compile(
-    rf"(?:每|逐)(?P<years>[1-9]\d?)?年,?{_RISE_VERB}?加?(?P<sum>[\d.,]+[万千]?[元块]){_RISE_VERB}?"
-    rf"|{_RISE_VERB}?(?P<ahead>[\d.,]+[万千]?(?:元|yuan))(?:/|every)(?P<every>[1-9]\d?)?(?:年|years?)"
+    rf"(?:每|逐)(?P<years_first>[1-9]\d?)?年,?{_RISE_VERB}?加?(?P<sum_last>[\d.,]+[万千]?[元块]){_RISE_VERB}?"
+    rf"|{_RISE_VERB}?(?P<sum_first>[\d.,]+[万千]?(?:元|yuan))(?:/|every)(?P<years_last>[1-9]\d?)?(?:年|years?)"
 )
 
 
@@ -50,13 +54,14 @@ def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
         raise parsing.build_invalid_input_refusal(_("“%(text)s”可能是单价，请填写该合同的年租金总额。"), text)
 
     covered_period = _NOT_THE_COVERED_PERIOD.sub("", period_text)
-    periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(covered_period)}
-    if len(periods) != 1 or _SEVERAL_PERIODS.search(parsing.convert_chinese_numerals(period_text)):
+    periods_per_year = {TIMES_A_YEAR[word] for word in _PERIOD.findall(covered_period)}
+    names_one_period = len(periods_per_year) == 1
+    if not names_one_period or _SEVERAL_PERIODS.search(parsing.convert_chinese_numerals(period_text)):
         message = _("无法判断“%(text)s”是年租金还是月租金。请将列名改为“年租金”，或按“1500元/月”的格式填写。")
         raise parsing.build_invalid_input_refusal(message, text)
 
     fen = parse_amount_in_fen(figure, head) if unit is None else parsing.parse_money(figure, unit).hundredths
-    return fen * periods.pop()
+    return fen * periods_per_year.pop()
 
 
 def _normalize_increase_text(text: str) -> str:
@@ -77,12 +82,13 @@ def parse_percent_increase(text: str) -> tuple[int, int]:
         return 0, 1
 
     match = _RISE_BY_PERCENT.fullmatch(normalized)
-    has_two_intervals = match and match["before"] and match["behind"]
+    has_two_intervals = match and match["interval_before"] and match["interval_after"]
     if match and not has_two_intervals and not _APPROXIMATE_NUMBER.search(text):
-        with catch_refusal():
+        with catch_refusal():  # an unreadable percentage gets the refusal below
             percent = parsing.parse_percent(match["percent"])
             if percent.hundredths <= MOST_RISE and not percent.rounded:
-                return percent.hundredths, int(match["years"] or match["every"] or 1)
+                years = int(match["years_before"] or match["years_after"] or 1)
+                return percent.hundredths, years
 
     raise parsing.build_invalid_input_refusal(_("无法识别“%(text)s”，请按“每年3%%”或“每3年5%%”的格式填写。"), text)
 
@@ -97,8 +103,8 @@ def parse_fixed_increase(text: str) -> tuple[int, int] | None:
     if match is None or _APPROXIMATE_NUMBER.search(text):
         return None
 
-    amount_text = (match["sum"] or match["ahead"]).replace("yuan", "元")
-    years = int(match["years"] or match["every"] or 1)
+    amount_text = (match["sum_first"] or match["sum_last"]).replace("yuan", "元")
+    years = int(match["years_first"] or match["years_last"] or 1)
     return parse_amount_in_fen(amount_text), years
 
 

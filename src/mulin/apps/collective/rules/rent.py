@@ -82,17 +82,21 @@ def divide_half_up(dividend: int, divisor: int) -> int:
     return (2 * dividend + divisor) // (2 * divisor)
 
 
-def _compute_rent_for_year(terms: RentTerms, year: int, day: date) -> int:
-    """Return a lease year's rent. A new rent replaces the old; increases continue on the agreed dates."""
+def _compute_rent_for_year(terms: RentTerms, lease_year: int, day: date) -> int:
+    """Return the rent for a year of the lease, counted from 0, as agreed by `day`.
+
+    A new rent replaces the old one with all its rises so far; later rises still come on the agreed dates.
+    """
     fen = terms.yearly
-    rises_included = 0
+    rises_included = 0  # in `fen`
     for adjustment in terms.adjustments:
         if adjustment.kind == NEW_RENT and adjustment.first <= day:
             fen = adjustment.fen
-            lease_year = _count_months_since_lease_start(terms, adjustment.first) // 12
-            rises_included = lease_year // terms.rise_years
+            adjustment_year = _count_months_since_lease_start(terms, adjustment.first) // 12
+            rises_included = adjustment_year // terms.rise_years
 
-    rises = max(0, year // terms.rise_years - rises_included)
+    rises_since_start = lease_year // terms.rise_years
+    rises = max(0, rises_since_start - rises_included)
     if terms.rise:
         for _rise in range(rises):
             fen = divide_half_up(fen * (HUNDRED_PERCENT + terms.rise), HUNDRED_PERCENT)
@@ -114,21 +118,27 @@ def compute_yearly_rent(terms: RentTerms, day: date) -> int:
 
 
 def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterator[Instalment]:
+    """Yield an instalment for every `months` months of the lease, beginning with the one that covers `since`."""
     parts_per_year = 12 // months
-    for order in count(_count_months_since_lease_start(terms, since) // months):
-        day = add_months(terms.starts_on, order * months)
-        next_day = add_months(terms.starts_on, (order + 1) * months)
-        if day > terms.ends_on or (order and day == terms.ends_on):  # 1 May to 1 May means whole years
+    first_index = _count_months_since_lease_start(terms, since) // months
+    for index in count(first_index):
+        due_on = add_months(terms.starts_on, index * months)
+        next_due_on = add_months(terms.starts_on, (index + 1) * months)
+        # A lease from 1 May to 1 May means whole years: its last day begins no further instalment.
+        is_only_last_day = index > 0 and due_on == terms.ends_on
+        if due_on > terms.ends_on or is_only_last_day:
             return
 
-        year, part = divmod(order, parts_per_year)
-        yearly_rent = _compute_rent_for_year(terms, year, day)
-        until = min(next_day - DAY, terms.ends_on)
-
+        lease_year, part = divmod(index, parts_per_year)
+        yearly_rent = _compute_rent_for_year(terms, lease_year, due_on)
         # A difference of cumulative amounts, so that a year's instalments add up to its rent exactly.
         full_fen = yearly_rent * (part + 1) // parts_per_year - yearly_rent * part // parts_per_year
-        days_covered = (until - day).days + 1
-        yield Instalment(day, until, divide_half_up(full_fen * days_covered, (next_day - day).days))
+
+        # If the lease ends within this period, only the days up to then are paid for.
+        until = min(next_due_on - DAY, terms.ends_on)
+        days_covered = (until - due_on).days + 1
+        days_in_period = (next_due_on - due_on).days
+        yield Instalment(due_on, until, divide_half_up(full_fen * days_covered, days_in_period))
 
 
 def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[Instalment]:
@@ -140,7 +150,8 @@ def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[In
     """
     first_day = since or terms.starts_on
     if terms.months == ONCE:
-        total_fen = sum(instalment.fen for instalment in _generate_instalments(terms, 12, terms.starts_on))
+        yearly_instalments = _generate_instalments(terms, months=12, since=terms.starts_on)
+        total_fen = sum(instalment.fen for instalment in yearly_instalments)
         instalments: Iterable[Instalment] = [Instalment(terms.starts_on, terms.ends_on, total_fen)]
     else:
         instalments = _generate_instalments(terms, terms.months, first_day)

@@ -50,7 +50,10 @@ class ActivityTransaction(ActionTransaction):
         return self.activity.occasions.filter(cancelled=False, ends_at__gt=self.writer.now)
 
     def notify_people(self, notes: Iterable[tuple[Person | None, str, str]]) -> None:
-        """Notify each person once per reference, through the channel that the person chose."""
+        """Notify each person once per reference, through the channel that the person chose.
+
+        Each note is a person, a reference and a text. A note without a person is skipped.
+        """
         unique_notes = {
             (person.pk, reference): private_notices.PersonalNote(person, reference, f"“{self.activity.title}”：{text}")
             for person, reference, text in notes

@@ -56,8 +56,9 @@ def add_sign_ups_to_lottery(locked: ActivityTransaction, codes: Collection[str])
         return
 
     lost_draws = sign_up_lists.count_lost_seat_lotteries(waiting_sign_ups.values("person"))
-    for code, person_id in list(waiting_sign_ups.filter(first=True).values_list("code", "person")):
-        # A party gets one ticket, plus one for each lost draw that counts for its first person.
+    first_people = waiting_sign_ups.filter(first=True)  # a party shares one code, and its first person speaks for it
+    for code, person_id in list(first_people.values_list("code", "person")):
+        # A party gets one slip in the draw, plus one for each lost draw that counts for its first person.
         slips = 1 + lost_draws.get(person_id or 0, 0)
         waiting_sign_ups.filter(code=code).update(state=SignUp.State.ENTERED, slips=slips)
 

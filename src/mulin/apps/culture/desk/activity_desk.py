@@ -57,7 +57,7 @@ def build_activity_state_cell(activity: Activity, *, over: bool) -> Cell:
 
 
 def list_activity_history(activity: Activity, order: int | None = None) -> list[TimelineItem]:
-    """Return the timeline of an activity, or of one of its occasions."""
+    """Return the timeline of an activity, or of its occasion with the number `order`."""
 
     def describe_entry(line: EntryData) -> str:
         sentence = str(entry_text.ENTRY_TEXTS.get(line.verb, ""))
@@ -74,7 +74,10 @@ def list_activity_history(activity: Activity, order: int | None = None) -> list[
 
 @dataclass(frozen=True)
 class ActivityDesk:
-    """A builder of the links, actions and context of an activity's or occasion's management page."""
+    """A builder of the links, actions and context of an activity's or occasion's management page.
+
+    `file` holds the activity's details, and `file.row` is the activity itself.
+    """
 
     request: Request
     file: ActivityDetails
@@ -134,11 +137,13 @@ class ActivityDesk:
     def build_context(self, section: str = "") -> dict[str, Any]:
         """Return the context of the activity's templates; tabs appear only with sign-ups or shifts."""
         activity = self.file.row
-        labels = {"keep": _("概况"), "sign_ups": _("报名名单"), "helpers": _("志愿者名单")}
-        is_shown = {"keep": True, "sign_ups": activity.traits.signs_up, "helpers": self.file.wants_helpers}
-        sections = [
-            (label, self.build_page_url(name), name == section) for name, label in labels.items() if is_shown[name]
-        ]
-        if len(sections) == 1:
-            sections = []
-        return {"file": self.file, "row": activity, "sections": sections}
+        labels_by_page = {"keep": _("概况")}  # "keep" is the management page itself
+        if activity.traits.signs_up:
+            labels_by_page["sign_ups"] = _("报名名单")
+        if self.file.wants_helpers:
+            labels_by_page["helpers"] = _("志愿者名单")
+
+        tabs = [(label, self.build_page_url(page), page == section) for page, label in labels_by_page.items()]
+        if len(tabs) == 1:
+            tabs = []
+        return {"file": self.file, "row": activity, "sections": tabs}

@@ -194,5 +194,9 @@ class FilingRequirementsForm(forms.Form):
         papers = tuple(dict.fromkeys(lines))
         require(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 项。") % {"n": MOST_PAPERS})
         return associations.FilingRequirements(
-            cleaned["starts_on"], cleaned["members"], cleaned["fen"] or 0, papers, cleaned["source"]
+            starts_on=cleaned["starts_on"],
+            members=cleaned["members"],
+            fen=cleaned["fen"] or 0,
+            papers=papers,
+            source=cleaned["source"],
         )

@@ -54,10 +54,10 @@ class CardlessHelpForm(CardlessForm, ShiftSignUpForm):
 
     def adapt_fields(self) -> None:
         """Offer the open shifts, and ask for the helper's own telephone instead of the staff-only fields."""
-        phone = self.fields["phone"]
+        own_phone_field = self.fields["phone"]  # `super().adapt_fields()` may delete it
         super().adapt_fields()
         self.fields.pop("who", None)
-        self.fields["phone"] = phone
+        self.fields["phone"] = own_phone_field
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data with the activity number and occasion of the chosen shift."""
@@ -93,7 +93,10 @@ def _list_sign_up_identity_choices(proposal: ResidentMatch) -> Iterator[tuple[st
 
 
 class CheckSignUpsForm(forms.Form):
-    """The form for deciding who each unverified sign-up is; only a clearly matching resident is preselected."""
+    """The form for deciding who each unverified sign-up is; only a clearly matching resident is preselected.
+
+    A proposal's `row` is the sign-up, and `clear` that resident. `rest` answers for the sign-ups left undecided.
+    """
 
     rest = forms.ChoiceField(
         label=gettext_lazy("“暂不确定”的报名"),
@@ -137,6 +140,7 @@ class CheckSignUpsForm(forms.Form):
 
             was_on_page = field.name in self.data
             if answer and was_on_page:
-                people: dict[str, CheckDecision] = {str(person.uuid): person for person in proposal.candidates}
-                answers[proposal.row.uuid] = people.get(answer) or cast("CheckDecision", answer)
+                # An answer is a candidate's uuid, or else "guest" or "decline".
+                candidates_by_uuid = {str(person.uuid): person for person in proposal.candidates}
+                answers[proposal.row.uuid] = candidates_by_uuid.get(answer) or cast("CheckDecision", answer)
         return answers

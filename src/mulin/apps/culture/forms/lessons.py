@@ -75,7 +75,7 @@ class UploadChunkForm(forms.Form):
     """The form for one chunk of an upload; without a chunk it asks how many bytes have arrived."""
 
     size = forms.IntegerField(min_value=0)
-    mark = forms.SlugField(max_length=40)
+    mark = forms.SlugField(max_length=40)  # with `size`, identifies the upload to which the chunk belongs
     offset = forms.IntegerField(min_value=0)
     piece = forms.FileField(required=False)
 
