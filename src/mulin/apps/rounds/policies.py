@@ -20,17 +20,20 @@ class StopPolicy:
         if purpose == OWN:
             return rows.filter(self._build_own_filter(viewer)) if viewer.person else rows.none()
 
-        of_person = viewer.build_scope_filter(ROUND_PERMISSION, "person__place_path")
-        of_round = viewer.build_scope_filter(ROUND_PERMISSION, "round__place_path")
-        # An empty `Q` means that the viewer's scope is unlimited.
-        of_target = (Q(person=None) | of_person) if of_person else Q()
-        return rows.filter(of_round, of_target)
+        is_round_in_scope = viewer.build_scope_filter(ROUND_PERMISSION, "round__place_path")
+        is_person_in_scope = viewer.build_scope_filter(ROUND_PERMISSION, "person__place_path")
+        if not is_person_in_scope:  # an empty `Q` means that the viewer's scope is unlimited
+            return rows.filter(is_round_in_scope)
+        return rows.filter(is_round_in_scope, Q(person=None) | is_person_in_scope)
 
     def _build_own_filter(self, viewer: Viewer) -> Q:
-        at_door = list_current_residents().filter(uuid=viewer.person, place=OuterRef("place"), place__kind=Kind.DOOR)
-        of_door = Q(household=None) & Exists(at_door)
-        of_household = Exists(at_door.filter(household=OuterRef("household")))
-        return Q(person__uuid=viewer.person) | of_door | of_household
+        """Match the stops for the viewer in person, for the viewer's door as a whole, and for their household."""
+        viewer_at_door = list_current_residents().filter(
+            uuid=viewer.person, place=OuterRef("place"), place__kind=Kind.DOOR
+        )
+        is_own_door = Q(household=None) & Exists(viewer_at_door)
+        is_own_household = Exists(viewer_at_door.filter(household=OuterRef("household")))
+        return Q(person__uuid=viewer.person) | is_own_door | is_own_household
 
     def may(self, viewer: Viewer, verb: str, row: Stop) -> bool:
         """Allow anything to the workers who see the stop."""

@@ -34,7 +34,7 @@ def register_retention() -> None:
             source=_("保存期限在创建任务时设定，期满次日删除（个人信息保护法第十九条）"),
             due=_select_expired_rounds,
             remove=retention.delete_rows,
-            most=1,
+            most=1,  # an administrator cannot set a longer delay
         )
     )
     retention.register(

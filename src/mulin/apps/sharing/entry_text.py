@@ -23,13 +23,14 @@ ENTRY_TEXTS = {
 
 
 def describe_station_entry(line: EntryData) -> tuple[str, str]:
-    """Return the sentence for one register entry of a lending station."""
+    """Return the sentence for one register entry of a lending station, and an empty detail."""
     names = {
         key: known_names.translate_name(line.payload[key])
         for key, known_names in TRANSLATED_NAMES.items()
         if key in line.payload
     }
-    return str(ENTRY_TEXTS[line.verb]) % {**line.payload, **names}, ""
+    sentence = str(ENTRY_TEXTS[line.verb]) % {**line.payload, **names}
+    return sentence, ""
 
 
 def register_entry_text() -> None:

@@ -82,7 +82,7 @@ def _build_uuid_choice_field(label: Any, empty: Any = CHOOSE, *, required: bool 
 class ScanForm(forms.Form):
     """The form for scanned or typed codes, or a photo of them; the cleaned data has the list `scans`."""
 
-    code = ParsedTextField(_("扫描卡号或条码"), 2000, widget=forms.TextInput(attrs=_SCANNER_ATTRS))
+    code = ParsedTextField(_("扫描卡号或条码"), most=2000, widget=forms.TextInput(attrs=_SCANNER_ATTRS))
     photo = PhotoField(_("没有扫码枪？拍照识别"), camera=True)
 
     def __init__(self, *args: Any, label: Any = "", **kwargs: Any) -> None:
@@ -109,7 +109,10 @@ class BulkScanForm(ScanForm):
     """The form for many scans at once, one per line, so that the scanner's Enter does not submit it."""
 
     code = ParsedTextField(
-        _("连续扫描条码，每行一个"), 20_000, str, widget=forms.Textarea(attrs={**_SCANNER_ATTRS, "rows": 6})
+        _("连续扫描条码，每行一个"),
+        most=20_000,
+        read=str,  # keeps the line breaks, which the default would collapse
+        widget=forms.Textarea(attrs={**_SCANNER_ATTRS, "rows": 6}),
     )
 
     def split_input(self, text: str) -> list[str]:
@@ -124,18 +127,23 @@ class ItemForm(QuerysetChoiceForm):
     kind = forms.ChoiceField(
         label=_("类别"), choices=[(kind, label) for kind, label in ItemKind.choices if kind != ItemKind.BOOK]
     )
-    title = ParsedTextField(_("名称"), 200, codes.normalize_book_title, required=True)
-    author = ParsedTextField(_("作者"), 120)
-    publisher = ParsedTextField(_("出版社"), 120)
-    year = ParsedTextField(_("出版年"), 20, codes.parse_publication_year)
+    title = ParsedTextField(_("名称"), most=200, read=codes.normalize_book_title, required=True)
+    author = ParsedTextField(_("作者"), most=120)
+    publisher = ParsedTextField(_("出版社"), most=120)
+    year = ParsedTextField(_("出版年"), most=20, read=codes.parse_publication_year)
     call_number = ParsedTextField(
-        _("分类或索书号"), 60, call_numbers.parse_call_number, widget=forms.TextInput(attrs={"list": "classes"})
+        _("分类或索书号"),
+        most=60,
+        read=call_numbers.parse_call_number,
+        widget=forms.TextInput(attrs={"list": "classes"}),
     )
-    isbn = ParsedTextField(_("书号（ISBN）"), 40, codes.require_valid_isbn)
-    about = ParsedTextField(_("说明"), 300, help_text=_("对外公开，可填写规格、用法和注意事项"))
-    facility = _build_uuid_choice_field(_("对应的场地设施"), _("非场地"), required=False)
+    isbn = ParsedTextField(_("书号（ISBN）"), most=40, read=codes.require_valid_isbn)
+    about = ParsedTextField(_("说明"), most=300, help_text=_("对外公开，可填写规格、用法和注意事项"))
+    facility = _build_uuid_choice_field(_("对应的场地设施"), empty=_("非场地"), required=False)
     picture = PhotoField(_("照片（请勿拍到人）"))
-    barcode = ParsedTextField(_("原有条码"), 60, codes.parse_barcode, help_text=_("留空则自动生成，之后可打印标签"))
+    barcode = ParsedTextField(
+        _("原有条码"), most=60, read=codes.parse_barcode, help_text=_("留空则自动生成，之后可打印标签")
+    )
     count = WholeNumberField(label=_("数量"), initial=1, min_value=1, max_value=MOST_COPIES)
 
     def __init__(self, *args: Any, book: bool, rooms: QuerySet[Any] | None = None, new: bool, **kwargs: Any) -> None:
@@ -169,7 +177,7 @@ class CopyForm(QuerysetChoiceForm):
         choices=[("", _("不变")), *((state, label) for state, label in COPY_STATES.items() if state != "travelling")],
         required=False,
     )
-    barcode = ParsedTextField(_("新条码"), 60, codes.parse_barcode)
+    barcode = ParsedTextField(_("新条码"), most=60, read=codes.parse_barcode)
     relabel = forms.BooleanField(label=_("自动生成新条码"), required=False)
 
 
@@ -177,7 +185,7 @@ class LoanRequestForm(QuerysetChoiceForm):
     """The form for requesting a book at a station, or a thing for some days; a keeper names the borrower."""
 
     key = TokenField(required=False)
-    reader = ParsedTextField(_("借用人"), 300, help_text=_("扫描邻里卡，或填写姓名和门牌；本人借用可留空"))
+    reader = ParsedTextField(_("借用人"), most=300, help_text=_("扫描邻里卡，或填写姓名和门牌；本人借用可留空"))
     station = _build_uuid_choice_field(_("领取地点"), empty=None)
     to_door = forms.BooleanField(label=_("出行不便，请邻居送上门"), required=False)
     first = DayField(label=_("开始日期"))
@@ -187,8 +195,8 @@ class LoanRequestForm(QuerysetChoiceForm):
     weeks = WholeNumberField(
         label=_("连续周数"), help_text=_("每周同一时间使用时填写"), required=False, min_value=1, max_value=MOST_WEEKS
     )
-    group = _build_uuid_choice_field(_("借用组织"), _("家庭自用"), required=False)
-    words = ParsedTextField(_("用途"), 200, help_text=_("仅借用点管理员可见"))
+    group = _build_uuid_choice_field(_("借用组织"), empty=_("家庭自用"), required=False)
+    words = ParsedTextField(_("用途"), most=200, help_text=_("仅借用点管理员可见"))
     anyway = forms.BooleanField(label=_("超出规则，仍然借出"), required=False)
 
     def __init__(self, *args: Any, item: Item, keeper: bool, **kwargs: Any) -> None:
@@ -198,9 +206,9 @@ class LoanRequestForm(QuerysetChoiceForm):
             used_fields = {"station", "to_door"}
         else:
             used_fields = {"key", "first", "last", "weeks", "group", "words"}
-            if item.facility_id:
+            if item.facility_id:  # a room, which is booked by the hour
                 used_fields |= {"begins", "ends"}
-            if keeper and self.is_bound:
+            if keeper and self.is_bound:  # overriding the rules is offered only after a first submission
                 used_fields.add("anyway")
         if keeper:
             used_fields.add("reader")
@@ -224,13 +232,13 @@ class HandOverForm(QuerysetChoiceForm):
     """The form for handing over a reserved item: the copy and a note on its condition."""
 
     copy = _build_uuid_choice_field(_("条码"), empty=None)
-    look = ParsedTextField(_("交接记录"), 200)
+    look = ParsedTextField(_("交接记录"), most=200)
 
 
 class ReturnConditionForm(forms.Form):
     """The form for an item's condition on return, with an optional photo of damage."""
 
-    look = ParsedTextField(_("验收记录"), 200)
+    look = ParsedTextField(_("验收记录"), most=200)
     photo = PhotoField(_("损坏照片"))
     broken = forms.BooleanField(label=_("已损坏，修好前暂停外借"), required=False)
 
@@ -244,7 +252,7 @@ class RenewalForm(forms.Form):
 class DeclineReasonForm(forms.Form):
     """The form for a keeper's reason for declining a loan request."""
 
-    answer = ParsedTextField(_("原因"), 200, required=True)
+    answer = ParsedTextField(_("原因"), most=200, required=True)
 
 
 class BoxForm(QuerysetChoiceForm):
@@ -279,13 +287,13 @@ class LendingRuleForm(QuerysetChoiceForm):
 
     key = TokenField(required=False)
     kind = forms.ChoiceField(label=_("类别"), choices=ItemKind.choices)
-    barcode = ParsedTextField(_("仅适用于某件物品（条码）"), 60, codes.parse_barcode)
+    barcode = ParsedTextField(_("仅适用于某件物品（条码）"), most=60, read=codes.parse_barcode)
     most = WholeNumberField(label=_("每人限借件数"), min_value=0, max_value=999, help_text=_("填 0 表示不外借"))
     days = WholeNumberField(label=_("借期（天）"), min_value=1, max_value=366)
     renewals = WholeNumberField(label=_("续借次数"), min_value=0, max_value=99, initial=1)
     least_age = WholeNumberField(label=_("最低年龄"), min_value=0, max_value=99)
     starts_on = DayField(label=_("生效日期"))
-    source = ParsedTextField(_("依据"), 200, required=True)
+    source = ParsedTextField(_("依据"), most=200, required=True)
     everywhere = forms.BooleanField(label=_("适用于所有借用点"), required=False)
 
 

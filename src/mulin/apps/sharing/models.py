@@ -194,7 +194,8 @@ class Loan(models.Model):
         """Return whether collection is earlier or return later than requested because the station is shut."""
         if not (self.fetch_on and self.starts_at and self.ends_at):
             return False
-        return self.fetch_on != to_local_date(self.starts_at) or end_of_day(self.due_on) > self.ends_at
+        is_fetched_on_other_day = self.fetch_on != to_local_date(self.starts_at)
+        return is_fetched_on_other_day or end_of_day(self.due_on) > self.ends_at
 
     @property
     def taker(self) -> tuple[str, int | None]:

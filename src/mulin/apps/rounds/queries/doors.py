@@ -75,11 +75,20 @@ class Door:
         return build_natural_sort_key(self.path), self.person_id or 0
 
 
+def _get_walking_key(stop: Stop) -> tuple[list[str], int]:
+    """Return the position of a stop's door on the way."""
+    _door_id, doorless_person_id = stop.door_key
+    return Door(stop.home.path, doorless_person_id).walking_key
+
+
 def read_day(query: QueryDict) -> date | None:
     """Return the day of the paper that is being typed in, if a page's address names one."""
+    if not query.get("day"):
+        return None
+
     with catch_refusal():
-        return parse_typed_date(query["day"]) if query.get("day") else None  # type: ignore[arg-type]
-    return None
+        return parse_typed_date(query["day"])  # type: ignore[arg-type]
+    return None  # the text is not a date
 
 
 def read_channel(query: QueryDict) -> str:
@@ -98,6 +107,7 @@ class Walk:
         self.state = requested_state if requested_state in {MISSED, DONE} else WAITING
 
     def _select_door_stops(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
+        """Narrow the stops to the round that the query names, if any; pairing rounds have no door pages."""
         stops = stops.exclude(round__kind=Round.Kind.PAIRING)
         round_uuid = parse_uuid(self.query.get("round", ""))
         return stops.filter(round__uuid=round_uuid) if round_uuid else stops
@@ -108,8 +118,9 @@ class Walk:
 
     @cached_property
     def _own_filter(self) -> Q:
+        """The stops of rounds assigned to the viewer, and those of unassigned rounds in the viewer's grids."""
         own_grids = {str(grid.uuid) for grid in self.grid_map.by_path.values() if grid.worker == self.viewer.ref}
-        in_grids = Q(pk__in=[])
+        in_grids = Q(pk__in=[])  # matches nothing
         for grid in own_grids:
             in_grids |= self.grid_map.build_condition(grid, "path")
         return Q(round__handler=self.viewer.ref) | (Q(round__handler="") & in_grids)
@@ -135,13 +146,15 @@ class Walk:
         """Return the doors of the rounds that are under way."""
         running_rounds = Round.objects.filter(pk__in=self._open_stops.values("round"))
         stops = self.filter_stops(select_stops(self.viewer).filter(round__in=running_rounds))
-        columns: list[Any] = [*DoorStop._fields, "path", "person", Coalesce("person__place__kind", "place__kind")]
+        home_kind = Coalesce("person__place__kind", "place__kind")
+        columns: list[Any] = ["pk", "uuid", "round_id", "outcome", "is_open", "path", "person", home_kind]
+        rows = stops.order_by("pk").values_list(*columns)
 
         doors: dict[tuple[str, int | None], Door] = {}
-        for *stop_values, path, person_id, place_kind in stops.order_by("pk").values_list(*columns):
+        for pk, uuid, round_id, outcome, is_open, path, person_id, place_kind in rows:
             doorless_person_id = None if place_kind == Kind.DOOR else person_id
             door = doors.setdefault((path, doorless_person_id), Door(path, doorless_person_id))
-            door.stops.append(DoorStop(*stop_values))
+            door.stops.append(DoorStop(pk, uuid, round_id, outcome, is_open))
         return sorted(doors.values(), key=lambda door: door.walking_key)
 
     def count_waiting_doors(self) -> int:
@@ -151,9 +164,8 @@ class Walk:
 
     def find_next_door(self, after: Stop) -> Door | None:
         """Return the next door on the way that is in the state being worked through."""
-        _door_id, person_id = after.door_key
-        position = Door(after.home.path, person_id).walking_key
-        state = MISSED if self.state == MISSED else WAITING
+        position = _get_walking_key(after)
+        state = MISSED if self.state == MISSED else WAITING  # a finished door leads on to a waiting one
         doors_ahead = (door for door in self.list_doors() if door.state == state and door.walking_key > position)
         return next(doors_ahead, None)
 
@@ -173,13 +185,13 @@ class Walk:
 
 def list_stops_at_door(stop: Stop, viewer: Viewer) -> list[Stop]:
     """Return the stops at the same door as this one, of all rounds that were not closed, and this one in any case."""
-    door_id, person_id = stop.door_key
-    if person_id:
-        at_door = Q(person=person_id)
+    place_id, doorless_person_id = stop.door_key
+    if doorless_person_id:
+        at_door = Q(person=doorless_person_id)
     elif stop.home.kind == Kind.DOOR:
-        at_door = Q(place=door_id) | Q(person__in=stop.home.people.values("pk"))
-    else:
-        at_door = Q(place=door_id)
+        at_door = Q(place=place_id) | Q(person__in=stop.home.people.values("pk"))
+    else:  # a building
+        at_door = Q(place=place_id)
 
     stops = select_stops(viewer).filter(at_door, Q(round__closed_at=None) | Q(pk=stop.pk))
     return sort_stops_at_door(stops.exclude(round__kind=Round.Kind.PAIRING).select_related(*RELATED))
@@ -200,12 +212,7 @@ def sort_stops_at_door(stops: Iterable[Stop]) -> list[Stop]:
 
 def group_stops_by_door(stops: Iterable[Stop]) -> list[list[Stop]]:
     """Group stops by their door, in walking order."""
-
-    def get_walking_key(stop: Stop) -> tuple[list[str], int]:
-        _door_id, person_id = stop.door_key
-        return Door(stop.home.path, person_id).walking_key
-
     stops_by_door = defaultdict[tuple[int, int | None], list[Stop]](list)
-    for stop in sorted(stops, key=get_walking_key):
+    for stop in sorted(stops, key=_get_walking_key):
         stops_by_door[stop.door_key].append(stop)
     return [sort_stops_at_door(door_stops) for door_stops in stops_by_door.values()]

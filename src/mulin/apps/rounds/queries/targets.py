@@ -57,29 +57,34 @@ def require_permitted_selection(selection: Selection) -> None:
     keys = {condition.key for condition in selection.conditions}
     require("ethnicity" not in keys, _("上门任务不得按民族筛选对象。"))
 
-    # A condition names a kind of tag either in its key, after the prefix, or in its values.
+    # A condition names a kind of tag in its key (`mark.contact=…`) or in its values (`mark=alone`).
     codes = set()
     for condition in selection.conditions:
         prefix, *key_parts = condition.key.split(".")
-        if prefix == PREFIX and key_parts:
+        if prefix != PREFIX:
+            continue
+        if key_parts:
             codes.add(key_parts[0])
-        elif prefix == PREFIX:
+        else:
             codes.update(condition.values)
 
-    if codes - BUILTIN_KINDS.keys():
+    local_codes = codes - BUILTIN_KINDS.keys()
+    if local_codes:
         mark_kinds = get_resident_mark_kinds_by_code()
-        require_no_ethnic_group(*(kind.name for code, kind in mark_kinds.items() if code in codes))
+        mark_names = [kind.name for code, kind in mark_kinds.items() if code in codes]
+        require_no_ethnic_group(*mark_names)
 
 
 def _build_area_filter(viewer: Viewer, areas: Sequence[str], column: str) -> Q:
     within_areas = Q()
     for path in areas:
-        within_areas |= Q((f"{column}__below", path))
+        within_areas |= Q(**{f"{column}__below": path})
     return viewer.build_scope_filter(ROUND_PERMISSION, column) & within_areas
 
 
 def _run_selection(query: str, areas: Sequence[str], viewer: Viewer, now: datetime) -> SelectionResult:
-    selection = Selection(Selection.from_query(query).conditions)
+    conditions = Selection.from_query(query).conditions
+    selection = Selection(conditions)  # only the conditions count, not a day that the query names
     require_permitted_selection(selection)
     residents = list_current_residents().filter(_build_area_filter(viewer, areas, "place_path"))
     return selection.run(viewer, now, among=residents)
@@ -94,6 +99,7 @@ def _select_places(target: str, use: str, areas: Sequence[str], viewer: Viewer) 
 
 
 def _select_households(people: QuerySet[Person]) -> QuerySet[Any, Any]:
+    """Return the door's path, the door's id and the household's id for each household of these people."""
     people_at_doors = people.filter(place__kind=Kind.DOOR).order_by()
     return people_at_doors.values_list("place_path", "place", "household").distinct()
 

@@ -51,11 +51,11 @@ class RoundTemplate:
 
 
 def _ask_fact(fact: str, label: str) -> RoundQuestion:
-    return RoundQuestion(fact.removeprefix("mark."), TEXT, label, fact=fact, optional=True)
+    return RoundQuestion(key=fact.removeprefix("mark."), kind=TEXT, label=label, fact=fact, optional=True)
 
 
 def _ask_choice(key: str, label: str, *options: str) -> RoundQuestion:
-    return RoundQuestion(key, ONE, label, options)
+    return RoundQuestion(key=key, kind=ONE, label=label, options=options)
 
 
 TEMPLATES: dict[str, RoundTemplate] = {

@@ -23,12 +23,12 @@ def _build_book_import_column_hints() -> Hints:
 
 
 BOOKS = ImportType(
-    "books",
-    gettext_lazy("书单"),
-    "things.lend",
-    columns.BOOKS,
-    BooksImport,
-    columns.BOOK_STATUSES,
+    code="books",
+    title=gettext_lazy("书单"),
+    verb="things.lend",
+    fields=columns.BOOKS,
+    make=BooksImport,
+    statuses=columns.BOOK_STATUSES,
     rank=70,
     has_total_rows=True,
     previews_all_rows=True,

@@ -11,7 +11,9 @@ from mulin.core.imports.steps.states import KEEP, SKIP, format_line_numbers, ski
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
+# The heading of a column that names a set's volume, such as 卷次, 分册 or 上下册.
 _VOLUME_HEADING = re.compile("(?:分)?[卷册辑]{1,2}[次号名]|分[卷册辑]|卷册|[卷册]别|上下册")
+# Words that say a book is out, such as 已借出 or 未还, but not 未借出, 可外借 or 借出过.
 _LENT_WORDS = re.compile("(?<![未可不])(?:借出|外借|借走)(?!过)|借阅中|在借|未归?还")
 
 
@@ -25,8 +27,11 @@ def add_volumes_to_titles(draft: ImportDraft) -> None:
         for line in draft.sheet.lines:
             title = draft.get_row_text(line, "title")
             volume = line.cells[column].text
-            has_volume = volume and volume not in EMPTY_WORDS
-            if title and has_volume and not title.rstrip("）)").endswith(volume):
+            if not title or not volume or volume in EMPTY_WORDS:
+                continue
+
+            title_names_volume = title.rstrip("）)").endswith(volume)  # as 红楼梦（上） does
+            if not title_names_volume:
                 draft.set_text(line.number, "title", f"{title}（{volume}）")
 
 
