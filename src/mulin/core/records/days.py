@@ -27,19 +27,19 @@ def record_daily_checksum(day: date, *, now: datetime) -> Day:
     with transaction.atomic():
         chains = Chain.objects.select_for_update().order_by("pk").values_list("name", "seq", "head")
         heads = {name: {"seq": seq, "head": head} for name, seq, head in chains}
-        previous_day = Day.objects.filter(date__lte=day).order_by("-date").first()
-        if previous_day and previous_day.date == day:
-            return previous_day
+        latest_day = Day.objects.filter(date__lte=day).order_by("-date").first()
+        if latest_day and latest_day.date == day:  # already sealed
+            return latest_day
 
         if REGISTER in heads:
-            last_entry = (
-                Entry.objects.filter(at__lt=dates.end_of_day(day)).order_by("-seq").values_list("seq", "hash").first()
-            )
+            # The register may have grown since the day ended, so its head is taken from that day's last entry.
+            entries_by_days_end = Entry.objects.filter(at__lt=dates.end_of_day(day))
+            last_entry = entries_by_days_end.order_by("-seq").values_list("seq", "hash").first()
             seq, head = last_entry or (0, canon.GENESIS)
             heads[REGISTER] = {"seq": seq, "head": head}
 
         heads_json = canon.to_canonical_json(heads)
-        previous_code = previous_day.code if previous_day else ""
+        previous_code = latest_day.code if latest_day else ""
         code = canon.compute_check_code(build_daily_checksum_input(day, heads_json, previous_code))
         return Day.objects.create(date=day, heads=heads_json, code=code, sealed_at=now)
 

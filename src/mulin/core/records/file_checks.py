@@ -14,5 +14,7 @@ def verify_attachment_files() -> Iterator[Finding]:
     rows = list(Attachment.objects.order_by("pk").values_list("thread__number", "path", "size"))
     sizes = {file.name: file.size for file in storage.list_files()}
     for number, path, size in rows:
-        if sizes.get(path) != size and Attachment.objects.filter(path=path).exists():  # else erased meanwhile
+        is_missing_or_changed = sizes.get(path) != size
+        # The row is looked up again because the attachment may have been erased since `rows` was read.
+        if is_missing_or_changed and Attachment.objects.filter(path=path).exists():
             yield Finding(number, f"附件 {path} 不见了或者不是原样，请从备份里找回")

@@ -97,14 +97,17 @@ def verify_day_checksum_in_register(day: Day) -> DayVerification:
     entries lead to it.
     """
     previous_code = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
-    head = json.loads(day.heads).get(REGISTER, {"seq": 0, "head": ""})
-    stored_hash = Entry.objects.filter(seq=head["seq"]).values_list("hash", flat=True).first()
+    sealed_head = json.loads(day.heads).get(REGISTER, {"seq": 0, "head": ""})
+    sealed_seq = sealed_head["seq"]
+    sealed_hash = sealed_head["head"]
+
+    current_hash = Entry.objects.filter(seq=sealed_seq).values_list("hash", flat=True).first()
     recomputed_code = compute_check_code(build_daily_checksum_input(day.date, day.heads, previous_code))
-    register_was_empty = head["seq"] == 0
+    register_was_empty = sealed_seq == 0
     return DayVerification(
         day=day,
-        seq=head["seq"],
-        head=head["head"],
+        seq=sealed_seq,
+        head=sealed_hash,
         code_fits=recomputed_code == day.code,
-        head_fits=register_was_empty or stored_hash == head["head"],
+        head_fits=register_was_empty or current_hash == sealed_hash,
     )

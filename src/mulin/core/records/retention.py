@@ -78,7 +78,7 @@ class RetentionCategory:
 
 @dataclass(frozen=True)
 class RetentionPeriod:
-    """The retention period of a data category, by its default or by a local rule."""
+    """The retention period of a data category (`kept`), by its default or by a local rule."""
 
     kept: RetentionCategory
     rule: RetentionRule | None

@@ -37,7 +37,7 @@ def run_retention_job(work: JobRun) -> None:
                 deleted = delete_batch(now=work.now())
                 if not deleted:
                     break
-                total = work.told.get(counter, 0) + deleted
+                total = work.told.get(counter, 0) + deleted  # `told` holds the counters reported so far
                 work.report_counters(**{counter: total})
 
     with work.keep_lease_alive():
@@ -72,4 +72,5 @@ def register_retention_job() -> None:
     counter_titles = {
         _get_deletion_counter_name(category): category.title for category in retention.list_data_categories()
     }
+    # `tells` labels the counters that the job reports.
     jobs.register(NAME, run_retention_job, title=_("删除到期资料"), tells=counter_titles)

@@ -35,9 +35,12 @@ def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
     normalized_filter = build_all_words_filter(parse_search_question(text))
     # Columns are stored as written, so full-width signs are also looked for as they were typed.
     typed_words = text.replace("\x00", " ").split()
-    if normal(text).split() == [word.lower() for word in typed_words]:
+    is_already_normal = normal(text).split() == [word.lower() for word in typed_words]
+    if is_already_normal:
         return normalized_filter
-    return normalized_filter | build_all_words_filter((word,) for word in typed_words)
+
+    words_with_one_spelling = [(word,) for word in typed_words]
+    return normalized_filter | build_all_words_filter(words_with_one_spelling)
 
 
 def contains_all_search_words(text: str, texts: Iterable[str]) -> bool:

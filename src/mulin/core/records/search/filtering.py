@@ -29,7 +29,11 @@ Row = TypeVar("Row", bound=Model)
 
 
 class IndexMatch(Func):
-    """The SQL condition that an object's index row contains the words; the index table must be in FROM."""
+    """The SQL condition that an object's index row contains the words; the index table must be in FROM.
+
+    All kinds of object share the index: a row's id is its kind's offset plus the object's own `key`.
+    `marks` are index tags, of which the row must have one.
+    """
 
     output_field = BooleanField()
     conditional = True
@@ -42,42 +46,50 @@ class IndexMatch(Func):
 
     def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override]
         """Compile the match for SQLite, so that the full-text table drives the join."""
-        key, parameters = compiler.compile(self.source_expressions[0])
+        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
         parts = [self.search_query.fts5] if self.search_query.fts5 else []
         if self.marks:
             any_mark = " OR ".join(f'"{term}"' for term in self.marks)
             parts.append(f"({any_mark})")
 
-        words = " AND ".join(parts)
-        start = compute_search_key_offset(self.kind)
+        fts_query = " AND ".join(parts)
+        offset = compute_search_key_offset(self.kind)
+        last_id = offset + KEYS_PER_KIND - 1
         return (
-            f"({FTS_TABLE} MATCH %s AND {FTS_TABLE}.rowid BETWEEN %s AND %s AND {key} = {FTS_TABLE}.rowid - %s)",
-            (words, start, start + KEYS_PER_KIND - 1, *parameters, start),
+            f"({FTS_TABLE} MATCH %s AND {FTS_TABLE}.rowid BETWEEN %s AND %s AND {key_sql} = {FTS_TABLE}.rowid - %s)",
+            (fts_query, offset, last_id, *key_parameters, offset),
         )
 
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match for PostgreSQL as a join with the index table."""
-        key, parameters = compiler.compile(self.source_expressions[0])
+        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
         condition, condition_parameters = self._build_tsquery_sql()
-        start = compute_search_key_offset(self.kind)
-        return f"({key} = {ROWS}.id - %s AND {condition})", (*parameters, start, *condition_parameters)
+        offset = compute_search_key_offset(self.kind)
+        return f"({key_sql} = {ROWS}.id - %s AND {condition})", (*key_parameters, offset, *condition_parameters)
 
     def _build_tsquery_sql(self) -> tuple[str, list[Any]]:
-        """Return the tsquery condition: phrases where all positions are indexed, else character pairs and LIKE."""
-        marks = " | ".join(f"'{term}'" for term in self.marks)
-        tagged = f" & ({marks})" if marks else ""
-        start = compute_search_key_offset(self.kind)
-        exact = f"{self.search_query.tsquery}{tagged}".lstrip(" &")
-        loose = f"'{OVERFLOW_TERM}' & {self.search_query.tsquery_any_length}{tagged}"
+        """Return the condition that an index row is of this kind and has the words, with its parameters.
 
-        parameters: list[Any] = [start, start + KEYS_PER_KIND - 1, exact]
+        A word is normally found as a phrase of character pairs. That needs their positions, which PostgreSQL does
+        not keep for a long text. Such a row has `OVERFLOW_TERM`; it is found by the pairs in any order, and then
+        checked with LIKE.
+        """
+        any_mark = " | ".join(f"'{term}'" for term in self.marks)
+        and_any_mark = f" & ({any_mark})" if any_mark else ""
+        phrase_query = f"{self.search_query.tsquery}{and_any_mark}".lstrip(" &")  # there may be marks but no word
+
+        offset = compute_search_key_offset(self.kind)
+        last_id = offset + KEYS_PER_KIND - 1
+        parameters: list[Any] = [offset, last_id, phrase_query]
 
         overflow_sql = ""
-        if patterns := self.search_query.like_any:
-            word_conditions = [" OR ".join([f"{ROWS}.text LIKE %s"] * len(spellings)) for spellings in patterns]
-            like = " AND ".join(f"({condition})" for condition in word_conditions)
-            overflow_sql = f" OR ({ROWS}.terms @@ %s::tsquery AND {like})"
-            parameters += [loose, *chain(*patterns)]
+        if patterns_by_word := self.search_query.like_any:
+            overflow_query = f"'{OVERFLOW_TERM}' & {self.search_query.tsquery_any_length}{and_any_mark}"
+            # Each word must occur in one of its spellings, and each spelling has a LIKE pattern.
+            word_conditions = [" OR ".join([f"{ROWS}.text LIKE %s"] * len(patterns)) for patterns in patterns_by_word]
+            has_all_words = " AND ".join(f"({condition})" for condition in word_conditions)
+            overflow_sql = f" OR ({ROWS}.terms @@ %s::tsquery AND {has_all_words})"
+            parameters += [overflow_query, *chain(*patterns_by_word)]
 
         return f"{ROWS}.id BETWEEN %s AND %s AND ({ROWS}.terms @@ %s::tsquery{overflow_sql})", parameters
 
@@ -90,11 +102,11 @@ class RareWordMatch(IndexMatch):
 
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match as membership in an array of the matching keys."""
-        key, parameters = compiler.compile(self.source_expressions[0])
+        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
         condition, condition_parameters = self._build_tsquery_sql()
         subquery = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {condition}"  # noqa: S608 - the table's own name
-        start = compute_search_key_offset(self.kind)
-        return f"({key} = ANY(ARRAY({subquery})))", (*parameters, start, *condition_parameters)
+        offset = compute_search_key_offset(self.kind)
+        return f"({key_sql} = ANY(ARRAY({subquery})))", (*key_parameters, offset, *condition_parameters)
 
 
 class IndexOrder(Func):

@@ -30,6 +30,7 @@ def build_index_row(kind: str, search_text: SearchText, vendor: str) -> Findable
     key = compute_search_key_offset(kind) + search_text.pk
     terms = build_search_terms(search_text.text, search_text.marks)
     if vendor == "postgresql" and exceeds_tsvector_limits(terms):
+        # PostgreSQL cannot keep all positions of these terms, so the row is flagged and its text is searched too.
         return Findable(id=key, terms=f"{OVERFLOW_TERM} {terms}", text=normal(search_text.text))
     return Findable(id=key, terms=terms, text="")
 
