@@ -17,7 +17,7 @@ from mulin.core.people.models import Consent, Person
 
 
 def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:
-    yield HistoryItem(person.added_at, _("建立档案"), "")
+    yield HistoryItem(person.added_at, _("建立档案"), text="")
     if person.left_on:
         if person.left_day_unknown:
             description = _("日期不详")
@@ -37,11 +37,11 @@ def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[Hist
     for data_request in queries.list_data_requests(viewer).filter(person=person):
         url = reverse("access:request", args=[data_request.uuid])
         yield HistoryItem(
-            data_request.asked_at,
-            _("资料申请"),
-            f"{data_request.get_kind_display()} · {data_request.thread.number}",
-            data_request.status,
-            url,
+            at=data_request.asked_at,
+            what=_("资料申请"),
+            text=f"{data_request.get_kind_display()} · {data_request.thread.number}",
+            stands=data_request.status,
+            url=url,
         )
 
 

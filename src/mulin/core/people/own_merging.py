@@ -26,8 +26,8 @@ def _resolve_merge_conflicts(merge: MergeContext) -> None:
     )
     require(not erasure_requests.exists(), _("其中一份档案有尚未答复的删除申请，请先答复再合并。"))
 
-    _apply_later_consent_withdrawals(merge, merge.kept, merge.other)
-    _apply_later_consent_withdrawals(merge, merge.other, merge.kept)
+    _apply_later_consent_withdrawals(merge, consenting=merge.kept, withdrawing=merge.other)
+    _apply_later_consent_withdrawals(merge, consenting=merge.other, withdrawing=merge.kept)
     _keep_fuller_course_certificate(merge)
 
 
@@ -36,33 +36,26 @@ def _keep_fuller_course_certificate(merge: MergeContext) -> None:
     certificates = list(Proof.objects.filter(person__in=(merge.kept, merge.other), thread__isnull=False).order_by("pk"))
     latest = {(certificate.thread_id, certificate.person_id): certificate for certificate in certificates}
     for certificate in certificates:
-        own = latest.get((certificate.thread_id, merge.kept.pk))
-        theirs = latest.get((certificate.thread_id, merge.other.pk))
-        if not (own and theirs):
+        latest_of_kept = latest.get((certificate.thread_id, merge.kept.pk))
+        latest_of_other = latest.get((certificate.thread_id, merge.other.pk))
+        if not (latest_of_kept and latest_of_other):  # only one of the records has a certificate for this course
             continue
 
-        fuller = theirs if theirs.minutes > own.minutes else own
+        fuller = latest_of_other if latest_of_other.minutes > latest_of_kept.minutes else latest_of_kept
         if certificate != fuller:
             # The lesser one must end up with the merged-away record: it stays there, or is moved there.
             merge.exclude_from_move(certificate)
             merge.update_rows(Proof.objects.filter(pk=certificate.pk, person=merge.kept), person=merge.other)
 
 
-def _apply_later_consent_withdrawals(merge: MergeContext, person: Person, other: Person) -> None:
-    """Withdraw a consent in one of a person's duplicate records if the other shows a later withdrawal."""
-    for withdrawn in Consent.objects.filter(person=other, withdrawn_at__isnull=False).order_by("pk"):
-        earlier_consents = Consent.objects.filter(
-            person=person, purpose=withdrawn.purpose, withdrawn_at=None, given_at__lte=withdrawn.withdrawn_at
-        )
-        renewed_consents = Consent.objects.filter(
-            person=other,
-            purpose=withdrawn.purpose,
-            subject=withdrawn.subject,
-            withdrawn_at=None,
-            given_at__gt=withdrawn.withdrawn_at,
-        )
-        if not renewed_consents.exists():
-            merge.update_rows(earlier_consents.filter(subject=withdrawn.subject), withdrawn_at=merge.now)
+def _apply_later_consent_withdrawals(merge: MergeContext, consenting: Person, withdrawing: Person) -> None:
+    """Withdraw a consent in one of a person's two records if the other withdrew it later and did not give it again."""
+    for withdrawn in Consent.objects.filter(person=withdrawing, withdrawn_at__isnull=False).order_by("pk"):
+        same_consents = Consent.objects.filter(purpose=withdrawn.purpose, subject=withdrawn.subject, withdrawn_at=None)
+        was_renewed = same_consents.filter(person=withdrawing, given_at__gt=withdrawn.withdrawn_at).exists()
+        if not was_renewed:
+            earlier_consents = same_consents.filter(person=consenting, given_at__lte=withdrawn.withdrawn_at)
+            merge.update_rows(earlier_consents, withdrawn_at=merge.now)
 
 
 def _list_active_consent_counts(person: Person) -> Iterator[RecordFigure]:

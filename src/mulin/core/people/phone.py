@@ -77,7 +77,7 @@ def split_off_phone(text: str) -> tuple[str, str]:
     >>> split_off_phone("韩冬（儿子）138 0000 1234"), split_off_phone("韩冬（13800001234）"), split_off_phone("住3-201")
     (('韩冬（儿子）', '138 0000 1234'), ('韩冬', '13800001234'), ('住3-201', ''))
     """
-    for match in re.finditer(r"\+?\d[\d -]{5,}\d", text):
+    for match in re.finditer(r"\+?\d[\d -]{5,}\d", text):  # seven or more digits, spaces and hyphens
         number = match.group()
         if looks_like_phone_number(number):
             # The brackets that the number leaves empty go with it, and so does its label.

@@ -65,6 +65,7 @@ class PersonOwnedRowPolicy:
     """Access to consents and delegations: the person concerned, and staff of that person's place."""
 
     def __init__(self, person: str) -> None:
+        """Take the name of the row's foreign key to the person concerned."""
         self.person = person
 
     def visible(self, rows: QuerySet, viewer: Viewer, purpose: str) -> QuerySet:  # type: ignore[type-arg]

@@ -26,14 +26,14 @@ TWO_YEARS = 731
 def _list_residence_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("居民登记")
     for dwelling in Dwelling.objects.filter(owner=person).select_related("door").order_by("pk"):
-        yield PersonalDataRow(None, _("登记为房东"), format_full_address(dwelling.door), where)
+        yield PersonalDataRow(when=None, what=_("登记为房东"), text=format_full_address(dwelling.door), where=where)
 
     for former_value in person.former_values.filter(field__in=former_values.READABLE_FIELDS).order_by("pk"):
         if former_value.field == former_values.NAME:
             yield PersonalDataRow(former_value.replaced_at, _("原登记姓名"), former_value.value, where)
         elif former_value.field == former_values.YEAR:
             yield PersonalDataRow(former_value.replaced_at, _("原登记出生年份"), former_value.value or _("不详"), where)
-        elif place := Place.objects.filter(path=former_value.value).first():
+        elif place := Place.objects.filter(path=former_value.value).first():  # a former home, if the place still exists
             yield PersonalDataRow(former_value.replaced_at, _("原登记住址"), format_full_address(place), where)
 
     for review in RecordReview.objects.filter(person=person).order_by("pk"):
@@ -72,8 +72,8 @@ def register_residence_data() -> None:
         fates=_preview_residence_erasure,
         erase=_erase_residence_data,
         covers=["people.Dwelling", "people.FormerValue", "people.RecordReview"],
-        rank=98,
-        busy=_list_living_owner_ids,
+        rank=98,  # its turn in an erasure; the person's own record comes last
+        busy=_list_living_owner_ids,  # they are not erased merely because a retention period has passed
     )
     retention.register(
         RetentionCategory(

@@ -34,7 +34,7 @@ def _build_arrival_action(request: Request, review: RecordReview) -> Action:
 
     def build_form(*form_args: Any) -> forms.BaseForm:
         form = move.form(*form_args)
-        form.fields["people"].widget = forms.MultipleHiddenInput()
+        form.fields["people"].widget = forms.MultipleHiddenInput()  # there is only this resident to choose
         return form
 
     return replace(move, label=_("核对转入档案"), form=build_form, note=_("门牌不详的可暂不填写。"))
@@ -46,10 +46,12 @@ def _build_review_action(request: Request, review: RecordReview) -> Action:
     if review.reason == Reason.ARRIVED:
         return _build_arrival_action(request, review)
 
-    if review.reason != Reason.CLAIMED and person.household:
+    is_about_household = review.reason != Reason.CLAIMED
+    if is_about_household and person.household:
         members = list_households_at_door(person.place)[person.household]
         return replace(build_household_edit_action(person.household, members, viewer), label=_("核实家庭情况"))
 
+    # Another community says that the resident lives there, or there is no household to edit.
     return Action(
         _("核实居民去向"),
         lambda _form: close_record_review(review=review, by=viewer, now=timezone.now()),

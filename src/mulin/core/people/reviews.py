@@ -48,24 +48,30 @@ def _find_household_doubts(members: Sequence[Person], marked_alone: Collection[i
     return {}
 
 
-def _review_household_batch(household_ids: Sequence[int], reasons: Collection[str], now: datetime) -> None:
-    today = to_local_date(now)
+def _find_doubts_in_households(household_ids: Sequence[int], today: date) -> dict[int, str]:
+    """Return, by person, the reason for each review that some households need as they are now."""
     people = list_current_residents().filter(household__in=household_ids)
     alone_marks = Mark.objects.in_force_on(today).filter(kind=mark_kinds.ALONE, person__in=people)
     marked_alone = set(alone_marks.values_list("person", flat=True))
 
-    members = defaultdict(list)
+    members_by_household = defaultdict(list)
     for person in sorted(people, key=get_member_sort_key):
-        members[person.household_id].append(person)
+        members_by_household[person.household_id].append(person)
+
     doubts: dict[int, str] = {}
-    for household_members in members.values():
-        doubts |= _find_household_doubts(household_members, marked_alone, today)
+    for members in members_by_household.values():
+        doubts |= _find_household_doubts(members, marked_alone, today)
+    return doubts
+
+
+def _review_household_batch(household_ids: Sequence[int], reasons: Collection[str], now: datetime) -> None:
+    doubts = _find_doubts_in_households(household_ids, to_local_date(now))
 
     for review in RecordReview.objects.filter(person__household__in=household_ids, reason__in=HOUSEHOLD_REASONS):
         if doubts.get(review.person_id) == review.reason:
             del doubts[review.person_id]  # it has its review already
         else:
-            review.delete()
+            review.delete()  # its reason no longer holds
 
     RecordReview.objects.bulk_create(
         RecordReview(person_id=person_id, reason=reason, opened_at=now)
@@ -88,7 +94,7 @@ def review_households_of_newcomers(household_ids: Iterable[int | None], now: dat
 
 
 def open_review(person: Person, reason: str, other_path: str, now: datetime) -> None:
-    """Ask a resident's community about a move from or to another one, unless it is being asked already."""
+    """Ask a resident's community about a move from or to another one, replacing any open review for this reason."""
     RecordReview.objects.filter(person=person, reason=reason).delete()
     RecordReview.objects.create(person=person, reason=reason, other_path=other_path, opened_at=now)
 

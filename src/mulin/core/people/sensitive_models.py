@@ -96,6 +96,7 @@ class MarkQuerySet(models.QuerySet["Mark"]):
 
     def in_use(self) -> MarkQuerySet:
         """Exclude tags of one community's custom kind if the resident now lives in another community."""
+        # The resident's path is given an alias in the subquery, so that it can stand on the left of `startswith`.
         home = models.ExpressionWrapper(models.OuterRef("person__place_path"), models.CharField())
         kinds = MarkKind.objects.filter(code=models.OuterRef("kind")).alias(home=home)
         kinds_of_other_places = kinds.exclude(home__startswith=models.F("place_path"))

@@ -12,6 +12,7 @@ from string import ascii_uppercase
 _FIRST_OF_EACH_INITIAL = [sign.encode("gb2312") for sign in "啊芭擦搭蛾发噶哈击喀垃妈拿哦啪期然撒塌挖昔压匝"]
 _LAST_COMMON = "座".encode("gb2312")
 _INITIALS = "ABCDEFGHJKLMNOPQRSTWXYZ"
+# The kind of place that ends a name, if two characters remain: 桂花社区, 荷塘村. 新村 is part of the name.
 _KIND_SUFFIX = re.compile("(?<=..)(?:社区|小区|街道|(?<!新)村)$")
 LONGEST = 4
 
@@ -32,7 +33,8 @@ def suggest_place_code(name: str, taken: Container[str] = ()) -> str:
     >>> suggest_place_code("桂花社区"), suggest_place_code("荷塘村"), suggest_place_code("观湖社区", {"GH"})
     ('GH', 'HT', 'GHA')
     """
-    initials = "".join(map(_find_pinyin_initial, _KIND_SUFFIX.sub("", name)))[:LONGEST]
+    bare_name = _KIND_SUFFIX.sub("", name)
+    initials = "".join(map(_find_pinyin_initial, bare_name))[:LONGEST]
     # "", then "A" to "Z", then "AA" and so on
     suffixes = ("".join(letters) for length in range(4) for letters in product(ascii_uppercase, repeat=length))
     codes = (initials + suffix for suffix in suffixes)

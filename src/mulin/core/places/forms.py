@@ -56,7 +56,7 @@ class PlaceForm(PointForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if "estate" not in self.initial:
+        if "estate" not in self.initial:  # the view gives it only for a compound (小区)
             del self.fields["estate"]
 
 
