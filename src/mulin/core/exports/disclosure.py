@@ -45,7 +45,7 @@ def iter_column_uuids(rows: QuerySet[Any], *columns: str | Expression) -> Iterat
 
 def attach_disclosure(response: AnyResponse, discloses: Disclosure) -> AnyResponse:
     """Attach to a response the declaration of whose personal data it exports, and return the response."""
-    vars(response)["disclosure"] = discloses
+    vars(response)["disclosure"] = discloses  # through `vars`, since Django's response declares no such attribute
     return response
 
 

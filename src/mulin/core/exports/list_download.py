@@ -32,13 +32,14 @@ def build_spreadsheet_response(
     """Return a list as a file if `form` or the URL (`?save=xlsx`) asks for one, otherwise None.
 
     `table` gives the headings, then the rows. It is evaluated in Chinese, whatever the page's language.
+    `form` is a key of `FILE_FORMATS`.
     """
-    form = form or request.GET.get("save", "")
-    if form not in FILE_FORMATS:
+    extension = form or request.GET.get("save", "")
+    if extension not in FILE_FORMATS:
         return None
 
-    content_type, build_file = FILE_FORMATS[form]
+    content_type, build_file = FILE_FORMATS[extension]
     with translation.override("zh-hans"):
         response = HttpResponse(build_file(table()), content_type=content_type)
-        file_name = f"{title}-{to_local_date(timezone.now())}.{form}"
+        file_name = f"{title}-{to_local_date(timezone.now())}.{extension}"
     return mark_as_download(response, file_name, discloses=discloses)

@@ -24,10 +24,11 @@ from mulin.core.refusals import Refusal
 
 _MIDNIGHT = time(0)
 DAWN = time(5)  # an earlier hour is probably AM chosen by mistake for PM in the picker
-_PLAIN_FIGURE = r"[\d,]+(?:\.\d{1,2})? ?"
-_PLAIN_SUM = re.compile(rf"¥? ?{_PLAIN_FIGURE}(?:元|块|yuan)?")
-_PLAIN_AREA = re.compile(rf"{_PLAIN_FIGURE}(?:平方米|平米|平方|平|m2|亩)?")
-_PLAIN_CLOCK = re.compile(r"(?:\d{4}-\d\d?-\d\d?[t ])?\d\d?:\d\d(?::\d\d)?")
+# Input that matches these patterns is plain enough to need no confirmation.
+_PLAIN_FIGURE = r"[\d,]+(?:\.\d{1,2})? ?"  # 12,000.50
+_PLAIN_SUM = re.compile(rf"¥? ?{_PLAIN_FIGURE}(?:元|块|yuan)?")  # 8,000元
+_PLAIN_AREA = re.compile(rf"{_PLAIN_FIGURE}(?:平方米|平米|平方|平|m2|亩)?")  # 120平方米
+_PLAIN_CLOCK = re.compile(r"(?:\d{4}-\d\d?-\d\d?[t ])?\d\d?:\d\d(?::\d\d)?")  # 14:30 or 2026-11-03t14:30
 
 
 @contextmanager
@@ -150,11 +151,16 @@ class _TimeReadbackField(_ParsedField, ReadbackField):
             day_prefix = ""
 
         is_doubtful = self.doubts_the_night and _MIDNIGHT < clock < DAWN
-        if is_doubtful and self.bound and self.has_changed(self.bound.initial, text):
+        if is_doubtful and self._is_newly_entered(text):
             return day_prefix + _("凌晨 %(time)s（不是下午）") % {"time": f"{clock:%H:%M}"}
-        if clock == _MIDNIGHT or _PLAIN_CLOCK.fullmatch(parsing.normalize_for_parsing(text)):
+        if clock == _MIDNIGHT:  # a date without a time is read as its midnight
+            return ""
+        if _PLAIN_CLOCK.fullmatch(parsing.normalize_for_parsing(text)):
             return ""
         return f"{day_prefix}{clock:%H:%M}"
+
+    def _is_newly_entered(self, text: str) -> bool:
+        return self.bound is not None and self.has_changed(self.bound.initial, text)
 
     @property
     def doubts_the_night(self) -> bool:
@@ -272,14 +278,12 @@ class AreaField(_HundredthsField):
         if _PLAIN_AREA.fullmatch(parsing.normalize_for_parsing(text)):
             return ""
 
-        figures = {
-            "metres": amounts.format_hundredths(value),
-            "mu": amounts.format_hundredths(round(value / parsing.AREA_UNITS["亩"])),
-        }
+        metres = amounts.format_hundredths(value)
         if parsing.parse_area(text, self.unit).own_unit == "亩":
-            return _("%(metres)s 平方米（%(mu)s 亩）") % figures
+            mu = amounts.format_hundredths(round(value / parsing.AREA_UNITS["亩"]))
+            return _("%(metres)s 平方米（%(mu)s 亩）") % {"metres": metres, "mu": mu}
 
-        return _("%(n)s 平方米") % {"n": figures["metres"]}
+        return _("%(n)s 平方米") % {"n": metres}
 
 
 class PhoneField(ParsedTextField):

@@ -21,7 +21,7 @@ class RecordingInput(forms.FileInput):
     """A file input for audio that carries the recording in `<name>_kept` when a form with errors is redisplayed."""
 
     template_name = "django/forms/widgets/recording.html"
-    kept = b""
+    kept = b""  # the valid recording to carry over; `RecordingField.clean` sets it
     send_label: str | Promise = ""
 
     def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> bytes | None:
@@ -38,10 +38,11 @@ class RecordingInput(forms.FileInput):
         try:
             return base64.b64decode(kept_base64)
         except ValueError:
-            return b""
+            return b""  # not None, so that the field rejects it as an invalid recording
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
         """Add the time limit and the carried-over recording to the widget's context."""
+        # `data-kept` tells `js/photos.js`, which shrinks chosen photos, to leave this input alone.
         context = super().get_context(name, value, {"accept": "audio/*", "data-kept": True, **(attrs or {})})
         kept_base64 = base64.b64encode(self.kept).decode() if len(self.kept) <= MAX_REDISPLAYED_BYTES else ""
         kept_type = audio_lengths.detect_audio_type(self.kept) if kept_base64 else ""
@@ -73,7 +74,7 @@ class RecordingField(forms.FileField):
             recording = audio.validate_audio_upload(data)
         except audio.BadSound as error:
             raise forms.ValidationError(str(error), code="sound") from error
-        self.widget.kept = recording.data
+        self.widget.kept = recording.data  # in case another field has an error and the form is shown again
         return recording
 
 

@@ -21,7 +21,7 @@ def describe_ineligibility_for_office(person: Person | None, day: date) -> str:
     """Return why a person cannot hold an elected office from a day (departed or under 18), or ""."""
     if person and person.left_on and person.left_on <= day:
         return _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name}
-    if person and has_reached_age(person, ADULT, day) is False:
+    if person and has_reached_age(person, ADULT, day) is False:  # None means that the age is not known well enough
         return _("%(name)s 未满 18 周岁，不能任职。") % {"name": person.name}
     return ""
 
@@ -51,15 +51,20 @@ def require_eligible_for_office(group: Group, person: Person | None, day: date, 
 
     during_term = Q(starts_on__lte=until or date.max) & (Q(ends_on=None) | Q(ends_on__gte=day))
     if group.kind == GroupKind.COMMITTEE:
-        for office in group.offices.filter(during_term, person__left_on=None).select_related("person"):
-            message = _("%(name)s 与 %(other)s 同户，近亲属不能同时在居（村）委会任职。")
-            require(
-                not are_in_same_household(person, office.person),
-                message % {"name": person.name, "other": office.holder_name},
-            )
-
+        _require_no_kin_in_office(group, person, during_term)
     if group.kind == GroupKind.BRANCH:
-        members = group.memberships.filter(during_term | Q(start_unknown=True, ends_on=None))
-        # A branch with no recorded members cannot be checked, so nobody is refused.
-        is_member_or_unknown = not members.exists() or members.filter(person=person).exists()
-        require(is_member_or_unknown, _("%(name)s 不在本支部的党员名单上，不能任职。") % {"name": person.name})
+        _require_branch_member(group, person, during_term)
+
+
+def _require_no_kin_in_office(committee: Group, person: Person, during_term: Q) -> None:
+    message = _("%(name)s 与 %(other)s 同户，近亲属不能同时在居（村）委会任职。")
+    for office in committee.offices.filter(during_term, person__left_on=None).select_related("person"):
+        is_kin = are_in_same_household(person, office.person)
+        require(not is_kin, message % {"name": person.name, "other": office.holder_name})
+
+
+def _require_branch_member(branch: Group, person: Person, during_term: Q) -> None:
+    members = branch.memberships.filter(during_term | Q(start_unknown=True, ends_on=None))
+    # A branch with no recorded members cannot be checked, so nobody is refused.
+    is_member_or_unknown = not members.exists() or members.filter(person=person).exists()
+    require(is_member_or_unknown, _("%(name)s 不在本支部的党员名单上，不能任职。") % {"name": person.name})

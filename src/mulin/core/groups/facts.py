@@ -14,39 +14,39 @@ from mulin.core.people.facts import masks
 MEMBER = facts.FactChoice("party", gettext_lazy("中共党员"), ("中共党员", "党员", "中国共产党党员", "共产党员"))
 
 
-def _list_party_memberships(reading: facts.FactContext) -> QuerySet[Membership]:
-    memberships = filter_memberships_on(Membership.objects.filter(group__kind=GroupKind.BRANCH), reading.day)
-    return gate.filter_visible(memberships, reading.viewer, "list")
+def _list_party_memberships(context: facts.FactContext) -> QuerySet[Membership]:
+    memberships = filter_memberships_on(Membership.objects.filter(group__kind=GroupKind.BRANCH), context.day)
+    return gate.filter_visible(memberships, context.viewer, "list")
 
 
-def _load_party_members(reading: facts.FactContext) -> list[int]:
-    return list(_list_party_memberships(reading).filter(reading.build_people_filter()).values_list("person", flat=True))
+def _load_party_members(context: facts.FactContext) -> list[int]:
+    return list(_list_party_memberships(context).filter(context.build_people_filter()).values_list("person", flat=True))
 
 
-def _build_party_member_filter(reading: facts.FactContext) -> facts.ConditionMatch:
-    return facts.ConditionMatch(Q(pk__in=_list_party_memberships(reading).values("person")))
+def _build_party_member_filter(context: facts.FactContext) -> facts.ConditionMatch:
+    return facts.ConditionMatch(Q(pk__in=_list_party_memberships(context).values("person")))
 
 
 def register_facts() -> None:
     """Register the filterable resident attributes Party member (党员) and political status (政治面貌)."""
     facts.register(
         facts.Fact(
-            "party",
-            gettext_lazy("党员"),
-            facts.FactType.YES_NO,
-            ("党员", "是否党员", "中共党员", "是否中共党员", "是否为党员", "是否是党员"),
-            lambda reading: dict.fromkeys(reading.load_once(_load_party_members), True),
-            facts.build_flag_criterion(_build_party_member_filter),
-            on_walls=masks.show_value,
+            key="party",
+            label=gettext_lazy("党员"),
+            type=facts.FactType.YES_NO,
+            headings=("党员", "是否党员", "中共党员", "是否中共党员", "是否为党员", "是否是党员"),
+            load=lambda context: dict.fromkeys(context.load_once(_load_party_members), True),
+            criterion=facts.build_flag_criterion(_build_party_member_filter),
+            on_walls=masks.show_value,  # not masked on lists posted in public
         ),
         facts.Fact(
-            "politics",
-            gettext_lazy("政治面貌"),
-            facts.FactType.CHOICE,
-            ("政治面貌",),
-            lambda reading: dict.fromkeys(reading.load_once(_load_party_members), MEMBER.code),
+            key="politics",
+            label=gettext_lazy("政治面貌"),
+            type=facts.FactType.CHOICE,
+            headings=("政治面貌",),
+            load=lambda context: dict.fromkeys(context.load_once(_load_party_members), MEMBER.code),
             choices=(MEMBER,),
             on_walls=masks.show_value,
-            of_anybody=True,
+            of_anybody=True,  # a form's column with this heading need not be about the resident
         ),
     )

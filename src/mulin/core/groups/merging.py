@@ -24,10 +24,8 @@ def _resolve_duplicate_memberships(work: MergeContext) -> None:
     seen_group_ids = set[int]()
     for membership in memberships:
         if membership.group_id in seen_group_ids:
-            work.update_rows(
-                Membership.objects.filter(pk=membership.pk),
-                ends_on=max(membership.starts_on, today - timedelta(days=1)),
-            )
+            last_day = max(membership.starts_on, today - timedelta(days=1))  # it cannot end before it starts
+            work.update_rows(Membership.objects.filter(pk=membership.pk), ends_on=last_day)
         seen_group_ids.add(membership.group_id)
 
     _end_duplicate_term_of_office(work)
@@ -36,12 +34,15 @@ def _resolve_duplicate_memberships(work: MergeContext) -> None:
 def _end_duplicate_term_of_office(work: MergeContext) -> None:
     """End the shorter of two terms in one office, and leave it with the record that is merged away."""
     today = to_local_date(work.now)
-    longest_terms: dict[tuple[int, str], Office] = {}
     offices = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
+
+    # Open-ended terms and late ends come first, so the first term seen of each group and title is the longest.
+    longest_terms: dict[tuple[int, str], Office] = {}
     for office in offices.order_by(F("ends_on").desc(nulls_first=True), "starts_on", "pk"):
         longest_term = longest_terms.setdefault((office.group_id, office.title), office)
         if longest_term.person_id != office.person_id:
-            last_day = max(office.starts_on + timedelta(days=1), today - timedelta(days=1))
+            earliest_end = office.starts_on + timedelta(days=1)  # a term must end after the day it starts
+            last_day = max(earliest_end, today - timedelta(days=1))
             work.exclude_from_move(office)
             work.update_rows(Office.objects.filter(pk=office.pk), ends_on=last_day, person=work.other)
 

@@ -26,7 +26,7 @@ from mulin.core.refusals import require
 
 def _list_office_term_dates(office: Office) -> list[CorrectableDate]:
     days = list_column_dates(office, starts_on=_("任期开始日期"), ends_on=_("任期结束日期"))
-    return [replace(day, planned=True) for day in days]
+    return [replace(day, planned=True) for day in days]  # `planned` allows a day in the future
 
 
 def _save_corrected_office_term(row: Office, old_dates: Mapping[str, Any], _writer: RegisterWriter) -> None:

@@ -61,16 +61,15 @@ def register(*phrases: str) -> None:
 
 
 def _format_date_placeholders(blanks: dict[str, str]) -> dict[str, str]:
+    """Reformat the Chinese dates among a text's placeholders, such as 2026年3月1日 and 3月31日, for the reader."""
     if "first" not in blanks:
         return {}
 
-    first_parts = [int(digits) for digits in re.findall(r"\d+", blanks["first"])]  # year, month, day
-    last_parts = [int(digits) for digits in re.findall(r"\d+", blanks.get("last", ""))]  # month, day
-
-    dates = {"first": format_short_date(date(*first_parts))}
-    if last_parts:
-        year = first_parts[0]
-        dates["last"] = format_short_date(date(year, *last_parts))
+    year, first_month, first_day = map(int, re.findall(r"\d+", blanks["first"]))
+    dates = {"first": format_short_date(date(year, first_month, first_day))}
+    if "last" in blanks:
+        last_month, last_day = map(int, re.findall(r"\d+", blanks["last"]))
+        dates["last"] = format_short_date(date(year, last_month, last_day))
     return dates
 
 

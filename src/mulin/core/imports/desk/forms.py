@@ -25,17 +25,22 @@ class UploadForm(forms.Form):
 
 
 class ColumnMappingForm(forms.Form):
-    """A form for mapping columns to fields, and choosing the community of rows that name none."""
+    """A form for mapping columns to fields, and choosing the community (`whose`) of rows that name none.
+
+    It has one choice of column for each import field; `head` holds the list's headings.
+    """
 
     def __init__(
         self, *args: Any, import_fields: tuple[ImportField, ...], head: tuple[str, ...], communities: Any, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
         self.chosen = "mapped" in self.data  # the user has reviewed the columns
-        columns = [("", _("无此列")), *((str(index), name) for index, name in enumerate(head) if name)]
+        named_columns = [(str(index), heading) for index, heading in enumerate(head) if heading]
+        column_choices = [("", _("无此列")), *named_columns]
         for field in import_fields:
-            required = field.required and not self.data.get(field.unless)
-            self.fields[field.code] = forms.ChoiceField(label=field.label, choices=columns, required=required)
+            has_substitute = self.data.get(field.unless)  # `unless` names a field that may stand in for this one
+            required = field.required and not has_substitute
+            self.fields[field.code] = forms.ChoiceField(label=field.label, choices=column_choices, required=required)
 
         self.fields["whose"] = forms.ModelChoiceField(
             label=_("默认社区（未填写社区的行）"),
@@ -53,13 +58,13 @@ class ColumnMappingForm(forms.Form):
     def clean(self) -> dict[str, Any]:
         """Refuse a column that is mapped to two fields."""
         cleaned_data = super().clean() or {}
-        codes_by_column: dict[str, str] = {}
-        for code, column in list(cleaned_data.items()):
+        used_columns = set()
+        for code, column in list(cleaned_data.items()):  # a copy, because `add_error` removes the field's value
             if code == "whose" or not column:
                 continue
-            if column in codes_by_column:
+            if column in used_columns:
                 self.add_error(code, _("该列已对应其他字段。"))
-            codes_by_column[column] = code
+            used_columns.add(column)
 
         return cleaned_data
 
