@@ -49,7 +49,9 @@ def store_recording(path: Path, ending: str) -> str:
                 sync_to_disk(path)
                 (get_recordings_folder() / name).hardlink_to(path)
                 sync_to_disk(get_recordings_folder())
-        if not get_recording_size(name):
+
+        is_stored = get_recording_size(name) > 0  # by the link above, or earlier
+        if not is_stored:
             storage.save_file(get_recording_storage_name(name), file)
 
     return name
@@ -90,6 +92,7 @@ def remove_stray_files(files: Iterable[storage.StoredFile], known: Collection[st
     """
     for file in files:
         with suppress(FileNotFoundError):
+            # A recording's name has no dash, and an upload's files are named "<upload>-<step>.part".
             recording_or_upload, _dash, _rest = file.name.removeprefix(f"{FOLDER}/").partition("-")
             is_stray = recording_or_upload not in known
             if is_stray and storage.get_storage_backend().get_created_time(file.name) < before:

@@ -40,11 +40,11 @@ def register_retention() -> None:
     source = _("活动结束后五年，用于累计未中签次数和查验学习证明。本地规定，无法定期限")
     retention.register(
         retention.RetentionCategory(
-            "culture.names",
-            _("活动报名和点名册中的姓名、扫码报名填写的门牌"),
-            DAYS,
-            source,
-            _list_expired_activities,
-            _anonymize_activities,
+            name="culture.names",
+            title=_("活动报名和点名册中的姓名、扫码报名填写的门牌"),
+            days=DAYS,
+            source=source,
+            due=_list_expired_activities,
+            remove=_anonymize_activities,
         )
     )

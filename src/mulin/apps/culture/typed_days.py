@@ -18,6 +18,7 @@ from mulin.core.records.day_corrections import CorrectableDateSource, list_entry
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 from mulin.core.refusals import require
 
+# entry type: (the payload's key for the day, its label)
 DAYS = {"association_filed": ("on", _("备案日期")), "association_registered": ("on", _("登记日期"))}
 
 

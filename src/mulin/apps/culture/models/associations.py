@@ -102,5 +102,9 @@ class FilingRule(models.Model):
     def terms(self) -> associations.FilingRequirements:
         """Return the requirements as the value object that the pure rules use."""
         return associations.FilingRequirements(
-            self.starts_on, self.members, self.fen, tuple(self.papers.splitlines()), self.source
+            starts_on=self.starts_on,
+            members=self.members,
+            fen=self.fen,
+            papers=tuple(self.papers.splitlines()),
+            source=self.source,
         )

@@ -21,7 +21,7 @@ REGISTERED = "registered"
 ASLEEP = "asleep"
 CLOSED = "closed"
 ACTIVE = (FILED, REGISTERED)
-STEPS: dict[str, dict[str, str]] = {
+STEPS: dict[str, dict[str, str]] = {  # entry type: {state before: state after}
     "association_begun": {"": IDEA},
     "association_applied": {IDEA: IDEA},
     "association_returned": {IDEA: IDEA},
@@ -126,6 +126,7 @@ FOUNDERS = {
 EXCLUDED = gettext_lazy(
     "居（村）委会下属机构、业委会、楼栋自治组织和营利组织不属于社团。请在“单位与组织”中登记，登记后同样可以举办活动。"
 )
+# The ending of a committee's or business's name, perhaps before a bracket: 桂花社区居委会, 好又多超市(二店).
 _INELIGIBLE_NAME = re.compile(
     r"(居委会?|村委会?|业委会|[居村]民委员会|业主委员会|公司|超市|商行|药房|物业|店)(\([^()]*\))?$"
 )

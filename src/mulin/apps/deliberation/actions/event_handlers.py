@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime
 
 from django.utils.translation import gettext as _
@@ -29,16 +30,19 @@ from mulin.core.refusals import Refusal
 _ACTIVE_STATES = ("in_force", "delivered", "evaluated")
 
 
-def _record_matter_event_on_resolutions(number: str, verb: str, at: datetime, **facts: bool) -> None:
+def _record_matter_event_on_resolutions(matter_number: str, verb: str, at: datetime, **facts: bool) -> None:
     """Record a matter's event on every active resolution that covers the matter."""
-    resolved_matters = ResolvedMatter.objects.filter(number=number, resolution__state__in=_ACTIVE_STATES).order_by(
-        "resolution"
-    )
-    for resolution_number in resolved_matters.values_list("resolution__thread__number", flat=True):
+    for resolution_number in _list_active_resolution_numbers(matter_number):
         with resolution_transaction(resolution_number, by=SYSTEM, now=at, check_permission=False) as locked:
-            locked.apply_entry(verb, {"number": number, **facts})
-            if facts.get("explained"):
-                notifying.notify_duties_unfeasible(locked, number)
+            locked.apply_entry(verb, {"number": matter_number, **facts})
+            if facts.get("explained"):  # the matter was closed because it cannot be done
+                notifying.notify_duties_unfeasible(locked, matter_number)
+
+
+def _list_active_resolution_numbers(matter_number: str) -> Iterable[str]:
+    """Return the register numbers of the active resolutions that cover a matter."""
+    resolved_matters = ResolvedMatter.objects.filter(number=matter_number, resolution__state__in=_ACTIVE_STATES)
+    return resolved_matters.order_by("resolution").values_list("resolution__thread__number", flat=True)
 
 
 def on_commitment_delivered(event: CommitmentDelivered) -> None:
@@ -60,8 +64,7 @@ def on_matter_delivered(event: MatterDelivered) -> None:
 
 def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
     """Reopen the duties that a mistaken delivery had ended, and correct the news that they were done."""
-    resolved_matters = ResolvedMatter.objects.filter(number=event.number, resolution__state__in=_ACTIVE_STATES)
-    for number in resolved_matters.order_by("resolution").values_list("resolution__thread__number", flat=True):
+    for number in _list_active_resolution_numbers(event.number):
         with resolution_transaction(number, by=SYSTEM, now=event.at, check_permission=False) as locked:
             done_duties = Duty.objects.filter(resolution=locked.row, uuid__in=event.commitments, done_at__isnull=False)
             done_at_by_duty = {
@@ -72,13 +75,15 @@ def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
                 entry.verb == "matter_reopened" and entry.payload["number"] == event.number for entry in entries
             )
 
+            # `stands` is the state to which the matter returns in this resolution.
             matter_state = "reopened" if was_reopened else ""
             payload = {"number": event.number, "duties": list(done_at_by_duty), "stands": matter_state}
             locked.apply_entry("delivery_taken_back", payload)
+
+            # The news of a duty is recognised by its time, which is the moment when the duty was done.
+            mistaken_news = Notification.objects.filter(about=number, at__in=done_at_by_duty.values())
             retracting.retract_notifications(
-                Notification.objects.filter(about=number, at__in=done_at_by_duty.values()),
-                text=f"更正：决议 {number} 中此前通知已办结的一项登记有误，仍在办理中。",
-                now=event.at,
+                mistaken_news, text=f"更正：决议 {number} 中此前通知已办结的一项登记有误，仍在办理中。", now=event.at
             )
 
 

@@ -38,7 +38,7 @@ class FollowUpPlan:
 def _inherit_people(earlier_meeting: Meeting, meeting: Meeting, by: Viewer, now: datetime) -> None:
     """Give a meeting its branch's members or, without those, the people who came to the earlier one."""
     number = meeting.thread.number
-    procedure_code, _at, _version = meeting.procedure.partition("@")
+    procedure_code, _at, _version = meeting.procedure.partition("@")  # stored as "<code>@<first day of its version>"
     procedure = get_procedure_in_force(procedure_code, to_local_date(now))
     capacity = INHERITED_CAPACITIES.get(procedure.eligible)
     if capacity is None:
@@ -49,7 +49,7 @@ def _inherit_people(earlier_meeting: Meeting, meeting: Meeting, by: Viewer, now:
 
     seats = earlier_meeting.attendance.exclude(capacity__in=NOT_INHERITED).exclude(name=ERASED_NAME)
     seats = seats.filter(person__left_on=None).select_related("person").order_by("pk")
-    people = dict.fromkeys((seat.person, seat.name) for seat in seats)
+    people = dict.fromkeys((seat.person, seat.name) for seat in seats)  # each once, in order
     if people:
         lines = [meetings.NewRollLine(capacity, person, name) for person, name in people]
         meetings.add_to_meeting_roll(number=number, lines=lines, by=by, now=now)
@@ -64,7 +64,8 @@ def arrange_follow_up_meeting(*, number: str, plan: FollowUpPlan, by: Viewer, no
         if meeting.starts_at or meeting.roll.exists():  # the same form was sent before
             return meeting
 
-        require(plan.starts_at or not plan.posted_on, _("尚未确定会议的时间和地点。"))
+        is_posted_without_time = plan.posted_on and not plan.starts_at
+        require(not is_posted_without_time, _("尚未确定会议的时间和地点。"))
         if plan.starts_at:
             meetings.call_meeting(
                 number=meeting.thread.number, starts_at=plan.starts_at, room=plan.room, by=by, now=now

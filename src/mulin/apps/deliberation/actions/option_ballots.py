@@ -31,7 +31,10 @@ def set_spending_options(
     act: UUID | None = None,
     at: datetime | None = None,
 ) -> OptionPoll:
-    """Set an agenda item's budget and spending options, in fen; `anew` discards the earlier ballots."""
+    """Set an agenda item's budget and spending options, in fen.
+
+    `most` is how many options a ballot may tick, or 0 for any number. `anew` discards the earlier ballots.
+    """
     facts = {"money": money, "options": [list(option) for option in options], "most": most, "anew": anew}
     transaction = room_transaction(number, by=by, now=now, act=act, at=at)
     return _apply_ballot_event(transaction, item, "options_listed", lambda _room: facts)
@@ -43,11 +46,15 @@ def _apply_ballot_event(
     verb: str,
     build_facts: Callable[[RoomTransaction], Mapping[str, Any]],
 ) -> OptionPoll:
-    """Record one ballot unless already submitted; refuse if the recorder is recused from the agenda item."""
+    """Enter the transaction and write one entry on an item's poll, unless the same submission did so already.
+
+    Refuse if the recorder is recused from the agenda item. `build_facts` is called once the meeting is locked.
+    """
     with transaction as room:
         if not room.is_replay:
             locked_meeting = room.meeting_transaction
-            recused_seats = {name for name, seat in locked_meeting.state.seats.items() if item in seat.conflicts}
+            seats_by_uuid = locked_meeting.state.seats
+            recused_seats = {seat_uuid for seat_uuid, seat in seats_by_uuid.items() if item in seat.conflicts}
             if recused_seats:
                 own_seats = list_meeting_sign_ins_of_logins(locked_meeting.meeting, [locked_meeting.writer.by.ref])
                 require(not recused_seats & own_seats, _("您须回避该议题，请由其他工作人员登录后登记。"))
@@ -56,9 +63,10 @@ def _apply_ballot_event(
 
 
 def _parse_ballot_line(room: RoomTransaction, item: int, line: str) -> list[int] | str:
+    """Return the numbers of the ticked options, or the word for a special ballot such as a spoilt one."""
     option_count = len(option_ballots.get_spending_option_poll(room.state, item).options)
-    slip = option_ballots.parse_option_ballot(line, option_count)
-    return slip if isinstance(slip, str) else list(slip)
+    ballot = option_ballots.parse_option_ballot(line, option_count)
+    return ballot if isinstance(ballot, str) else list(ballot)
 
 
 def record_option_ballots(
@@ -86,7 +94,7 @@ def correct_option_ballot(
     act: UUID | None = None,
     at: datetime | None = None,
 ) -> OptionPoll:
-    """Correct one ballot on spending options; the ticks first entered stay in the register."""
+    """Correct the ballot with the number `slip`; the ticks first entered stay in the register."""
     transaction = room_transaction(number, by=by, now=now, act=act, at=at)
     return _apply_ballot_event(
         transaction, item, "slip_corrected", lambda room: {"slip": slip, "ticks": _parse_ballot_line(room, item, text)}
