@@ -16,18 +16,23 @@ from mulin.core.refusals import Refusal
 
 def _refuse_merge_of_two_attendees(work: MergeContext) -> None:
     """Refuse to merge two person records if one person would attend a running or upcoming meeting twice."""
+    _refuse_if_both_on_one_roll(work)
+    _refuse_if_both_signed_in(work)
+
+
+def _refuse_if_both_on_one_roll(work: MergeContext) -> None:
     upcoming_lines = Listed.objects.exclude(meeting__state__in=[*HELD_STATES, Meeting.State.CANCELLED])
-    double_lines = upcoming_lines.filter(
-        person=work.other, meeting__in=upcoming_lines.filter(person=work.kept).values("meeting")
-    )
+    meetings_of_kept = upcoming_lines.filter(person=work.kept).values("meeting")
+    double_lines = upcoming_lines.filter(person=work.other, meeting__in=meetings_of_kept)
     title = double_lines.values_list("meeting__title", flat=True).first()
     if title:
         raise Refusal(_("两份档案都在“%(title)s”的应到名单中。请先移出其中一份，再合并。") % {"title": title})
 
+
+def _refuse_if_both_signed_in(work: MergeContext) -> None:
     current_seats = Attendance.objects.filter(left_at=None, meeting__state=Meeting.State.OPEN)
-    double_seats = current_seats.filter(
-        person=work.other, meeting__in=current_seats.filter(person=work.kept).values("meeting")
-    )
+    meetings_of_kept = current_seats.filter(person=work.kept).values("meeting")
+    double_seats = current_seats.filter(person=work.other, meeting__in=meetings_of_kept)
     seat = double_seats.select_related("meeting").first()
     if seat is not None:
         message = _("两份档案都已在正在召开的“%(title)s”签到。请先为其中一份签退，再合并。")

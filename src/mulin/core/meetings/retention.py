@@ -20,6 +20,7 @@ from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _list_expired_meeting_names(now: datetime, days: int) -> Sequence[Any]:
+    """List the expired attendance rows, roll lines and objections; office holders and villages' meetings are spared."""
     is_old = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days))
     is_expired = is_old & ~build_village_filter("meeting__place_path")
     seats = Attendance.objects.filter(is_expired, office=None).exclude(name=ERASED_NAME)

@@ -27,14 +27,16 @@ def list_meeting_bookings(rooms: Collection[int], first: datetime, last: datetim
         starts_at__gt=first - timedelta(hours=LONGEST_HOURS),
     ).values_list("facility", "starts_at", "hours", "uuid", "title")
 
-    candidates = [
-        bookings.Booking(
-            room_id, starts_at, starts_at + timedelta(hours=hours), str(uuid), _("会议“%(title)s”") % {"title": title}
-        )
-        for room_id, starts_at, hours, uuid, title in meeting_rows
-        if starts_at
-    ]
-    return [booking for booking in candidates if booking.ends > first]
+    room_bookings = []
+    for room_id, starts_at, hours, uuid, title in meeting_rows:
+        if not starts_at:  # only for the type checker: the filter excludes undated meetings
+            continue
+
+        ends_at = starts_at + timedelta(hours=hours)
+        if ends_at > first:
+            label = _("会议“%(title)s”") % {"title": title}
+            room_bookings.append(bookings.Booking(room_id, starts_at, ends_at, what=str(uuid), who=label))
+    return room_bookings
 
 
 def require_room_open(room: str, place_path: str, day: date) -> None:
@@ -48,7 +50,10 @@ def require_room_open(room: str, place_path: str, day: date) -> None:
 
 
 def book_meeting_room(meeting: Meeting, room: str, starts_at: datetime, *, hours: int | None, now: datetime) -> None:
-    """Assign the named facility to a meeting if it is free; a past meeting is not checked."""
+    """Assign the named facility to a meeting if it is free; a past meeting is not checked.
+
+    This sets the meeting's `facility` and `hours`, without saving. Its `room` and `starts_at` are still the old ones.
+    """
     is_moved = (room, starts_at) != (meeting.room, meeting.starts_at)
     if starts_at > now and is_moved:
         require_room_open(room, meeting.place_path, to_local_date(starts_at))
@@ -58,6 +63,5 @@ def book_meeting_room(meeting: Meeting, room: str, starts_at: datetime, *, hours
     meeting.hours = min(hours or meeting.hours, LONGEST_HOURS)
     ends_at = starts_at + timedelta(hours=meeting.hours)
     if meeting.facility is not None and ends_at > now:
-        bookings.require_rooms_free(
-            [bookings.Booking(meeting.facility.pk, starts_at, ends_at)], instead_of=str(meeting.uuid)
-        )
+        booking = bookings.Booking(meeting.facility.pk, starts_at, ends_at)
+        bookings.require_rooms_free([booking], instead_of=str(meeting.uuid))  # its own old booking is no conflict

@@ -23,6 +23,7 @@ SHARES = {
     "4/5": (_("至少五分之四"), Share(4, 5)),
     "1/1": (_("全部"), Share(1, 1)),
 }
+_VERSION_FIELDS = ("starts_on", "source")  # they describe the new version; every other field sets one of its rules
 
 
 class ShareField(forms.ChoiceField):
@@ -86,13 +87,17 @@ class ProcedureForm(forms.Form):
         super().__init__(*args, **kwargs)
         build_app_fields = rule_kinds.get_rule_kind(procedure.code).fields
         if build_app_fields:
-            self.fields = build_app_fields(procedure) | {name: self.fields[name] for name in ("starts_on", "source")}
+            version_fields = {name: self.fields[name] for name in _VERSION_FIELDS}
+            self.fields = build_app_fields(procedure) | version_fields
 
-        for name in self.fields.keys() - {"starts_on", "source"}:
-            self.fields[name].initial = getattr(procedure, name)
-            if isinstance(self.fields[name], forms.ChoiceField) and not getattr(procedure, name):
+        rule_names = [name for name in self.fields if name not in _VERSION_FIELDS]
+        for name in rule_names:
+            current_value = getattr(procedure, name)
+            if isinstance(self.fields[name], forms.ChoiceField) and not current_value:
                 del self.fields[name]
+            else:
+                self.fields[name].initial = current_value
 
     def figures(self) -> dict[str, Any]:
         """Return the cleaned values of the procedure's rules, without the start date and the cited authority."""
-        return {name: value for name, value in self.cleaned_data.items() if name not in {"starts_on", "source"}}
+        return {name: value for name, value in self.cleaned_data.items() if name not in _VERSION_FIELDS}

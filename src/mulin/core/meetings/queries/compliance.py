@@ -27,7 +27,10 @@ def load_meeting_state(meeting: Meeting) -> rules.MeetingState:
 def list_procedure_violations(
     meeting: Meeting | rules.MeetingState, act: str, at: datetime, item: int | None = None
 ) -> list[ProcedureViolation]:
-    """List the rules that an action in a meeting would break at a moment; without a procedure, only basic ones."""
+    """List the rules that an action in a meeting would break at a moment; without a procedure, only basic ones.
+
+    `item` is the order number of the agenda item that the action concerns, if any.
+    """
     state = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
     return rules.list_meeting_action_violations(state.procedure or rules.NO_PROCEDURE, state, act, at, item)
 
@@ -65,8 +68,8 @@ def list_meeting_invitees(meeting: Meeting) -> list[InviteeRow]:
         "office__group", "office__person", "unit", "words"
     )
 
-    arrivals_by_office_id: dict[int, datetime] = {}
-    arrivals_by_unit_id: dict[int, datetime] = {}
+    arrivals_by_office_id: dict[int | None, datetime] = {}
+    arrivals_by_unit_id: dict[int | None, datetime] = {}
     # Latest first, so that the earliest arrival is the one left in the dictionaries.
     arrivals = meeting.attendance.order_by("-came_at").values_list("office", "office__group", "unit", "came_at")
     for office_id, group_id, unit_id, came_at in arrivals:
@@ -79,18 +82,18 @@ def list_meeting_invitees(meeting: Meeting) -> list[InviteeRow]:
     invitee_rows = []
     for invitation in invitations.order_by("pk"):
         words = invitation.words.text if invitation.words else ""
-        office_arrival = arrivals_by_office_id.get(invitation.office_id or 0)
-        unit_arrival = arrivals_by_unit_id.get(invitation.unit_id or 0)
+        office_arrival = arrivals_by_office_id.get(invitation.office_id)
+        unit_arrival = arrivals_by_unit_id.get(invitation.unit_id)
         invitee_rows.append(InviteeRow(invitation, words, office_arrival or unit_arrival))
     return invitee_rows
 
 
 def list_uninvited_responsible_units(meeting: Meeting, units: QuerySet[Group]) -> QuerySet[Group]:
     """Return the units responsible for a meeting's agenda matters that are not invited yet."""
-    numbers = meeting.agenda.exclude(about="").values("about")
-    holder_refs = Thread.objects.filter(number__in=numbers).exclude(holder_ref="").values_list("holder_ref", flat=True)
+    matters = Thread.objects.filter(number__in=meeting.agenda.exclude(about="").values("about"))
+    responsible_uuids = matters.exclude(holder_ref="").values_list("holder_ref", flat=True)
     invited_unit_ids = meeting.invitations.filter(unit__isnull=False).values("unit")
-    uninvited_units = units.filter(uuid__in=list(holder_refs)).exclude(pk__in=invited_unit_ids)
+    uninvited_units = units.filter(uuid__in=list(responsible_uuids)).exclude(pk__in=invited_unit_ids)
     return uninvited_units.exclude(meetings=meeting)  # the convenor needs no invitation
 
 

@@ -33,12 +33,11 @@ def list_announced_meetings(numbers: Collection[str], *, today: date) -> list[Me
     # The closing NULL gives `Coalesce` the two arguments that it needs.
     meetings = Meeting.objects.annotate(posted_until=Coalesce(*posting_ends, Value(None), output_field=DateField()))
 
-    is_upcoming = Q(state=Meeting.State.NOTICED, pk__in=AgendaItem.objects.filter(about__in=numbers).values("meeting"))
-    is_upcoming &= Q(starts_at__date__gte=today)
+    agenda_meeting_ids = AgendaItem.objects.filter(about__in=numbers).values("meeting")
+    is_upcoming = Q(state=Meeting.State.NOTICED, pk__in=agenda_meeting_ids, starts_at__date__gte=today)
+    announced_meetings = meetings.filter(is_upcoming | Q(posted_until__isnull=False))
 
-    public_meetings = gate.filter_visible(
-        meetings.filter(is_upcoming | Q(posted_until__isnull=False)), gate.ANONYMOUS, "list"
-    )
+    public_meetings = gate.filter_visible(announced_meetings, gate.ANONYMOUS, "list")
     return list(
         public_meetings.select_related("thread")
         .only("title", "starts_at", "room", "thread__number")

@@ -19,7 +19,7 @@ LAWS = {
     "property": laws.PROPERTY_MANAGEMENT,
     "mediation": laws.MEDIATION,
 }
-_STORED_CITATION = re.compile(rf"(law|like):({'|'.join(LAWS)}):([0-9]+(?:,[0-9]+)*)")
+_STORED_CITATION = re.compile(rf"(law|like):({'|'.join(LAWS)}):([0-9]+(?:,[0-9]+)*)")  # law:residents:28,29
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,7 @@ class Citation:
     binds: bool
 
     def __str__(self) -> str:
-        return laws.Provision("", self.law, self.articles).source
+        return laws.Provision(text="", law=self.law, articles=self.articles).source
 
 
 def format_citation(law: str, *articles: int, binds: bool = True) -> str:
@@ -46,8 +46,15 @@ def format_citation(law: str, *articles: int, binds: bool = True) -> str:
 
 
 def build_citations_by_rule(law: str, articles: Mapping[int, str]) -> dict[str, str]:
-    """Map each rule's name to its legal citation; `articles` holds the names that each article sets."""
-    return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
+    """Map each rule's name to its legal citation.
+
+    `articles` holds the names that each article sets, separated by spaces: `{18: "proposers surplus"}`.
+    """
+    citations = {}
+    for article, spaced_names in articles.items():
+        for name in spaced_names.split():
+            citations[name] = format_citation(law, article)
+    return citations
 
 
 def parse_citation(source: str) -> Citation | None:

@@ -24,10 +24,13 @@ def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
     """Return whether a local rule's value is laxer than the legally binding one in the built-in procedure."""
     citation = parse_citation(shipped.source(name))
     lawful_value = getattr(shipped, name)
-    is_bound_by_law = citation is not None and citation.binds and lawful_value
-    if not is_bound_by_law or value == lawful_value:
+    if citation is None or not citation.binds:
         return False
-    if not value or not isinstance(value, int | Share):
+    if not lawful_value or value == lawful_value:
+        return False
+    if not value:  # the rule is switched off
+        return True
+    if not isinstance(value, int | Share):  # a value that is no figure has no stricter form, so any change is laxer
         return True
 
     local_figure = _make_rule_value_comparable(value)

@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import re
 
+# The number at the start of a line: "1. ", "2 ", "(3)" or "④", but not the building in "3 幢 201".
 _RUNNING_NUMBER = r"^\s*(?:\d+[.．、)）\s]\s*(?=[^\d\s幢栋号-])|[(（]\d+[)）]|[①-⑳])"
-# The running number, a telephone or identity number, an age, or a sex.
-_OTHER_COLUMNS = re.compile(rf"{_RUNNING_NUMBER}|\d[\d*]{{9,}}[\dXx]|\d+岁|(?<=\s)[男女](?=\s|$)")
+_PHONE_OR_IDENTITY_NUMBER = r"\d[\d*]{9,}[\dXx]"  # also a masked one, such as 138****1234
+_AGE = r"\d+岁"
+_SEX = r"(?<=\s)[男女](?=\s|$)"
+_OTHER_COLUMNS = re.compile(f"{_RUNNING_NUMBER}|{_PHONE_OR_IDENTITY_NUMBER}|{_AGE}|{_SEX}")
+# A name of two or three characters with spaces between them, such as "王 芳"; each character is a group.
 _SPACED_NAME = re.compile(r"^([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?= |$)")
 
 

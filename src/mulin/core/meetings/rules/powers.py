@@ -21,7 +21,8 @@ SUBJECTS = {
     "collective": _("集体经济组织事务：资产、合同、工作报告、预决算、收益分配"),
     "members_only": _("须由成员大会决定的事项：章程，成员确认，土地承包、宅基地和份额量化，土地补偿费，合并分立"),
 }
-RESERVED = ("everybody", "charter", "report")
+RESERVED = ("everybody", "charter", "report")  # the subjects reserved for the residents' or villagers' assembly
+# By a procedure's `powers`: the subjects that its meetings may decide.
 _SUBJECTS_BY_POWERS = {
     "everyday": {"everyday"},
     "advises": {"everyday"},
@@ -95,13 +96,14 @@ def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, da
     if subject not in RESERVED:
         return
 
-    if procedure.powers == "delegated":
+    if procedure.powers == "delegated":  # representatives decide a reserved subject only under the assembly's mandate
         if subject not in list_topics_assembly_may_delegate(procedure.held_in):
             yield str(_WRONG_MEETING_MESSAGES[subject])
         elif item.mandate_until is None or item.mandate_until < day:
             yield str(_("代表会议须经居民（村民）会议授权，才能决定该事项。"))
 
-    if item.party_on is None or item.party_on > day:
+    was_discussed_by_party = item.party_on is not None and item.party_on <= day
+    if not was_discussed_by_party:
         yield str(_("该事项须先经党组织研究讨论，请登记研究日期。"))
 
 
