@@ -119,3 +119,10 @@ def normalize_typed_code(typed: str) -> str:
         if character.isascii() and character.isalnum()
     )
     return characters.translate(str.maketrans("OILU", "011V"))
+
+
+def convert_lists_to_tuples(value: Any) -> Any:
+    """Return a value read from JSON with its lists, nested ones too, as tuples."""
+    if isinstance(value, list):
+        return tuple(convert_lists_to_tuples(element) for element in value)
+    return value

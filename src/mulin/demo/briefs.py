@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from mulin.apps.reports.actions import brief
 from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.voice.models import Matter
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.demo.context import DemoContext
-from mulin.demo.schedule import get_demo_date
+from mulin.demo.schedule import get_demo_datetime
 from mulin.demo.staff import DEPUTY
 
 MAX_MATTERS = 8
@@ -29,10 +29,6 @@ STREETS = BriefText(
 )
 ABOUT = {LIGHTS: "shared", STREETS: "parking"}  # the category of the matters that each brief cites
 ANSWER = "来件收到。其中三个小区已经列入明年的改造计划，四月前公布方案，请街道组织居民看图纸；其余的排在后年。"
-
-
-def _get_demo_datetime(stage: DemoContext, day: int, *, hour: int, minute: int = 0) -> datetime:
-    return start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=hour, minutes=minute)
 
 
 def _publish_demo_briefing(stage: DemoContext, brief_text: BriefText, by: Viewer, now: datetime) -> str:
@@ -55,15 +51,15 @@ def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
     As a timeline, it yields the moment of its next step and is resumed when the demo's clock gets there.
     """
     deputy = stage.cast.viewers[DEPUTY]
-    now = _get_demo_datetime(stage, day=290, hour=10)
+    now = get_demo_datetime(stage.today, day=290, hour=10)
     yield now
     number = _publish_demo_briefing(stage, LIGHTS, deputy, now)
     if number:
-        now = _get_demo_datetime(stage, day=318, hour=10, minute=40)
+        now = get_demo_datetime(stage.today, day=318, hour=10, minute=40)
         yield now
         brief.record_brief_answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
         stage.done += 1
 
-    now = _get_demo_datetime(stage, day=355, hour=10, minute=30)
+    now = get_demo_datetime(stage.today, day=355, hour=10, minute=30)
     yield now
     _publish_demo_briefing(stage, STREETS, stage.cast.get_office_member(turn=0), now)

@@ -33,6 +33,11 @@ def get_demo_date(today: date, day: int) -> date:
     return today + timedelta(days=day - YEAR)
 
 
+def get_demo_datetime(today: date, day: int, *, hour: int, minute: int = 0) -> datetime:
+    """Return a local time on a numbered day of the demo year."""
+    return start_of_day(get_demo_date(today, day)) + timedelta(hours=hour, minutes=minute)
+
+
 def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
     """Return all events of a demo story with their times, in order."""
     rng = random.Random(f"when {story.key}")

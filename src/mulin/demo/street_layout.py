@@ -61,7 +61,6 @@ class NetworkBuilder:
 
     points: dict[Spot, int] = field(default_factory=dict)  # the id of each point
     spots: dict[Spot, int] = field(default_factory=dict)  # the kind of crossing, where a point is one
-    heights: dict[Spot, int] = field(default_factory=dict)
     ways: list[dict[str, object]] = field(default_factory=list)
 
     def add_way(self, course: Sequence[Spot], name: str = "", flags: int = int(Way.FOOTPATH)) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from django.utils.translation import gettext_noop
 
@@ -17,13 +17,12 @@ from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
 from mulin.core import questions as question_types
-from mulin.core.dates import start_of_day
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
 from mulin.core.questions import SHARES, TICKS, Question
 from mulin.demo.context import DemoContext
-from mulin.demo.schedule import get_demo_date
+from mulin.demo.schedule import get_demo_date, get_demo_datetime
 
 Timeline = Iterator[datetime]
 Door = SurveyAnswer.Door  # the channel through which an answer comes in
@@ -78,10 +77,6 @@ CANTEEN_QUESTIONS = (
     Question("", "agree", "这几句话，您同意吗？", options=("菜要少油少盐", "周末也要开")),
 )
 FREE_TEXT_ANSWERS = ("楼下有个食堂就好了", "想有人教教手机", "晚上路灯再亮一点", "孩子放学没人接", "药店周末也开就好了")
-
-
-def _get_demo_datetime(stage: DemoContext, day: int, *, hour: int, minute: int = 0) -> datetime:
-    return start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=hour, minutes=minute)
 
 
 def _get_community_code(path: str) -> str:
@@ -187,7 +182,7 @@ def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[
     visits_per_day = -(-len(invitations) // len(days))  # rounded up
 
     for turn, day in enumerate(days):
-        now = _get_demo_datetime(stage, day, hour=10)
+        now = get_demo_datetime(stage.today, day, hour=10)
         yield now
         for invitation in invitations[turn * visits_per_day : (turn + 1) * visits_per_day]:
             worker = stage.cast.get_worker(_get_community_code(invitation.place_path), turn)
@@ -215,7 +210,7 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
     office = stage.cast.get_office_member(turn=0)
     street = stage.ground.street
-    now = _get_demo_datetime(stage, day=249, hour=9, minute=5)
+    now = get_demo_datetime(stage.today, day=249, hour=9, minute=5)
     yield now
     _seed_population_figures(stage, office, now)
 
@@ -231,18 +226,18 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     )
     sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
 
-    now = _get_demo_datetime(stage, day=250, hour=9, minute=1)
+    now = get_demo_datetime(stage.today, day=250, hour=9, minute=1)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)
     yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, days=range(251, 263))
 
-    now = _get_demo_datetime(stage, day=265, hour=9, minute=1)
+    now = get_demo_datetime(stage.today, day=265, hour=9, minute=1)
     yield now
     stage.done += 5  # announcing, drawing, opening, closing and publishing
     lifecycle.close_survey(number=number, by=office, now=now)
 
-    now = _get_demo_datetime(stage, day=265, hour=9, minute=30)
+    now = get_demo_datetime(stage.today, day=265, hour=9, minute=30)
     yield now
     if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= MIN_CELL_SIZE:
         lifecycle.publish_survey_results(number=number, by=office, now=now)
@@ -252,7 +247,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
     """Seed an open survey on one community's canteen, with half of the sample visited so far."""
     office = stage.cast.get_office_member(turn=1)
     place = stage.ground.communities["GH"]
-    now = _get_demo_datetime(stage, day=358, hour=9, minute=10)
+    now = get_demo_datetime(stage.today, day=358, hour=9, minute=10)
     yield now
 
     number = _create_survey(
@@ -270,7 +265,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
         return
 
     sampling.announce_sampling_method(number=number, seed="一碗热汤", total=40, fixed=False, by=office, now=now)
-    now = _get_demo_datetime(stage, day=359, hour=9, minute=1)
+    now = get_demo_datetime(stage.today, day=359, hour=9, minute=1)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)

@@ -25,6 +25,7 @@ from mulin.apps.nearby.rules.map_layout import (
     place_street_labels,
 )
 from mulin.apps.nearby.rules.points import format_map_points
+from mulin.core.places.map_lines import classify_map_line
 from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import reach
 
@@ -109,16 +110,6 @@ def unproject_from_metres(walking_map: WalkingMap, point: Metres) -> tuple[int, 
     return lon7 + lon7_offset, lat7 + lat7_offset
 
 
-def _choose_line_style(flags: int) -> str:
-    if flags & reach.Way.WATER:
-        return "water"
-    if flags & reach.Way.WALL:
-        return "wall"
-    if flags & reach.Way.STEPS:
-        return "steps"
-    return "path" if flags & reach.Way.FOOTPATH else "way"
-
-
 def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     """Return the paths, walls and waters within a map frame."""
     network = walking_map.net.raw
@@ -134,7 +125,7 @@ def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     for way in visible_ways.tolist():
         nodes = network.refs[network.start[way] : network.start[way + 1]]
         points = xy[nodes].tolist()
-        pen = _choose_line_style(int(network.flags[way]))
+        pen = classify_map_line(int(network.flags[way]))
         name = network.names[int(network.name[way])]  # `name` holds each way's index into `names`
         lines.append(MapLine(pen, name, points))
 

@@ -6,7 +6,6 @@ would land on the first disk again.
 
 from __future__ import annotations
 
-import os
 from datetime import datetime
 from pathlib import Path
 
@@ -91,16 +90,6 @@ def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:
     return target
 
 
-def _try_link_attachment(source: Path, target: Path, size: int, sha256: str) -> bool:
-    """Hard-link an intact file; return False if it is missing or damaged, or the file system has no hard links."""
-    try:
-        manifest.require_intact_backup_file(source, size, sha256)
-        os.link(source, target)
-    except (OSError, Unusable):
-        return False
-    return True
-
-
 def _copy_backup_set(backup: BackupResult, mirror: BackupFolder) -> Path:
     partial_folder = mirror.sets / f".making-{backup.folder.name}"
     target = mirror.sets / backup.folder.name
@@ -116,7 +105,7 @@ def _copy_backup_set(backup: BackupResult, mirror: BackupFolder) -> Path:
         part_path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         # An attachment that the mirror's last set already holds is linked, not copied.
         is_attachment = name.startswith(f"{FILES}/")
-        if is_attachment and previous_set and _try_link_attachment(previous_set / name, part_path, size, sha):
+        if is_attachment and previous_set and manifest.try_link_intact_file(previous_set / name, part_path, size, sha):
             continue
 
         write_backup_part(part_path, read_file_chunks(backup.folder / name), recipient=None)

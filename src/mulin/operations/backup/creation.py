@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import secrets
 import time
 from collections.abc import Iterable, Iterator, Sequence
@@ -252,7 +251,7 @@ def _back_up_files(
             previous_path, size, sha256 = previous_files[name]
             # The size of an encrypted copy cannot be compared with that of the file.
             is_unchanged = bool(suffix) or size == file.size
-            if is_unchanged and _try_hard_link(previous_path, target, size, sha256):
+            if is_unchanged and manifest.try_link_intact_file(previous_path, target, size, sha256):
                 yield _StoredFile(name, size, sha256)
                 continue
 
@@ -262,16 +261,6 @@ def _back_up_files(
             target.unlink(missing_ok=True)
         else:
             yield _StoredFile(name, size, sha256)
-
-
-def _try_hard_link(source: Path, target: Path, size: int, sha256: str) -> bool:
-    try:
-        # Damage would otherwise pass from each set to the next.
-        manifest.require_intact_backup_file(source, size, sha256)
-        os.link(source, target)
-    except (OSError, Unusable):
-        return False
-    return True
 
 
 def _index_previous_backup_files(shelf: BackupFolder, recipient: str) -> dict[str, tuple[Path, int, str]]:

@@ -146,3 +146,14 @@ def require_intact_backup_file(path: Path, size: int, sha256: str) -> None:
 
     if digest.hexdigest() != sha256:
         raise Unusable(f"{path.name} 已被改动或损坏。 The file was changed or is broken.")
+
+
+def try_link_intact_file(source: Path, target: Path, size: int, sha256: str) -> bool:
+    """Hard-link an intact file; return False if it is missing or damaged, or the file system has no hard links."""
+    try:
+        # Damage would otherwise pass from each set to the next.
+        require_intact_backup_file(source, size, sha256)
+        os.link(source, target)
+    except (OSError, Unusable):
+        return False
+    return True

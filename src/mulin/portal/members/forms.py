@@ -41,7 +41,7 @@ class AddMembersForm(PasteForm):
 
         entries: list[ListedName] = []
         # A list that cannot be parsed gives no entries here; the action parses it again and shows the refusal.
-        with catch_refusal() as self.reading:
+        with catch_refusal():
             within = get_community_path(group.place_path)
             entries = match_name_list(self.pasted, viewer, within=within, preferred=self.members)
         self.questions = NameQuestions(self, entries)

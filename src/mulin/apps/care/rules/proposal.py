@@ -6,6 +6,8 @@ import json
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from mulin import canon
+
 DISPLACES_OTHERS = -1  # instead of seconds: that helper's household would need somebody else
 
 
@@ -67,15 +69,9 @@ class PairingProposal:
         return json.dumps(asdict(self), ensure_ascii=False)
 
 
-def _convert_lists_to_tuples(value: Any) -> Any:
-    if isinstance(value, list):
-        return tuple(_convert_lists_to_tuples(element) for element in value)
-    return value
-
-
 def parse_pairing_proposal(stored: dict[str, Any]) -> PairingProposal:
     """Build a pairing proposal from its stored JSON data."""
-    fields = {name: _convert_lists_to_tuples(value) for name, value in stored.items()}
+    fields = {name: canon.convert_lists_to_tuples(value) for name, value in stored.items()}
     fields["lines"] = tuple(ProposedPair(**line) for line in stored["lines"])
     fields["alone"] = tuple(UnpairedHousehold(**household) for household in stored["alone"])
     return PairingProposal(**fields)

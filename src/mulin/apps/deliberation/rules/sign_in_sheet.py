@@ -19,8 +19,9 @@ _FULL_DATE = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
 _COLON_TIME = r"(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"  # 18:55, 18:55:30, 18:55分
 # 7 or 七; a Chinese number must begin a word or follow a part of the day, as in 晚上七
 _SPOKEN_HOUR = rf"(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_CHINESE_NUMBER})"
-_SPOKEN_MINUTES = rf"(?:半|[13一三]刻|(?:\d{{1,2}}|{_CHINESE_NUMBER})分?|钟|整)"  # 半, 一刻, 20分, 整
-_SPOKEN_TIME = rf"{_SPOKEN_HOUR}[点时]{_SPOKEN_MINUTES}?"  # 7点, 七点半
+_MINUTE_NUMBER = rf"(?:\d{{1,2}}|{_CHINESE_NUMBER})"
+_SPOKEN_MINUTES = rf"半|[13一三]刻|{_MINUTE_NUMBER}(?:分)?|钟|整"  # 半, 一刻, 20分, 整
+_SPOKEN_TIME = rf"{_SPOKEN_HOUR}[点时](?:{_SPOKEN_MINUTES})?"  # 7点, 七点半
 _AFTER_WHOLE_DOOR = r"(?:(?<=\d{3} )|(?<=[号室] ))"
 # 18.55 and 1855, only behind a whole door; 1944 and 2005 may be years of birth
 _BARE_TIME = rf"{_AFTER_WHOLE_DOOR}(?:\d{{1,2}}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号])"

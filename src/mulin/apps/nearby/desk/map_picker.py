@@ -100,7 +100,7 @@ class MapPicker:
             click = [data.get(f"spot{image_width}.{axis}", "") for axis in "xy"]
             if click == ["0", "0"]:  # Enter on the map makes the browser send its corner, which is no click
                 return True
-            if all(map(str.isdigit, click)):
+            if all(map(str.isdecimal, click)):
                 x, y = (min(int(pixels), image_width) * SIZE // image_width for pixels in click)  # in the map's units
                 clicked_point = map_svg.unproject_from_metres(self.ground, self.frame.to_local_metres((x, y)))
                 self.points = [*self.points, clicked_point] if self.many else [clicked_point]

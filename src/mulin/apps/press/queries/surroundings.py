@@ -9,23 +9,14 @@ from numpy.typing import NDArray
 
 from mulin.apps.press.queries.street_signs import OLD, SignPosition
 from mulin.apps.press.rules.street_signs import Arrow
+from mulin.core.places.map_lines import classify_map_line
 from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import identity, reach
-from mulin.engines.identity.maps import Course, Metres
+from mulin.engines.identity.maps import Metres
 
 FAR_M = 700  # farther than any panel shows
 MINUTES = 5
 STEP_FREE_VALUES = {"yes": True, "no": False, "": None}
-
-
-def _classify_map_line(flags: int) -> Course:
-    if flags & reach.Way.WATER:
-        return "water"
-    if flags & reach.Way.WALL:
-        return "wall"
-    if flags & reach.Way.STEPS:
-        return "steps"
-    return "path" if flags & reach.Way.FOOTPATH else "way"
 
 
 def _list_nearby_lines(net: reach.Network, sign_point: NDArray[np.float64]) -> list[identity.Line]:
@@ -40,7 +31,7 @@ def _list_nearby_lines(net: reach.Network, sign_point: NDArray[np.float64]) -> l
     lines = []
     for way in np.unique(way_of_each_position).tolist():
         nodes = raw.refs[raw.start[way] : raw.start[way + 1]]
-        kind = _classify_map_line(int(raw.flags[way]))
+        kind = classify_map_line(int(raw.flags[way]))
         name = raw.names[int(raw.name[way])]
         lines.append(identity.Line(kind, _to_metres_from(sign_point, net.xy[nodes]), name))
     return lines

@@ -93,10 +93,6 @@ def dump_article_blocks(blocks: Iterable[Block]) -> str:
     return canon.to_canonical_json([{"is": BLOCK_TYPE_NAMES[type(block)], **asdict(block)} for block in blocks])
 
 
-def _convert_lists_to_tuples(value: Any) -> Any:
-    return tuple(map(_convert_lists_to_tuples, value)) if isinstance(value, list) else value
-
-
 @lru_cache(128)  # a list page parses each article twice: for its summary and for its photo
 def load_article_blocks(text: str) -> tuple[Block, ...]:
     """Parse stored JSON into article blocks.
@@ -107,7 +103,7 @@ def load_article_blocks(text: str) -> tuple[Block, ...]:
     blocks: list[Block] = []
     for stored in json.loads(text or "[]"):
         block_type = BLOCK_TYPES[stored["is"]]
-        values = {name: _convert_lists_to_tuples(value) for name, value in stored.items() if name != "is"}
+        values = {name: canon.convert_lists_to_tuples(value) for name, value in stored.items() if name != "is"}
         blocks.append(block_type(**values))
     return tuple(blocks)
 

@@ -311,12 +311,8 @@ def dump_newspaper_pieces(pieces: Iterable[ComposedPiece]) -> str:
     return canon.to_canonical_json([asdict(piece) for piece in pieces])
 
 
-def _convert_lists_to_tuples(value: Any) -> Any:
-    return tuple(map(_convert_lists_to_tuples, value)) if isinstance(value, list) else value
-
-
 def _load_fields(stored: dict[str, Any]) -> dict[str, Any]:
-    return {name: _convert_lists_to_tuples(value) for name, value in stored.items()}
+    return {name: canon.convert_lists_to_tuples(value) for name, value in stored.items()}
 
 
 def load_newspaper_pieces(text: str) -> list[ComposedPiece]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -56,9 +57,7 @@ def compute_answer_weights(
     """
     answers_by_stratum = Counter(answer.stratum for answer in answers)
     # The least common multiple of the strata's answer counts keeps every base weight an integer.
-    scale = 1
-    for count in answers_by_stratum.values():
-        scale *= count // _compute_gcd(scale, count)
+    scale = math.lcm(*answers_by_stratum.values())
 
     base_weights = [
         known.households.get(answer.stratum, 1) * (scale // answers_by_stratum[answer.stratum]) * answer.adults
@@ -92,12 +91,6 @@ def _compute_unseen_share(answer: CountedAnswer, known: PopulationTotals, answer
     represented_count = household_count * answer.adults
     unseen_count = represented_count - answered_count
     return -(-sample.MILLION * unseen_count // represented_count)  # negating twice makes `//` round up
-
-
-def _compute_gcd(first: int, second: int) -> int:
-    while second:
-        first, second = second, first % second
-    return first
 
 
 def tabulate_all_questions(
