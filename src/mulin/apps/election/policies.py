@@ -19,6 +19,8 @@ ENDED_PHASES = (Election.Phase.DONE, Election.Phase.CANCELLED)
 
 def list_household_candidacies(name: str, person: str = "") -> QuerySet[Candidate]:
     """Return the active candidacies of a person or of anybody at the same door; without a record, match by name."""
+    # `person__place__people` are all who are registered at a candidate's place. These conditions go into one
+    # `filter()`, so they hold for the same one of those people.
     lives_at_door = Q(person__place__kind=Kind.DOOR, person__place__people__left_on=None)
     if person:
         is_own = Q(person__uuid=person)

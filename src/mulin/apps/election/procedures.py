@@ -35,7 +35,8 @@ def _build_election_rule_form_fields(rules: ElectionRules) -> dict[str, forms.Fi
     for name, choices in rules_text.CHOICES.items():
         fields[name] = forms.ChoiceField(label=rules_text.LABELS[name], choices=choices, widget=forms.RadioSelect)
 
-    fields["nomination"] = forms.TypedChoiceField(  # forms of earlier releases do not send it
+    # This replaces the field made above with an optional one, because forms of earlier releases do not send it.
+    fields["nomination"] = forms.TypedChoiceField(
         label=rules_text.LABELS["nomination"],
         choices=rules_text.CHOICES["nomination"],
         widget=forms.RadioSelect,
@@ -64,7 +65,9 @@ def _is_laxer_than_mandatory_rule(above: ElectionRules, name: str, value: Any) -
 def _summarize_turnout_and_majority_rules(rules: ElectionRules) -> str:
     template = gettext("%(title)s：%(words)s")
     descriptions = [rules_text.get_election_rule_description(rules, name) for name in ("turnout", "majority")]
-    return gettext("；").join(template % vars(description) for description in descriptions)
+    return gettext("；").join(
+        template % {"title": description.title, "words": description.words} for description in descriptions
+    )
 
 
 def register_procedures() -> None:

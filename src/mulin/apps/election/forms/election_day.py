@@ -181,8 +181,16 @@ class BallotNumberForm(forms.Form):
     number = WholeNumberField(label=_("选票序号"), min_value=1, max_value=MAX_BALLOTS, widget=forms.HiddenInput)
 
 
+def _get_mark_field_name(line_index: int) -> str:
+    return f"m{line_index}"
+
+
 class BallotEntryForm(BallotNumberForm):
-    """The form for typing one ballot as it is read out."""
+    """The form for typing one ballot as it is read out.
+
+    It has a field for the mark on each printed line, a field for each post's write-in names, and `whole`, which says
+    that the whole ballot is blank or void.
+    """
 
     whole = forms.ChoiceField(
         label=ballot_marks.PAPER, choices=list(ballot_marks.WHOLE.items()), required=False, widget=forms.RadioSelect
@@ -192,9 +200,9 @@ class BallotEntryForm(BallotNumberForm):
         super().__init__(*args, **kwargs)
         self.file = file
         self.vote = vote
-        for index, (_post, key) in enumerate(vote.ballot.lines):
-            self.fields[f"m{index}"] = forms.ChoiceField(
-                label=file.get_candidate_name(key),
+        for index, (_post_key, candidate_key) in enumerate(vote.ballot.lines):
+            self.fields[_get_mark_field_name(index)] = forms.ChoiceField(
+                label=file.get_candidate_name(candidate_key),
                 choices=list(ballot_marks.MARKS.items()),
                 required=False,
                 initial=tally.BLANK,
@@ -207,13 +215,13 @@ class BallotEntryForm(BallotNumberForm):
 
     def posts(self) -> Iterator[tuple[str, int, list[tuple[int, forms.BoundField, bool]]]]:
         """Yield each office on the ballot with its seats and candidates: position, field, whether struck out."""
-        lines = list(enumerate(self.vote.ballot.lines))
+        ballot = self.vote.ballot
         for post in self.vote.posts:
-            rows = [
-                (index + 1, self[f"m{index}"], key in self.vote.ballot.struck)
-                for index, (post_key, key) in lines
-                if post_key == post.key
-            ]
+            rows = []
+            for index, (post_key, candidate_key) in enumerate(ballot.lines):
+                if post_key == post.key:
+                    is_struck_out = candidate_key in ballot.struck
+                    rows.append((index + 1, self[_get_mark_field_name(index)], is_struck_out))
             yield rules_text.get_elected_office_title(self.file.state.rules, post.key), post.seats, rows
 
     def signs(self) -> list[tuple[str, str, str]]:
@@ -230,7 +238,8 @@ class BallotEntryForm(BallotNumberForm):
     def build_reading(self) -> tally.Reading:
         """Return the ballot's marks and write-ins as a `tally.Reading`."""
         data = self.cleaned_data
-        marks = "".join(data.get(f"m{index}") or tally.BLANK for index in range(len(self.vote.ballot.lines)))
+        mark_fields = [_get_mark_field_name(index) for index in range(len(self.vote.ballot.lines))]
+        marks = "".join(data.get(field_name) or tally.BLANK for field_name in mark_fields)
         write_ins = tuple(
             (post.key, name)
             for post in self.vote.posts

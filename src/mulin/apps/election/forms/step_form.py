@@ -31,7 +31,10 @@ def build_yes_no_field(label: Any, yes: Any, no: Any) -> forms.Field:
 
 
 class StepForm(TokenForm):
-    """The base form for one step of an election; `people` lists the fields that name a person."""
+    """The base form for one step of an election; `people` lists the fields that name a person.
+
+    `file` holds the election's row and state. `about` is what the step concerns, such as a candidate or a place.
+    """
 
     people: tuple[str, ...] = ()
 

@@ -25,13 +25,13 @@ def format_long_date(day: date) -> str:
 
 @dataclass
 class ElectionLetterhead:
-    """The shared data of election printouts: election, public URL, counters' URL, date and daily check code."""
+    """The shared data of an election's printouts."""
 
     file: ElectionFile
-    link: str
-    door: str
+    link: str  # the URL of the election's public page
+    door: str  # the URL at which the counting staff enter their codes
     day: date
-    day_code: str
+    day_code: str  # the register's latest daily checksum
 
     @cached_property
     def head(self) -> dict[str, Any]:

@@ -91,6 +91,7 @@ class StationAssigner:
     def count_ballots_by_box(self, voters: QuerySet[Voter]) -> Counter[Box | None]:
         """Count the ballots that each box may issue; a proxy's ballot is issued where its holder votes."""
         ballot_counts: Counter[Box | None] = Counter()
+        # One row for each home and mobile box; `held` are the voters whose proxy a voter holds.
         homes = voters.filter(holder=None).values_list("box", "person__place_path").order_by()
         rows = homes.annotate(own=Count("pk", distinct=True), proxies=Count("held"))
         for box_id, home_path, voter_count, proxy_count in rows:

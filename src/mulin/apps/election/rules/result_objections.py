@@ -46,18 +46,23 @@ def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetim
     return replace(state, objections=tuple(objections))
 
 
-def _invalidate_counted_votes(state: ElectionState, kinds: dict[int, str], fact: Fact, at: datetime) -> ElectionState:
-    """Mark votes as set aside: their totals stay but elect nobody, and the offices based on them end."""
+def _invalidate_counted_votes(
+    state: ElectionState, kinds_by_vote: dict[int, str], fact: Fact, at: datetime
+) -> ElectionState:
+    """Mark votes as set aside: their totals stay but elect nobody, and the offices based on them end.
+
+    `kinds_by_vote` says why, by each vote's number: "recount", "annulled", or "follows" for one after a recounted vote.
+    """
     require(not state.running, _("还有投票尚未产生结果，请先完成计票或宣布作废。"))
     _require_higher_body_after_inauguration(state, fact)
 
     votes = list(state.votes)
-    for number, kind in kinds.items():
-        set_aside = SetAside(kind, fact["body"], fact["reason"], to_local_date(at))
+    for number, kind in kinds_by_vote.items():
+        set_aside = SetAside(kind, body=fact["body"], reason=fact["reason"], on=to_local_date(at))
         votes[number - 1] = replace(votes[number - 1], phase="set_aside", set_aside=set_aside)
 
-    stale = state.stale | {"result"}
-    return replace(state, votes=tuple(votes), begun_on=None, handed_on=None, approved_by="", stale=stale)
+    outdated_notices = state.stale | {"result"}
+    return replace(state, votes=tuple(votes), begun_on=None, handed_on=None, approved_by="", stale=outdated_notices)
 
 
 def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
@@ -66,9 +71,9 @@ def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> Ele
     if old_vote is None:
         raise Refusal(_("本次投票当前没有可重新计票的结果。"))
 
-    kinds = {old_vote.number: "recount"}
-    kinds |= {vote.number: "follows" for vote in state.counted if vote.number > old_vote.number}
-    state = _invalidate_counted_votes(state, kinds, fact, at)
+    kinds_by_vote = {old_vote.number: "recount"}
+    kinds_by_vote |= {vote.number: "follows" for vote in state.counted if vote.number > old_vote.number}
+    state = _invalidate_counted_votes(state, kinds_by_vote, fact, at)
 
     recount = Vote(
         number=len(state.votes) + 1,
