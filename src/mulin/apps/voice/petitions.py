@@ -22,7 +22,10 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
 class PetitionPolicy:
-    """Access to a petition: the office handles it, except its speaker and recused staff; the speaker reads it."""
+    """Access to a petition: the office handles it, except its speaker and recused staff; the speaker reads it.
+
+    A petition's `aside` lists the recused staff.
+    """
 
     def visible(self, rows: QuerySet[Petition], viewer: Viewer, purpose: str) -> QuerySet[Petition]:
         """Restrict petitions to those that the viewer may handle."""

@@ -20,9 +20,8 @@ from mulin.core.workbench import Link
 
 def _find_open_cases(people: Sequence[Person], viewer: Viewer) -> Iterator[OpenCase]:
     """Yield these people's waiting voices, and the unclosed matters of their linked voices."""
-    voices = gate.filter_visible(
-        Voice.objects.filter(viewer.build_scope_filter("voice.read"), speaker__in=people), viewer, "list"
-    )
+    their_voices = Voice.objects.filter(viewer.build_scope_filter("voice.read"), speaker__in=people)
+    voices = gate.filter_visible(their_voices, viewer, "list")
     waiting = voices.filter(state=Voice.State.WAITING).order_by("pk")
     for person, number in waiting.values_list("speaker", "thread__number"):
         yield OpenCase(person, _("待受理诉求"), number, reverse("voice:voice_desk", args=[number]))

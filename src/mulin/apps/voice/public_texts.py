@@ -30,7 +30,7 @@ def _outdate_open_forms(change: registry.TextChange) -> None:
 def request_review_of_matters(voices: Collection[Voice], *, now: datetime) -> None:
     """Make a task to check the public texts of every matter that these reports are or were part of."""
     matter_threads = VoiceLink.objects.filter(voice__in=voices).values("matter__thread")
-    own_threads = [voice.thread_id for voice in voices]
+    own_threads = [voice.thread_id for voice in voices]  # a matter shares the thread of the voice it began with
     request_text_review(Thread.objects.filter(Q(pk__in=matter_threads) | Q(pk__in=own_threads), kind="matter"), now=now)
 
 

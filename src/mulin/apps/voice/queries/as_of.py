@@ -52,9 +52,17 @@ def _match_ended_rounds_changed_since(until: datetime) -> Q:
 
 
 def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
-    """Return an expression for how many in a round had said how satisfied they are, or that they are, at a moment."""
-    current_count = F("pleased") if pleased else F("judged") - F("unrated")
-    lowest_counted_rating = SATISFIED_THRESHOLD if pleased else 1
+    """Return an expression for how many speakers had rated a round by a past moment.
+
+    With `pleased`, only the satisfied ones count. A round stores today's counts, so later ratings are subtracted.
+    """
+    if pleased:
+        current_count: Combinable = F("pleased")
+        lowest_counted_rating = SATISFIED_THRESHOLD
+    else:
+        current_count = F("judged") - F("unrated")  # all who evaluated, less those who gave no rating
+        lowest_counted_rating = 1
+
     later_ratings = Evaluation.objects.filter(
         Q(at__gte=until) | Q(rated_at__gte=until),
         matter=OuterRef("matter"),
@@ -62,9 +70,10 @@ def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
         satisfied__gte=lowest_counted_rating,
     )
     later_count = Subquery(later_ratings.order_by().values("matter").annotate(n=Count("pk")).values("n"))
+    past_count = Greatest(current_count - Coalesce(later_count, 0), 0)
 
     return Case(
-        When(_match_ended_rounds_changed_since(until), then=Greatest(current_count - Coalesce(later_count, 0), 0)),
+        When(_match_ended_rounds_changed_since(until), then=past_count),
         default=current_count,
         output_field=IntegerField(),
     )
@@ -72,14 +81,17 @@ def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
 
 def select_past_round_result(until: datetime) -> Combinable:
     """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges."""
-    next_round = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
     closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
     last_outcome = _select_first_payload_value(exclude_undone_verdicts(closures).order_by("-seq"), "outcome")
+
+    # The matter's last closure by then belongs to this round only if no further round had begun.
+    next_round = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
     may_have_changed = _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(next_round)
+    was_merged_later = Q(result=RoundResult.MERGED, ended_at__gte=until)
 
     return Case(
         When(may_have_changed, then=last_outcome),
-        When(result=RoundResult.MERGED, ended_at__gte=until, then=Value(str(RoundResult.RUNNING))),
+        When(was_merged_later, then=Value(str(RoundResult.RUNNING))),
         default=F("result"),
         output_field=CharField(),
     )
@@ -117,9 +129,12 @@ def find_matters_overdue_at_times(ends: Sequence[datetime]) -> list[OverdueByThr
     def get_matters_overdue_at_time(until: datetime) -> OverdueByThread:
         return compute_for_all_ends()[until]
 
-    return [
-        get_cached_count(partial(get_matters_overdue_at_time, until), "late with", until, now=until) for until in ends
-    ]
+    overdue_at_each_end = []
+    for until in ends:
+        compute = partial(get_matters_overdue_at_time, until)
+        cache_key_parts = ("late with", until)
+        overdue_at_each_end.append(get_cached_count(compute, *cache_key_parts, now=until))
+    return overdue_at_each_end
 
 
 def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:
@@ -147,12 +162,14 @@ def rewind_overdue_matters_in_memory(rows: Iterable[Matter], until: datetime) ->
     holders = {thread: holder for thread, (_due, holder) in overdue.items()}
     matters = sorted(rows, key=lambda matter: (due_times[matter.thread_id], matter.pk))
 
-    moved = [matter for matter in matters if holders[matter.thread_id] != str(matter.holder.uuid)]
-    former_uuids = {holders[matter.thread_id] for matter in moved}
+    # Only the units that no longer hold their matter need to be loaded.
+    reassigned_matters = [matter for matter in matters if holders[matter.thread_id] != str(matter.holder.uuid)]
+    former_uuids = {holders[matter.thread_id] for matter in reassigned_matters}
     former_holders = {str(group.uuid): group for group in Group.objects.filter(uuid__in=former_uuids)}
 
     for matter in matters:
         matter.holder = former_holders.get(holders[matter.thread_id], matter.holder)
-        if matter.due_at is None or matter.due_at > until:
+        is_overdue_by_current_deadline = matter.due_at is not None and matter.due_at <= until
+        if not is_overdue_by_current_deadline:
             matter.due_at = due_times[matter.thread_id]
     return matters

@@ -39,9 +39,11 @@ def list_assisting_units(matter: Matter, lines: Iterable[HistoryLine]) -> list[A
     for line in lines:
         unit_uuid = line.facts.get("to", "")
         if line.verb == ASSISTANCE_ASKED:
-            units[unit_uuid] = AssistingUnit(unit_uuid, NAMES.translate_name(line.facts["to_name"]), line.text)
+            unit_title = NAMES.translate_name(line.facts["to_name"])
+            units[unit_uuid] = AssistingUnit(unit_uuid, unit_title, part=line.text)
         elif line.verb == ASSISTANCE_REPORTED:
             units[unit_uuid] = units[unit_uuid]._replace(done=line.facts["done"])
         elif line.verb == ASSISTANCE_ENDED:
             del units[unit_uuid]
+    # A unit that has since become responsible for the matter no longer assists.
     return [unit for unit in units.values() if unit.uuid != str(matter.holder.uuid)]

@@ -18,9 +18,12 @@ RETRY_DELAY = timedelta(hours=1)  # before somebody who did not answer is rung a
 
 
 def list_speakers_to_call(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
-    """Return the call list: due call-backs first, then by deadline; later call-backs and refusals last."""
-    this_round = Q(links__rung_round=F("links__matter__round"))
+    """Return the call list: due call-backs first, then by deadline; later call-backs and refusals last.
+
+    Each voice gets `tries`, `rung_at` (the last try), `ring_at` (when to call again) and `declined_at` from its link.
+    """
     # The link's record of calls counts only if it was made in the matter's current round.
+    this_round = Q(links__rung_round=F("links__matter__round"))
     call_columns = {
         name: Case(When(this_round, then=f"links__{name}")) for name in ("tries", "rung_at", "ring_at", "declined_at")
     }
@@ -29,9 +32,9 @@ def list_speakers_to_call(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
     )
 
     priority = Case(
-        When(declined_at__isnull=False, then=3),
-        When(ring_at__gt=now, then=2),
-        When(ring_at__lte=now, then=0),
+        When(declined_at__isnull=False, then=3),  # refused to evaluate
+        When(ring_at__gt=now, then=2),  # a later call-back
+        When(ring_at__lte=now, then=0),  # a call-back that is due
         default=1,
     )
     return voices.order_by(priority, "links__matter__window_ends", F("tries").asc(nulls_first=True), "pk")
@@ -39,9 +42,10 @@ def list_speakers_to_call(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
 
 def list_speakers_callable_now(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
     """Return the speakers whom the viewer can call now: with a number, due, and not barred to the viewer."""
-    rested = Q(ring_at=None) & (Q(rung_at=None) | Q(rung_at__lte=now - RETRY_DELAY))
     has_number = ~Q(speaker_phone="") | Q(speaker__phone__gt="") | Q(spoken_by__phone__gt="")
-    is_due = rested | Q(ring_at__lte=now)
+    was_not_tried_lately = Q(rung_at=None) | Q(rung_at__lte=now - RETRY_DELAY)
+    is_call_back_due = Q(ring_at__lte=now)
+    is_due = (Q(ring_at=None) & was_not_tried_lately) | is_call_back_due
     voices = list_speakers_to_call(viewer, now=now).filter(has_number, is_due, Q(declined_at=None))
     return voices.exclude(match_voices_barred_to_caller(viewer))
 

@@ -22,7 +22,7 @@ from mulin.core.records.models import Attachment, Sealed, Thread
 from mulin.core.records.writing import EntryData
 
 ENDING_EVENT_TYPES: dict[str, str] = {Voice.State.ANSWERED: "answered", Voice.State.REFERRED: "referred"}
-SEALED_FACTS = ("because", "wrong", "right")
+SEALED_FACTS = ("because", "wrong", "right")  # a correction's reason, and the text before and after it
 _VERSIONED_EVENT_TYPES = {*CORRECTION_EVENT_TYPES, *ENDING_EVENT_TYPES.values(), *corrections.RESULT_EVENT_TYPES}
 
 
@@ -97,14 +97,16 @@ def _get_class_name(code: str, starts_on: str) -> str:
 
 
 def _describe_urgency_correction(payload: dict[str, Any]) -> tuple[str, str]:
+    new_deadline = payload.get("limit", payload["due"])  # `limit` is a hotline's deadline, if that comes earlier
     headline = _("紧急程度更正为“%(name)s”，期限为 %(due)s") % {
-        "name": _get_class_name(payload["class"], payload["class_from"]),
-        "due": format_deadline(datetime.fromisoformat(payload.get("limit", payload["due"]))),
+        "name": _get_class_name(payload["class"], starts_on=payload["class_from"]),
+        "due": format_deadline(datetime.fromisoformat(new_deadline)),
     }
 
+    old_deadline = payload.get("missed", payload["was_due"])  # `missed` is a deadline that had passed already
     detail = _("原为“%(name)s”，期限为 %(due)s。") % {
-        "name": _get_class_name(payload["was_class"], payload["was_class_from"]),
-        "due": format_deadline(datetime.fromisoformat(payload.get("missed", payload["was_due"]))),
+        "name": _get_class_name(payload["was_class"], starts_on=payload["was_class_from"]),
+        "due": format_deadline(datetime.fromisoformat(old_deadline)),
     }
     if "missed" in payload:
         detail += "\n" + _("更正前已逾期，逾期记录保留。")
@@ -116,7 +118,7 @@ def describe_correction(fact: dict[str, Any]) -> tuple[str, str]:
     what = fact["what"]
     if what == Corrected.URGENCY:
         return _describe_urgency_correction(fact)
-    if "back" in fact:
+    if "back" in fact:  # the voice went back to waiting
         return _("更正：此前处理有误，社区重新办理"), ""
     if what == Corrected.REPORT and "undone" in fact:
         if fact["verb"] == "delivered":
@@ -130,7 +132,8 @@ def describe_correction(fact: dict[str, Any]) -> tuple[str, str]:
         Corrected.PHOTOS: _("已更正反映人的照片"),
         Corrected.REPORT: _("已更正办理情况"),
     }
-    return headlines[what], "\n".join(fact[name] for name in ("text", "ground") if name in fact)
+    detail = "\n".join(fact[name] for name in ("text", "ground") if name in fact)
+    return headlines[what], detail
 
 
 class CorrectionDetails:

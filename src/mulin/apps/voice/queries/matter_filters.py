@@ -62,22 +62,26 @@ def match_matter_state(state: str, now: datetime) -> Q:
     return _CONDITIONS.get(state) or build_state_condition(state, now)
 
 
+def _match_matters_ever_late(now: datetime) -> Q:
+    """Return the condition that a matter is late now, or missed a deadline at any earlier time."""
+    answered_late = Round.objects.filter(matter=OuterRef("pk"), answered_at__gte=F("answer_due"))
+    delivered_late = Commitment.with_unpromised.filter(matter=OuterRef("pk"), delivered_at__date__gt=F("due_on"))
+
+    records_lateness = Q(verb__in=("late_told", "missed"))  # escalated as overdue, or a promise was missed
+    corrected_when_late = Q(verb=MATTER_CORRECTED, payload__contains='"missed":')  # the payload is JSON text
+    late_entries = Entry.objects.filter(thread=OuterRef("thread")).filter(records_lateness | corrected_when_late)
+
+    is_late_now = build_state_condition("late", now)
+    return is_late_now | Q(Exists(answered_late)) | Q(Exists(delivered_late)) | Q(Exists(late_entries))
+
+
 def match_matter_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
     """Return the filter condition for a matter flag, a key of `FLAGS`."""
-    entries = Entry.objects.filter(thread=OuterRef("thread"))
-    if flag == "mine":
-        return Q(Exists(entries.filter(actor=viewer.ref, verb__in=("opened", "asked"))))
+    if flag == "mine":  # the viewer opened the matter or assigned it to a unit
+        own_entries = Entry.objects.filter(thread=OuterRef("thread"), actor=viewer.ref, verb__in=("opened", "asked"))
+        return Q(Exists(own_entries))
     if flag == "was_late":
-        answered_late = Round.objects.filter(matter=OuterRef("pk"), answered_at__gte=F("answer_due"))
-        delivered_late = Commitment.with_unpromised.filter(matter=OuterRef("pk"), delivered_at__date__gt=F("due_on"))
-        corrected_when_late = Q(verb=MATTER_CORRECTED, payload__contains='"missed":')
-        late_entries = entries.filter(Q(verb__in=("late_told", "missed")) | corrected_when_late)
-        return (
-            build_state_condition("late", now)
-            | Q(Exists(answered_late))
-            | Q(Exists(delivered_late))
-            | Q(Exists(late_entries))
-        )
+        return _match_matters_ever_late(now)
     return match_matter_state(flag, now)
 
 
@@ -90,10 +94,11 @@ def match_matter_intake_channel(source: str) -> Q:
 
 def match_matters_completed_between(first: date | None, last: date | None) -> Q:
     """Return the condition that the last work of some round was delivered between two dates (办结)."""
+    # A delivery is the last of its round if no other work of that round is open or was delivered later.
+    # In this inner subquery `OuterRef` means the delivery; in the one below, it means the matter.
     same_round = Commitment.with_unpromised.filter(matter=OuterRef("matter"), round=OuterRef("round"))
-    open_or_later = same_round.filter(
-        Q(delivered_at=None, dropped_at=None) | Q(delivered_at__gt=OuterRef("delivered_at"))
-    )
+    is_open = Q(delivered_at=None, dropped_at=None)
+    open_or_later = same_round.filter(is_open | Q(delivered_at__gt=OuterRef("delivered_at")))
     last_deliveries = Commitment.with_unpromised.filter(
         ~Exists(open_or_later), matter=OuterRef("pk"), delivered_at__isnull=False
     )

@@ -20,18 +20,19 @@ MAX_TITLED_REPORT = 200  # characters; a letter names too many things for listed
 
 def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> tuple[str, str]:
     """Return the category to preselect, or "", and a note if it comes from elsewhere than the suggestions."""
-    current = get_current_category_names()
-    urgent = propose_urgent_category(voice)
-    if urgent in current:
-        return urgent, _("已按紧急情况的类型选择，请核对。")
+    current_categories = get_current_category_names()
+    urgent_category = propose_urgent_category(voice)
+    if urgent_category in current_categories:
+        return urgent_category, _("已按紧急情况的类型选择，请核对。")
 
-    given_category = voice.posted.service_code if hasattr(voice, "posted") else voice.category
-    if given_category in current:
+    came_by_open311 = hasattr(voice, "posted")
+    given_category = voice.posted.service_code if came_by_open311 else voice.category
+    if given_category in current_categories:
         return given_category, _("该类别由热线提供，请核对。")
 
     if suggested:
         best = suggested[0]
-        if best.sure or best.words:
+        if best.sure or best.words:  # it leads clearly, or some words of the report speak for it
             return best.code, ""
     return "", ""
 
@@ -53,9 +54,14 @@ def propose_title(voice: Voice, category: str, suggested: Sequence[CategorySugge
 
     with translation.override("zh-hans"):
         problem = titles.name_problem(voice.words.text)
-        if not problem and category not in {"", "other"} and not _is_mere_guess(category, suggested):
+        has_specific_category = category not in {"", "other"}
+        if not problem and has_specific_category and not _is_mere_guess(category, suggested):
             problem = f"{get_category_name(category)}问题"
-        if not problem or voice.confidential or category in PERSONAL_CATEGORIES:
+        if not problem:
+            return problem
+
+        place_could_identify_somebody = voice.confidential or category in PERSONAL_CATEGORIES
+        if place_could_identify_somebody:
             return problem
 
         place = get_public_place_name(voice) or titles.find_named_building(f"{voice.where} {voice.words.text}")

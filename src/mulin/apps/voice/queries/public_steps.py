@@ -43,12 +43,13 @@ def _build_unit_work_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     if phase is Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED:
         return PublicStep(_("无法办理"), _("已说明原因"), "done")
 
-    note = _("最迟 %(day)s") % {"day": format_deadline(matter.due_at)} if matter.due_at else ""
-    if matter.proposal:
-        note += _("；有一项申请延到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
-
     if phase in {Phase.DONE, Phase.CLOSED}:
         return PublicStep(_("已办结"), "", "done")
+
+    note = _("最迟 %(day)s") % {"day": format_deadline(matter.due_at)} if matter.due_at else ""
+    if matter.proposal:  # a later deadline that awaits approval
+        note += _("；有一项申请延到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
+
     if phase in {Phase.ACCEPTED, Phase.PROMISED}:
         return PublicStep(_("办理中"), note, "now")
     return PublicStep(_("办理"), note, "todo")

@@ -28,7 +28,7 @@ def _list_unsuperseded_entries(verb: str, ends: Collection[str], until: datetime
     """Return each thread's last entry of a type, unless an entry of one of the `ends` types followed it."""
     entries = Entry.objects.filter(at__lt=until) if until else Entry.objects.all()
     later = entries.filter(thread=OuterRef("thread"), seq__gt=OuterRef("seq"), verb__in=sorted({verb, *ends}))
-    if "settled" in ends:
+    if "settled" in ends:  # a closure that was taken back ends nothing
         later = exclude_undone_verdicts(later)
     return entries.filter(~Exists(later), verb=verb)
 
