@@ -48,6 +48,7 @@ class TakedownPolicy:
         if not viewer.can(WORKER, path):
             return False
         if verb == "restore":
+            # `row.office` is the place whose office hid it, so a community's secretary cannot undo the sub-district's.
             return viewer.ref == row.by or viewer.can(EDITOR, row.office.path)
         return verb == "read"
 

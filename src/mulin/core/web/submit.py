@@ -27,6 +27,7 @@ def refusal_as_form_error(form: BaseForm, field: str | None = None, *, files: st
         yield caught
 
     if isinstance(caught.refusal, Question):
+        # This code marks it as a request for confirmation, not as a mistake in the input.
         form.add_error(field, ValidationError(caught.why, code=readback.CODE))
     elif isinstance(caught.refusal, FieldRefusal):
         form.add_error(caught.refusal.field, caught.why)

@@ -39,7 +39,7 @@ def serve_button(
     action = actions[_get_posted_name_or_404(request, actions, default_post)]
     with refusal_as_message(request, refusal_level):
         return run_action(request, action, build_action_form(request, action), back_url)
-    return redirect(back_url)
+    return redirect(back_url)  # reached only after a refusal
 
 
 class InlineForms:

@@ -37,9 +37,10 @@ class PasteField(forms.CharField):
 
 
 class PasteForm(TokenForm):
-    """A form that carries pasted text without storing it; a subclass adds fields for each line of `pasted`.
+    """A form that carries pasted text without storing it; a subclass adds fields for each line of `self.pasted`.
 
-    Answers belong to the text that was previewed, so `is_previewed` is false once that has been edited.
+    The preview is an unbound form that is given the text as `pasted`. Its hidden field `previewed` holds that text's
+    hash. Answers belong to the text that was previewed, so `is_previewed` is false once that has been edited.
     """
 
     text = PasteField(max_length=LONGEST, widget=forms.Textarea(attrs={"rows": 10}))
@@ -48,9 +49,9 @@ class PasteForm(TokenForm):
     def __init__(self, data: QueryDict | None = None, *args: Any, pasted: str = "", **kwargs: Any) -> None:
         super().__init__(data, *args, **kwargs)
         if data:
-            text = _strip_unstorable_characters(data.get("text", ""))
-            self.is_previewed = self.data.get("previewed") == _hash_pasted_text(text)
-            self.pasted = text if self.is_previewed else ""
+            submitted_text = _strip_unstorable_characters(data.get("text", ""))
+            self.is_previewed = self.data.get("previewed") == _hash_pasted_text(submitted_text)
+            self.pasted = submitted_text if self.is_previewed else ""
         else:
             self.is_previewed = False
             self.pasted = pasted

@@ -42,7 +42,7 @@ class BranchRules:
     lecture: int = 3
     party_day: int = 1
     code: str = CODE
-    held_in: str = ""
+    held_in: str = ""  # `rule_kinds` asks every kind of rules for this; empty means any kind of place
     sources: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     @property
@@ -70,22 +70,26 @@ def _parse_rules(facts: Mapping[str, Any], sources: Mapping[str, str]) -> Branch
 def _describe_source(rules: BranchRules, name: str) -> str:
     source = rules.source(name)
     if source == REGULATIONS:
-        return laws.Provision("", laws.PARTY_BRANCHES, (ARTICLES[name],)).source
+        return laws.Provision(text="", law=laws.PARTY_BRANCHES, articles=(ARTICLES[name],)).source
     return "" if source == LOCAL else source
 
 
 def _list_figures(rules: BranchRules, _earlier: Sequence[BranchRules]) -> Iterator[ProcedureFigure]:
     for name, label in LABELS.items():
         interval = str(INTERVALS[getattr(rules, name)])
-        yield ProcedureFigure(name, str(label), interval, _describe_source(rules, name), checked=True)
+        source = _describe_source(rules, name)
+        yield ProcedureFigure(name=name, title=str(label), words=interval, source=source, checked=True)
 
 
 def _summarize_rules(rules: BranchRules) -> str:
     figures = _list_figures(rules, _earlier=())
-    return _("；").join(_("%(title)s：%(words)s") % vars(figure) for figure in figures)
+    return _("；").join(
+        _("%(title)s：%(words)s") % {"title": figure.title, "words": figure.words} for figure in figures
+    )
 
 
 def _is_rarer_than_required(above: BranchRules, name: str, months: int) -> bool:
+    """Return whether an interval is longer than the one that binds this place under the rules `above`."""
     return above.source(name) != LOCAL and months > getattr(above, name)
 
 

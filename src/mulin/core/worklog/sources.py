@@ -191,7 +191,7 @@ class EventQuery:
     unfinished: bool = False
 
     def build_filter(self, *, number: str, path: str, group: str) -> Q:
-        """Return the conditions for rows with a column `starts_at` and these further columns."""
+        """Return the conditions for rows with a column `starts_at`; the arguments name their other columns."""
         lookups: dict[str, Any] = {}
         if self.first_day:
             lookups["starts_at__gte"] = start_of_day(self.first_day)
