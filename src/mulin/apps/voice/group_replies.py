@@ -66,11 +66,14 @@ def _build_outcome_post(voice: Voice, now: datetime) -> GroupPost:
         return GroupPost(kind=_("答复"), title="", facts=facts, call=_("查看办理进度"))
 
     link = voice.links.filter(undone_at=None).select_related("matter__thread").order_by("-pk").first()
-    thread = link.matter.thread if link else voice.thread
-    (post,) = group_posts.build_public_posts(thread, now)
     if link:
-        return replace(post, facts=[(_("办理事项"), post.title), *post.facts])
-    return replace(post, facts=[(label, value) for label, value in post.facts if label != _("您的反映")])
+        (matter_post,) = group_posts.build_public_posts(link.matter.thread, now)
+        return replace(matter_post, facts=[(_("办理事项"), matter_post.title), *matter_post.facts])
+
+    (receipt_post,) = group_posts.build_public_posts(voice.thread, now)
+    # 您的反映 only tells the speaker which report is meant, and the reply quotes the report anyway.
+    other_facts = [(label, value) for label, value in receipt_post.facts if label != _("您的反映")]
+    return replace(receipt_post, facts=other_facts)
 
 
 def list_links_after_reply(thread: Thread, viewer: Viewer, _now: datetime) -> Iterator[Link]:

@@ -23,7 +23,7 @@ def register_merging() -> None:
         MergeRules(
             moves=moves,
             figures=_count_person_voices,
-            settle=delete_merged_wechat_links,
-            apart=delete_merged_wechat_links,
+            settle=delete_merged_wechat_links,  # before a merge
+            apart=delete_merged_wechat_links,  # before a merge is undone
         ),
     )

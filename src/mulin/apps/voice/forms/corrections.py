@@ -26,8 +26,8 @@ class CorrectionForm(TokenForm):
 
     tabs: Sequence[object] = ()  # the record's other correctable parts, shown above the form
 
-    part = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)
-    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+    part = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)  # which of them is corrected
+    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)  # the version that was shown
 
     def __init__(self, *args: Any, asks_reason: bool = True, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -40,8 +40,10 @@ class CorrectionForm(TokenForm):
 
     def require_unless_taken_back(self, *names: str) -> None:
         """Require those of the named fields that the form has, unless the whole step is being taken back."""
-        for name in self.fields.keys() & names:
-            self.fields[name].required = self.data.get("how") != TAKE_BACK
+        is_taken_back = self.data.get("how") == TAKE_BACK
+        for name in names:
+            if name in self.fields:
+                self.fields[name].required = not is_taken_back
 
     def offer_photos(self, photos: Sequence[tuple[str, Attachment]], page: str) -> None:
         """Offer these photos for removal, each under its value and shown as served by the named page."""
@@ -53,7 +55,7 @@ class CorrectionForm(TokenForm):
 
 
 def _render_photo_label(photo: Attachment, page: str, order: int) -> str:
-    if not photo.width:
+    if not photo.width:  # only pictures have a size
         return gettext("第 %(n)s 个：单据（PDF）") % {"n": order}
     name = gettext("第 %(n)s 张") % {"n": order}
     return format_html('<span class="thumbs"><img src="{}" alt=""></span>{}', reverse(page, args=[photo.uuid]), name)
@@ -103,10 +105,11 @@ class ReportCorrectionForm(CorrectionForm):
 
     def __init__(self, *args: Any, is_result: bool, photos: Sequence[Attachment], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.offer_photos([(photo.sha256, photo) for photo in photos], "photo")
+        self.offer_photos([(photo.sha256, photo) for photo in photos], page="photo")
         if not is_result:
             del self.fields["how"]
-        if "ground" in self.initial:
+        is_explanation = "ground" in self.initial  # it gives grounds (依据) in place of photos
+        if is_explanation:
             del self.fields["photos"]
         else:
             del self.fields["ground"]
@@ -133,7 +136,7 @@ class PhotoCorrectionForm(CorrectionForm):
 
     def __init__(self, *args: Any, photos: Sequence[Attachment], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.offer_photos([(str(photo.uuid), photo) for photo in photos], "voice:her_photo")
+        self.offer_photos([(str(photo.uuid), photo) for photo in photos], page="voice:her_photo")
         self.fields["photos"].label = _("补充照片（最多 3 张）")
 
 

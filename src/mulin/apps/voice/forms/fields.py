@@ -17,7 +17,7 @@ from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.places.normalization import collapse_whitespace
 
-UNIT_READS = _("承办单位能看到这些内容，看不到您的姓名。")  # what is typed below it is marked as told so
+UNIT_READS = _("承办单位能看到这些内容，看不到您的姓名。")  # a text typed under this notice is stored as `for_unit`
 TELL_SPEAKER_FIRST = _("请先告知本人：承办单位能看到这些内容，但看不到姓名。")
 AnyForm = TypeVar("AnyForm", bound=forms.Form)
 
@@ -51,7 +51,10 @@ class NameField(forms.CharField):
 
 
 class WordsField(forms.CharField):
-    """A free-text field without `maxlength`, with which a browser would silently cut pasted text."""
+    """A free-text field without `maxlength`, with which a browser would silently cut pasted text.
+
+    `fit` checks the length instead, and refuses a text that is too long.
+    """
 
     def __init__(self, *, fit: Callable[[str], str] = clean_limited_text, **kwargs: Any) -> None:
         kwargs.setdefault("widget", forms.Textarea(attrs={"rows": 4}))
@@ -147,4 +150,5 @@ class PhotosField(forms.FileField):
         if self.most and len(files) > self.most:
             message = _("最多上传 %(most)s 张，您选了 %(n)s 张。请重新选择，其他内容已保留。")
             raise forms.ValidationError(message, code="many", params={"most": self.most, "n": len(files)})
-        return [super(PhotosField, self).clean(upload, initial) for upload in files]
+        clean_upload = super().clean
+        return [clean_upload(upload, initial) for upload in files]

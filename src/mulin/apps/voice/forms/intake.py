@@ -214,7 +214,7 @@ class NumberAndReasonForm(forms.Form):
 
 
 class LinkVoiceForm(NumberAndReasonForm):
-    """A form for linking a voice to a matter, optionally with the voices of identical text."""
+    """A form for linking a voice to a matter, optionally with the voices of identical text; `same` counts those."""
 
     same = forms.BooleanField(required=False, initial=True)
 

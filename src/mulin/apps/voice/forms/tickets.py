@@ -40,11 +40,15 @@ class TicketForm(TokenForm):
     def read_ticket(self) -> HotlineTicket:
         """Return the ticket of a valid form."""
         data = self.cleaned_data
-        day = data["due_on"]
-        due = None
-        if day:
-            due = datetime.combine(day, data["due_time"], ZONE) if data["due_time"] else end_of_day(day)
-        return HotlineTicket(data["ticket"], due, data["handed_at"], data["confidential"])
+        due_on = data["due_on"]
+        due_time = data["due_time"]
+        if not due_on:
+            due_at = None
+        elif due_time:
+            due_at = datetime.combine(due_on, due_time, ZONE)
+        else:
+            due_at = end_of_day(due_on)
+        return HotlineTicket(data["ticket"], due_at, handed_at=data["handed_at"], confidential=data["confidential"])
 
 
 def build_ticket_initial(voice: Voice) -> dict[str, Any]:

@@ -15,8 +15,8 @@ from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 _HANDOVER_HEADINGS = [f"{word}{kind}" for kind in ("时间", "日期") for word in (*PASSED_ON, "派发", "下派")]
-_TIME_SPAN = re.compile(r"(\d{1,3})\s*个?(工作日|自然日|小时|天|日)内?")
-_ALLOWANCE_FIELDS = {"工作日": "working_days", "小时": "hours"}
+_TIME_SPAN = re.compile(r"(\d{1,3})\s*个?(工作日|自然日|小时|天|日)内?")  # a count and a unit: 5个工作日内
+_ALLOWANCE_FIELDS = {"工作日": "working_days", "小时": "hours"}  # the other units are calendar days
 
 
 def find_ticket_handover_time_column(head: tuple[str, ...]) -> int | None:
@@ -53,9 +53,9 @@ def parse_ticket_deadline(text: str, start: datetime | None) -> datetime | None:
         allowance = deadlines.TimeAllowance(**{field_name: int(count)})
         return deadlines.add_time_allowance(start, allowance, load_working_calendar()) if start else None
 
-    moment = parse_handover_time(re.sub("(?:之前|以前|前)$", "", text))
+    moment = parse_handover_time(re.sub("(?:之前|以前|前)$", "", text))  # without a closing "before"
     if moment is None:
         return None
 
-    is_whole_day = moment.time() in {time(), time(23, 59), time(23, 59, 59)}
+    is_whole_day = moment.time() in {time(0), time(23, 59), time(23, 59, 59)}  # a date alone is read as 0:00
     return end_of_day(moment.date()) if is_whole_day else moment

@@ -19,16 +19,16 @@ from mulin.core.imports.registry import ImportType
 from mulin.core.spreadsheet import MOST_BYTES
 
 VOICES = ImportType(
-    "voices",
-    gettext_lazy("外部诉求"),
-    "voice.record",
-    columns.VOICES,
-    VoicesImport,
-    columns.VOICE_STATUSES,
+    code="voices",
+    title=gettext_lazy("外部诉求"),
+    verb="voice.record",
+    fields=columns.VOICES,
+    make=VoicesImport,
+    statuses=columns.VOICE_STATUSES,
     rank=80,
     batch=50,
-    partly=True,
-    longest=MOST_BYTES,
+    partly=True,  # invalid rows are skipped
+    longest=MOST_BYTES,  # of a cell
     remarks=list_ticket_warnings,
     steps=(ask_about_confidential_callers, ask_about_short_ticket_numbers),
     last_steps=(read_ticket_replies, mark_handover_column_read),

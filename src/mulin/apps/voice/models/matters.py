@@ -175,14 +175,19 @@ class Commitment(models.Model):
     def days(self) -> str:
         """Return the due date, with any earlier ones, as public text such as "答应 12月12日，现在 2027年1月20日"."""
         requested_on = self.wanted_on if self.asks else None
-        dates = [self.first_on, self.due_on, requested_on]
-        days = [format_short_date(day) for day in dates if day]
+        days = [format_short_date(day) for day in (self.first_on, self.due_on, requested_on) if day]
         if len(days) == 1:
             return _("%(day)s前") % {"day": days[0]}
-        params = {"first": days[0], "between": days[1], "now": days[-1]}
         if len(days) == 2:
-            return _("原定 %(first)s，现为 %(now)s") % params
-        return _("原定 %(first)s，曾改为 %(between)s，现为 %(now)s") % params
+            first, latest = days
+            return _("原定 %(first)s，现为 %(now)s") % {"first": first, "now": latest}
+
+        first, between, latest = days
+        return _("原定 %(first)s，曾改为 %(between)s，现为 %(now)s") % {
+            "first": first,
+            "between": between,
+            "now": latest,
+        }
 
 
 class Assistance(models.Model):
