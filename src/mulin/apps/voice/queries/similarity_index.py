@@ -81,7 +81,8 @@ class IndexSnapshot:
     head: str
     public: RepeatIndex = field(default_factory=RepeatIndex)
     private: RepeatIndex = field(default_factory=RepeatIndex)
-    sources: dict[str, _Source] = field(default_factory=dict)  # by key in the indexes
+    # By key in the indexes, which is an item's kind and thread, as in "matter 17".
+    sources: dict[str, _Source] = field(default_factory=dict)
     matters_of_voice: dict[int, set[int]] = field(default_factory=dict)  # by thread
 
     def reload_threads(self, threads: Sequence[int]) -> None:
@@ -102,6 +103,7 @@ class IndexSnapshot:
         """Add a matter or a waiting voice to the indexes."""
         key = f"{item.kind} {item.thread}"
         if item.kind == "voice":
+            # Several waiting voices may report one thing, so they must not make its words count as common.
             self.private.add(key, [*item.words.values()], distinct=False)
             self.sources[key] = _Source(item.path, (item.thread,))
             return
@@ -144,7 +146,7 @@ def iter_open_items(condition: Q) -> Iterator[OpenItem]:
         chunk = matters[start : start + _CHUNK]
         words = _load_linked_words([matter_id for matter_id, *_columns in chunk])
         for pk, thread, path, *texts in chunk:
-            public_text = " ".join(dict.fromkeys(texts))
+            public_text = " ".join(dict.fromkeys(texts))  # title, description and place, without repeats
             yield OpenItem("matter", thread, path, public_text, words[pk])
 
     voices = Voice.objects.filter(condition, state=Voice.State.WAITING, words__shredded_at=None)
@@ -212,18 +214,26 @@ class OpenTextIndex:
             return self._memory.search(text, most=most, least=least, public=public)
 
     def _catch_up_with_register(self, day: date) -> None:
+        """Bring the snapshot up to date by reloading the changed threads, or else rebuild it."""
         snapshot = self._memory
-        if snapshot is not None and snapshot.day == day and snapshot.head == queries.get_latest_register_hash():
+        if snapshot is not None and snapshot.day != day:
+            snapshot = None  # another day's is not caught up, but rebuilt
+        if snapshot is not None and snapshot.head == queries.get_latest_register_hash():
             return
 
         seq, head = _read_last_register_seq_and_hash()
-        if snapshot is not None and snapshot.day == day:
-            if not _register_still_has_indexed_entry(snapshot, seq):
-                self._memory = None
-            elif _reload_changed_threads(snapshot, seq, head):
-                return
+        if snapshot is not None:
+            if _register_still_has_indexed_entry(snapshot, seq):
+                is_caught_up = _reload_changed_threads(snapshot, seq, head)
+                if is_caught_up:
+                    return
+            else:
+                self._memory = None  # it describes another register, so it is not searched during the rebuild
 
-        # A small index is rebuilt at once, and a large one in the background.
+        self._rebuild(day, seq, head)
+
+    def _rebuild(self, day: date, seq: int, head: str) -> None:
+        """Rebuild a small index at once, and a large one in the background while any old snapshot stays in use."""
         fresh = IndexSnapshot(day, seq, head)
         items = iter_open_items(Q())
         for item in islice(items, MAX_INLINE_TEXTS):

@@ -75,15 +75,19 @@ def match_voices_barred_to_caller(viewer: Viewer) -> Q:
 
 
 def _strip_dashes(uuid: Cast) -> Replace:
+    """Return a uuid's text without dashes: a payload has them, but a uuid column has none on SQLite."""
     return Replace(uuid, Value("-"), Value(""), output_field=TextField())
 
 
 def exclude_own_extension_requests(commitments: QuerySet[Commitment], viewer: Viewer) -> QuerySet[Commitment]:
     """Leave out the commitments whose later date the viewer requested for the unit, and so may not approve."""
+    commitments = commitments.annotate(bare_uuid=_strip_dashes(Cast("uuid", TextField())))
+
     requests = Entry.objects.filter(thread=OuterRef("matter__thread"), verb="date_proposed")
     requests = requests.alias(commitment=_strip_dashes(Cast(select_payload_value("id"), TextField())))
     # Older entries name no commitment and apply to all.
     requests = requests.filter(Q(commitment=OuterRef("bare_uuid")) | ~Q(payload__contains='"id":'))
-    commitments = commitments.annotate(bare_uuid=_strip_dashes(Cast("uuid", TextField())))
-    requester = Coalesce(Subquery(requests.order_by("-seq").values("actor")[:1]), Value(""))
+
+    latest_requester = Subquery(requests.order_by("-seq").values("actor")[:1])
+    requester = Coalesce(latest_requester, Value(""))  # with NULL, `exclude` would drop a commitment without a request
     return commitments.alias(requester=requester).exclude(requester=viewer.ref)

@@ -87,8 +87,9 @@ def compute_resumed_deadline(
     if not _is_at_midnight(unpaused):
         return unpaused + (at - paused_at)
     if working is not None:
-        stood_still = working.count_working_days(to_local_date(paused_at), to_local_date(at) - timedelta(days=1))
-        return end_of_day(working.add_working_days(to_deadline_day(unpaused), stood_still))
+        last_paused_day = to_local_date(at) - timedelta(days=1)
+        paused_working_days = working.count_working_days(to_local_date(paused_at), last_paused_day)
+        return end_of_day(working.add_working_days(to_deadline_day(unpaused), paused_working_days))
     return end_of_day(to_deadline_day(unpaused) + timedelta(days=count_elapsed_pause_days(paused_at, at)))
 
 
@@ -98,8 +99,9 @@ def shift_deadline_to_new_start(end: datetime, *, was: datetime, now: datetime) 
     Time added by pauses is kept: whole days for a deadline in days, the exact time for one in hours.
     """
     if not _is_at_midnight(end):
-        return end - (was - now)
-    return end_of_day(to_deadline_day(end) - (to_deadline_day(was) - to_deadline_day(now)))
+        return end + (now - was)
+    shift = to_deadline_day(now) - to_deadline_day(was)
+    return end_of_day(to_deadline_day(end) + shift)
 
 
 def extend_legacy_deadline(end: datetime, *, at: datetime, until: date) -> datetime:

@@ -18,16 +18,17 @@ PUBLIC_PAYLOAD_KEYS = (
     "reason",
     "ground",
 )
-# A building's number and the word after it. The group that this opens is closed in `_WRITTEN_DOOR`.
-_HOUSE = r"(?P<house>\d{1,5})\s*(?:(?:号楼|幢|栋|座|组|队|楼|#)\s*-?\s*"
 # What may stand between a building and its flat without changing the door: 的, a comma, a floor.
 _FILLER_BEFORE_FLAT = re.compile(
     r"(?:(?<=[幢栋座元])|(?<=号楼))\s*[的,]?\s*(?:\d{1,2}[楼层]\s*[的,]?\s*)?(?=\d{3}|\d单元)"
 )
-_WRITTEN_DOOR = re.compile(
-    rf"(?<![\d-]){_HOUSE}(?:(?P<unit>\d{{1,2}})\s*(?:单元|门|-)\s*)?(?P<door>\d{{1,5}})(?![\d-])"
-    r"|-(?:(?P<entrance>\d{1,2})-)?(?P<number>\d{3,5})(?![\d-]))"  # 3-201; two short numbers are mostly something else
+# What follows the building's number in "3幢201" or "3号楼2单元201".
+_FLAT_AFTER_WORD = (
+    r"(?:号楼|幢|栋|座|组|队|楼|#)\s*-?\s*(?:(?P<unit>\d{1,2})\s*(?:单元|门|-)\s*)?(?P<door>\d{1,5})(?![\d-])"
 )
+# What follows it in "3-201" or "5-2-302". The flat needs three digits: two short numbers are mostly something else.
+_FLAT_AFTER_DASH = r"-(?:(?P<entrance>\d{1,2})-)?(?P<number>\d{3,5})(?![\d-])"
+_WRITTEN_DOOR = re.compile(rf"(?<![\d-])(?P<house>\d{{1,5}})\s*(?:{_FLAT_AFTER_WORD}|{_FLAT_AFTER_DASH})")
 
 
 class DoorNumber(NamedTuple):
@@ -60,6 +61,7 @@ def find_door_numbers(text: str) -> Iterator[DoorNumber]:
     """
     normalized = convert_chinese_numerals(normalize_input(text))
     for match in _WRITTEN_DOOR.finditer(_FILLER_BEFORE_FLAT.sub("", normalized)):
+        # Each of the two spellings has its own groups, and only one of them has matched.
         unit = match["unit"] or match["entrance"] or ""
         yield DoorNumber(match["house"], unit, match["door"] or match["number"])
 
