@@ -45,18 +45,20 @@ class _Rows:
         appendonly.remove_append_only_triggers()
         try:
             with transaction.atomic(), self._cursor() as cursor:
-                if self.is_bloated():
-                    names = [sql.Identifier(row[0]) for row in cursor.execute(EVER_WRITTEN)]
-                    cursor.execute(sql.SQL("TRUNCATE {} CASCADE").format(sql.SQL(", ").join(names)))
-                else:
-                    for name in self._list_tables_with_rows():
-                        cursor.execute(sql.SQL("DELETE FROM {}").format(sql.Identifier(name)))
-
+                self._empty_tables(cursor)
                 for name, (columns, rows) in self.kept.items():
                     with cursor.copy(self._build_copy_statement(name, columns, "FROM STDIN")) as stream:
                         stream.write(rows)
         finally:
             appendonly.install_append_only_triggers()
+
+    def _empty_tables(self, cursor: Any) -> None:
+        if self.is_bloated():
+            names = [sql.Identifier(name) for (name,) in cursor.execute(EVER_WRITTEN)]
+            cursor.execute(sql.SQL("TRUNCATE {} CASCADE").format(sql.SQL(", ").join(names)))
+        else:
+            for name in self._list_tables_with_rows():
+                cursor.execute(sql.SQL("DELETE FROM {}").format(sql.Identifier(name)))
 
     def is_bloated(self) -> bool:
         """Whether dead rows slow down every query by now. Only TRUNCATE, which takes a second, removes them."""
@@ -65,14 +67,15 @@ class _Rows:
         return total_bytes > BLOATED_BYTES
 
     def _list_tables_with_rows(self) -> list[str]:
-        with self._cursor() as cursor:  # planning a look at all tables costs more than the rest of a restore
-            names = [row[0] for row in cursor.execute(EVER_WRITTEN)]
+        # Ask only the tables that were ever written: planning a look at all costs more than the rest of a restore.
+        with self._cursor() as cursor:
+            names = [name for (name,) in cursor.execute(EVER_WRITTEN)]
         tables_with_rows_query = sql.SQL(" UNION ALL ").join(
             sql.SQL("SELECT {} WHERE EXISTS (SELECT FROM {})").format(sql.Literal(name), sql.Identifier(name))
             for name in names
         )
         with self._cursor() as cursor:
-            return [row[0] for row in cursor.execute(tables_with_rows_query)]
+            return [name for (name,) in cursor.execute(tables_with_rows_query)]
 
     def _read_table(self, name: str) -> tuple[list[str], bytes]:
         """Return a table's column names, and its rows in COPY's text format."""

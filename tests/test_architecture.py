@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
-from graphlib import TopologicalSorter
+from graphlib import CycleError, TopologicalSorter
 from importlib import import_module
 from itertools import pairwise
 from pathlib import Path
@@ -186,6 +186,7 @@ def get_layer(model: type[Model]) -> str:
 
 
 def list_foreign_keys() -> Iterator[tuple[type[Model], type[Model], str]]:
+    """Yield each key to another model as its model, its target and a description for a failure's message."""
     for model in list_own_models():
         for field in model._meta.get_fields():
             target = field.related_model
@@ -211,9 +212,12 @@ def test_no_modules_import_each_other_in_a_circle() -> None:
     graph = grimp.build_graph("mulin", cache_dir=None)
     imports_by_module = {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
 
-    assert imports_by_module["mulin.core.web.submit"]
+    assert imports_by_module["mulin.core.web.submit"], "nothing was seen"
 
-    TopologicalSorter(imports_by_module).prepare()  # its CycleError names the modules
+    try:
+        TopologicalSorter(imports_by_module).prepare()
+    except CycleError as error:
+        pytest.fail(str(error))  # it names the modules
 
 
 def test_foreign_key_of_an_app_goes_only_to_itself_or_core_or_voice() -> None:
@@ -261,14 +265,21 @@ def test_every_foreign_key_to_a_person_says_what_life_events_do() -> None:
 def test_what_a_link_declares_can_be_undone_and_verified() -> None:
     staying_keys = {key for rule in merging.list_merge_rules() for key in rule.stays}
     for link in life_events.list_person_links():
-        ends = OnDeparture.ENDS in (link.left, link.died)
         assert link.why, link.key
-        assert (link.back is OnUndo.RESTORED) == ends, link.key
-        if ends or link.once:
-            assert link.running, link.key  # `mulin verify` checks both on the running rows
-        if ends:
+
+        # Undoing a departure restores exactly those rows that moving away or dying ends.
+        ends_on_departure = OnDeparture.ENDS in (link.left, link.died)
+        is_restored_on_undo = link.back is OnUndo.RESTORED
+        assert is_restored_on_undo == ends_on_departure, link.key
+        if ends_on_departure:
             assert link.died is OnDeparture.ENDS, link.key
-        assert (link.merged is OnMerge.STAYS) == (link.key in staying_keys), link.key
+
+        # `mulin verify` looks among the running rows for those of the departed, and for two that agree in `once`.
+        if ends_on_departure or link.once:
+            assert link.running, link.key
+
+        stays_on_merge = link.merged is OnMerge.STAYS
+        assert stays_on_merge == (link.key in staying_keys), link.key
 
 
 def test_every_core_noun_is_in_the_order() -> None:
@@ -342,7 +353,7 @@ def test_every_model_has_a_policy_or_a_reason() -> None:
 def list_file_links(page: Path) -> Iterator[str]:
     """Yield the file that each link outside code blocks leads to, without its anchor."""
     text = re.sub(r"```.*?```", "", page.read_text(encoding="utf-8"), flags=re.DOTALL)
-    for target in re.findall(r"\]\(([^)\s]+)\)", text):
+    for target in re.findall(r"\]\(([^)\s]+)\)", text):  # the target of [words](target)
         is_url_or_anchor = re.match(r"[a-z]+:|#", target)
         if not is_url_or_anchor:
             yield unquote(target.partition("#")[0])
@@ -359,13 +370,14 @@ def test_every_link_of_the_prose_leads_to_a_file(page: Path) -> None:
 
 def test_every_module_that_the_prose_names_is_there() -> None:
     """A page may leave out the folders above: `rules/due.py`."""
-    files = [path.parts for top in ("src", "tests", "tools") for path in (ROOT / top).rglob("*.py")]
-    known_paths = {"/".join(parts[start:]) for parts in files for start in range(len(parts))}
-    named_paths = {
-        name
-        for page in list_prose_pages()
-        for name in re.findall(r"`(\w+/[\w/]+\.py)", page.read_text(encoding="utf-8"))
-    }
+    known_paths = set()
+    for top in ("src", "tests", "tools"):
+        for path in (ROOT / top).rglob("*.py"):
+            known_paths |= {"/".join(path.parts[start:]) for start in range(len(path.parts))}
+
+    named_paths = set()
+    for page in list_prose_pages():
+        named_paths.update(re.findall(r"`(\w+/[\w/]+\.py)", page.read_text(encoding="utf-8")))
 
     assert len(named_paths) > 100
     assert not named_paths - known_paths
@@ -384,6 +396,7 @@ def test_architecture_shows_the_picture_that_is_enforced() -> None:
     assert match
 
     picture = match[1]
+    # The line of a layer begins with three spaces and its name.
     layers = [line.split()[0] for line in picture.splitlines() if re.match(r"   [a-z]", line)]
     assert layers == [
         "project",
@@ -419,7 +432,7 @@ def test_architecture_shows_the_picture_that_is_enforced() -> None:
 def test_decision_records_are_numbered_short_and_have_the_same_headings() -> None:
     records = sorted((ROOT / "docs" / "adr").glob("*.md"))
 
-    assert [int(path.name[:4]) for path in records] == list(range(1, len(records) + 1))
+    assert [int(path.name[:4]) for path in records] == list(range(1, len(records) + 1))  # "0001-…", "0002-…"
     assert records
 
     for path in records:
@@ -457,6 +470,7 @@ def test_the_reference_lists_every_verb_of_the_register() -> None:
 
 
 def test_every_action_that_is_labelled_as_an_edit_merges_concurrent_ones() -> None:
+    # An action is a call with at least three arguments, its label first. It merges edits if it has `edits=`.
     unmerged_actions = []
     for path in list_source_files(".py"):
         for node in list_nodes(path.read_text(encoding="utf-8")):

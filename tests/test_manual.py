@@ -122,13 +122,16 @@ def test_the_headline_figures_are_those_of_the_benchmarks(readme: str, unit: str
     assert stated_seconds == expected
 
 
-def test_every_link_to_a_heading_finds_it() -> None:
-    def list_anchors(page: Path) -> set[str]:
-        headings = re.findall(r"(?m)^#+ (.*)", page.read_text(encoding="utf-8"))
-        return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+def list_anchors(page: Path) -> set[str]:
+    """Return the anchor of each heading: "## What's new" gives "whats-new"."""
+    headings = re.findall(r"(?m)^#+ (.*)", page.read_text(encoding="utf-8"))
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
+
+def test_every_link_to_a_heading_finds_it() -> None:
     heading_links = []
     for page in list_prose_pages():
+        # [words](other.md#anchor), or [words](#anchor) within the page
         for file, anchor in re.findall(r"\]\(([\w./-]*)#([^)\s]+)\)", page.read_text(encoding="utf-8")):
             target = page.parent / file if file else page
             heading_links.append((target, unquote(anchor)))
@@ -141,6 +144,7 @@ def test_every_screenshot_is_shown_with_alt_text_and_all_stay_small() -> None:
     guides = "".join(page.read_text(encoding="utf-8") for page in (DOCS / "guide").glob("*.md"))
     files = list((DOCS / "images" / "guide").iterdir())
 
+    # ![alt text](../images/guide/name.webp)
     shown_with_alt_text = set(re.findall(r"!\[[^\]]+\]\(\.\./images/guide/([^)]+)\)", guides))
     assert shown_with_alt_text == {file.name for file in files}
     assert 0 < sum(file.stat().st_size for file in files) < 1_200_000

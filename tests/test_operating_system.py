@@ -98,6 +98,7 @@ def test_an_existing_home_is_found_where_it_is(tmp_path: Path, monkeypatch: pyte
     assert operating_system.get_data_folder() == tmp_path / ".local/share/mulin"
 
 
+# GBK has Chinese but no tick, and is kept; an encoding without Chinese is switched to UTF-8.
 @pytest.mark.parametrize(
     ("encoding", "written"),
     [("gbk", "? 恢复好了".encode("gbk")), ("cp1252", "✓ 恢复好了".encode()), ("ascii", "✓ 恢复好了".encode())],

@@ -35,23 +35,26 @@ class Module:
     changed_imports: set[str]  # dotted paths in Mulin of the imported objects that it changes
 
 
+def find_changed_expression(node: ast.AST) -> ast.expr | None:
+    """Return what the node changes in place: `a` for `a.append(x)`, `a[k] = x`, `del a[k]` or `a += x`."""
+    match node:
+        case ast.Call(func=ast.Attribute(value=ast.Subscript(), attr="remove")):
+            return None  # as likely a method of an item that is no collection
+        case ast.Call(func=ast.Attribute(value=target, attr=method)) if method in MUTATORS:
+            return target
+        case ast.Subscript(value=target, ctx=ast.Store() | ast.Del()) | ast.AugAssign(target=target):
+            return target
+    return None
+
+
 def list_changed_names(nodes: Iterable[ast.AST]) -> Iterator[str]:
     """List the dotted names that the code changes in place: `a.b` for `a.b.append(x)` or `a.b[k] = x`."""
     for node in nodes:
         if not isinstance(node, ast.Call | ast.Subscript | ast.AugAssign):
             continue
 
-        match node:
-            case ast.Call(func=ast.Attribute(value=ast.Subscript(), attr="remove")):
-                continue  # as likely a method of an item that is no collection
-            case ast.Call(func=ast.Attribute(value=target, attr=method)) if method in MUTATORS:
-                pass
-            case ast.Subscript(value=target, ctx=ast.Store() | ast.Del()) | ast.AugAssign(target=target):
-                pass
-            case _:
-                continue
-
-        while isinstance(target, ast.Subscript):
+        target = find_changed_expression(node)
+        while isinstance(target, ast.Subscript):  # a change to `a[k]` is a change to `a`
             target = target.value
 
         if not isinstance(target, ast.Name | ast.Attribute):
@@ -85,32 +88,39 @@ def map_variables(tree: ast.Module) -> dict[str, str]:
     return variables
 
 
+def map_changes_by_function(tree: ast.Module) -> dict[str, set[str]]:
+    """Map each function of the module to the names that it changes in place."""
+    functions = [node for node in tree.body if isinstance(node, ast.FunctionDef)]
+    return {function.name: set(list_changed_names(ast.walk(function))) for function in functions}
+
+
+def resolve_imported_names(names: list[str], imports: dict[str, str]) -> set[str]:
+    """Return the full paths of the names that begin with an import: "gate.X" gives "mulin.core.gate.X"."""
+    paths = set()
+    for name in names:
+        first, dot, rest = name.partition(".")
+        if first in imports:
+            paths.add(imports[first] + dot + rest)
+    return paths
+
+
 def read_module(text: str) -> Module:
     tree = parse_module(text)
     changed_names = list(list_changed_names(list_nodes(text)))
-
-    changes_by_function = {}
-    if changed_names and re.search("Registry|def register", text):
-        functions = [node for node in tree.body if isinstance(node, ast.FunctionDef)]
-        changes_by_function = {node.name: set(list_changed_names(ast.walk(node))) for node in functions}
+    may_fill_a_registry = bool(changed_names) and re.search("Registry|def register", text)
+    changes_by_function = map_changes_by_function(tree) if may_fill_a_registry else {}
 
     registries = {}
     plain_registries = []
     for name, value in map_variables(tree).items():
         fillers = [function for function, names in changes_by_function.items() if name in names]
-        if re.match(r"(\w+\.)*Registry\b", value):
+        if re.match(r"(\w+\.)*Registry\b", value):  # `Registry()`, also behind a module's name
             registries[name] = fillers
         if PLAIN_COLLECTION.match(value) and any(function.startswith("register") for function in fillers):
             plain_registries.append(name)
 
     imports = map_imports(list_nodes(text)) if changed_names else {}
-    changed_imports = set()
-    for name in changed_names:
-        first, dot, rest = name.partition(".")
-        if first in imports:
-            changed_imports.add(imports[first] + dot + rest)
-
-    return Module(registries, plain_registries, changed_imports)
+    return Module(registries, plain_registries, changed_imports=resolve_imported_names(changed_names, imports))
 
 
 @cache

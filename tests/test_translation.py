@@ -21,15 +21,16 @@ PLACEHOLDER = re.compile(r"%\(\w+\)[sd]")
 GETTEXT_FUNCTIONS = {"gettext", "gettext_lazy", "gettext_noop", "ngettext", "_", "say"}
 CONTEXT_FUNCTIONS = {"pgettext", "pgettext_lazy"}  # these take a context, since one word may have two meanings
 CONTEXT_SEPARATOR = "\x04"  # stands between context and text in a compiled catalogue
-HALF_WIDTH = re.compile(r"[\u3400-\u9fff][,;:!?()]|[,;:!?()][\u3400-\u9fff]")
-FULL_WIDTH = re.compile(r"[\u3000-\u3002\u3008-\u301f\uff00-\uffef]")
+HALF_WIDTH = re.compile(r"[\u3400-\u9fff][,;:!?()]|[,;:!?()][\u3400-\u9fff]")  # ASCII punctuation beside Chinese
+FULL_WIDTH = re.compile(r"[\u3000-\u3002\u3008-\u301f\uff00-\uffef]")  # Chinese punctuation
 REGEX_SYNTAX = re.compile(r"\(\?|\\")
-MARKUP = re.compile(r"\{#.*?#\}|\{[{%].*?[%}]\}|<[^>]*>")
+MARKUP = re.compile(r"\{#.*?#\}|\{[{%].*?[%}]\}|<[^>]*>")  # {# #}, {{ }}, {% %} and HTML tags
 PATTERN_MODULE = "src/mulin/apps/voice/rules/danger_words.py"  # nothing but parts of regular expressions
 HALF_WIDTH_EXCEPTIONS = {"社区(村)"}  # a column heading in other people's tables
+# In a template: {% translate "text" context "word" %}, or _("text") as an argument.
 TAG = re.compile(
     r"""\{%\s*translate\s+(?P<quote>["'])(?P<text>.*?)(?P=quote)(?:\s+context\s+["'](?P<context>\w+)["'])?"""
-    r"""|_\((?P<q2>["'])(?P<text2>[^"']*?)(?P=q2)\)"""
+    r"""|_\((?P<call_quote>["'])(?P<call_text>[^"']*?)(?P=call_quote)\)"""
 )
 
 
@@ -41,6 +42,7 @@ def read_catalogue() -> dict[str, str]:
     count, id_table, text_table = struct.unpack_from(f"{order}3I", data, offset=8)  # after magic and revision
 
     def read_string(table: int, index: int) -> str:
+        # An entry of a table has 8 bytes: the string's size and its offset.
         size, offset = struct.unpack_from(f"{order}2I", data, offset=table + 8 * index)
         first_form, *_plurals = data[offset : offset + size].split(b"\x00")
         return first_form.decode()
@@ -109,7 +111,7 @@ def list_template_messages() -> set[str]:
     for path in (ROOT / "src/mulin").rglob("templates/**/*.html"):
         for match in TAG.finditer(path.read_text("utf-8")):
             context_prefix = match["context"] + CONTEXT_SEPARATOR if match["context"] else ""
-            text = match["text"] if match["quote"] else match["text2"]  # of a `translate` tag, or of `_("…")`
+            text = match["text"] if match["quote"] else match["call_text"]
             messages.add(context_prefix + text)
     return {text for text in messages if HAN.search(text)}
 

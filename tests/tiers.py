@@ -159,6 +159,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items:
         if _is_full(item):
             item.add_marker(pytest.mark.full)
+        # `once` leaves a test out of the second run, on PostgreSQL.
         may_use_database = item.get_closest_marker("full") or _uses_database(item)
         if item.nodeid.startswith(ONCE_PATHS) or not may_use_database:
             item.add_marker(pytest.mark.once)
