@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from datetime import date
 from typing import Any
 
 from django import forms
@@ -184,20 +185,26 @@ class PayoutPlanForm(TokenForm):
         return self.cleaned_data | {name: self.cleaned_data.get(name) or 0 for name in ("reserve", "welfare")}
 
 
+def _list_offered_periods(books: Books, today: date) -> dict[str, tuple[date, date]]:
+    """Return the first and last day of the latest periods, by first day; the running one is cut off at today."""
+    periods = {}
+    for periods_back in range(PERIODS_OFFERED):
+        day_in_period = add_months(today, -periods_back * books.months)
+        first, last = rent.get_accounting_period(day_in_period, books.months)
+        periods[first.isoformat()] = first, min(last, today)
+    return periods
+
+
 class PeriodForm(forms.Form):
-    """A form to choose the accounting period to post publicly."""
+    """A form to choose the accounting period to post publicly; `periods` gives each choice's first and last day."""
 
     period = forms.ChoiceField(label=_("公布期间"))
 
     def __init__(self, *args: Any, books: Books, **kwargs: Any) -> None:
         today = timezone.localdate()
-        self.periods = {}
-        for periods_back in range(PERIODS_OFFERED):
-            day_in_period = add_months(today, -periods_back * books.months)
-            first, last = rent.get_accounting_period(day_in_period, books.months)
-            self.periods[first.isoformat()] = first, min(last, today)
+        self.periods = _list_offered_periods(books, today)
 
-        # The oldest unposted period is always offered, however far back it lies.
+        # The oldest unposted period is preselected and always offered, however far back it lies.
         oldest_first, oldest_last = rent.get_accounting_period(min(books.next_on, today), books.months)
         self.periods.setdefault(oldest_first.isoformat(), (oldest_first, oldest_last))
         kwargs["initial"] = {"period": oldest_first.isoformat()}

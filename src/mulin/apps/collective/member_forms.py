@@ -31,7 +31,8 @@ class SharesField(ParsedTextField):
 
     def describe(self, text: str, value: int) -> str:
         """Return the shares in digits, or "" if they were typed in digits."""
-        if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", parsing.normalize_input(text)):
+        is_in_digits = re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", parsing.normalize_input(text))  # 1,200.5股
+        if is_in_digits:
             return ""
         return board_text.format_shares(value)
 

@@ -77,9 +77,13 @@ def _format_payout_motion(payout: Payout) -> str:
 
 def _format_amendment_motion(amendment: Amendment) -> str:
     lease = f"{amendment.contract.tenant}租用{amendment.contract.what}"
-    since = f"从{_format_chinese_date(amendment.first)}那一期起" if amendment.first else ""
     if amendment.first == queries.get_arrears_due_date(amendment.contract):
         since = "从旧账欠租起"
+    elif amendment.first:  # the due date from which the rent changes
+        since = f"从{_format_chinese_date(amendment.first)}那一期起"
+    else:
+        since = ""
+
     if amendment.kind == Amendment.Kind.REMISSION:
         return f"同意减免{lease}的租金：{since}共减免{_format_chinese_amount(amendment.fen)}"
 
@@ -95,9 +99,10 @@ def format_draft_motion(draft: Draft) -> str:
     """Return the motion text for a draft, always in Chinese because it is stored."""
     if isinstance(draft, Amendment):
         text = f"{_format_amendment_motion(draft)}（{draft.thread.number} 第{draft.order}次变更）。"
+    elif isinstance(draft, Contract):
+        text = f"{_format_lease_motion(draft)}（{draft.thread.number}）。"
     else:
-        motion = _format_lease_motion(draft) if isinstance(draft, Contract) else _format_payout_motion(draft)
-        text = f"{motion}（{draft.thread.number}）。"
+        text = f"{_format_payout_motion(draft)}（{draft.thread.number}）。"
     return " ".join(text.split())
 
 
@@ -128,7 +133,7 @@ def _build_draft_proposal_for_meeting(number: str) -> drafts.DraftProposal | Non
         due_on = draft.starts_on
     else:
         duty = f"把{draft.contract.what}合同的变更书面告知承租方"
-        due_on = date.min
+        due_on = date.min  # no day of its own: the vote then sets the earliest possible one
 
     return drafts.DraftProposal(format_draft_motion(draft), get_draft_decision_category(draft), duty, due_on)
 

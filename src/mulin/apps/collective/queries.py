@@ -25,12 +25,8 @@ def list_money_lines(books: Books) -> QuerySet[Money]:
 
 def list_statement_corrections(statement: Statement) -> QuerySet[Money]:
     """Return the money lines recorded after a statement was frozen but dated in or before its period."""
-    return (
-        list_money_lines(statement.books)
-        .filter(pk__gt=statement.upto, day__lte=statement.last)
-        .select_related("receipt")
-        .order_by("pk")
-    )
+    later_lines = list_money_lines(statement.books).filter(pk__gt=statement.upto)  # `upto` is its last line's key
+    return later_lines.filter(day__lte=statement.last).select_related("receipt").order_by("pk")
 
 
 def list_statement_lines(statement: Statement) -> QuerySet[Money]:
@@ -57,7 +53,7 @@ def list_contract_instalments(contract: Contract, since: date | None = None) -> 
         return rent.list_instalments(terms, since or contract.counts_from)
 
     # A remission carries over into later instalments, so start from the beginning and skip ahead afterwards.
-    arrears = [rent.Instalment(arrears_day, arrears_day, contract.arrears)] if contract.arrears else []
+    arrears = [rent.Instalment(day=arrears_day, until=arrears_day, fen=contract.arrears)] if contract.arrears else []
     instalments = chain(arrears, rent.list_instalments(terms, contract.counts_from))
     first_day = since or date.min
     return dropwhile(lambda instalment: instalment.day < first_day, rent.apply_rent_waivers(instalments, terms))
@@ -73,7 +69,7 @@ def get_agreed_end_date(contract: Contract) -> date:
     ending_entry = contract.thread.entries.filter(verb="contract_ended").order_by("seq").first()
     if not ending_entry:
         return contract.ends_on
-    return date.fromisoformat(json.loads(ending_entry.payload)["was"])
+    return date.fromisoformat(json.loads(ending_entry.payload)["was"])  # the end date before the termination
 
 
 def find_pending_amendment(contract: Contract) -> Amendment | None:
@@ -83,6 +79,7 @@ def find_pending_amendment(contract: Contract) -> Amendment | None:
 
 def get_rent_paid(contract: Contract) -> dict[date, int]:
     """Return the rent received for each due date of a contract, net of refunds."""
+    # On a contract's thread, a money line's `about` is the due date that it pays.
     sums = Money.objects.filter(thread=contract.thread_id).values_list("about").annotate(net=NET_AMOUNT).order_by()
     return {date.fromisoformat(due_date): int(fen) for due_date, fen in sums}
 
@@ -111,6 +108,7 @@ def compute_rent_owed(contract: Contract, rent_paid: Mapping[date, int], day: da
 
 def filter_expiring_leases(contracts: QuerySet[Contract], today: date) -> QuerySet[Contract]:
     """Return the leases that end within ninety days and have no successor contract."""
+    # A successor leases one of the same assets and ends later.
     later_contracts = Contract.objects.filter(assets__contracts=OuterRef("pk"), ends_on__gt=OuterRef("ends_on"))
     successors = later_contracts.exclude(state=Contract.State.DROPPED)
 

@@ -31,7 +31,7 @@ def clean_cell_text(text: str, most: int) -> str:
 
 
 def parse_optional_cell(row: ImportRow, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
-    """Parse a cell with the given parser; return the given fallback if the cell is empty or invalid."""
+    """Parse a cell with `read`, which also gets `more`; return `otherwise` if the cell is empty or invalid."""
     text = row.text(code)
     if not text:
         return otherwise
@@ -45,8 +45,8 @@ class OwnerResolver:
         self._by = by
         self._community = community
         self._atlas = atlas
-        self._all = list(Books.objects.select_related("group", "thread").order_by("pk"))
-        self._found: dict[str, Books] = {}
+        self._all_books = list(Books.objects.select_related("group", "thread").order_by("pk"))
+        self._books_by_text: dict[str, Books] = {}
 
     def get_owner_books(self, text: str) -> Books:
         """Return the collective's accounts that the text in a row's owner column refers to.
@@ -56,25 +56,23 @@ class OwnerResolver:
         Wrong
             There are none, or several, or the user may not keep them.
         """
-        if text not in self._found:
-            self._found[text] = self._find_owning_collectives_accounts(collapse_whitespace(text))
-        return self._found[text]
+        if text not in self._books_by_text:
+            self._books_by_text[text] = self._find_owning_collectives_accounts(collapse_whitespace(text))
+        return self._books_by_text[text]
 
     def _list_candidate_books(self, text: str) -> list[Books]:
         """Return the accounts of that name, else those of the named or chosen village, else those the user keeps."""
         if text:
-            named_books = [books for books in self._all if books.group.name_key == build_name_key(text)]
-            if named_books:
-                return named_books
-            place = self._atlas.find_place_by_name(text)
-        elif self._community is None:
-            return [books for books in self._all if self._by.can(KEEPER_PERMISSION, books.place_path)]
-        else:
-            place = self._community
+            named_books = [books for books in self._all_books if books.group.name_key == build_name_key(text)]
+            return named_books or self._list_books_within(self._atlas.find_place_by_name(text))
+        if self._community is not None:
+            return self._list_books_within(self._community)
+        return [books for books in self._all_books if self._by.can(KEEPER_PERMISSION, books.place_path)]
 
+    def _list_books_within(self, place: Place | None) -> list[Books]:
         if not place:
             return []
-        return [books for books in self._all if books.place_path.startswith(place.path)]
+        return [books for books in self._all_books if books.place_path.startswith(place.path)]
 
     def _find_owning_collectives_accounts(self, text: str) -> Books:
         candidates = self._list_candidate_books(text)
@@ -99,7 +97,7 @@ class CollectiveImport:
         self.by = by
         self.now = now
         self.today = to_local_date(now)
-        self.atlas = PlaceIndex(doors=self.fields is STAKES)
+        self.atlas = PlaceIndex(doors=self.fields is STAKES)  # doors are loaded only for a list of members
         self.owners = OwnerResolver(by, community, self.atlas)
         self.day = cache(parsing.parse_typed_date)  # many contracts begin and end on the same days
 

@@ -37,6 +37,7 @@ def _build_contract_import_column_hints() -> Hints:
 
 
 def _format_rent_increase(rise: int, years: int, fen: int) -> str:
+    """Describe an increase every so many years: by a sum in `fen`, or by `rise` hundredths of a per cent."""
     if fen:
         return _("每 %(n)s 年递增 %(sum)s") % {"n": years, "sum": format_money_with_scale(fen)}
     if not rise:
@@ -47,12 +48,12 @@ def _format_rent_increase(rise: int, years: int, fen: int) -> str:
 
 
 ASSETS = ImportType(
-    "assets",
-    gettext_lazy("资产清单"),
-    KEEPER_PERMISSION,
-    columns.ASSETS,
-    assets.AssetsImport,
-    columns.ASSET_STATUSES,
+    code="assets",
+    title=gettext_lazy("资产清单"),
+    verb=KEEPER_PERMISSION,
+    fields=columns.ASSETS,
+    make=assets.AssetsImport,
+    statuses=columns.ASSET_STATUSES,
     rank=90,
     has_total_rows=True,
     previews_all_rows=True,
@@ -63,12 +64,12 @@ ASSETS = ImportType(
     template_page="imports:form",
 )
 CONTRACTS = ImportType(
-    "contracts",
-    gettext_lazy("合同清单"),
-    KEEPER_PERMISSION,
-    columns.CONTRACTS,
-    contracts.ContractsImport,
-    columns.CONTRACT_STATUSES,
+    code="contracts",
+    title=gettext_lazy("合同清单"),
+    verb=KEEPER_PERMISSION,
+    fields=columns.CONTRACTS,
+    make=contracts.ContractsImport,
+    statuses=columns.CONTRACT_STATUSES,
     rank=91,
     has_total_rows=True,
     previews_all_rows=True,
@@ -79,12 +80,12 @@ CONTRACTS = ImportType(
     template_page="imports:form",
 )
 STAKES = ImportType(
-    "stakes",
-    gettext_lazy("成员名册"),
-    KEEPER_PERMISSION,
-    columns.STAKES,
-    members.StakesImport,
-    columns.STAKE_STATUSES,
+    code="stakes",
+    title=gettext_lazy("成员名册"),
+    verb=KEEPER_PERMISSION,
+    fields=columns.STAKES,
+    make=members.StakesImport,
+    statuses=columns.STAKE_STATUSES,
     rank=92,
     has_total_rows=True,
     previews_all_rows=True,

@@ -18,7 +18,7 @@ Kind = Asset.Kind
 State = Asset.State
 Found = Contract.Found
 
-_KINDS = {  # the first match wins, so 商铺用房 is a shop
+_KIND_KEYWORDS = {  # the first match wins, so 商铺用房 is a shop
     Kind.SHOP: "店|铺|门面|摊位",
     Kind.PARKING: "车位|停车",
     Kind.ADVERT: "广告",
@@ -29,14 +29,14 @@ _KINDS = {  # the first match wins, so 商铺用房 is a shop
     Kind.LAND: "[土耕林草园荒场用基]地|农田|[果茶菜桑竹]园",
     Kind.OTHER: "其他|其它|设施|无形",
 }
-_ENDINGS = {  # by the last word, first match wins: 机动地 is land, 地磅 a machine, 机耕路 a road
+_KIND_ENDINGS = {  # by the last word, first match wins: 机动地 is land, 地磅 a machine, 机耕路 a road
     Kind.OTHER: "[路桥渠井灯网道墙坝闸沟亭畜牛羊]|[林苗树]木|公园|球场|广场|设施|家具|桌椅|软件",
     Kind.PARKING: "车库|车位|停车场",
     Kind.BUILDING: "机[房库]|幼儿园|[酒饭]店|学校|小学|[敬养]老院|卫生[室院站]|[礼食祠]堂|[宾场]馆|中心|车间|宿舍|厂",
     Kind.MACHINE: "[机器车泵磅仪]|设备|电站|电脑|空调|工具|机械",
     Kind.LAND: "(?<!场)[地田]|[山林滩]|[果茶菜桑竹]园",
 }
-_CLASS_ENDING = re.compile(r"[(（].*|(?:类|资产|资源|等)+$")
+_TRAILING_FILLER = re.compile(r"[(（].*|(?:类|资产|资源|等)+$")  # a bracketed remark, or 类资产 in 土地类资产
 _ACCOUNTING_CLASS = "(?:非?经营性|资源性|固定|公益性)(?:资产)?"  # these do not reveal an asset's kind
 USES = {  # the words for an asset that is gone are in `columns.py`
     State.IDLE: "闲置|空置|空闲|未出租|待租|未使用",
@@ -61,6 +61,7 @@ _FOUND = {
 
 
 def _match_text_to_choice_code(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
+    """Return the first choice whose label, code or pattern is the whole text, or refuse with the list of labels."""
     text_key = build_name_key(text)
     choice_list = list(choices)
     for code, label in choice_list:
@@ -76,16 +77,17 @@ def parse_asset_kind(text: str, name: str) -> str:
     kind_words = build_name_key(text)
     if re.fullmatch(_ACCOUNTING_CLASS, kind_words):
         kind_words = build_name_key(name)[-3:]  # a Chinese name ends with the word for what the thing is
-    stem = _CLASS_ENDING.sub("", kind_words[:40])
+    stem = _TRAILING_FILLER.sub("", kind_words[:40])
 
-    for kind, pattern in _ENDINGS.items():
+    # The last word decides if it is known, then a keyword anywhere, then the kind's own label or code.
+    for kind, pattern in _KIND_ENDINGS.items():
         if re.search(f"(?:{pattern})$", stem):
             return kind.value
-    for kind, pattern in _KINDS.items():
+    for kind, pattern in _KIND_KEYWORDS.items():
         if re.search(pattern, kind_words):
             return kind.value
 
-    patterns = {kind.value: pattern for kind, pattern in _KINDS.items()}
+    patterns = {kind.value: pattern for kind, pattern in _KIND_KEYWORDS.items()}
     return _match_text_to_choice_code(text, patterns, Kind.choices)
 
 

@@ -20,6 +20,8 @@ from mulin.core.imports.undo.handlers import UndoHandler, build_row_by_row_undo
 def _build_collective_rows_undo_handler(
     remove: Callable[..., Sequence[Any]], kept_reason: str | Promise
 ) -> Callable[..., dict[int, str]]:
+    """Wrap an action that removes one collective's rows and returns those it must keep, to work across collectives."""
+
     def remove_per_collective(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
         kept_reasons: dict[int, str] = {}
         for books in Books.objects.filter(pk__in={row.books_id for row in rows}).order_by("pk"):

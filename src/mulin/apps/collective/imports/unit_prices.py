@@ -13,15 +13,15 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 TOTAL = "total"
 PRICE = "price"
-_QUANTITY = re.compile(r".{0,4}(?:数量|面积|[亩间个台套件]数|平方数)|平方米|亩")
-_PER_UNIT = re.compile(r"单价|标准|(?:每|[/／])\s*(?:[亩间个台套件㎡m]|平)")
+_QUANTITY = re.compile(r".{0,4}(?:数量|面积|[亩间个台套件]数|平方数)|平方米|亩")  # a heading such as 承包面积 or 间数
+_PER_UNIT = re.compile(r"单价|标准|(?:每|[/／])\s*(?:[亩间个台套件㎡m]|平)")  # a heading such as 单价 or 元/亩
 _TOTAL_WORD = re.compile("总|合计")
-_FIGURE = re.compile(r"(\d{1,12}(?:\.\d{1,6})?)\s*(?:[元亩间个台套件㎡]|平方米?|平米)?")
+_FIGURE = re.compile(r"(?P<number>\d{1,12}(?:\.\d{1,6})?)\s*(?:[元亩间个台套件㎡]|平方米?|平米)?")  # 800元 or 3.5亩
 
 
 def ask_about_unit_prices(draft: ImportDraft) -> None:
     """Ask what a rent beside a quantity means, and multiply it if it is the price of one unit."""
-    if "yearly" not in draft.mapped:
+    if "yearly" not in draft.mapped:  # the field of the yearly rent
         return
 
     heading = draft.sheet.head[draft.mapped["yearly"]]
@@ -62,8 +62,8 @@ def _multiply_prices(draft: ImportDraft, quantity_column: int) -> None:
         price = _FIGURE.fullmatch(price_text)
         quantity = _FIGURE.fullmatch(line.cells[quantity_column].text)
         if price and quantity:
-            total = Decimal(price[1]) * Decimal(quantity[1])
-            unit = price_text[price.end(1) :]
+            total = Decimal(price["number"]) * Decimal(quantity["number"])
+            unit = price_text[price.end("number") :]
             draft.set_text(line.number, "yearly", f"{total.normalize():f}{unit}")
         elif price_text:
             draft.reject_row(line.number, "yearly", _("请填写该合同的租金总额。"))

@@ -43,6 +43,7 @@ CONTRACT_AND_PAYOUT_KINDS = frozenset({RENT, REFUND, SHARED, RETURNED})
 class Entered(models.Model):
     """An abstract row whose essential fields (`FACTS`) are hashed into the register on every change.
 
+    Both `FACTS` and `OPTIONAL` are field names separated by spaces.
     `OPTIONAL` fields count only when set, so that rows from releases without them keep their hashes.
     """
 

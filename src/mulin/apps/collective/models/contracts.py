@@ -18,13 +18,12 @@ TERMS = ("starts_on", "ends_on", "yearly", "months", "rise", "rise_years", "rise
 
 def build_rent_terms(*columns: Any) -> rent.RentTerms:
     """Build `rent.RentTerms` from the values of a contract's `TERMS` columns."""
-    *plain_terms, adjustments_json = columns
+    starts_on, ends_on, yearly, months, rise, rise_years, rise_fen, adjustments_json = columns
     stored_adjustments = json.loads(adjustments_json) if adjustments_json else ()
     adjustments = tuple(
         rent.RentAdjustment(kind, date.fromisoformat(day), fen) for kind, day, fen in stored_adjustments
     )
-    all_terms = [*plain_terms, adjustments]
-    return rent.RentTerms(*all_terms)
+    return rent.RentTerms(starts_on, ends_on, yearly, months, rise, rise_years, rise_fen, adjustments)
 
 
 class Contract(Decided):

@@ -105,9 +105,8 @@ class Payout(Decided):
     @property
     def paid(self) -> int:
         """Return the amount that members have received so far."""
-        if self.unpaid or self.state == self.State.PAID:
-            return self.payable - self.unpaid
-        return 0
+        has_payment_begun = self.unpaid or self.state == self.State.PAID
+        return self.payable - self.unpaid if has_payment_begun else 0
 
 
 class Portion(models.Model):

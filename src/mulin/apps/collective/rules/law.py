@@ -49,7 +49,7 @@ def require_lawful_end_reason(reason: str, ground: str) -> None:
 
 
 COMMON_PROVISIONS = (
-    Provision(_("租赁期限不得超过二十年。"), laws.CIVIL_CODE, (705,)),
+    Provision(_("租赁期限不得超过二十年。"), laws.CIVIL_CODE, articles=(705,)),
     Provision(_("新合同须在决议生效后履行；合同到期前 90 天列入下次会议议题。")),
     Provision(_("租金逾期满一个月的，向居民公布。")),
     Provision(_("租期十年以上为长期合同；单价不到附近同类中位价三分之二的为租金偏低。")),
@@ -58,13 +58,15 @@ VILLAGE_PROVISIONS = (
     Provision(
         _("成员身份仅因法律和章程规定的原因终止；妇女与男子享有平等权利，不因结婚、离婚而丧失。"),
         laws.COLLECTIVES,
-        (8, 17, 18),
+        articles=(8, 17, 18),
     ),
-    Provision(_("成员大会或成员代表大会作出决定，须经全体的三分之二以上同意。"), laws.COLLECTIVES, (26, 27, 28)),
-    Provision(_("工作报告、财务报告和收益分配方案，应在会议召开十天前供成员查阅。"), laws.COLLECTIVES, (46,)),
+    Provision(
+        _("成员大会或成员代表大会作出决定，须经全体的三分之二以上同意。"), laws.COLLECTIVES, articles=(26, 27, 28)
+    ),
+    Provision(_("工作报告、财务报告和收益分配方案，应在会议召开十天前供成员查阅。"), laws.COLLECTIVES, articles=(46,)),
 )
 ESTATE_PROVISIONS = (
-    Provision(_("利用共有部分产生的收入，扣除合理成本后属于全体业主。"), laws.CIVIL_CODE, (282,)),
-    Provision(_("物业应定期公开共有部分的经营和收益情况。"), laws.CIVIL_CODE, (943,)),
-    Provision(_("利用共有部分经营，由业主共同决定。"), laws.CIVIL_CODE, (278,)),
+    Provision(_("利用共有部分产生的收入，扣除合理成本后属于全体业主。"), laws.CIVIL_CODE, articles=(282,)),
+    Provision(_("物业应定期公开共有部分的经营和收益情况。"), laws.CIVIL_CODE, articles=(943,)),
+    Provision(_("利用共有部分经营，由业主共同决定。"), laws.CIVIL_CODE, articles=(278,)),
 )
