@@ -162,8 +162,7 @@ def set_resident_column(*, person: Person, kind: str, value: str, by: Viewer, no
             if phone:
                 set_resident_column(person=resident, kind=mark_kinds.CONTACT_PHONE, value=phone, by=by, now=now)
 
-        marks_in_force = Mark.objects.in_force_on(today).filter(person=resident, kind=kind)
-        mark = marks_in_force.select_related("person").order_by("checked_on", "pk").last()
+        mark = resident.marks.in_force_on(today).filter(kind=kind).order_by("checked_on", "pk").last()
 
         if _get_kind_in_use(kind, resident).is_flag:
             _set_resident_flag(resident, kind, mark, holds=bool(value), by=by, now=now)
