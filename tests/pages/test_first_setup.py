@@ -60,8 +60,8 @@ def click_and_wait(page: Page, name: str, role: str = "button") -> None:
 
 
 def type_lines(page: Page, step: str, lines: str) -> None:
-    click_and_wait(page, step, "link")
     """Open a step of the checklist, type its lines, check them and save."""
+    click_and_wait(page, step, "link")
     page.locator("textarea").fill(lines)
     click_and_wait(page, "检查")
     click_and_wait(page, "保存")
