@@ -143,7 +143,7 @@ def test_count_label_is_parsed_into_conditions(catalogue, label, expected):
 def test_value_is_spelled_as_the_column_asks(value, column, expected):
     """`expected` is the value as it is written, and whether the worker is asked about it."""
     spelling = value_formats.format_value_for_form_field(value, build_slot("某列", **column), SlotAssignment())
-    assert (spelling.value, spelling.asks) == expected
+    assert (spelling.value, spelling.needs_confirmation) == expected
 
 
 @pytest.mark.parametrize(

@@ -213,7 +213,9 @@ class SheetCorrections:
         start = self.request.GET.get("start", "")
         is_row_number = start.isdecimal() and len(start) <= _MAX_ROW_NUMBER_DIGITS
         first_row = int(start) if is_row_number else 0
-        has_undecided = plan.update and (plan.update.outdated or any(not match.person for match in plan.matches))
+        has_undecided = plan.update and (
+            plan.update.outdated_row_numbers or any(not match.person for match in plan.matches)
+        )
         needs_checking = (
             bool(has_undecided) or self.setup.uses_source(BY_ROW) or any(match.candidates for match in plan.matches)
         )

@@ -77,20 +77,22 @@ class FillPage:
         return any(setup.mode != RowMode.COUNTS for setup in (self.setup, *self.setup.others.values()))
 
     @cached_property
-    def others(self) -> list[PlannedSheet]:
+    def other_sheets(self) -> list[PlannedSheet]:
         """Return the further sheets that are filled in the same go."""
         return plan_other_sheets(self.opened)
 
     @cached_property
     def questions(self) -> list[Question]:
         """Return what is unsure, or makes no sense, in any sheet."""
-        other_sheet_questions = (question for sheet in self.others for question in list_other_sheet_questions(sheet))
+        other_sheet_questions = (
+            question for sheet in self.other_sheets for question in list_other_sheet_questions(sheet)
+        )
         return [*list_questions(self.opened, self.plan), *other_sheet_questions]
 
     @property
-    def asks(self) -> bool:
+    def needs_confirmation(self) -> bool:
         """Return whether any question or guessed code still needs a worker's confirmation."""
-        return bool(self.questions or self.plan.new_codes or any(sheet.plan.new_codes for sheet in self.others))
+        return bool(self.questions or self.plan.new_codes or any(sheet.plan.new_codes for sheet in self.other_sheets))
 
     @property
     def purpose(self) -> str:
@@ -100,7 +102,7 @@ class FillPage:
     @property
     def download_label(self) -> str:
         """Return the words on the download button; a form left empty is not called filled."""
-        other_plans = (sheet.plan for sheet in self.others)
+        other_plans = (sheet.plan for sheet in self.other_sheets)
         is_empty = all(plan.is_empty and not plan.update for plan in (self.plan, *other_plans))
         return _("原样下载") if is_empty else _("下载填好的表")
 
@@ -207,7 +209,7 @@ class FillPage:
                 FileRecipientForm,
                 initial=initial,
                 names_people=self.names_people,
-                asks=self.asks,
+                needs_confirmation=self.needs_confirmation,
                 old_format=setup.old_format,
             ),
             offered=not self.plan.refusal,
@@ -227,7 +229,7 @@ class FillPage:
         return Action(
             _("报送街道"),
             self.submit_to_office,
-            partial(FileRecipientForm, names_people=False, asks=self.asks),
+            partial(FileRecipientForm, names_people=False, needs_confirmation=self.needs_confirmation),
             offered=not self.plan.refusal,
             success=_("已报送。"),
             note=note,
@@ -262,7 +264,7 @@ class FillPage:
             return "submit"
 
         is_handover_known = bool(self.setup.recipient and self.setup.purpose) or not self.names_people
-        if is_handover_known and not self.asks:
+        if is_handover_known and not self.needs_confirmation:
             return ""
         return "download"
 
@@ -284,7 +286,7 @@ class FillPage:
         """Return the template context of the form-filling page and of its action pages' side panel."""
         opened = self.opened
         preview = FillPreview(opened, self.plan)
-        numbered_sheets = enumerate(self.others, _FIRST_OTHER_SHEET_NUMBER)
+        numbered_sheets = enumerate(self.other_sheets, _FIRST_OTHER_SHEET_NUMBER)
         context = {
             "fill": self.fill,
             "opened": opened,

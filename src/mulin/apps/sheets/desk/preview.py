@@ -63,13 +63,13 @@ class FillPreview:
     plan: FillPlan
 
     def __post_init__(self) -> None:
-        self.speller = CellFormatter(self.opened, FillPlan())
+        self.formatter = CellFormatter(self.opened, FillPlan())
         self.slots = {slot.key: slot for slot in self.opened.slots}
         self.is_counts = self.opened.setup.mode == RowMode.COUNTS
         shown_count = SHOWN_COUNTS if self.is_counts else SHOWN_ROWS
-        self.shown = self.plan.lines[:shown_count]
+        self.shown_lines = self.plan.lines[:shown_count]
         self.differences = self.plan.differences[:SHOWN_NAMES]  # pre-filled cells that disagree with the roll
-        self.aged = self.plan.update.aged[:SHOWN_NAMES] if self.plan.update else []  # ages that an update changes
+        self.age_changes = self.plan.update.age_changes[:SHOWN_NAMES] if self.plan.update else []
 
     @cached_property
     def _written(self) -> tuple[Filled | None, str]:
@@ -97,8 +97,8 @@ class FillPreview:
     def log_previewed_people(self) -> None:
         """Log access to the data of the people whose values the preview shows."""
         opened = self.opened
-        difference_lines = [difference.line for difference in (*self.differences, *self.aged)]
-        shown_items = [line.item for line in (*self.shown, *difference_lines)]
+        difference_lines = [difference.line for difference in (*self.differences, *self.age_changes)]
+        shown_items = [line.item for line in (*self.shown_lines, *difference_lines)]
         people = list(dict.fromkeys(item.person for item in shown_items if item.person))
         if source := opened.source:  # the rows are an app's records, not residents
             subjects = {person_uuid for item in shown_items for person_uuid in item.people}
@@ -109,8 +109,8 @@ class FillPreview:
             # Here and below the rows are loaded only for the logging that goes with it.
             row_subjects.load_person_or_household_rows(opened, people, log=True, one_row_per_household=True)
 
-        if opened.setup.mode == RowMode.ONE and self.shown:
-            members = Person.objects.filter(uuid__in=self.shown[0].item.people)
+        if opened.setup.mode == RowMode.ONE and self.shown_lines:
+            members = Person.objects.filter(uuid__in=self.shown_lines[0].item.people)
             row_subjects.load_member_rows(opened, list(members), log=True)
         if self.plan.update:
             removed_people = [match.person for match in self.plan.update.removed if match.person]
@@ -126,7 +126,7 @@ class FillPreview:
     @property
     def headings(self) -> list[tuple[str, str]]:
         """Return each visible column's label, and in a count table whom it counts."""
-        return [(slot.label, self.plan.readings.get(slot.key, "")) for slot in self.columns]
+        return [(slot.label, self.plan.measure_descriptions.get(slot.key, "")) for slot in self.columns]
 
     def _find_uploaded_value(self, line: PlannedRow, slot: Slot) -> Any:
         """Return what the uploaded file holds in a cell, or None if it holds nothing or that is not kept."""
@@ -161,13 +161,13 @@ class FillPreview:
         return fact == "name" or (source is not None and fact == source.key)
 
     def _format_masked_value(self, slot: Slot, value: Any) -> object:
-        return self.speller.mask_for_preview(slot, format_cell_value(slot, value))
+        return self.formatter.mask_for_preview(slot, format_cell_value(slot, value))
 
     def _build_cell(self, line: PlannedRow, slot: Slot, number: int) -> Cell:
         if figure := line.figures.get(slot.key):
             return Cell(str(figure.count.number), href=figure.count.url) if figure.count else Cell("—")
-        if slot.key in line.changed:
-            return Cell(format_cell_value(slot, line.changed[slot.key]))
+        if slot.key in line.changed_cells:
+            return Cell(format_cell_value(slot, line.changed_cells[slot.key]))
 
         uploaded_value = self._find_uploaded_value(line, slot)
         if uploaded_value is not None:
@@ -186,11 +186,11 @@ class FillPreview:
     def rows(self) -> list[tuple[str, str, list[Cell]]]:
         """Return the label, whom it counts, and the cells, for the first rows of a list or those of a count table."""
         # A reading says whom a row counts. Only the rows of a count table have one; the others get "".
-        row_readings = [self.plan.readings.get(slot.key, "") for slot in self.slots.values() if slot.row]
+        row_readings = [self.plan.measure_descriptions.get(slot.key, "") for slot in self.slots.values() if slot.row]
         readings = chain(row_readings, repeat(""))
 
         table_rows = []
-        for number, (line, reading) in enumerate(zip(self.shown, readings, strict=False), 1):
+        for number, (line, reading) in enumerate(zip(self.shown_lines, readings, strict=False), 1):
             label = self._get_row_label(line)
             cells = [self._build_cell(line, slot, number) for slot in self.columns]
             table_rows.append((label, reading, cells))
@@ -292,7 +292,7 @@ class FillPreview:
     def uncounted(self) -> list[tuple[str, Any]]:
         """Return the count table's cells where missing data left some people uncounted."""
         cells = []
-        for line in self.shown:
+        for line in self.shown_lines:
             for key, figure in line.figures.items():
                 if figure.count and figure.count.uncounted:
                     cells.append((f"{line.item.label} · {self.slots[key].label}", figure.count))
@@ -303,7 +303,7 @@ class FillPreview:
         """Return the resident data values that have no entry yet in their column's list of allowed codes."""
         unknown_words = []
         for (slot_key, word), code in self.plan.codes.items():
-            if code.asks and code.value is None:  # `asks`: the code awaits confirmation
+            if code.needs_confirmation and code.value is None:
                 unknown_words.append((self.slots[slot_key].label, word))
         return unknown_words
 
@@ -324,7 +324,7 @@ class FillPreview:
         for difference in self.differences:
             slot = difference.slot
             sheet_value = self._format_masked_value(slot, difference.sheet_value)
-            roll_value = self._format_masked_value(slot, difference.ours)
+            roll_value = self._format_masked_value(slot, difference.roll_value)
             rows.append((difference.line, slot.label, sheet_value, roll_value))
         return rows
 
@@ -335,9 +335,9 @@ class FillPreview:
             (
                 change.line.item,
                 format_cell_value(change.slot, change.sheet_value),
-                format_cell_value(change.slot, change.ours),
+                format_cell_value(change.slot, change.roll_value),
             )
-            for change in self.aged
+            for change in self.age_changes
         ]
 
     @property
@@ -358,7 +358,7 @@ class FillPreview:
         for line in self.plan.lines:
             for key, figure in line.figures.items():
                 if figure.count is None:
-                    cells_by_reason.setdefault(figure.why, []).append((line.item.label, key))
+                    cells_by_reason.setdefault(figure.blank_reason, []).append((line.item.label, key))
 
         for reason, cells in cells_by_reason.items():
             labels = _("、").join(self._name_empty_cells(cells))
@@ -393,7 +393,7 @@ class FillPreview:
                 message = _("%(column)s：%(n)s 行未登记，已留空。如确认均不属于此类，可在“调整各列”中改为填“否”。")
                 yield message % {"column": self.slots[key].label, "n": row_count}
 
-        if withheld_labels := [self.slots[key].label for key in self.slots if key in self.speller.withheld]:
+        if withheld_labels := [self.slots[key].label for key in self.slots if key in self.formatter.withheld_slot_keys]:
             if opened.setup.wall:  # the list will be posted publicly
                 message = _("%(columns)s：公示名单不填写此类信息。")
             else:
@@ -405,9 +405,12 @@ class FillPreview:
 
         if self._has_unreadable_id_numbers():
             yield _("加密密钥丢失，部分身份证号无法读取，已留空。请联系管理员。")
-        if plan.unplaced:
-            names = _("、").join(item.label for item in plan.unplaced[:SHOWN_NAMES])
-            yield _("%(n)s 人不属于表中任何部分，未填入：%(names)s") % {"n": len(plan.unplaced), "names": names}
+        if plan.unplaced_subjects:
+            names = _("、").join(item.label for item in plan.unplaced_subjects[:SHOWN_NAMES])
+            yield _("%(n)s 人不属于表中任何部分，未填入：%(names)s") % {
+                "n": len(plan.unplaced_subjects),
+                "names": names,
+            }
 
         for row, key in plan.not_found[:SHOWN_NAMES]:
             yield _("第 %(row)s 行 %(key)s：未找到记录，未填写。") % {"row": row, "key": key}
@@ -448,7 +451,7 @@ class FillPreview:
         if not slot.writable:
             description = _("不修改")
         elif assignment.source.startswith((AS_LABELLED, COUNT)):
-            description = self.plan.readings.get(slot.key) or _("留空")
+            description = self.plan.measure_descriptions.get(slot.key) or _("留空")
         elif self._is_answered(slot):
             description = _("上门采集的信息")
         elif self._keeps_typed_values(slot):

@@ -341,13 +341,18 @@ class FileRecipientForm(forms.Form):
     confirm = forms.BooleanField(label=gettext_lazy("已核对以上内容"))
 
     def __init__(
-        self, *args: Any, names_people: bool = True, asks: bool = False, old_format: str = "", **kwargs: Any
+        self,
+        *args: Any,
+        names_people: bool = True,
+        needs_confirmation: bool = False,
+        old_format: str = "",
+        **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
         if not names_people:
             del self.fields["recipient"]
             del self.fields["purpose"]
-        if not asks:
+        if not needs_confirmation:
             del self.fields["confirm"]
 
         if old_format and find_libreoffice():

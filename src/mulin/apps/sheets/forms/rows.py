@@ -31,7 +31,7 @@ def _list_undecided_rows(plan: FillPlan) -> dict[int, str]:
         return {}
 
     absent_rows = {match.row.number: KEEP for match in plan.matches if match.reason == "absent"}
-    return absent_rows | dict.fromkeys(plan.update.outdated, REMOVE)
+    return absent_rows | dict.fromkeys(plan.update.outdated_row_numbers, REMOVE)
 
 
 def _list_rows_needing_answers(
@@ -87,7 +87,7 @@ class RowsForm(forms.Form):
         people = [(str(person.uuid), describe_match_candidate(person)) for person in match.candidates]
         self.fields[f"row_{match.row.number}"] = forms.ChoiceField(
             label=_("%(row)s：选择对应居民") % {"row": label},
-            help_text=match.why,
+            help_text=match.reason_text,
             choices=[*people, (NOBODY, _("都不是"))],
             widget=forms.RadioSelect,
             required=False,
@@ -99,7 +99,7 @@ class RowsForm(forms.Form):
         default_label = choices.pop(default)
         self.fields[f"fate_{match.row.number}"] = forms.ChoiceField(
             label=label,
-            help_text=match.why or _("不再符合条件"),
+            help_text=match.reason_text or _("不再符合条件"),
             choices=[("", default_label), *choices.items()],
             required=False,
         )
@@ -107,7 +107,7 @@ class RowsForm(forms.Form):
     def _add_cell_fields(self, row: Row, match: RowMatch | None, label: str, asked_slots: list[Slot]) -> None:
         help_text = ""
         if match and not match.candidates:
-            help_text = match.why or _("已有档案")
+            help_text = match.reason_text or _("已有档案")
 
         for slot in asked_slots:
             if slot.column and slot.column.number in row.open:  # the row's empty cells that take a value

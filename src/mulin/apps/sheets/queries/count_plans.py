@@ -37,7 +37,7 @@ from mulin.engines.workbook import Row
 class _RowCounter:
     """What is needed to count the cells of any one row of a count table."""
 
-    speller: CellFormatter
+    formatter: CellFormatter
     counter: ResidentCounter
     title_measure: Measure
     columns: Sequence[Slot]
@@ -59,20 +59,20 @@ class _RowCounter:
             base_measure = Measure() if counts_everybody else self.title_measure
             criteria = count_tables.build_cell_counting_criteria(base_measure, row_measure, column_measure)
             figure = self.counter.count_cell(criteria)
-            if is_empty or self.speller.opened.setup.replace_rows:
+            if is_empty or self.formatter.opened.setup.replace_rows:
                 line.figures[slot.key] = figure
                 line.cells[slot.key] = figure.count.number if figure.count else None
             elif figure.count and figure.count.number != printed_value:
                 linked_row = PlannedRow(RowSubject(line.item.label, url=figure.count.url), row=line.row)
-                difference = CellDifference(linked_row, slot, sheet_value=printed_value, ours=figure.count.number)
-                self.speller.plan.differences.append(difference)
+                difference = CellDifference(linked_row, slot, sheet_value=printed_value, roll_value=figure.count.number)
+                self.formatter.plan.differences.append(difference)
 
 
-def plan_count_table(speller: CellFormatter) -> None:
-    """Plan a figure for each row and column of a count table, in `speller.plan`."""
-    opened = speller.opened
-    plan = speller.plan
-    counter = count_tables.ResidentCounter(speller.opened)
+def plan_count_table(formatter: CellFormatter) -> None:
+    """Plan a figure for each row and column of a count table, in `formatter.plan`."""
+    opened = formatter.opened
+    plan = formatter.plan
+    counter = count_tables.ResidentCounter(formatter.opened)
     columns = [
         slot for slot in list_writable_columns(opened) if opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
     ]
@@ -80,39 +80,39 @@ def plan_count_table(speller: CellFormatter) -> None:
 
     column_measures = counter.parse_axis_measures(columns)
     row_measures = counter.parse_axis_measures(rows)
-    _ask_about_title(speller, depends_on_title=counter.depends_on_title(column_measures, row_measures))
+    _ask_about_title(formatter, depends_on_title=counter.depends_on_title(column_measures, row_measures))
 
     slot_keys = [slot.key for slot in columns + rows]
     measures = dict(zip(slot_keys, column_measures + row_measures, strict=True))
     plan.questions += _list_label_questions(counter, columns + rows, measures)
     # The rows and columns about other communities or grids:
-    plan.elsewhere = {key for key, measure in measures.items() if counter.is_elsewhere(measure)}
+    plan.elsewhere_keys = {key for key, measure in measures.items() if counter.is_elsewhere(measure)}
 
     # Whom the title and each label were read as, in words:
     title_measure = counter.get_title_measure([*column_measures, *row_measures])
-    plan.who = counter.describe_measure(title_measure)
-    plan.readings = {key: counter.describe_measure(measure) for key, measure in measures.items()}
+    plan.scope_description = counter.describe_measure(title_measure)
+    plan.measure_descriptions = {key: counter.describe_measure(measure) for key, measure in measures.items()}
 
-    row_counter = _RowCounter(speller, counter, title_measure, columns, column_measures)
+    row_counter = _RowCounter(formatter, counter, title_measure, columns, column_measures)
     if rows and opened.layout:
         for slot, measure, sheet_row in zip(rows, row_measures, list_count_table_rows(opened.layout), strict=True):
             line = PlannedRow(RowSubject(slot.label, url=""), row=slot.row)
             row_counter.fill_counts(line, measure, row_label=slot.label, sheet_row=sheet_row)
-            _add_manually_entered_counts(speller, line, slot, sheet_row)
+            _add_manually_entered_counts(formatter, line, slot, sheet_row)
             plan.lines.append(line)
     elif opened.layout and opened.layout.kind == "rows" and opened.setup.is_submission:
         # A community's completed file: its rows get no figures.
         plan.lines = [PlannedRow(RowSubject(label="", url=""), row=row.number) for row in opened.layout.rows]
     else:
-        _plan_area_rows(speller, row_counter)
+        _plan_area_rows(formatter, row_counter)
 
 
-def _plan_area_rows(speller: CellFormatter, row_counter: _RowCounter) -> None:
+def _plan_area_rows(formatter: CellFormatter, row_counter: _RowCounter) -> None:
     """Plan the figures of a form that names no rows."""
-    opened = speller.opened
-    plan = speller.plan
+    opened = formatter.opened
+    plan = formatter.plan
     for measure, item in _list_areas(row_counter.counter):
-        line = speller.build_planned_row(item, list_writable_columns(opened))
+        line = formatter.build_planned_row(item, list_writable_columns(opened))
         row_counter.fill_counts(line, measure)
         plan.lines.append(line)
 
@@ -125,7 +125,7 @@ def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
     opened = counter.opened
     by_grid = opened.find_column_by_source(FACT + "grid")
     by_community = opened.find_column_by_source(FACT + "community")
-    areas = [(Measure(), opened.place.name, "")]  # measure, community and grid
+    areas = [count_tables.AreaRow(Measure(), opened.place.name)]
     if opened.layout and (by_grid or by_community):
         areas = counter.list_area_rows(by_grid=bool(by_grid))
 
@@ -138,9 +138,9 @@ def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
     return rows
 
 
-def _ask_about_title(speller: CellFormatter, *, depends_on_title: bool) -> None:
+def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> None:
     """Refuse or question a title with a word that may narrow the counts and is not understood."""
-    opened = speller.opened
+    opened = formatter.opened
     if opened.setup.query is not None or opened.setup.is_submission:
         return
     if propose_resident_query(opened, opened.form.title, counting=True) is not None:
@@ -150,7 +150,7 @@ def _ask_about_title(speller: CellFormatter, *, depends_on_title: bool) -> None:
     require(not depends_on_title, refusal)
     if not opened.setup.checked:
         question = _("标题中有无法识别的词，各栏暂按全部居民统计。如只统计部分居民，请在“范围和日期”中选择。")
-        speller.plan.questions.append(question)
+        formatter.plan.questions.append(question)
 
 
 def _list_label_questions(
@@ -180,19 +180,19 @@ def _list_label_questions(
     return [question % {"labels": _("、").join(dict.fromkeys(unclear_labels))}]
 
 
-def _add_manually_entered_counts(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
+def _add_manually_entered_counts(formatter: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
     """Add the counts that a worker typed for a table row, or for a column in the rows about this place."""
-    is_elsewhere = any(figure.elsewhere for figure in line.figures.values())
-    is_typed_for_row = speller.opened.setup.get(slot).source == TYPED
+    is_elsewhere = any(figure.is_elsewhere for figure in line.figures.values())
+    is_typed_for_row = formatter.opened.setup.get(slot).source == TYPED
     if is_elsewhere and not is_typed_for_row:
         return
 
-    for column_slot in list_writable_columns(speller.opened):
+    for column_slot in list_writable_columns(formatter.opened):
         column_number = column_slot.column.number if column_slot.column else 0
         if column_number not in row.open and column_slot.key not in line.figures:
             continue
 
-        typed_value = speller.get_constant_value(slot if is_typed_for_row else column_slot)
+        typed_value = formatter.get_constant_value(slot if is_typed_for_row else column_slot)
         has_counts = any(figure.count for figure in line.figures.values())
         if typed_value is not None and (is_typed_for_row or has_counts):
             line.cells[column_slot.key] = typed_value

@@ -49,6 +49,14 @@ class _Home(NamedTuple):
     household: object
 
 
+class AreaRow(NamedTuple):
+    """A community or grid as a row of a count table; a community's row has no `grid_name`."""
+
+    measure: Measure
+    community_name: str
+    grid_name: str = ""
+
+
 class _Matches(NamedTuple):
     """The ids of the residents who meet a condition, and of those for whom the roll cannot tell."""
 
@@ -61,8 +69,8 @@ class CountCell:
     """One cell in a table of resident counts; if it cannot be counted, it stays empty and holds the reason."""
 
     count: SelectionCount | None = None
-    why: str = ""
-    elsewhere: bool = False
+    blank_reason: str = ""
+    is_elsewhere: bool = False
 
 
 def list_community_and_grid_conditions(measure: Measure | None) -> list[Condition]:
@@ -206,7 +214,7 @@ class ResidentCounter:
         if measure is None:
             return None
 
-        shared_head_count = whole.shared if whole else 0
+        shared_head_count = whole.shared_head_count if whole else 0
         community_path = self.opened.place.path
         for text in self._list_label_texts(slot, shared_head_count):
             if area := self._parse_area_label(text, community_path):
@@ -311,11 +319,11 @@ class ResidentCounter:
     def count_cell(self, measure: Measure | None) -> CountCell:
         """Count the residents for one table cell; unknown, not 0, if its area has no residents or no such data."""
         if measure is None:
-            return CountCell(why=_("无法识别统计内容，或档案中没有此项"))
+            return CountCell(blank_reason=_("无法识别统计内容，或档案中没有此项"))
 
         areas = list_community_and_grid_conditions(measure)
         if self.is_elsewhere(measure):
-            return CountCell(why=_("不在本次填报范围内"), elsewhere=True)
+            return CountCell(blank_reason=_("不在本次填报范围内"), is_elsewhere=True)
 
         matches_by_condition = {
             condition: matches
@@ -323,11 +331,11 @@ class ResidentCounter:
             if (matches := self._get_matching_residents(condition))
         }
         if len(matches_by_condition) < len(measure.conditions):
-            return CountCell(why=_("没有权限，或此项已停用"))
+            return CountCell(blank_reason=_("没有权限，或此项已停用"))
 
         area_ids = set(self.residents).intersection(*(matches_by_condition[area].met for area in areas))
         if not area_ids:
-            return CountCell(why=_("档案中没有该区域的居民"))
+            return CountCell(blank_reason=_("档案中没有该区域的居民"))
 
         return self._count_within_area(measure, area_ids, matches_by_condition)
 
@@ -341,10 +349,10 @@ class ResidentCounter:
         # The fact is recorded for nobody in these communities, so 0 would be a false figure.
         fact_matches = (matches for condition, matches in matches_by_condition.items() if condition.key not in AREAS)
         if any(community_ids <= matches.unknown for matches in fact_matches):
-            return CountCell(why=_("档案中尚未登记此项"))
+            return CountCell(blank_reason=_("档案中尚未登记此项"))
         counts_marks = any(condition.key.startswith("mark") for condition in matches_by_condition)
         if counts_marks and not communities & self.homes_with_marks:
-            return CountCell(why=_("档案中尚未登记此项"))
+            return CountCell(blank_reason=_("档案中尚未登记此项"))
 
         all_matches = matches_by_condition.values()
         met_ids = area_ids.intersection(*(matches.met for matches in all_matches))
@@ -356,7 +364,7 @@ class ResidentCounter:
             number = len(set(household_keys) - {None})
             uncounted += household_keys.count(None)
             if household_keys and not number:
-                return CountCell(why=_("档案中尚未登记门牌"))
+                return CountCell(blank_reason=_("档案中尚未登记门牌"))
 
         selection = self.opened.select_residents(*measure.conditions)
         return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
@@ -411,19 +419,19 @@ class ResidentCounter:
             return None
         return set.intersection(*met_sets)
 
-    def list_area_rows(self, *, by_grid: bool) -> list[tuple[Measure, str, str]]:
-        """Return counting criteria, community name and grid name for each area, for a table without row labels."""
+    def list_area_rows(self, *, by_grid: bool) -> list[AreaRow]:
+        """Return a row for each community or grid, for a table without row labels."""
         name_by_path = {
             community.path: community.name
             for community in self.communities
             if community.path.startswith(self.opened.place.path)
         }
         if not by_grid:
-            return [(Measure((Condition("community", (path,)),)), name, "") for path, name in name_by_path.items()]
+            return [AreaRow(Measure((Condition("community", (path,)),)), name) for path, name in name_by_path.items()]
 
         local_grids = (grid for grid in self.grids if grid.place_path in name_by_path)
         return [
-            (Measure((Condition("grid", (str(grid.uuid),)),)), name_by_path[grid.place_path], grid.name)
+            AreaRow(Measure((Condition("grid", (str(grid.uuid),)),)), name_by_path[grid.place_path], grid.name)
             for grid in local_grids
         ]
 

@@ -121,7 +121,7 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
         }
         if line.row:  # the number of a row that the file came with
             cells |= {(line.row, number): value for number, value in values.items()}
-            changed_cells |= {(line.row, column_numbers[key]): value for key, value in line.changed.items()}
+            changed_cells |= {(line.row, column_numbers[key]): value for key, value in line.changed_cells.items()}
         else:
             new_rows.append(values)
 

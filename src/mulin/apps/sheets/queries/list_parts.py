@@ -22,7 +22,7 @@ def assign_rows_to_sections(
 ) -> list[tuple[int, RowSubject]]:
     """Pair each row with its section of the list (`Layout.parts`); a resident who fits two appears in both.
 
-    The rows that fit no section are left in `plan.unplaced`.
+    The rows that fit no section are left in `plan.unplaced_subjects`.
     """
     parts = opened.layout.parts if opened.layout else ()
     if not parts:
@@ -41,7 +41,7 @@ def assign_rows_to_sections(
             placements += [(part_index, item) for item in items if item.person and item.person.pk in resident_ids]
 
     placed_ids = {id(item) for _part_index, item in placements}
-    plan.unplaced = [item for item in items if id(item) not in placed_ids]
+    plan.unplaced_subjects = [item for item in items if id(item) not in placed_ids]
     return placements
 
 

@@ -32,13 +32,13 @@ def build_fate_key(row: int) -> str:
     return f"fate:{row}"
 
 
-def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
+def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
     """Turn the plan of a list whose rows are matched into one that also removes, adds and ages its rows.
 
-    `speller` formats the cells, and carries the open form and the plan that is changed here.
+    `formatter` also carries the open form and the plan that is changed here.
     """
-    opened = speller.opened
-    plan = speller.plan
+    opened = formatter.opened
+    plan = formatter.plan
     layout = opened.layout
     selection = opened.selection
     if layout is None or selection is None:
@@ -48,18 +48,18 @@ def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
     selected = selection.run(opened.viewer, opened.now)
     people = list(selected.people)
     undecided_people = set(selected.uncounted)
-    plan.who = selected.describe()
+    plan.scope_description = selected.describe()
     plan.count = SelectionCount(len(people), len(undecided_people), selection.url, selection.uncounted_url)
     subjects = row_subjects.load_person_or_household_rows(opened, people, log=log)
     placements = assign_rows_to_sections(opened, plan, subjects)
 
     update = PlannedUpdate()
     plan.update = update
-    wanted_subjects = [*(item for _part, item in placements), *plan.unplaced]
+    wanted_subjects = [*(item for _part, item in placements), *plan.unplaced_subjects]
     _choose_rows_to_remove(opened, update, plan.matches, wanted_subjects, undecided_people)
-    _drop_removed_rows(speller, {match.row.number for match in update.removed})
-    _update_ages(speller, update, layout)
-    _add_rows(speller, update, layout, placements)
+    _drop_removed_rows(formatter, {match.row.number for match in update.removed})
+    _update_ages(formatter, update, layout)
+    _add_rows(formatter, update, layout, placements)
 
     if len(update.removed) > max(FEWEST_TO_QUESTION, len(plan.matches) / 2):
         question = _("表中 %(all)s 行将删除 %(n)s 行。请核对筛选条件，以及档案中是否已登记相关信息。")
@@ -92,15 +92,15 @@ def _choose_rows_to_remove(
         if person := match.person:
             no_longer_belongs = person.uuid not in belonging_uuids and person not in undecided_people
             if match.reason == "left" or no_longer_belongs:
-                update.outdated.add(match.row.number)
+                update.outdated_row_numbers.add(match.row.number)
 
         answer = opened.answers.get(build_fate_key(match.row.number))
-        if answer == REMOVE or (match.row.number in update.outdated and answer != KEEP):
+        if answer == REMOVE or (match.row.number in update.outdated_row_numbers and answer != KEEP):
             update.removed.append(match)
 
 
-def _drop_removed_rows(speller: CellFormatter, row_numbers: set[int]) -> None:
-    plan = speller.plan
+def _drop_removed_rows(formatter: CellFormatter, row_numbers: set[int]) -> None:
+    plan = formatter.plan
     dropped_ids = {id(line.item) for line in plan.lines if line.row in row_numbers}
     plan.lines = [line for line in plan.lines if line.row not in row_numbers]
     plan.differences = [difference for difference in plan.differences if difference.line.row not in row_numbers]
@@ -108,10 +108,10 @@ def _drop_removed_rows(speller: CellFormatter, row_numbers: set[int]) -> None:
         items[:] = [item for item in items if id(item) not in dropped_ids]
 
 
-def _update_ages(speller: CellFormatter, update: PlannedUpdate, layout: Layout) -> None:
+def _update_ages(formatter: CellFormatter, update: PlannedUpdate, layout: Layout) -> None:
     """Write the age on the reference date over an older one, also where it is a band or a tick."""
-    opened = speller.opened
-    plan = speller.plan
+    opened = formatter.opened
+    plan = formatter.plan
     rows = {row.number: row for row in layout.rows}
     age_slots = [slot for slot in list_writable_columns(opened) if opened.setup.get(slot).fact == "age"]
     for line in plan.lines:
@@ -123,14 +123,14 @@ def _update_ages(speller: CellFormatter, update: PlannedUpdate, layout: Layout) 
             if sheet_value is None or not is_age_known:
                 continue
 
-            roll_value = speller.format_slot_value(line.item, slot, report=False)
+            roll_value = formatter.format_slot_value(line.item, slot, report=False)
             printed_unit = str(sheet_value).lstrip("0123456789 ")  # what follows the number, as 岁 in "82岁"
             if type(roll_value) is int and printed_unit in {"岁", "周岁"}:  # `isinstance` would let a tick's bool pass
                 roll_value = f"{roll_value}{printed_unit}"
             written_value = None if isinstance(roll_value, list) else format_value_for_column(slot.column, roll_value)
             if written_value is None or not matches_resident_roll_value(sheet_value, written_value):
-                line.changed[slot.key] = roll_value
-                update.aged.append(CellDifference(line, slot, sheet_value, roll_value))
+                line.changed_cells[slot.key] = roll_value
+                update.age_changes.append(CellDifference(line, slot, sheet_value, roll_value))
 
     age_keys = {slot.key for slot in age_slots}
     plan.differences = [difference for difference in plan.differences if difference.slot.key not in age_keys]
@@ -142,11 +142,11 @@ def find_part_of_row(layout: Layout, row: int) -> int:
 
 
 def _add_rows(
-    speller: CellFormatter, update: PlannedUpdate, layout: Layout, placements: Sequence[tuple[int, RowSubject]]
+    formatter: CellFormatter, update: PlannedUpdate, layout: Layout, placements: Sequence[tuple[int, RowSubject]]
 ) -> None:
     """Add those who are not listed yet, and move whoever now belongs to another part of the list."""
-    opened = speller.opened
-    plan = speller.plan
+    opened = formatter.opened
+    plan = formatter.plan
     # A resident is not added again if the worker has removed their row, or if an unsettled row may be theirs.
     matches = {match.person.uuid: match for match in plan.matches if match.person}
     unsettled_uuids = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
@@ -159,11 +159,11 @@ def _add_rows(
         if match:
             listed_part = find_part_of_row(layout, match.row.number)
             if (listed_part, item.person) not in placed_people:
-                _move_row(speller, update, match, part)
+                _move_row(formatter, update, match, part)
         elif people.isdisjoint(unsettled_uuids) and item.person:
             roll_household_number = item.values.get(HOUSEHOLD_SERIAL)
             item.values[HOUSEHOLD_SERIAL] = household_numbers.get(roll_household_number)
-            plan.lines.append(speller.build_planned_row(item, list_writable_columns(opened), part))
+            plan.lines.append(formatter.build_planned_row(item, list_writable_columns(opened), part))
             update.added.append(item.person)
 
 
@@ -192,15 +192,15 @@ def _read_household_numbers(
     return file_number_by_roll_number
 
 
-def _move_row(speller: CellFormatter, update: PlannedUpdate, match: RowMatch, part: int) -> None:
+def _move_row(formatter: CellFormatter, update: PlannedUpdate, match: RowMatch, part: int) -> None:
     """Plan a row anew in another part of the list, with everything that it holds."""
-    line = next((line for line in speller.plan.lines if line.row == match.row.number), None)
+    line = next((line for line in formatter.plan.lines if line.row == match.row.number), None)
     if line is None:
         return
 
-    cells = read_row_cells(speller.opened, match.row, line)
-    speller.plan.lines.remove(line)
-    speller.plan.lines.append(PlannedRow(line.item, cells, part=part))
+    cells = read_row_cells(formatter.opened, match.row, line)
+    formatter.plan.lines.remove(line)
+    formatter.plan.lines.append(PlannedRow(line.item, cells, part=part))
     update.moved.append(match)
 
 
@@ -217,4 +217,4 @@ def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, Wr
             cells[slot.key] = None if is_repeated_sum else value
 
     filled_cells = {key: value for key, value in line.cells.items() if value is not None}
-    return cells | filled_cells | line.changed
+    return cells | filled_cells | line.changed_cells

@@ -48,7 +48,7 @@ class RowMatch:
     answered: bool = False
 
     @property
-    def why(self) -> str:
+    def reason_text(self) -> str:
         """Return the reason for an uncertain match as display text."""
         return str(REASONS.get(self.reason, ""))
 

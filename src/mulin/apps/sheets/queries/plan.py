@@ -34,7 +34,7 @@ class PlannedRow:
     row: int = 0
     figures: dict[str, CountCell] = field(default_factory=dict)
     part: int = 0  # of `Layout.parts`
-    changed: dict[str, WrittenValue] = field(default_factory=dict)  # written over what the row held
+    changed_cells: dict[str, WrittenValue] = field(default_factory=dict)  # written over what the row held
 
     def is_filled(self, slot: Slot) -> bool:
         """Return whether something is written into the row's cell."""
@@ -47,8 +47,8 @@ class CellDifference:
 
     line: PlannedRow
     slot: Slot
-    sheet_value: object  # the value in the sheet
-    ours: object  # the value from the roll
+    sheet_value: object
+    roll_value: object
 
 
 @dataclass
@@ -58,8 +58,8 @@ class PlannedUpdate:
     added: list[Person] = field(default_factory=list)
     removed: list[RowMatch] = field(default_factory=list)
     moved: list[RowMatch] = field(default_factory=list)
-    aged: list[CellDifference] = field(default_factory=list)
-    outdated: set[int] = field(default_factory=set)  # the rows that would go unless the worker keeps them
+    age_changes: list[CellDifference] = field(default_factory=list)
+    outdated_row_numbers: set[int] = field(default_factory=set)  # the rows that would go unless the worker keeps them
 
 
 @dataclass
@@ -72,7 +72,7 @@ class FillPlan:
     lines: list[PlannedRow] = field(default_factory=list)
     blanks: dict[str, WrittenValue] = field(default_factory=dict)
     refusal: str = ""
-    who: str = ""
+    scope_description: str = ""
     count: SelectionCount | None = None
     missing: defaultdict[str, list[RowSubject]] = field(default_factory=lambda: defaultdict(list))
     unrecorded: defaultdict[str, int] = field(default_factory=lambda: defaultdict(int))
@@ -80,11 +80,11 @@ class FillPlan:
     matches: list[RowMatch] = field(default_factory=list)
     differences: list[CellDifference] = field(default_factory=list)
     not_found: list[tuple[int, str]] = field(default_factory=list)  # rows of a source that Mulin does not have
-    unplaced: list[RowSubject] = field(default_factory=list)  # selected, but of no part of the list
-    readings: dict[str, str] = field(default_factory=dict)  # whom each label of a count table was read as
+    unplaced_subjects: list[RowSubject] = field(default_factory=list)  # selected, but of no part of the list
+    measure_descriptions: dict[str, str] = field(default_factory=dict)  # whom each label of a count table was read as
     questions: list[str] = field(default_factory=list)  # what a worker has to confirm before the file goes out
     update: PlannedUpdate | None = None
-    elsewhere: set[str] = field(default_factory=set)  # a count table's rows and columns about other communities
+    elsewhere_keys: set[str] = field(default_factory=set)  # a count table's rows and columns about other communities
     is_empty: bool = False  # nothing would be written but serial numbers and the names of places
 
     @property
@@ -96,7 +96,9 @@ class FillPlan:
     def new_codes(self) -> dict[tuple[str, str], FormattedValue]:
         """Return the codes that were guessed and are not yet confirmed."""
         return {
-            key: formatted for key, formatted in self.codes.items() if formatted.asks and formatted.value is not None
+            key: formatted
+            for key, formatted in self.codes.items()
+            if formatted.needs_confirmation and formatted.value is not None
         }
 
 
@@ -107,13 +109,13 @@ class CellFormatter:
         self.opened = opened
         self.plan = plan
         self.notes = " ".join(opened.form.notes)
-        self.withheld = list_withheld_form_fields(opened)
+        self.withheld_slot_keys = list_withheld_form_fields(opened)
         nothing_symbol = opened.layout.nothing if opened.layout else ""
-        self.nothing = nothing_symbol or None  # what the form wants for "there is none", such as /
+        self.nothing_symbol = nothing_symbol or None  # what the form wants for "there is none", such as /
         # `opened.source` is set if the rows are records other than residents.
         columns = opened.source.columns if opened.source else ()
-        self.optional = {FACT + column.key for column in columns if column.optional}
-        self.private = {column.key for column in columns if column.private}
+        self.optional_sources = {FACT + column.key for column in columns if column.optional}
+        self.private_keys = {column.key for column in columns if column.private}
         self.has_entrance_field = opened.setup.uses_source(FACT + "entrance")
 
         # Columns that share out one fact, as 男 and 女 do, are ticked.
@@ -122,7 +124,7 @@ class CellFormatter:
             (slot, assignment.fact) for slot, assignment in assignments if assignment.source.startswith(IS)
         ]
         slot_counts = Counter(fact for _slot, fact in condition_slots)
-        self.ticked = {slot.key for slot, fact in condition_slots if slot_counts[fact] > 1 and not slot.choices}
+        self.tick_slot_keys = {slot.key for slot, fact in condition_slots if slot_counts[fact] > 1 and not slot.choices}
 
     def get_constant_value(self, slot: Slot) -> WrittenValue:
         """Return a form field's value that is the same in every row: typed text, today's date or the place name."""
@@ -149,7 +151,7 @@ class CellFormatter:
             return self._format_door_answer(slot, answer)
 
         reads_roll = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
-        if not reads_roll or slot.key in self.withheld:
+        if not reads_roll or slot.key in self.withheld_slot_keys:
             return self.get_constant_value(slot)
         return self._format_roll_value(item, slot, assignment, report=report)
 
@@ -160,8 +162,8 @@ class CellFormatter:
         value = self._read_value(item, slot)
         fact = self.opened.catalogue.get(assignment.fact)
         if isinstance(value, NotRecorded):
-            return self.nothing
-        if isinstance(value, bool) and slot.key in self.ticked:
+            return self.nothing_symbol
+        if isinstance(value, bool) and slot.key in self.tick_slot_keys:
             return "√" if value else None
         is_date_part = slot.heads and slot.heads[-1] in DAY_PARTS
         if assignment.fact == "birth_date" and value and is_date_part:
@@ -199,7 +201,7 @@ class CellFormatter:
     def _find_door_answer(self, item: RowSubject, slot: Slot) -> str | bool | None:
         """Return what a resident answered at the door for a cell that the roll leaves empty."""
         answer = self._door_answers.get(item.person.pk, {}).get(slot.key) if item.person else None
-        if answer is None or slot.key in self.withheld or not gaps.is_open_to_answers(self.opened, slot):
+        if answer is None or slot.key in self.withheld_slot_keys or not gaps.is_open_to_answers(self.opened, slot):
             return None
         roll_value = item.values.get(self.opened.setup.get(slot).source)
         return answer if roll_value is None else None
@@ -214,7 +216,7 @@ class CellFormatter:
         return value_formats.format_value_for_form_field(is_yes, slot, self.opened.setup.get(slot)).value
 
     def _is_private_column(self, slot: Slot) -> bool:
-        return self.opened.setup.get(slot).fact in self.private
+        return self.opened.setup.get(slot).fact in self.private_keys
 
     def _record_new_code_or_missing_value(
         self, item: RowSubject, slot: Slot, value: Value, formatted: FormattedValue, *, is_yes_no: bool
@@ -225,7 +227,7 @@ class CellFormatter:
             # The slot gets an entry in any case, but only a column of words counts the resident.
             is_plain_column = not (slot.column and slot.column.tick) and not slot.blank
             self.plan.unrecorded[slot.key] += 1 if is_plain_column else 0
-        elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional:
+        elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional_sources:
             self.plan.missing[slot.key].append(item)
 
     def build_planned_row(self, item: RowSubject, slots: Iterable[Slot], part: int = 0) -> PlannedRow:
@@ -237,7 +239,7 @@ class CellFormatter:
         fact = self.opened.catalogue.get(key)
         if not self.opened.source:
             return fact.on_walls if fact else masks.show_value
-        if key not in self.private:
+        if key not in self.private_keys:
             return masks.show_value
         if fact and fact.on_walls is not masks.show_value:
             return fact.on_walls
@@ -248,7 +250,7 @@ class CellFormatter:
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
         fact = self.opened.catalogue.get(key)
         is_masked_fact = fact is not None and fact.is_masked_on_pages
-        is_hidden = key in self.private if self.opened.source else is_masked_fact
+        is_hidden = key in self.private_keys if self.opened.source else is_masked_fact
 
         if is_hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
             return self._get_mask(key)(value)

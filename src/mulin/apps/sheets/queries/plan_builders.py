@@ -74,7 +74,7 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
     if people is None:
         selected = selection.run(opened.viewer, opened.now)
         people = list(selected.people)
-        plan.who = selected.describe()
+        plan.scope_description = selected.describe()
         plan.count = SelectionCount(len(people), selected.uncounted.count(), selection.url, selection.uncounted_url)
 
     columns = list_writable_columns(opened)
@@ -93,7 +93,7 @@ def _note_difference(formatter: CellFormatter, line: PlannedRow, slot: Slot, she
     is_same = any(
         value_formats.matches_resident_roll_value(sheet_value, value, fact_key) for value in (roll_value, coded_value)
     )
-    if roll_value not in (None, formatter.nothing) and not is_same:
+    if roll_value not in (None, formatter.nothing_symbol) and not is_same:
         formatter.plan.differences.append(CellDifference(line, slot, sheet_value, roll_value))
 
 
@@ -106,7 +106,7 @@ def _complete_existing_row(formatter: CellFormatter, row: Row, item: RowSubject,
         assignment = opened.setup.get(slot)
         is_empty = column_number in row.open
         sheet_value = row.values.get(column_number)
-        is_filled = sheet_value not in {None, "", formatter.nothing}
+        is_filled = sheet_value not in {None, "", formatter.nothing_symbol}
 
         if is_empty and assignment.source == BY_ROW:  # the worker chooses for each row
             answer = opened.answers.get(f"cell:{row.number}:{column_number}")
@@ -136,7 +136,7 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
     )
 
     plan.matches = matching.match_rows_to_residents(opened)
-    plan.who = _("表中已有人员，仅补全空白")
+    plan.scope_description = _("表中已有人员，仅补全空白")
 
     present_matches = (match for match in plan.matches if match.reason != "left")
     present_people = list(dict.fromkeys(match.person for match in present_matches if match.person))
@@ -168,7 +168,7 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
         has_sections = opened.layout and opened.layout.parts
         require(not has_sections, describe_ambiguous_form_sections(opened))
         placeholders = {"what": source.title, "first": row_subjects.get_form_period_start(opened), "last": opened.day}
-        plan.who = _("%(what)s，%(first)s 至 %(last)s") % placeholders
+        plan.scope_description = _("%(what)s，%(first)s 至 %(last)s") % placeholders
         plan.lines = [
             formatter.build_planned_row(item, list_writable_columns(opened))
             for item in row_subjects.load_non_resident_record_rows(opened)
@@ -180,7 +180,7 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
     keys = [matching.read_cell_text(row, key_slot) for row in opened.layout.rows]
     records = row_subjects.load_non_resident_record_rows(opened, [key for key in keys if key])
     record_by_key = {_normalize_record_key(item.values.get(FACT + source.key)): item for item in records}
-    plan.who = _("表中已有编号，仅补全空白")
+    plan.scope_description = _("表中已有编号，仅补全空白")
     for row, key in zip(opened.layout.rows, keys, strict=True):
         item = record_by_key.get(_normalize_record_key(key))
         if not item:

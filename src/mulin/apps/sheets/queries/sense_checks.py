@@ -45,8 +45,8 @@ def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
 
 def _read_final_value(line: PlannedRow, slot: Slot, rows: Mapping[int, Row]) -> object:
     """Return what a cell will hold: the planned value, or else what the file came with."""
-    if slot.key in line.changed:
-        return line.changed[slot.key]
+    if slot.key in line.changed_cells:
+        return line.changed_cells[slot.key]
 
     planned_value = line.cells.get(slot.key)
     if planned_value is None and line.row in rows and slot.column is not None:

@@ -1,6 +1,6 @@
 """Building the plan of a form for one person, household or record: a copy of the file for each.
 
-`speller` is the form's cell formatter, which also holds the opened form and the plan being built.
+A `CellFormatter` also holds the opened form and the plan being built.
 """
 
 from __future__ import annotations
@@ -40,11 +40,11 @@ def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
     return gate.filter_visible(people, opened.viewer, "read").select_related("place").first()
 
 
-def plan_forms_for_residents(speller: CellFormatter, *, log: bool) -> None:
+def plan_forms_for_residents(formatter: CellFormatter, *, log: bool) -> None:
     """Plan a copy for the chosen resident, or for each one selected; a household's form is about its head."""
-    opened = speller.opened
-    plan = speller.plan
-    people = _select_people(speller)
+    opened = formatter.opened
+    plan = formatter.plan
+    people = _select_people(formatter)
     households = row_subjects.group_by_household(opened, people)
     copy_count = len(households) if opened.setup.is_about_household else len(people)
     message = _("每次最多填写 %(most)s 份，当前为 %(n)s 份。请按网格或其他条件分批填写。")
@@ -65,21 +65,21 @@ def plan_forms_for_residents(speller: CellFormatter, *, log: bool) -> None:
         all_members = list(dict.fromkeys(member for household in copy_households for member in household.members))
     member_rows = dict(zip(all_members, row_subjects.load_member_rows(opened, all_members, log=log), strict=True))
     for item, household in zip(items, copy_households, strict=True):
-        plan.lines += _plan_copies(speller, item, _list_members(opened, item, household, member_rows))
+        plan.lines += _plan_copies(formatter, item, _list_members(opened, item, household, member_rows))
 
     plan.blanks = plan.lines[0].cells if plan.lines else {}  # those of the first copy
-    plan.who = plan.who or items[0].label
+    plan.scope_description = plan.scope_description or items[0].label
 
 
-def _select_people(speller: CellFormatter) -> list[Person]:
-    opened = speller.opened
+def _select_people(formatter: CellFormatter) -> list[Person]:
+    opened = formatter.opened
     selection = opened.selection
     if opened.answers.get(FOR_EACH) and selection is not None:
         selected = selection.run(opened.viewer, opened.now)
         people = row_subjects.sort_in_roll_order(selected.people)
         require(people, _("没有符合条件的居民，请修改筛选条件。"))
-        speller.plan.who = selected.describe()
-        speller.plan.count = SelectionCount(
+        formatter.plan.scope_description = selected.describe()
+        formatter.plan.count = SelectionCount(
             len(people), selected.uncounted.count(), selection.url, selection.uncounted_url
         )
         return people
@@ -111,12 +111,12 @@ def _list_members(
     return [replace(member, values={**member.values, MEMBER + "relation": None}) for member in listed_members]
 
 
-def _plan_copies(speller: CellFormatter, item: RowSubject, members: Sequence[RowSubject]) -> list[PlannedRow]:
+def _plan_copies(formatter: CellFormatter, item: RowSubject, members: Sequence[RowSubject]) -> list[PlannedRow]:
     """Return the copies for one person or household; members for whom there is no line go onto a further copy."""
-    opened = speller.opened
+    opened = formatter.opened
     member_slots = [slot for slot in opened.slots if opened.setup.get(slot).source.startswith(MEMBER)]
     own_slots = [slot for slot in opened.slots if slot.writable and slot not in member_slots]
-    own_cells = speller.build_planned_row(item, own_slots).cells
+    own_cells = formatter.build_planned_row(item, own_slots).cells
     lines_per_copy = max(map(_get_line, member_slots), default=1)
 
     # The copy discloses the members' data too.
@@ -127,7 +127,7 @@ def _plan_copies(speller: CellFormatter, item: RowSubject, members: Sequence[Row
     for start in range(0, max(1, len(members)), lines_per_copy):  # one copy even without members
         copy_members = members[start : start + lines_per_copy]
         cells = {
-            slot.key: speller.format_slot_value(copy_members[_get_line(slot) - 1], slot)
+            slot.key: formatter.format_slot_value(copy_members[_get_line(slot) - 1], slot)
             for slot in member_slots
             if _get_line(slot) <= len(copy_members)
         }
@@ -140,9 +140,9 @@ def _get_line(slot: Slot) -> int:
     return max(1, slot.blank.line) if slot.blank else 1
 
 
-def plan_form_for_one_record(speller: CellFormatter) -> None:
+def plan_form_for_one_record(formatter: CellFormatter) -> None:
     """Plan a form about one record, such as the reply to a hotline's ticket."""
-    opened = speller.opened
+    opened = formatter.opened
     source = opened.source
     if source is None:
         raise Refusal(_("您没有填写此类表格的权限。"))
@@ -152,7 +152,7 @@ def plan_form_for_one_record(speller: CellFormatter) -> None:
     items = row_subjects.load_non_resident_record_rows(opened, [key])
     require(items, _("未找到“%(key)s”，请核对编号。") % {"key": key[:_MAX_QUOTED_LENGTH]})
 
-    line = speller.build_planned_row(items[-1], [slot for slot in opened.slots if slot.writable])
-    speller.plan.lines = [line]
-    speller.plan.blanks = line.cells
-    speller.plan.who = line.item.label
+    line = formatter.build_planned_row(items[-1], [slot for slot in opened.slots if slot.writable])
+    formatter.plan.lines = [line]
+    formatter.plan.blanks = line.cells
+    formatter.plan.scope_description = line.item.label

@@ -112,7 +112,7 @@ def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, pl
     submitted_rows = []
     for slot, row, line in zip(row_slots, list_count_table_rows(layout), plan.lines, strict=True):
         is_total = row in layout.total_rows
-        if slot.key in plan.elsewhere or (is_total and not blank_row_numbers):
+        if slot.key in plan.elsewhere_keys or (is_total and not blank_row_numbers):
             continue
 
         # What the community typed, or its formulas computed, comes first; Mulin's planned figures are laid over it.
@@ -132,7 +132,7 @@ def _keep_cells_for(blank: OpenForm, cells: dict[str, Any], plan: FillPlan) -> d
     """Keep the cells that the blank form takes, and that are about this community."""
     keys = {slot.key for slot in blank.slots if slot.column and not (slot.column.formula or slot.column.locked)}
     keys -= {slot.key for slot in blank.slots if blank.setup.get(slot).source == SERIAL}
-    return {key: value for key, value in cells.items() if key in keys - plan.elsewhere}
+    return {key: value for key, value in cells.items() if key in keys - plan.elsewhere_keys}
 
 
 def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[PlannedRow]) -> SubmissionGaps:

@@ -13,15 +13,15 @@ from mulin.apps.sheets.rules.setup import Slot
 _OF_WHICH = re.compile("其中|其内|#|[内含]:")
 _BARE_SEX = re.compile("男|女|男性|女性")
 _BARE_AGE = re.compile(r"\d{1,3}(?:周?岁)?(?:[-~至到]\d{1,3}周?岁|(?:\(含\))?及?以[上下])")  # 60-69岁, 80岁及以上
-# A heading that counts everybody or nobody, such as 常住人口 or 备注, and not one group of residents.
+# A heading that counts everybody or nobody, such as 常住人口 or 备注, and not one category of residents.
 _POPULATION = re.compile(".*(?:人口|居民|[合总小]计|总人?数|户数)[总数]*|人数|序号|备注|单位|(?:社区|村|网格).*")
 
 
 class Whole(NamedTuple):
-    """The row or column of which another counts a part; `shared` of the part's first headings only repeat it."""
+    """The row or column of which another counts a part."""
 
     slot: Slot
-    shared: int
+    shared_head_count: int  # how many of the part's first headings only repeat the whole's
     is_certain: bool = True
 
 
@@ -64,13 +64,14 @@ def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[s
         return None
 
     previous_whole = wholes.get(previous.key)
-    if previous_whole and previous_whole.is_certain and previous_whole.shared >= level:
-        return Whole(previous_whole.slot, shared=level)  # the previous column is another part of the same whole
-    return Whole(previous, shared=level)
+    if previous_whole and previous_whole.is_certain and previous_whole.shared_head_count >= level:
+        # The previous column is another part of the same whole.
+        return Whole(previous_whole.slot, shared_head_count=level)
+    return Whole(previous, shared_head_count=level)
 
 
 def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *, is_repeated: bool) -> Whole | None:
-    """Return the whole of a bare 女 or age band that follows 其中：男, or that follows a group such as 党员."""
+    """Return the whole of a bare 女 or age band that follows 其中：男, or that follows a category such as 党员."""
     heading = slot.heads[-1]
     previous_heading = _OF_WHICH.sub("", previous.heads[-1]).lstrip(":")
     is_sex = _BARE_SEX.fullmatch(heading)
@@ -79,19 +80,20 @@ def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *
 
     # 其中：男, then 女: a part of the same whole as the previous one.
     previous_whole = wholes.get(previous.key)
-    groups = slot.heads[:-1]
+    upper_headings = slot.heads[:-1]
     same_kind_of_heading = _BARE_SEX if is_sex else _BARE_AGE
-    continues_previous = same_kind_of_heading.fullmatch(previous_heading) and groups == previous.heads[: len(groups)]
+    is_under_same_headings = upper_headings == previous.heads[: len(upper_headings)]
+    continues_previous = same_kind_of_heading.fullmatch(previous_heading) and is_under_same_headings
     if previous_whole and continues_previous:
-        return previous_whole._replace(shared=len(groups))
+        return previous_whole._replace(shared_head_count=len(upper_headings))
 
     # 党员, then 女: probably the women among them, and certainly so if the table has 女 more than once.
-    is_beside_group = not (
+    follows_category = not (
         _POPULATION.fullmatch(previous_heading)
         or _BARE_SEX.fullmatch(previous_heading)
         or _BARE_AGE.fullmatch(previous_heading)
     )
-    if is_sex and is_beside_group and groups == previous.heads[:-1]:
+    if is_sex and follows_category and upper_headings == previous.heads[:-1]:
         whole_slot = previous_whole.slot if previous_whole else previous
-        return Whole(whole_slot, shared=len(groups), is_certain=is_repeated)
+        return Whole(whole_slot, shared_head_count=len(upper_headings), is_certain=is_repeated)
     return None

@@ -53,7 +53,7 @@ class FormattedValue:
 
     value: WrittenValue
     word: str = ""
-    asks: bool = False
+    needs_confirmation: bool = False
 
 
 def _normalize_text(text: str) -> str:
@@ -125,7 +125,9 @@ def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssign
     if slot.choices or has_code_in_example_row(slot):
         choice = find_matching_choice(word, slot.choices or [example])
         is_plain_label = choice == word.label and not (slot.column and choice in slot.column.codes)
-        return FormattedValue(choice) if is_plain_label else FormattedValue(choice, word=word.label, asks=True)
+        if is_plain_label:
+            return FormattedValue(choice)
+        return FormattedValue(choice, word=word.label, needs_confirmation=True)
 
     return FormattedValue(_choose_spelling(word, instructions=f"{slot.hint} {notes}", example=example))
 
@@ -184,7 +186,7 @@ def format_value_for_form_field(
         return FormattedValue(value)
 
     if slot.blank and slot.blank.kind == "boxes" and isinstance(formatted.value, str):
-        return FormattedValue([formatted.value], formatted.word, formatted.asks)
+        return FormattedValue([formatted.value], formatted.word, formatted.needs_confirmation)
 
     return formatted
 
