@@ -63,6 +63,6 @@ def test_the_first_twenty_changes_are_kept_and_all_are_counted():
         plan.add_changes(row.changes)
 
     assert len(plan.changes) == FIRST_CHANGES
-    assert plan.altered == 30
+    assert plan.change_count == 30
     first_change = plan.changes[0]
     assert (first_change.line, first_change.old, first_change.new) == (2, "", "13800001234")

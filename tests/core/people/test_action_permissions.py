@@ -93,7 +93,7 @@ def test_changes_across_communities_need_both_permissions(s: Scene) -> None:
     first, second, third, fourth, fifth = (s.person(f"银杏里的{suffix}", s.world.yx) for suffix in "甲乙丙丁戊")
     do(actions.move_person, person=first, to=door)
     do(actions.update_person, person=second, name=second.name, place=door)
-    do(actions.bulk_register_people, listed=[actions.ImportedPerson(third.name, door, known=third.pk)])
+    do(actions.bulk_register_people, listed=[actions.ImportedPerson(third.name, door, registered_pk=third.pk)])
     do(undoing.restore_person_fields, person=fourth, values={"place_id": door.pk, "place_path": door.path})
     do(actions.record_not_duplicates, one=s.world.li, other=fifth)
     do(actions.merge_people, keep=s.world.wang, other=fifth)

@@ -66,8 +66,8 @@ def build_mothers_delegation(purposes=("photo",), start=-30, end=None):
 
 
 def test_a_child_needs_her_guardian():
-    def is_valid_for_child(consent, entrusted=()):
-        facts = ConsentFacts(birth_year=2015, agreed=(consent,), entrusted=entrusted)
+    def is_valid_for_child(consent, delegations=()):
+        facts = ConsentFacts(birth_year=2015, agreed=(consent,), delegations=delegations)
         return has_valid_consent(facts, "photo", "", NOW)
 
     to_mother = (build_mothers_delegation(),)
@@ -75,10 +75,10 @@ def test_a_child_needs_her_guardian():
     by_aunt = GivenConsent("photo", NOW - DAY, given_by="aunt")
 
     assert not is_valid_for_child(PHOTO_CONSENT)
-    assert not is_valid_for_child(PHOTO_CONSENT, entrusted=to_mother)
-    assert is_valid_for_child(by_mother, entrusted=to_mother)
+    assert not is_valid_for_child(PHOTO_CONSENT, delegations=to_mother)
+    assert is_valid_for_child(by_mother, delegations=to_mother)
     assert not is_valid_for_child(by_mother)
-    assert not is_valid_for_child(by_aunt, entrusted=to_mother)
+    assert not is_valid_for_child(by_aunt, delegations=to_mother)
 
 
 @pytest.mark.parametrize(
@@ -95,6 +95,6 @@ def test_a_child_needs_her_guardian():
 def test_a_delegation_covers_purposes_and_days(purposes, start, end, is_valid):
     yesterdays_consent = GivenConsent("photo", NOW - DAY, given_by="mother")
     delegation = build_mothers_delegation(purposes, start, end)
-    facts = ConsentFacts(birth_year=1944, agreed=(yesterdays_consent,), entrusted=(delegation,))
+    facts = ConsentFacts(birth_year=1944, agreed=(yesterdays_consent,), delegations=(delegation,))
 
     assert has_valid_consent(facts, "photo", "", NOW) is is_valid

@@ -29,8 +29,8 @@ def match_row(
     return answer.person.pk if answer.person else None
 
 
-def index_rows(*rows: PersonInRow, names: Sequence[str] = (), bare: bool = False) -> ImportedListIndex:
-    list_index = ImportedListIndex(names, bare=bare)
+def index_rows(*rows: PersonInRow, names: Sequence[str] = (), has_only_names: bool = False) -> ImportedListIndex:
+    list_index = ImportedListIndex(names, has_only_names=has_only_names)
     for row in rows:
         list_index.add(row)
     return list_index
@@ -85,10 +85,10 @@ def test_row_is_matched_against_one_registered_person(
 def test_a_list_without_doors_and_years_means_those_who_are_registered() -> None:
     row = PersonInRow("王桂芳", COMMUNITY, phone="13900001234")
 
-    assert match_row(row, [WANG], ImportedListIndex([f"{COMMUNITY}王桂芳"], bare=True)) == 1
+    assert match_row(row, [WANG], ImportedListIndex([f"{COMMUNITY}王桂芳"], has_only_names=True)) == 1
 
     namesakes = [WANG, RegisteredPerson(2, "王桂芳", OTHER_DOOR)]
-    assert match_row(row, namesakes, ImportedListIndex(bare=True)) == "several"
+    assert match_row(row, namesakes, ImportedListIndex(has_only_names=True)) == "several"
 
 
 def test_the_number_of_the_earlier_list_says_which_of_two_has_a_new_telephone() -> None:
@@ -96,29 +96,29 @@ def test_the_number_of_the_earlier_list_says_which_of_two_has_a_new_telephone() 
     numbered_person = RegisteredPerson(1, "王桂芳", DOOR, 1944, "138", number="BG/GH/#2")
     namesake = RegisteredPerson(2, "王桂芳", OTHER_DOOR, 1953, "137")
 
-    assert match_row(row, [namesake, numbered_person], ImportedListIndex(bare=True)) == 1
+    assert match_row(row, [namesake, numbered_person], ImportedListIndex(has_only_names=True)) == 1
 
     # With two of that name on the list, the numbers may have moved.
     namesake_row = row._replace(number="BG/GH/#7", phone="136")
-    list_index = index_rows(row, namesake_row, bare=True)
+    list_index = index_rows(row, namesake_row, has_only_names=True)
     assert match_row(row, [namesake, numbered_person], list_index) == "several"
 
 
 def test_an_answer_settles_the_question_and_the_next_copy_of_the_list_agrees() -> None:
     moved_row = PersonInRow("王桂芳", OTHER_DOOR, 1944)
 
-    assert match_row(moved_row._replace(same=True), [WANG]) == 1
-    assert match_row(moved_row._replace(same=False), [WANG]) is None
+    assert match_row(moved_row._replace(is_same_person=True), [WANG]) == 1
+    assert match_row(moved_row._replace(is_same_person=False), [WANG]) is None
 
     added_person = RegisteredPerson(2, "王桂芳", OTHER_DOOR, 1944)
-    assert match_row(moved_row._replace(same=False), [WANG, added_person]) == 2
+    assert match_row(moved_row._replace(is_same_person=False), [WANG, added_person]) == 2
     assert match_row(moved_row, [WANG, added_person]) == 2
 
 
 def test_answering_no_to_a_namesake_does_not_duplicate_a_person_who_moved() -> None:
     namesake = RegisteredPerson(1, "王桂芳", OTHER_DOOR)
     person = RegisteredPerson(2, "王桂芳", DOOR, 1932, "139")
-    moved_row = PersonInRow("王桂芳", OTHER_DOOR, 1932, "139", same=False)
+    moved_row = PersonInRow("王桂芳", OTHER_DOOR, 1932, "139", is_same_person=False)
 
     assert match_row(moved_row, [namesake, person]) == 2
     assert match_row(moved_row, [namesake, person._replace(left=True)]) is None
@@ -127,10 +127,10 @@ def test_answering_no_to_a_namesake_does_not_duplicate_a_person_who_moved() -> N
 def test_answering_no_applies_only_to_the_people_asked_about() -> None:
     namesake = RegisteredPerson(1, "王桂芳", OTHER_DOOR, 1932, "137")
     person = RegisteredPerson(2, "王桂芳", DOOR, phone="139")
-    row = PersonInRow("王桂芳", "BG/GH/5/1/", 1932, "139", same=False)
+    row = PersonInRow("王桂芳", "BG/GH/5/1/", 1932, "139", is_same_person=False)
 
     assert match_row_to_person(row, [namesake, person]) == MatchResult(ask=(person,), why=MatchDoubt.UNASKED)
-    assert match_row(row._replace(same=True), [namesake, person]) == 2
+    assert match_row(row._replace(is_same_person=True), [namesake, person]) == 2
     assert match_row(row, [namesake]) is None
 
     # A mother and a daughter with one telephone: the one record is asked about.
@@ -168,7 +168,7 @@ def build_list_index(*rows: PersonInRow) -> ImportedListIndex:
     """Index the rows together with their names; a list without any birth year is bare."""
     names = [f"{COMMUNITY}{row.name}" for row in rows]
     has_years = any(row.year for row in rows)
-    return index_rows(*rows, names=names, bare=not has_years)
+    return index_rows(*rows, names=names, has_only_names=not has_years)
 
 
 def test_the_list_itself_tells_namesakes_apart() -> None:

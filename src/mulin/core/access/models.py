@@ -115,18 +115,18 @@ class SecondFactor(TOTPDevice):  # type: ignore[misc]
     class Meta:
         proxy = True
 
-    under: str | None = None  # the server's key by which `bin_key` is derived; None is the present one
+    server_key: str | None = None  # the server's key by which `bin_key` is derived; None is the present one
 
     @property
     def bin_key(self) -> bytes:
         """The derived TOTP key that the phone was given."""
-        derived_bytes = tokens.derive_secret_bytes("second factor", str(self.key), self.under)
+        derived_bytes = tokens.derive_secret_bytes("second factor", str(self.key), self.server_key)
         return derived_bytes[:20]  # 160 bits, the key length that RFC 4226 recommends
 
     def verify_token(self, token: str) -> bool:
         """Return whether a TOTP code is valid now, also for a device set up under a former secret key."""
         for server_key in (None, *map(str, settings.SECRET_KEY_FALLBACKS)):
-            self.under = server_key  # the parent class reads the key through `bin_key`, which depends on this
+            self.server_key = server_key  # the parent class reads the key through `bin_key`, which depends on this
             if super().verify_token(token):
                 return True
         return False

@@ -58,11 +58,11 @@ class _Ground(Enum):
 
 
 class _Candidate(NamedTuple):
-    """A staff member who gets a task if she may do it; `absent` is the colleague for whom she stands in."""
+    """A staff member who gets a task if she may do it; `absent_ref` is the colleague for whom she stands in."""
 
     ref: str
     ground: _Ground
-    absent: str = ""
+    absent_ref: str = ""
 
 
 class _Claim(NamedTuple):
@@ -157,7 +157,7 @@ class _Roster:
 
                 absent_candidates.append(candidate)
                 if working_ref in self.staff.viewers:  # she has a stand-in who is at work
-                    yield _Candidate(working_ref, candidate.ground, absent=candidate.ref)
+                    yield _Candidate(working_ref, candidate.ground, absent_ref=candidate.ref)
         yield from absent_candidates
 
     def find_permitted(self, pairs: Iterable[tuple[str, Task]]) -> set[tuple[str, str]]:
@@ -233,7 +233,7 @@ class _Roster:
             is_unacknowledged = not claim.acknowledged
 
         chosen = self.staff.viewers[candidate.ref]
-        absent_name = self.staff.viewers[candidate.absent].name if candidate.absent else ""
+        absent_name = self.staff.viewers[candidate.absent_ref].name if candidate.absent_ref else ""
         return Assignee(
             name=chosen.name,
             taken=ground is _Ground.CLAIM,
@@ -244,7 +244,7 @@ class _Roster:
             passed_on=passed_on,
             stands_in_for=absent_name,
             assigned_by=assigned_by,
-            is_news=chosen_is_viewer and is_unacknowledged and not candidate.absent,
+            is_news=chosen_is_viewer and is_unacknowledged and not candidate.absent_ref,
             supervised=_supervises(self.viewer, chosen),
             ref=candidate.ref,
         )

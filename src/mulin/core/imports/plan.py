@@ -128,7 +128,7 @@ class ValueRange:
 class ImportPlan:
     """The result of validating a whole list: its problems, and what its valid rows would do.
 
-    `changes` are the first twenty changed values, and `altered` is their total number. `notes` are
+    `changes` are the first twenty changed values, and `change_count` is their total number. `notes` are
     messages about the list as a whole. `questions` are unanswered ones that prevented validation.
     `first_rows` are the first twenty rows as parsed; `ranges` cover all valid rows, by field.
     """
@@ -139,7 +139,7 @@ class ImportPlan:
     same: int = 0
     problems: list[RowProblem] = field(default_factory=list)
     changes: list[ValueChange] = field(default_factory=list)
-    altered: int = 0
+    change_count: int = 0
     notes: list[str] = field(default_factory=list)
     questions: list[ImportQuestion] = field(default_factory=list)
     first_rows: list[ImportRow] = field(default_factory=list)
@@ -166,7 +166,7 @@ class ImportPlan:
 
     def add_changes(self, changes: list[ValueChange]) -> None:
         """Count a row's changes, keeping only the first twenty of the list for the preview."""
-        self.altered += len(changes)
+        self.change_count += len(changes)
         room_left = max(0, FIRST_CHANGES - len(self.changes))
         self.changes += changes[:room_left]
 

@@ -143,7 +143,7 @@ class ImportDraft:
         self._remembered = remembered or {}
         self._fields = {field.code: field for field in fields}
         # For the preview: by column, the label and the `describe` of `add_preview_column`.
-        self.further: dict[int, tuple[str, Callable[[str], str]]] = {}
+        self.extra_preview_columns: dict[int, tuple[str, Callable[[str], str]]] = {}
         # For the preview: by estate, each new building's name, units, number of doors and number of lines.
         self.tree: list[tuple[str, list[tuple[str, str, int, int]]]] = []
         self._left_out: list[SheetRow] = []
@@ -155,7 +155,7 @@ class ImportDraft:
     def _find_answer(self, question: ImportQuestion) -> tuple[AnswerOrigin, str]:
         """Return the first valid answer to a question and where it came from, or "" if there is none."""
         given = self._given.get(question.key) or self._given.get(question.alias, "")
-        returned = self.sheet.returned.get(question.key, "")  # carried by a file of rejected rows
+        returned = self.sheet.embedded_choices.get(question.key, "")  # carried by a file of rejected rows
         remembered = self._remembered.get(question.memory_key, "") if question.remember else ""
         candidates = (
             (AnswerOrigin.GIVEN, given),
@@ -203,7 +203,7 @@ class ImportDraft:
     def add_preview_column(self, column: int, label: str, describe: Callable[[str], str]) -> None:
         """Mark a column as read, and have the preview show `describe(text)` for each of its cells."""
         self.mark_columns_read(column)
-        self.further[column] = (label, describe)
+        self.extra_preview_columns[column] = (label, describe)
 
     def add_note(self, sentence: str) -> None:
         """Add a message about the list, shown by the preview and the command."""
@@ -245,7 +245,7 @@ class ImportDraft:
     @property
     def known_answers(self) -> set[str]:
         """Return every given, embedded or remembered answer, regardless of its question."""
-        return {*self._given.values(), *self.sheet.returned.values(), *self._remembered.values()}
+        return {*self._given.values(), *self.sheet.embedded_choices.values(), *self._remembered.values()}
 
     @property
     def answers(self) -> dict[str, str]:

@@ -84,7 +84,7 @@ def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
 
 
 def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
-    """Move the earlier import choices from a re-uploaded sheet's title to `returned`; ignore a corrupted line."""
+    """Move earlier import choices from a re-uploaded sheet's title to `embedded_choices`; ignore a corrupted line."""
     title, prefix, choices_json = sheet.title.partition(CHOICES_PREFIX)
     if not prefix:
         return sheet
@@ -95,7 +95,11 @@ def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
         choices = {key: str(value) for key, value in stored_choices.items()}
 
     return replace(
-        sheet, title=title.strip(), returned=choices, partial=True, divided=sheet.divided or DIVIDED in choices
+        sheet,
+        title=title.strip(),
+        embedded_choices=choices,
+        partial=True,
+        has_section_titles=sheet.has_section_titles or DIVIDED in choices,
     )
 
 
@@ -105,7 +109,7 @@ def collect_choices_for_rejects_file(
     """Collect the columns and answers that a file of rejected rows must carry, as its rows alone do not show them."""
     # Corrected rows may name other buildings, so the question of creating them is asked again.
     choices = {key: answer for key, answer in draft.answers.items() if not key.startswith((totals.KEY, "buildings:"))}
-    if draft.sheet.divided or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
+    if draft.sheet.has_section_titles or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
         choices[DIVIDED] = "yes"  # so that a door without its building is still refused
     columns = RememberedChoices().with_latest_choices(head, draft.mapped, draft).export_column_headings(head)
     choices |= columns
@@ -121,7 +125,7 @@ def format_import_choices_line(choices: Mapping[str, str]) -> str:
 
 def find_embedded_coordinate_system(sheet: Sheet) -> str:
     """Return the coordinate system chosen for the list that these rejected rows came from, or ""."""
-    system = sheet.returned.get(COORDINATES, "")
+    system = sheet.embedded_choices.get(COORDINATES, "")
     return system if system in CoordinateSystem.values else ""
 
 

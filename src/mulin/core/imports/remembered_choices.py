@@ -68,11 +68,13 @@ class RememberedChoices:
 
     def with_returned_columns(self, sheet: Sheet) -> RememberedChoices:
         """Return the choices with the columns chosen for the list that these rejected rows came from."""
-        if not sheet.returned:
+        if not sheet.embedded_choices:
             return self
 
         headings_by_code = {
-            key.removeprefix(COLUMN): heading for key, heading in sheet.returned.items() if key.startswith(COLUMN)
+            key.removeprefix(COLUMN): heading
+            for key, heading in sheet.embedded_choices.items()
+            if key.startswith(COLUMN)
         }
         columns: dict[str, int | None] = {}
         for code, heading in headings_by_code.items():

@@ -171,8 +171,8 @@ def _build_parsed_cell_previews(
             value=mask_identity_numbers_in_text(shown_value),
         )
 
-    # `further` holds the columns that are read although they belong to no field, each with its own description.
-    for column, (label, describe) in sorted(draft.further.items()):
+    # These columns are read although they belong to no field; each has its own description.
+    for column, (label, describe) in sorted(draft.extra_preview_columns.items()):
         text = line.cells[column].text
         value = describe(text)
         if not value:
@@ -220,5 +220,7 @@ def build_parsed_preview(kind: str, draft: ImportDraft, plan: ImportPlan) -> Par
     for field in fields:
         heading = draft.sheet.head[mapped[field.code]] if field.code in mapped else ""
         columns.append((heading, str(field.label)))
-    columns += [(draft.sheet.head[column], label) for column, (label, _describe) in sorted(draft.further.items())]
+    columns += [
+        (draft.sheet.head[column], label) for column, (label, _describe) in sorted(draft.extra_preview_columns.items())
+    ]
     return ParsedPreview(columns, rows, list(_summarize_columns(plan, fields, formatter)))

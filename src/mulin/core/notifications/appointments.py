@@ -5,7 +5,7 @@ One message is pending per person and subject. A further change replaces it and 
 person has not heard yet.
 
 An "account" is all that concerns one person and one subject. A "belief" is one date of it: the times that the person
-may take for true (`known`), and the one that is true (`holds`).
+may take for true (`believed_slots`), and the one that is true (`current_slot`).
 """
 
 from __future__ import annotations
@@ -113,10 +113,10 @@ def _serialize_date_known_to_recipient(key: str, belief: DateBelief) -> list[Any
     """Return a belief as the JSON list that `_load_dates_known_to_recipient` reads from `Notification.dates`."""
     return [
         key,
-        [_serialize_time_slot(slot) for slot in belief.known],
-        _serialize_time_slot(belief.holds),
+        [_serialize_time_slot(slot) for slot in belief.believed_slots],
+        _serialize_time_slot(belief.current_slot),
         belief.why,
-        belief.back,
+        belief.was_heard_before,
     ]
 
 
@@ -157,7 +157,7 @@ def _list_date_change_messages(references: Collection[str]) -> QuerySet[Notifica
 
 
 def _add_slots_known_to_recipient(belief: DateBelief, slots: Iterable[Slot | None]) -> DateBelief:
-    return replace(belief, known=tuple(dict.fromkeys((*belief.known, *slots))))
+    return replace(belief, believed_slots=tuple(dict.fromkeys((*belief.believed_slots, *slots))))
 
 
 class _RecipientDates:
@@ -167,41 +167,45 @@ class _RecipientDates:
         self.draft = draft
         self.app = app
         self.subject = subject
-        self.heard: dict[str, Slot | None] = {}  # by a date's key: what the last delivered message said of it
+        self.delivered_slots: dict[str, Slot | None] = {}  # by a date's key: what the last delivered message said of it
         self.dates: dict[str, DateBelief] = {}  # by a date's key: what the next message must cover
-        self.waiting: list[Notification] = []  # the pending messages, which the next one replaces
-        self.changed = False  # whether a new message is needed
+        self.pending_messages: list[Notification] = []  # the next message replaces them
+        self.needs_new_message = False
 
     def absorb_message(self, message: Notification) -> None:
         """Add the dates in one stored message to what the recipient knows; call it for the oldest message first."""
         if message.outcome in DELIVERED_OUTCOMES:
-            self.heard |= {key: belief.holds for key, belief in _load_dates_known_to_recipient(message).items()}
+            self.delivered_slots |= {
+                key: belief.current_slot for key, belief in _load_dates_known_to_recipient(message).items()
+            }
         elif message.done_at is None:
-            self.waiting.append(message)
+            self.pending_messages.append(message)
             # A gateway that gave no answer may have sent it, and a link may have been opened.
             may_have_arrived = message.announced_at is not None
             for key, stored_belief in _load_dates_known_to_recipient(message).items():
                 # After two person records are merged, two pending messages can cover the same date.
-                earlier_slots = self.dates[key].known if key in self.dates else ()
+                earlier_slots = self.dates[key].believed_slots if key in self.dates else ()
                 belief = _add_slots_known_to_recipient(stored_belief, earlier_slots)
                 if may_have_arrived:
-                    belief = _add_slots_known_to_recipient(belief, [belief.holds])
+                    belief = _add_slots_known_to_recipient(belief, [belief.current_slot])
                 self.dates[key] = belief
 
     def apply_date_change(self, change: DateChange, now: datetime) -> None:
         """Apply a date change, remembering every earlier time that the recipient may still think is valid."""
-        belief = self.dates.get(change.key) or DateBelief(known=(change.before,), holds=change.before)
-        knows_upcoming_slot = any(slot and slot.over_at > now for slot in belief.known)
+        belief = self.dates.get(change.key) or DateBelief(believed_slots=(change.before,), current_slot=change.before)
+        knows_upcoming_slot = any(slot and slot.over_at > now for slot in belief.believed_slots)
         if self.subject.style.agreed and not knows_upcoming_slot:  # an agreed date may be known without any message
-            belief = _add_slots_known_to_recipient(belief, [belief.holds])
-        if change.key in self.heard:
-            belief = _add_slots_known_to_recipient(belief, [self.heard[change.key]])
+            belief = _add_slots_known_to_recipient(belief, [belief.current_slot])
+        if change.key in self.delivered_slots:
+            belief = _add_slots_known_to_recipient(belief, [self.delivered_slots[change.key]])
         if change.in_doubt:  # after a warning, the recipient may think that it does not take place
             belief = _add_slots_known_to_recipient(belief, [None])
 
-        was_heard_before = belief.back or change.in_doubt or change.key in self.heard
-        self.dates[change.key] = replace(belief, holds=change.after, why=change.why, back=was_heard_before)
-        self.changed = True
+        was_heard_before = belief.was_heard_before or change.in_doubt or change.key in self.delivered_slots
+        self.dates[change.key] = replace(
+            belief, current_slot=change.after, why=change.why, was_heard_before=was_heard_before
+        )
+        self.needs_new_message = True
 
     def build_message(self, now: datetime) -> Notification:
         """Build the recipient's new notification; with nothing to say it is created expired, to store the dates."""
@@ -258,15 +262,15 @@ def _load_recipient_dates(
 
 
 def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime) -> list[Notification]:
-    changed_accounts = [account for account in accounts if account.changed]
-    replaced_ids = [message.pk for account in changed_accounts for message in account.waiting]
+    changed_accounts = [account for account in accounts if account.needs_new_message]
+    replaced_ids = [message.pk for account in changed_accounts for message in account.pending_messages]
     if replaced_ids:
         Notification.objects.filter(pk__in=replaced_ids).update(done_at=now, outcome=LAPSED)
 
     new_messages = []
     for account in changed_accounts:
         message = account.build_message(now)
-        if message.text or account.waiting:  # one without text still keeps the dates of those it replaces
+        if message.text or account.pending_messages:  # one without text still keeps the dates of those it replaces
             new_messages.append((account.draft, message))
 
     return actions.save_deliverable_notifications(new_messages, now)
@@ -330,10 +334,12 @@ def _correct_superseded_message(message: Notification, now: datetime) -> None:
     # The recipient now believes just what the late message said.
     for key, told_belief in _load_dates_known_to_recipient(message).items():
         if key in account.dates:
-            account.dates[key] = replace(account.dates[key], known=(told_belief.holds,), back=True)
+            account.dates[key] = replace(
+                account.dates[key], believed_slots=(told_belief.current_slot,), was_heard_before=True
+            )
 
-    account.waiting = [later_message for later_message in later_messages if later_message.done_at is None]
-    account.changed = True
+    account.pending_messages = [later_message for later_message in later_messages if later_message.done_at is None]
+    account.needs_new_message = True
     _replace_pending_messages([account], now)
 
 

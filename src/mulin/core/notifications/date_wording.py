@@ -51,18 +51,18 @@ class Slot:
 class DateBelief:
     """One appointment: every time the recipient may have been told, and the current one (None if cancelled).
 
-    `back` says that the recipient has heard of this date before.
+    `was_heard_before` says that the recipient has heard of this date before.
     """
 
-    known: tuple[Slot | None, ...]
-    holds: Slot | None
+    believed_slots: tuple[Slot | None, ...]
+    current_slot: Slot | None
     why: str = ""
-    back: bool = False
+    was_heard_before: bool = False
 
     @property
     def slots(self) -> list[Slot]:
         """List every time slot of this appointment: those the recipient may have been told, and the current one."""
-        return [slot for slot in (*self.known, self.holds) if slot]
+        return [slot for slot in (*self.believed_slots, self.current_slot) if slot]
 
 
 class Phrase(NamedTuple):
@@ -170,8 +170,8 @@ def _format_time_slot_list(slots: Sequence[Slot], separator: str, format_slot: C
 
 def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, now: datetime) -> _Sentence | None:
     """Return the sentence that corrects what a recipient believes about one date, or None if none is needed."""
-    known_slots = [slot for slot in belief.known if slot]
-    current_slot = belief.holds
+    known_slots = [slot for slot in belief.believed_slots if slot]
+    current_slot = belief.current_slot
     if current_slot is None or current_slot.over_at <= now:
         cancelled_slots = [slot for slot in known_slots if slot.over_at > now and slot != current_slot]
         return _Sentence(style.off, TemplateKind.CANCELLED, was=cancelled_slots) if cancelled_slots else None
@@ -184,13 +184,13 @@ def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, no
     if other_places:
         return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, was=other_places, when=[current_slot])
 
-    if belief.known == (current_slot,):  # the recipient believes just what holds
+    if belief.believed_slots == (current_slot,):  # the recipient believes just what holds
         if not style.asks_again:
             return None
         return _Sentence(style.moved, TemplateKind.MOVED, was=known_slots, when=[current_slot])
 
     # The recipient may think that it does not take place, or has never heard of it.
-    phrase = style.kept if style.kept and belief.back else style.new
+    phrase = style.kept if style.kept and belief.was_heard_before else style.new
     return _Sentence(phrase, TemplateKind.DATE, when=[current_slot])
 
 

@@ -77,7 +77,7 @@ def _build_message_cell(recipient: RecipientRow) -> Cell:
 def _build_call_or_visit_cell(recipient: RecipientRow) -> Cell:
     if recipient.way == Channel.CALL:
         return Cell(_("拨打"), post=reverse("notifications:phone", args=[recipient.number]))
-    return Cell(CHANNEL_LABELS[recipient.way], note=_("无电话和门牌") if recipient.nowhere else "")
+    return Cell(CHANNEL_LABELS[recipient.way], note=_("无电话和门牌") if recipient.has_no_phone_or_door else "")
 
 
 def _build_waiting_since_cell(recipient: RecipientRow) -> Cell:

@@ -34,7 +34,7 @@ class RecipientRow:
     tries: int
     contact: Contact
     texts: list[Notification]
-    nowhere: bool = False  # neither a telephone nor a door is known
+    has_no_phone_or_door: bool = False
 
     @property
     def words(self) -> str:
@@ -49,7 +49,7 @@ class RecipientRow:
     @property
     def reach(self) -> str:
         """Return "no" if the recipient must be reached some other way, else "yes"."""
-        needs_other_way = self.tries >= rules.MAX_FAILED_CONTACTS or self.nowhere
+        needs_other_way = self.tries >= rules.MAX_FAILED_CONTACTS or self.has_no_phone_or_door
         return "no" if needs_other_way else "yes"
 
     @property
@@ -105,7 +105,7 @@ def build_recipient_rows(
             tries=row["tried"],
             contact=contacts[row["first"]],
             texts=messages_by_recipient[row["who"], row["way"]],
-            nowhere=row["lost"] > 0,
+            has_no_phone_or_door=row["lost"] > 0,
         )
         for row in rows
         if row["first"] in contacts and (row["who"], row["way"]) in messages_by_recipient

@@ -160,13 +160,13 @@ def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
     ('2026-11-03T20:05:00+08:00', '2026-11-03T08:05:00+08:00')
     """
     day, rest = _parse_leading_date(text)
-    time_and_zone = _parse_time_and_zone(rest) if rest else (ParsedTime(timedelta(), certain=True), ZONE)
+    time_and_zone = _parse_time_and_zone(rest) if rest else (ParsedTime(timedelta(), is_half_of_day_known=True), ZONE)
     if time_and_zone is None:
         raise build_invalid_input_refusal(_("无法识别时间“%(text)s”，请按 2026-11-03 08:05 的格式填写。"), text)
 
     parsed_time, zone = time_and_zone
-    is_known_24_hour = twenty_four and not parsed_time.spoken
-    if parsed_time.doubtful and not is_known_24_hour:
+    is_known_24_hour = twenty_four and not parsed_time.is_spoken_form
+    if parsed_time.may_mean_pm and not is_known_24_hour:
         raise build_am_pm_refusal(parsed_time, text)
 
     return (datetime.combine(day, time(), tzinfo=zone) + parsed_time.after_midnight).astimezone(ZONE)

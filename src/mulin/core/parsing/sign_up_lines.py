@@ -111,7 +111,7 @@ _NAME_SEPARATOR = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[
 class SignUpParty:
     """The people signed up by one line; `words` are names and nicknames, and `doubt` is why to ask a worker.
 
-    `names` are those of the words that look like whole names, if there are several. `joined` are the
+    `names` are those of the words that look like whole names, if there are several. `joined_words` are the
     words that 、, + or & ties to another word.
     """
 
@@ -123,7 +123,7 @@ class SignUpParty:
     doubt: str = ""
     names: tuple[str, ...] = ()
     withdrawn: bool = False
-    joined: frozenset[str] = frozenset()
+    joined_words: frozenset[str] = frozenset()
 
 
 def _split_off_first_regex_match(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
@@ -290,5 +290,5 @@ def parse_sign_up_line(line: str) -> SignUpParty:
         doubt=_describe_doubt(text, withdrawal_match),
         names=several_names,
         withdrawn=bool(withdrawal_match),
-        joined=_find_joined_words(_FILLER.sub(" ", text), line, door),
+        joined_words=_find_joined_words(_FILLER.sub(" ", text), line, door),
     )

@@ -88,8 +88,8 @@ class _PastedLine:
     written: str
     number: int | None
     text: str
-    aside: bool = False  # it is no sign-up, and goes to the list's `other` lines
-    unsure: bool = False  # it is kept as a sign-up, but a worker is asked to check it
+    is_set_aside: bool = False  # it is no sign-up, and goes to the list's `other` lines
+    needs_checking: bool = False  # it is kept as a sign-up, but a worker is asked to check it
 
     @property
     def is_sentence(self) -> bool:
@@ -177,11 +177,11 @@ def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
             # The desktop program writes the name on the line above the time.
             name = chats.parse_speaker_name(f"{lines[index - 1].text} {line.text}")
             if name:
-                lines[index - 1].aside = True
+                lines[index - 1].is_set_aside = True
 
         if name:
             speakers[index] = name
-        line.aside = index in speakers or is_timestamp
+        line.is_set_aside = index in speakers or is_timestamp
 
     return speakers
 
@@ -190,12 +190,12 @@ def _classify_pasted_chat_messages(lines: list[_PastedLine]) -> None:
     """Mark system notices as no sign-ups, and prefix a message such as 我也去 with its speaker's name."""
     speakers = _find_message_speakers(lines)
     for index, line in enumerate(lines):
-        if line.number is not None or line.aside:
+        if line.number is not None or line.is_set_aside:
             continue
         if chats.is_system_line(line.written) or _MEDIA_PLACEHOLDER.fullmatch(line.text):
-            line.aside = True
+            line.is_set_aside = True
         elif index - 1 in speakers and not line.is_sentence:
-            line.unsure = not _SAYS_COMING.search(line.text)
+            line.needs_checking = not _SAYS_COMING.search(line.text)
             line.text = f"{speakers[index - 1]} {line.text}"
 
 
@@ -229,7 +229,7 @@ def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list
 
 def _is_continuation(line: _PastedLine, line_above: _PastedLine) -> bool:
     """Return whether a line belongs to the one above: it fills its empty number, or only adds what that one lacks."""
-    if line.number is not None or line.aside or line_above.aside or line.is_sentence:
+    if line.number is not None or line.is_set_aside or line_above.is_set_aside or line.is_sentence:
         return False
     if not line_above.text:
         return True
@@ -275,7 +275,7 @@ def _mark_lines_above_run(lines_above: list[_PastedLine], run: list[_PastedLine]
     for distance, line in enumerate(reversed(lines_above)):
         is_above_list = is_first_list and distance >= missing_count
         if line.is_sentence or (is_above_list and not line.has_door):
-            line.aside = True
+            line.is_set_aside = True
 
 
 def _mark_labelled_headings(lines: list[_PastedLine], *, is_first_list: bool) -> None:
@@ -286,11 +286,11 @@ def _mark_labelled_headings(lines: list[_PastedLine], *, is_first_list: bool) ->
         has_label = _HEADING.match(line.text) and not line.text.startswith("地址")  # 地址: may give a sign-up's door
         is_label_at_top = is_at_top and not line.text.startswith("#")
         if has_label and (is_unnumbered or is_label_at_top):
-            line.aside = True
+            line.is_set_aside = True
 
-        if is_at_top and not line.aside:
+        if is_at_top and not line.is_set_aside:
             if is_unnumbered and not line.is_personal:  # the title of a list without numbers
-                line.unsure = True
+                line.needs_checking = True
             is_at_top = False
 
 
@@ -298,22 +298,22 @@ def _mark_examples_and_repeated_headings(lines: list[_PastedLine], heading_texts
     for line in lines:
         repeats_heading = line.number is None and line.text in heading_texts
         if repeats_heading or _EXAMPLE.match(line.text):
-            line.aside = True
+            line.is_set_aside = True
 
 
 def _mark_event_rules(run: list[_PastedLine]) -> None:
     """Mark a numbered run of an event's rules as no sign-ups, except lines with a door."""
     for line in run:
         if not line.has_door:
-            line.aside = True
+            line.is_set_aside = True
 
 
 def _build_sign_up_lines(lines: list[_PastedLine]) -> list[SignUpLine]:
     entries = []
     for line in lines:
-        if not line.aside:
+        if not line.is_set_aside:
             party = parse_sign_up_line(line.text)
-            if (line.unsure or line.is_sentence) and not party.withdrawn:
+            if (line.needs_checking or line.is_sentence) and not party.withdrawn:
                 party = replace(party, doubt=_("疑似说明文字，可能不是报名。"))
             entries.append(SignUpLine(line.number, line.text[:LONGEST_LINE], party))
     return entries
@@ -327,7 +327,7 @@ def _build_new_entries_of_run(run: list[_PastedLine], earlier_entries: list[Sign
     for line in run:
         is_copied = is_copy and line.text in earlier_texts
         if not line.text or is_copied:
-            line.aside = True
+            line.is_set_aside = True
 
     entries = _build_sign_up_lines(run)
     if earlier_texts and entries and not is_copy:
@@ -362,7 +362,7 @@ def parse_sign_up_list(text: str) -> SignUpList:
         _join_continuation_lines(run)
         _mark_lines_above_run(lines_above, run, is_first_list=not entries)
         _mark_labelled_headings([*lines_above, *run], is_first_list=not entries)
-        heading_texts |= {line.text for line in lines_above if line.aside}
+        heading_texts |= {line.text for line in lines_above if line.is_set_aside}
 
         is_last_run = index == len(runs) - 1
         if not is_last_run and _is_list_of_event_rules(lines_above, run):
@@ -371,5 +371,5 @@ def parse_sign_up_list(text: str) -> SignUpList:
         run_entries = _build_new_entries_of_run(run, earlier_entries=entries)
         entries += [*_build_sign_up_lines(lines_above), *run_entries]
 
-    other_lines = tuple(line.written for line in lines if line.aside)
+    other_lines = tuple(line.written for line in lines if line.is_set_aside)
     return SignUpList(entries=tuple(entries), other=other_lines)

@@ -55,14 +55,15 @@ _DIGITS_APART = re.compile(r"\d \d")
 class ParsedTime:
     """A parsed time of day, as a duration since midnight of up to a whole day.
 
-    It is `certain` when it names its half of the day or is written as only a 24-hour clock writes it (02:00, 14:00).
-    It is `doubtful` when it says night where the afternoon or evening is as likely meant (两点, 2:30).
+    `is_half_of_day_known`: it names its half of the day, or only a 24-hour clock writes it so (02:00, 14:00).
+    `may_mean_pm`: it says night where the afternoon or evening is as likely meant (两点, 2:30).
+    `is_spoken_form`: it is written with 点 or 时.
     """
 
     after_midnight: timedelta
-    certain: bool
-    doubtful: bool = False
-    spoken: bool = False
+    is_half_of_day_known: bool
+    may_mean_pm: bool = False
+    is_spoken_form: bool = False
 
     @property
     def time(self) -> time:
@@ -88,8 +89,10 @@ def _match_time_parts(text: str) -> dict[str, str] | None:
 def match_time_of_day(written: str) -> ParsedTime | None:
     """Parse a whole normalised, lower-case text as a time of day, or return None.
 
-    >>> match_time_of_day("晚上七点半").time.isoformat(), match_time_of_day("两点").doubtful, match_time_of_day("8 30")
-    ('19:30:00', True, None)
+    >>> match_time_of_day("晚上七点半").time.isoformat(), match_time_of_day("两点").may_mean_pm
+    ('19:30:00', True)
+    >>> match_time_of_day("8 30") is None
+    True
     """
     in_digits = convert_chinese_numerals(written)
     if ROUGH_TIME.search(written) or _DIGITS_APART.search(in_digits):
@@ -140,7 +143,7 @@ def _to_24_hour(parts: dict[str, str]) -> int | None:
 def build_am_pm_refusal(parsed_time: ParsedTime, text: str) -> Refusal:
     """Build the refusal that asks whether an ambiguous time is morning or afternoon."""
     early_time = parsed_time.time
-    late_time = ParsedTime(parsed_time.after_midnight + HALF_DAY, certain=True).time
+    late_time = ParsedTime(parsed_time.after_midnight + HALF_DAY, is_half_of_day_known=True).time
     message = _("无法确定“%(text)s”是 %(early)s 还是 %(late)s，请按 24 小时制填写。")
     return Refusal(message % {"text": text.strip()[:40], "early": f"{early_time:%H:%M}", "late": f"{late_time:%H:%M}"})
 
@@ -156,7 +159,7 @@ def parse_time_of_day(text: str, *, twenty_four: bool = False) -> time:
     if parsed_time.after_midnight == WHOLE_DAY:
         raise build_invalid_input_refusal(_("“%(text)s”即次日零点，请填写 00:00。"), text)
 
-    is_known_24_hour = twenty_four and not parsed_time.spoken
-    if parsed_time.doubtful and not is_known_24_hour:
+    is_known_24_hour = twenty_four and not parsed_time.is_spoken_form
+    if parsed_time.may_mean_pm and not is_known_24_hour:
         raise build_am_pm_refusal(parsed_time, text)
     return parsed_time.time

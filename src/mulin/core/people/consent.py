@@ -48,7 +48,7 @@ class ConsentFacts:
 
     birth_year: int | None = None
     agreed: tuple[GivenConsent, ...] = ()
-    entrusted: tuple[DelegationTerms, ...] = ()
+    delegations: tuple[DelegationTerms, ...] = ()
     birth_date: date | None = None
 
 
@@ -69,7 +69,7 @@ def may_be_under_14(birth_year: int | None, day: date, birth_date: date | None =
 
 def may_act_as_delegate(person: ConsentFacts, delegate: str, purpose: str, day: date) -> bool:
     """Return whether a delegate may act for the person for a purpose on a day."""
-    return any(delegation.covers(delegate, purpose, day) for delegation in person.entrusted)
+    return any(delegation.covers(delegate, purpose, day) for delegation in person.delegations)
 
 
 def _is_consent_to(consent: GivenConsent, purpose: str, subject: str) -> bool:

@@ -216,7 +216,7 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
                 move_household_members(
                     people=[updated],
                     to=place,
-                    joins=destination.joins,
+                    joins=destination.household_to_join,
                     relations=destination.relations,
                     by=viewer,
                     now=now,

@@ -33,7 +33,7 @@ class CandidateIndex:
         """Add a registered person to the index."""
         for key in list_person_lookup_keys(person):
             self._by_key[key] = (*self._by_key.get(key, ()), person)
-        if person.former:  # an entry for a door or name that the person no longer has
+        if person.is_former_entry:
             return
 
         if door := get_door_or_building_path(person.path):

@@ -18,7 +18,7 @@ class PersonInRow(NamedTuple):
 
     Names are normalised, telephones are digits only, and missing values are empty. `path` is the door, or
     the building or community if no door is given. `number` begins with the list it belongs to: `BG/GH/#A001`.
-    `same` is the user's answer to an earlier question: whether this is the person who was asked about.
+    `is_same_person` is the user's answer to an earlier question: whether this is the person who was asked about.
     `shared_phone` means that so many people have the telephone, as in a care home, that it identifies nobody.
     """
 
@@ -27,7 +27,7 @@ class PersonInRow(NamedTuple):
     year: int | None = None
     phone: str = ""
     number: str = ""
-    same: bool | None = None
+    is_same_person: bool | None = None
     shared_phone: bool = False
     born: date | None = None
 
@@ -36,7 +36,7 @@ class RegisteredPerson(NamedTuple):
     """A registered person's values, normalised like `PersonInRow`; `since` is the year of registration.
 
     A person whose two records were merged appears twice, with one `pk`. So does one who had another door or name:
-    that entry is `former`.
+    that entry is `is_former_entry`.
     """
 
     pk: int
@@ -48,21 +48,23 @@ class RegisteredPerson(NamedTuple):
     left: bool = False
     since: int = 9999
     born: date | None = None
-    former: bool = False
+    is_former_entry: bool = False
 
 
 class ImportedListIndex:
     """An index of all rows of an imported list, used to tell namesakes apart.
 
     A person who has a row with their own door or telephone is not meant by another row. `names` holds each
-    name prefixed with the path of its community. `bare` marks a list with neither doors nor birth years.
-    `single` marks one person typed at the counter, where a question costs little.
+    name prefixed with the path of its community. `has_only_names` marks a list with neither doors nor birth years.
+    `is_one_typed_person` marks one person typed at the counter, where a question costs little.
     """
 
-    def __init__(self, names: Iterable[str] = (), *, bare: bool = False, single: bool = False) -> None:
+    def __init__(
+        self, names: Iterable[str] = (), *, has_only_names: bool = False, is_one_typed_person: bool = False
+    ) -> None:
         self.names = frozenset(names)
-        self.bare = bare
-        self.single = single
+        self.has_only_names = has_only_names
+        self.is_one_typed_person = is_one_typed_person
         self._rows = Counter[PersonInRow]()
         self._rows_by_name: dict[str, set[PersonInRow]] = defaultdict(set)  # the name prefixed as in `names`
         self._years: dict[tuple[str, str], set[int | None]] = defaultdict(set)  # by name and door or telephone
@@ -136,7 +138,7 @@ def _strip_row_number(row: PersonInRow) -> PersonInRow:
     """Return a row as it is compared with other rows: without a mere row counter, the user's answer or a birth date."""
     has_identifying_number = row.number and not is_mere_row_counter(row.number)
     number = row.number if has_identifying_number else ""
-    return row._replace(number=number, same=None, born=None)
+    return row._replace(number=number, is_same_person=None, born=None)
 
 
 EMPTY_LIST_INDEX = ImportedListIndex()

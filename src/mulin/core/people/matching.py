@@ -105,8 +105,10 @@ def match_row_to_person(
     MatchResult(person=None, ask=(), why=None)
 
     """
-    if row.same is False:  # the user answered that the candidate asked about is not the same person
-        return _rematch_row_after_user_rejection(row, [person for person in known if not person.former], listed)
+    if row.is_same_person is False:  # the user answered that the candidate asked about is not the same person
+        return _rematch_row_after_user_rejection(
+            row, [person for person in known if not person.is_former_entry], listed
+        )
     return _match_against_candidates(row, known, listed)
 
 
@@ -125,7 +127,7 @@ def _rematch_row_after_user_rejection(
     if result.person or result.ask:
         return result
 
-    unanswered_row = row._replace(same=None)
+    unanswered_row = row._replace(is_same_person=None)
     rejected_ids = {person.pk for person in _match_against_candidates(unanswered_row, candidates, list_index).ask}
     remaining = [person for person in candidates if person.pk not in rejected_ids]
     unasked = _match_against_candidates(unanswered_row, remaining, list_index).person
@@ -221,7 +223,7 @@ def _choose_among_weak_matches(
     same_name = [candidate for candidate in doubtful if candidate.person.name == row.name]
     likely_ids = {candidate.person.pk for candidate in likely}
     has_no_rival = len(likely_ids) == 1 and all(candidate.person.pk in likely_ids for candidate in same_name)
-    is_confirmed_by_user = row.same
+    is_confirmed_by_user = row.is_same_person
     if has_no_rival and (is_only_row or is_confirmed_by_user):
         return _build_match_result(likely)
 
@@ -240,18 +242,18 @@ def _judge_candidate_against_row(
     else:
         verdict = _judge_differently_named_candidate(row, person, agreement)
 
-    if person.former and verdict not in {_Fit.SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
+    if person.is_former_entry and verdict not in {_Fit.SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
         return None  # a former entry counts only where its door or telephone fits
     if verdict is _Fit.SURE:
         return _check_sure_match_against_other_rows(row, person, agreement, list_index)
-    if list_index.single and person.name == row.name:  # not a list, but one person typed at the counter
+    if list_index.is_one_typed_person and person.name == row.name:
         return _doubt_typed_namesake(row, person, agreement, verdict)
 
     # The telephone must agree: a namesake now at the old door is somebody else.
     came_back = verdict is MatchDoubt.LEFT and agreement.phone == _AGREES
     if verdict is None or (list_index.has_other_row_for(person, row) and not came_back):
         return None
-    if verdict is MatchDoubt.PHONE and list_index.bare:  # the list has neither doors nor birth years
+    if verdict is MatchDoubt.PHONE and list_index.has_only_names:
         return _Fit.LIKELY
     return verdict
 

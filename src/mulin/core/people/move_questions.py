@@ -30,7 +30,7 @@ ASKED = "asked_about"  # says for which door and people the answers were given
 class Destination(NamedTuple):
     """The household that some residents join, or None for one of their own, and their relations by primary key."""
 
-    joins: Household | None
+    household_to_join: Household | None
     relations: dict[int, str]
 
 
@@ -78,7 +78,7 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
     """
     households = _list_households_to_join(people, place)
     if not households and (len(people) == 1 or do_relations_still_hold(people, household=None)):
-        return Destination(joins=None, relations={})
+        return Destination(household_to_join=None, relations={})
 
     relation_names = {person.pk: f"relation-{person.uuid}" for person in people}
     if households:
@@ -99,7 +99,7 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
     relations = {pk: data.get(name, "") for pk, name in relation_names.items()}
     is_nothing_given = chosen_household is None and not any(relations.values())
     if is_nothing_given and do_relations_still_hold(people, household=None):
-        return Destination(joins=None, relations={})
+        return Destination(household_to_join=None, relations={})
     return Destination(chosen_household, relations)
 
 

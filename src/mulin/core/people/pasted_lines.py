@@ -165,7 +165,7 @@ def _may_name_another_person(
             _LIKE_A_NAME.fullmatch(word) or starts_with_surname(word) or _OUTSIDER_WORDS.search(word) for word in before
         )
 
-    is_joined_to_another_word = any(person.name in word for word in party.joined)  # by 、, + or &
+    is_joined_to_another_word = any(person.name in word for word in party.joined_words)  # by 、, + or &
     return (
         is_joined_to_another_word
         or any(_names_somebody_else(word, person, neighbours) for word in (*before, *after))

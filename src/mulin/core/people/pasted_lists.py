@@ -133,11 +133,11 @@ class NewPastedLine:
 
 @dataclass(frozen=True)
 class PastePlan:
-    """The changes that pasting would make to a sign-up list; `known` says which earlier lines are still listed."""
+    """The changes that pasting would make to a sign-up list; `earlier_lines` says which are still listed."""
 
     new: list[NewPastedLine]
-    known: list[tuple[SignUpLine, bool]]
-    vanished: dict[str, str]  # names by line key
+    earlier_lines: list[tuple[SignUpLine, bool]]
+    vanished_names: dict[str, str]  # names by line key
     other: tuple[str, ...]
     withdrawn: dict[str, str] = field(default_factory=dict)  # the same for those who added a line such as 请假
     lines: dict[str, SignUpLine] = field(default_factory=dict)  # every line of this paste, by its key
@@ -350,12 +350,12 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     leaving = [line for line in new_lines if line.entry.party.withdrawn and line.key not in skipped]
     return PastePlan(
         new=new_lines,
-        known=[
+        earlier_lines=[
             (entry, keys[position] in parties)
             for position, entry in enumerate(pasted.entries)
             if position not in matches
         ],
-        vanished={key: _join_member_names(party) for key, party in vanished.items()},
+        vanished_names={key: _join_member_names(party) for key, party in vanished.items()},
         other=pasted.other,
         lines=dict(zip(keys, pasted.entries, strict=True)),
         withdrawn=_find_withdrawn_parties(parties, vanished.keys(), leaving),

@@ -93,7 +93,7 @@ class SignUpListForm(PasteForm):
                 label=_("人数"), min_value=1, max_value=LARGEST_PARTY, initial=line.entry.party.size, required=False
             )
 
-        for key, names in (self.plan.vanished | self.plan.withdrawn).items():
+        for key, names in (self.plan.vanished_names | self.plan.withdrawn).items():
             label = _("取消 %(names)s 的报名") % {"names": names}
             self.fields[f"remove{key}"] = forms.BooleanField(label=label, required=False)
 
@@ -105,7 +105,7 @@ class SignUpListForm(PasteForm):
 
     def list_vanished(self) -> list[forms.BoundField]:
         """Return a removal checkbox for each line that was pasted before and is missing now."""
-        return [self[f"remove{key}"] for key in self.plan.vanished] if self.plan else []
+        return [self[f"remove{key}"] for key in self.plan.vanished_names] if self.plan else []
 
     def list_withdrawn(self) -> list[forms.BoundField]:
         """Return a removal checkbox for each signed-up group that withdrew in a later pasted line."""
@@ -178,7 +178,7 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
 
     changes = []
     if form.plan:
-        for key, names in (form.plan.vanished | form.plan.withdrawn).items():
+        for key, names in (form.plan.vanished_names | form.plan.withdrawn).items():
             if data[f"remove{key}"]:
                 changes.append(_LineChange("removed", key, text=names, apply=partial(target.remove_party, key)))
 
@@ -238,7 +238,7 @@ def serve_signup_paste_page(
                 return None
 
         preview = build_form(pasted=form.cleaned_data["text"])
-        has_sign_ups = preview.plan and (preview.plan.new or preview.plan.known)
+        has_sign_ups = preview.plan and (preview.plan.new or preview.plan.earlier_lines)
         require(has_sign_ups, _("未识别到报名信息，请粘贴完整的接龙内容。"))
 
         confirmation = replace(action, button=_("确认加入名单"))

@@ -91,7 +91,9 @@ def list_former_entries(people: QuerySet[Person]) -> list[RegisteredPerson]:
         years = dict.fromkeys([person.year, *(int(year) for year in values[person.pk, former_values.YEAR] if year)])
         # The present values come first in each list, so the first combination is the present one.
         _present, *former = product(names, paths, years)
-        entries += [person._replace(name=name, path=path, year=year, former=True) for name, path, year in former]
+        entries += [
+            person._replace(name=name, path=path, year=year, is_former_entry=True) for name, path, year in former
+        ]
     return entries
 
 
@@ -127,7 +129,7 @@ def match_typed_people(typed_people: Sequence[PersonInRow]) -> list[tuple[Person
     answers: list[tuple[Person | None, list[Person]]] = []
     for typed in typed_people:
         # The result has either a matching `person`, or the candidates to `ask` about.
-        result = match_row_to_person(typed, entries_by_name[typed.name], ImportedListIndex(single=True))
+        result = match_row_to_person(typed, entries_by_name[typed.name], ImportedListIndex(is_one_typed_person=True))
         if result.person is not None and _is_certain_at_counter(typed, result.person):
             answers.append((people[result.person.pk], []))
             continue
@@ -184,7 +186,7 @@ def _is_certain_at_counter(typed: PersonInRow, match: RegisteredPerson) -> bool:
     """Return whether a match needs no question: the resident's present door or telephone confirms the name."""
     is_same_door = typed.path == match.path and Place.objects.filter(path=typed.path, kind=Kind.DOOR).exists()
     is_same_phone = bool(typed.phone) and typed.phone == match.phone
-    return not match.former and (is_same_door or is_same_phone)
+    return not match.is_former_entry and (is_same_door or is_same_phone)
 
 
 def build_candidate(person: Person, viewer: Viewer) -> Namesake:

@@ -127,7 +127,7 @@ class _HoursParser:
         self.is_in_range = False  # the last word was "to", so that the next day ends a range
 
         # The slot that is being read.
-        self.opening_time = ParsedTime(timedelta(), certain=True)
+        self.opening_time = ParsedTime(timedelta(), is_half_of_day_known=True)
         self.opening_has_day_part = False
         self.day_part = ""  # the part of the day named for the next time, such as 下午
         self.is_next_day = False  # the next time is on the following day
@@ -381,19 +381,15 @@ class _HoursParser:
         self.is_next_day = False
 
     def _resolve_opening_minute(self, parsed_time: ParsedTime, *, has_day_part: bool) -> int:
-        """Return the minute at which a slot opens; reject an early hour that may be meant as an afternoon one.
-
-        A time is `certain` if only a 24-hour clock writes it so (02:00), and `doubtful` if it reads as night where the
-        afternoon is as likely (2:30).
-        """
+        """Return the minute at which a slot opens; reject an early hour that may be meant as an afternoon one."""
         minute = _to_minute_of_day(parsed_time)
         if self.short_form or has_day_part or self.is_next_day:
             return minute
 
         precedes_last_closing = bool(self.times) and minute < self.times[-1]  # 2:00 in 8:00-11:30，2:00-5:00
-        if minute < EARLIEST and (parsed_time.doubtful or precedes_last_closing):
+        if minute < EARLIEST and (parsed_time.may_mean_pm or precedes_last_closing):
             raise _AmbiguousTime
-        if precedes_last_closing and not parsed_time.certain and minute < LATE_MORNING:
+        if precedes_last_closing and not parsed_time.is_half_of_day_known and minute < LATE_MORNING:
             raise _AmbiguousTime
 
         return minute
@@ -412,7 +408,7 @@ class _HoursParser:
                 minute += NOON
             is_explicit = minute > start
 
-        if self.opening_time.doubtful and not is_explicit and minute < LATE_MORNING:
+        if self.opening_time.may_mean_pm and not is_explicit and minute < LATE_MORNING:
             raise _AmbiguousTime
         if minute > start:
             if self.is_next_day:
@@ -421,7 +417,7 @@ class _HoursParser:
 
         # It closes at or before the opening time: either on the next day, or the afternoon was meant.
         may_mean_afternoon = self.opening_has_day_part or minute + NOON > start
-        if not is_explicit and not parsed_time.certain and may_mean_afternoon:
+        if not is_explicit and not parsed_time.is_half_of_day_known and may_mean_afternoon:
             raise _AmbiguousTime  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
         if not is_explicit and is_probable_am_pm_mistake((start, minute + DAY)):
             raise _AmbiguousTime

@@ -33,13 +33,13 @@ SECONDS = 60.0  # in case a process died between its commit and its signal
 class FeatureSwitches:
     """The switches of the features that were ever switched.
 
-    `settings[code][place_path]` says whether a feature is on there, and `begun[code][place_path]` on which day it
+    `settings[code][place_path]` says whether a feature is on there, and `start_days[code][place_path]` on which day it
     came on where it was off. `seq` is that of the last entry.
     """
 
     settings: dict[str, dict[str, bool]] = field(default_factory=dict)
     seq: int = 0
-    begun: dict[str, dict[str, date]] = field(default_factory=dict)
+    start_days: dict[str, dict[str, date]] = field(default_factory=dict)
 
     def is_on(self, code: str, path: str) -> bool:
         """Return whether a feature is on at a place: by its community's setting, else the sub-district's, else on."""
@@ -49,7 +49,7 @@ class FeatureSwitches:
 
     def get_enabled_since(self, code: str, path: str) -> date:
         """Return the day since which a feature is on at a place; `date.min` if it was never off."""
-        start_days = self.begun.get(code, {})
+        start_days = self.start_days.get(code, {})
         enclosing_paths = [place_path for place_path in start_days if path.startswith(place_path)]
         return start_days[max(enclosing_paths, key=len)] if enclosing_paths else date.min
 
@@ -131,14 +131,14 @@ _memory = _SwitchCache()
 
 def _record_start_days(switches: FeatureSwitches, code: str, place_path: str, day: date) -> None:
     """Note the day on which a feature comes on at a place and below; where it was on already, its day stays."""
-    known_paths = (*switches.settings.get(code, {}), *switches.begun.get(code, {}))
+    known_paths = (*switches.settings.get(code, {}), *switches.start_days.get(code, {}))
     affected_paths = {place_path, *(path for path in known_paths if path.startswith(place_path))}
 
     start_days = {}
     for path in affected_paths:
         was_on = switches.is_on(code, path)
         start_days[path] = switches.get_enabled_since(code, path) if was_on else day
-    switches.begun.setdefault(code, {}).update(start_days)
+    switches.start_days.setdefault(code, {}).update(start_days)
 
 
 def load_feature_switches() -> FeatureSwitches:

@@ -34,8 +34,8 @@ class MovedDay(NamedTuple):
     """An agreed date, such as a loan's, that a change of holidays moves; it names a place but no resident."""
 
     where: str
-    was: date
-    becomes: date
+    old_day: date
+    new_day: date
 
 
 _moved_day_sources: Registry[str, Callable[[datetime], Iterable[MovedDay]]] = Registry()

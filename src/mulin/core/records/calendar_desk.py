@@ -132,7 +132,7 @@ def _describe_rescheduled_loans(now: datetime) -> str:
     moves = Counter(calendar.collect_dates_moved_by_holidays(now))
     today = to_local_date(now)
     lines = [
-        f"{move.where} {format_short_date(move.was, today)} → {format_short_date(move.becomes, today)} × {count}"
+        f"{move.where} {format_short_date(move.old_day, today)} → {format_short_date(move.new_day, today)} × {count}"
         for move, count in sorted(moves.items())
     ]
     if not lines:

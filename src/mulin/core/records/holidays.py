@@ -28,17 +28,17 @@ class HolidayNotice:
 
     year: int
     source: str
-    free: tuple[tuple[str, str, str], ...]  # each holiday's name, first day and last day, as MM-DD
-    worked: tuple[str, ...]  # the make-up working days
+    days_off: tuple[tuple[str, str, str], ...]  # each holiday's name, first day and last day, as MM-DD
+    make_up_days: tuple[str, ...]  # the make-up working days
 
     def days(self) -> Iterator[tuple[date, bool, str]]:
         """Yield each day that the notice names, as (date, is a working day, name)."""
-        for name, first, last in self.free:
+        for name, first, last in self.days_off:
             day = self._parse_month_day(first)
             while day <= self._parse_month_day(last):
                 yield day, False, name
                 day += timedelta(days=1)
-        for text in self.worked:
+        for text in self.make_up_days:
             yield self._parse_month_day(text), True, gettext_noop("调休上班")
 
     def _parse_month_day(self, text: str) -> date:

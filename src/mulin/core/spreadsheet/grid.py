@@ -22,7 +22,7 @@ class MergedArea(NamedTuple):
 
 @dataclass
 class RawGrid:
-    """A sheet's non-empty rows; `far` is the first row with content beyond `MAX_COLUMNS`.
+    """A sheet's non-empty rows; `first_too_wide_row` is the first row with content beyond `MAX_COLUMNS`.
 
     Only a table in plain text has `read_rest(lines, column)`: the text of these rows from a column on, with separators.
     """
@@ -31,7 +31,7 @@ class RawGrid:
     merged: list[MergedArea] = field(default_factory=list)
     hidden: set[int] = field(default_factory=set)
     hidden_columns: set[int] = field(default_factory=set)
-    far: int = 0
+    first_too_wide_row: int = 0
     read_rest: Callable[[Collection[int], int], dict[int, str]] | None = None
 
     def hide_columns(self, first: int, count: int) -> None:

@@ -127,7 +127,7 @@ def _append_grid_row(grid: RawGrid, row_number: int, line: dict[int, SheetCell],
     if not filled_columns:
         return
     if max(filled_columns) >= MAX_COLUMNS:
-        grid.far = grid.far or row_number  # the first row that is too wide
+        grid.first_too_wide_row = grid.first_too_wide_row or row_number
 
     width = min(max(filled_columns) + 1, MAX_COLUMNS)
     grid.lines.append(SheetRow(row_number, tuple(line.get(column, cells.EMPTY) for column in range(width))))

@@ -84,7 +84,7 @@ def read_spreadsheet(
         lines=_normalize_row_widths(lines, len(column_names), longest),
         told=(*notices, *skip_messages.values()),
         # Whether section titles such as 第三组 divide the list, between its rows or as the names of its sheets.
-        divided="part" in skip_messages or data_rows.is_section_title(source.name),
+        has_section_titles="part" in skip_messages or data_rows.is_section_title(source.name),
         totals=tuple(totals),
         title=" ".join(filter(None, texts_above_last_heading)),
         name=source.name,
@@ -103,10 +103,10 @@ def _describe_skipped_surroundings(
     if title_lines and not any(_MEANINGFUL_TITLE.search(cell.text) for cell in title_cells):
         notices.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": heading_lines[0].number})
 
-    if grid.far:  # the first row with content beyond `MAX_COLUMNS`
+    if grid.first_too_wide_row:
         notices.append(
             _("第 %(line)s 行在 %(letter)s 列右侧还有内容，因距名单过远已跳过。")
-            % {"line": grid.far, "letter": format_column_letters(MAX_COLUMNS - 1)}
+            % {"line": grid.first_too_wide_row, "letter": format_column_letters(MAX_COLUMNS - 1)}
         )
     return notices
 

@@ -49,10 +49,10 @@ class SheetRow(NamedTuple):
 class Sheet:
     """A spreadsheet's column headings and data rows, with notes on what was skipped or chosen in reading.
 
-    `divided`: section titles such as 第三组 stood between the rows. `totals`: the total rows set aside.
+    `has_section_titles`: section titles such as 第三组 stood between the rows. `totals`: the total rows set aside.
     `partial`: these are only some rows of a list. `title`: the text above the lowest heading row.
     `name`: the sheet's name in its workbook. `notes`: notes and section titles below the headings.
-    `returned`: the choices embedded in a file of rejected rows.
+    `embedded_choices`: the choices embedded in a file of rejected rows.
     `overflow`: the rows of a CSV file with more cells than headings. Their cell under `overflow_head` holds
     the whole rest of the row; this maps each line to that cell's content without the rest.
 
@@ -63,13 +63,13 @@ class Sheet:
     head: tuple[str, ...]
     lines: tuple[SheetRow, ...]
     told: tuple[str, ...] = ()
-    divided: bool = False
+    has_section_titles: bool = False
     totals: tuple[SheetRow, ...] = ()
     partial: bool = False
     title: str = ""
     name: str = ""
     notes: tuple[str, ...] = ()
-    returned: Mapping[str, str] = field(default_factory=dict)
+    embedded_choices: Mapping[str, str] = field(default_factory=dict)
     overflow: Mapping[int, SheetCell] = field(default_factory=dict)
     overflow_head: str = ""
     answers: Mapping[str, str] | None = None

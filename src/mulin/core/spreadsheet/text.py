@@ -68,8 +68,8 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
                 continue
 
             line = tuple(_get_cached_cell(value, cell_cache) for value in row[:MAX_COLUMNS])
-            if not grid.far and any(row[MAX_COLUMNS:]):
-                grid.far = line_number  # the first row with content beyond the columns that are read
+            if not grid.first_too_wide_row and any(row[MAX_COLUMNS:]):
+                grid.first_too_wide_row = line_number
             if not any(cell.text for cell in line):
                 continue
             if len(grid.lines) >= most:

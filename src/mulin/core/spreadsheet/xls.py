@@ -55,7 +55,7 @@ def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, max_rows: int) -> R
             row.pop()
 
         if any(sheet.row_values(index, start_colx=MAX_COLUMNS)):
-            grid.far = grid.far or index + 1  # the first row that is too wide
+            grid.first_too_wide_row = grid.first_too_wide_row or index + 1
         if not row:
             continue
         if len(grid.lines) >= max_rows:

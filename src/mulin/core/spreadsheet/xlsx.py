@@ -133,7 +133,7 @@ class XlsxReader:
                 if sheet_cell is cells.EMPTY:
                     continue
                 if column >= MAX_COLUMNS:
-                    grid.far = grid.far or row_number  # the first row that is too wide
+                    grid.first_too_wide_row = grid.first_too_wide_row or row_number
                     break
 
                 while len(row) < column:

@@ -1,4 +1,4 @@
-"""Turning a ticked point of a write-up into a resident's report."""
+"""Turning a ticked note of a write-up into a resident's report."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from mulin.core.worklog.sources import Attendee, EventFacts
 
 # Matches the opening of "居民贺敏反映路灯不亮" or "贺敏：路灯不亮", with 贺敏 as the name.
 _SPEAKER = re.compile(r"(?:居民|党员)?(?P<name>.{2,6}?)\s*(?:反映|建议|提出|提议|认为|表示|希望|说|[：:])")
-_OPENING_LENGTH = 12  # characters at the start of a point in which 建议 marks it as an idea
+_OPENING_LENGTH = 12  # characters at the start of a note in which 建议 marks it as an idea
 
 
 def _find_speaker(text: str, facts: EventFacts) -> Attendee:
-    """Return the person whose name begins a point, as in 贺敏反映…; nobody if that is uncertain."""
+    """Return the person whose name begins a note, as in 贺敏反映…; nobody if that is uncertain."""
     opening = _SPEAKER.match(text)
     if opening is None:
         return Attendee(name="")
@@ -38,7 +38,7 @@ def _find_speaker(text: str, facts: EventFacts) -> Attendee:
 
 
 def register_note_as_report(note: Note, facts: EventFacts, by: Viewer, now: datetime) -> None:
-    """Have a point registered as a report, whose deadline runs from now."""
+    """Have a note registered as a report, whose deadline runs from now."""
     speaker = _find_speaker(note.text, facts)
     kind = "idea" if "建议" in note.text[:_OPENING_LENGTH] else "complaint"
     publish_event(
@@ -59,15 +59,18 @@ def register_note_as_report(note: Note, facts: EventFacts, by: Viewer, now: date
 
 
 def on_remark_heard(event: events.RemarkHeard) -> None:
-    """Give a point the number of the report that was made from it."""
-    Note.objects.filter(uuid=event.act).update(report_number=event.number, report_words=event.text)
+    """Give a note the number of the report that was made from it, and the uuid of the report's sealed text."""
+    note_uuid = event.act
+    sealed_text_uuid = event.text
+    Note.objects.filter(uuid=note_uuid).update(report_number=event.number, report_words=sealed_text_uuid)
 
 
-def _erase_copy_of_report(words: Sealed) -> None:
-    Note.objects.filter(report_words=str(words.uuid)).update(text="（已删除）")
+def _erase_copy_of_report(sealed_text: Sealed) -> None:
+    """Erase the note from which a report was made; `report_words` holds the uuid of the report's sealed text."""
+    Note.objects.filter(report_words=str(sealed_text.uuid)).update(text="（已删除）")
 
 
 def register_event_handlers() -> None:
-    """Keep a point's report number, and erase the point when its speaker erases the report."""
+    """Keep a note's report number, and erase the note when its speaker erases the report."""
     events.subscribe(events.RemarkHeard, on_remark_heard)
     register_erasure_listener(_erase_copy_of_report)

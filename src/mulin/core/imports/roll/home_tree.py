@@ -162,7 +162,9 @@ def _parse_unregistered_address(
 
     # A bare door number is a whole address only in a village, and in a list without a building column or sections.
     is_bare_number = home.house == community.name
-    allows_bare_numbers = community.kind == Kind.VILLAGE and "building" not in draft.mapped and not draft.sheet.divided
+    allows_bare_numbers = (
+        community.kind == Kind.VILLAGE and "building" not in draft.mapped and not draft.sheet.has_section_titles
+    )
     if is_bare_number and not allows_bare_numbers:
         return None, None
 

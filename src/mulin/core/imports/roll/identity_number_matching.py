@@ -23,7 +23,7 @@ def match_resident_by_identity_number(
 ) -> MatchResult:
     """Match a row to a resident by identity number first, then by name, door, birth year and phone number.
 
-    `listed_person.same` is the user's answer to whether this is the same person, or None if there is none. The
+    `listed_person.is_same_person` is the user's answer to an earlier question, or None if there is none. The
     result's `ask` holds the candidates to ask the user about.
     """
     # The residents who are registered under the row's number.
@@ -50,7 +50,7 @@ def match_resident_by_identity_number(
     # A resident registered under a different number is never the row's person, however well the rest fits.
     if match.person and stored_details.has_another_number(row, match.person.pk):
         is_from_earlier_row = match.person.pk < 0  # people whom this import will register have negative keys
-        if listed_person.same is False or is_from_earlier_row:
+        if listed_person.is_same_person is False or is_from_earlier_row:
             return MatchResult()
         text = _("与%(name)s已登记的身份证号不一致。如为另一人，请在“同一位”列填“不是”；如登记有误，请在其档案中更正。")
         raise Wrong("id_card", text % {"name": residents.get_display_name(match.person)})
@@ -67,12 +67,12 @@ def _confirm_identity_number_match(
     holder: RegisteredPerson, name: str, listed_person: PersonInRow, *, has_left: bool
 ) -> MatchResult:
     """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
-    has_unconfirmed_other_name = holder.name != listed_person.name and not listed_person.same
-    if listed_person.same is False or has_unconfirmed_other_name:
+    has_unconfirmed_other_name = holder.name != listed_person.name and not listed_person.is_same_person
+    if listed_person.is_same_person is False or has_unconfirmed_other_name:
         text = _("该身份证号已登记在%(name)s名下。如为同一人，请在“同一位”列填“是”，将按名单更新；否则请核对号码。")
         raise Wrong("id_card", text % {"name": name})
 
-    if listed_person.same or has_left:
+    if listed_person.is_same_person or has_left:
         return MatchResult(holder)
     if holder.left:
         return MatchResult(ask=(holder,), why=MatchDoubt.LEFT)

@@ -63,7 +63,7 @@ class ImportedMark(NamedTuple):
     """A resident's imported status tag; its kind goes by name, as two communities may each define it."""
 
     name: str
-    holds: bool  # false if the row says that the tag does not apply, or no longer does
+    applies: bool  # false if the row says that the tag does not apply, or no longer does
     value: str = ""
     starts_on: str = ""
     ends_on: str = ""
@@ -82,7 +82,7 @@ def _parse_optional_day(text: str) -> date | None:
 
 def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
     """Parse the bracketed text after a resident's status tag: a detail, dates, or a note that it has ended."""
-    mark = ImportedMark(name, holds=True)
+    mark = ImportedMark(name, applies=True)
     details = []
     parts = [part.strip() for part in re.split("[;；,，]", text)]
     for part in filter(None, parts):
@@ -98,7 +98,7 @@ def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
         if starts_on:
             mark = mark._replace(starts_on=starts_on.isoformat())
         elif _ENDED_WORD.fullmatch(part):
-            mark = mark._replace(holds=False)
+            mark = mark._replace(applies=False)
         elif until_match or _UNSURE_WORD.search(part) or _ENDED_WORD.search(part):
             raise Refusal(part)  # it may say that the tag has ended or is not certain, so it is no mere detail
         else:
@@ -130,15 +130,15 @@ def _parse_resident_mark_yes_no(fact: Fact, text: str) -> ImportedMark | None:
     if match is None:
         raise Refusal(text)
     if fact.key == "mark.disabled" and "级" in text and _DISABILITY_GRADE.fullmatch(text):
-        return ImportedMark(name, holds=True, value=text)
+        return ImportedMark(name, applies=True, value=text)
     if _ENDED_WORD.fullmatch(text):
-        return ImportedMark(name, holds=False)
+        return ImportedMark(name, applies=False)
 
     holds = fact.parse(match["name"])
     if holds is None:
         return None
     if not holds:
-        return ImportedMark(name, holds=False)
+        return ImportedMark(name, applies=False)
     return _parse_resident_mark_details(name, match["aside"] or "")
 
 
@@ -154,7 +154,7 @@ def _parse_one_resident_mark(flags: Sequence[Fact], text: str) -> ImportedMark:
         fact = facts.find_fact_by_heading("残疾", flags)
         if fact:
             grade = text.replace("残疾", "").replace("残", "")
-            return ImportedMark(_get_resident_mark_name(fact), holds=True, value=grade)
+            return ImportedMark(_get_resident_mark_name(fact), applies=True, value=grade)
 
     raise Refusal(text)
 
@@ -214,7 +214,7 @@ def _ask_whether_texts_mean_yes(
         if holds:
             with suppress(Refusal):
                 detail = _clean_resident_mark_value(text)
-        marks_by_text[text] = [ImportedMark(_get_resident_mark_name(fact), holds=holds, value=detail)]
+        marks_by_text[text] = [ImportedMark(_get_resident_mark_name(fact), applies=holds, value=detail)]
     return marks_by_text
 
 
@@ -228,7 +228,7 @@ def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
         value_by_mark_name = {_get_resident_mark_name(fact): contact_name, phone_mark_name: phone}
 
     return [
-        ImportedMark(name, holds=True, value=_clean_resident_mark_value(value))
+        ImportedMark(name, applies=True, value=_clean_resident_mark_value(value))
         for name, value in value_by_mark_name.items()
         if value
     ]
@@ -278,7 +278,7 @@ def _describe_resident_marks_in_cell(
 
 def describe_imported_resident_mark(mark: ImportedMark, label: str) -> str:
     """Describe a resident's imported status tag with its label, detail and dates."""
-    if not mark.holds:
+    if not mark.applies:
         return _("不是“%(mark)s”") % {"mark": label}
     since = _("%(day)s 起") % {"day": mark.starts_on} if mark.starts_on else ""
     until = _("至 %(day)s") % {"day": mark.ends_on} if mark.ends_on else ""
@@ -289,7 +289,7 @@ def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[Importe
     """Merge a row's values into one per status tag, dropping a tag that one column affirms and another denies."""
     for name in dict.fromkeys(mark.name for mark in marks):
         same_marks = [mark for mark in marks if mark.name == name]
-        if len({mark.holds for mark in same_marks}) == 1:
+        if len({mark.applies for mark in same_marks}) == 1:
             value = " ".join(dict.fromkeys(mark.value for mark in same_marks if mark.value))[:LONGEST_VALUE]
             dated_marks = (mark for mark in same_marks if mark.starts_on or mark.ends_on)
             chosen_mark = next(dated_marks, same_marks[0])
@@ -336,7 +336,7 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
         merged_marks = list(_merge_row_resident_marks(stated_marks))
         if len(merged_marks) < len({mark.name for mark in stated_marks}):  # merging has dropped a tag
             contradicting_lines.append(line.number)
-        if any(mark.name == NEWCOMER and mark.holds for mark in merged_marks):
+        if any(mark.name == NEWCOMER and mark.applies for mark in merged_marks):
             newcomer_lines.append(line.number)
 
         marks = [mark for mark in merged_marks if mark.name != NEWCOMER]

@@ -119,9 +119,9 @@ class _PendingResident:
 
     imported: ImportedPerson  # the person as the row describes them
     home: ResolvedHome
-    known: RegisteredPerson | None = None  # the registered resident whom the row matched
-    leaving: _Departure | None = None
-    news: DetailChanges = NO_CHANGES  # changes to the resident's further details
+    matched_resident: RegisteredPerson | None = None
+    departure: _Departure | None = None
+    detail_changes: DetailChanges = NO_CHANGES
     branch: Group | None = None
     line: int = 0
 
@@ -264,7 +264,7 @@ class PeopleImport:
         )
         resident = self._settle_match(match, imported_person.name, residents)
 
-        if resident and resident.former:  # the row matched a former door or name of this resident
+        if resident and resident.is_former_entry:  # the row matched by a former door or name
             resident = residents.get_surviving_record(resident)
             if not self._reader.may_edit_at(resident.path):
                 self._corrections.note_handed_over(imported_person.name)
@@ -317,7 +317,7 @@ class PeopleImport:
         )
         self._rows.append(
             _PendingResident(
-                imported_person, home, leaving=departure, news=detail_changes, branch=branch, line=row.line
+                imported_person, home, departure=departure, detail_changes=detail_changes, branch=branch, line=row.line
             )
         )
         self._households.accept_row(row, imported_person.name, home.path, known=None)
@@ -413,12 +413,14 @@ class PeopleImport:
             # The row may have matched a merged duplicate, whose door and phone must not replace the survivor's.
             home = ResolvedHome(self._reader.atlas.by_path[record.path])
             unchanged_person = ImportedPerson(name="", home=home)  # empty values leave the record's as they are
-            self._rows.append(_PendingResident(unchanged_person, home, record, news=detail_changes, branch=branch))
+            self._rows.append(
+                _PendingResident(unchanged_person, home, record, detail_changes=detail_changes, branch=branch)
+            )
             return "changed"
 
         self._reader.require_edit_at(record.path)  # the resident may have a second home here
         self._note_resident_changes(row, imported_person, home, record, stored_name=residents.get_display_name(record))
-        self._rows.append(_PendingResident(imported_person, home, record, news=detail_changes, branch=branch))
+        self._rows.append(_PendingResident(imported_person, home, record, detail_changes=detail_changes, branch=branch))
         return "changed"
 
     def _note_resident_changes(
@@ -449,7 +451,9 @@ class PeopleImport:
     def write(self, journal: ImportJournal) -> None:
         """Save the validated residents, all or none."""
         with transaction.atomic(savepoint=False):
-            journal.track_changes(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
+            journal.track_changes(
+                Person, [*self._leaving, *(row.matched_resident.pk for row in self._rows if row.matched_resident)]
+            )
             self._record_departures()
 
             homes = [*(row.home for row in self._rows), *self._dwellings.homes]
@@ -489,12 +493,14 @@ class PeopleImport:
 
         # The new people come back in the order of their rows.
         unassigned_ids = (person.pk for person in new_people)
-        rows_with_ids = [(row, row.known.pk if row.known else next(unassigned_ids)) for row in rows]
+        rows_with_ids = [
+            (row, row.matched_resident.pk if row.matched_resident else next(unassigned_ids)) for row in rows
+        ]
 
         joining = [(person_id, row.branch) for row, person_id in rows_with_ids if row.branch]
         self._branches.write(journal, joining, self._now)
 
-        detail_changes = [(person_id, row.news) for row, person_id in rows_with_ids]
+        detail_changes = [(person_id, row.detail_changes) for row, person_id in rows_with_ids]
         numbers, marks = attach_identity_numbers_and_marks(detail_changes)
         if numbers or marks:
             journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
@@ -502,7 +508,7 @@ class PeopleImport:
                 save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
             )
 
-        return {row.line: person_id for row, person_id in rows_with_ids if not row.known}
+        return {row.line: person_id for row, person_id in rows_with_ids if not row.matched_resident}
 
     def _create_doors(self, homes: Sequence[ResolvedHome], journal: ImportJournal) -> dict[str, Place]:
         new_doors = [(home.place, home.door) for home in homes if home.door is not None]
@@ -530,7 +536,7 @@ def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) 
 
 def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) -> PersonToRegister:
     imported_person = row.imported
-    has_new_name = row.known is None or row.known.name != imported_person.said.name
+    has_new_name = row.matched_resident is None or row.matched_resident.name != imported_person.said.name
     return PersonToRegister(
         name=imported_person.name if has_new_name else "",
         place=doors[row.home.path] if row.home.door is not None else row.home.place,
@@ -538,11 +544,11 @@ def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) ->
         birth_year=imported_person.birth_year,
         source_key=imported_person.number,
         source_list=get_community_path(imported_person.home.path),
-        known=row.known.pk if row.known else None,
-        left_on=row.leaving.day if row.leaving else None,
-        left_day_unknown=bool(row.leaving and row.leaving.day_unknown),
-        particulars=row.news.particulars,
-        died=bool(row.leaving and row.leaving.died),
+        registered_pk=row.matched_resident.pk if row.matched_resident else None,
+        left_on=row.departure.day if row.departure else None,
+        left_day_unknown=bool(row.departure and row.departure.day_unknown),
+        particulars=row.detail_changes.particulars,
+        died=bool(row.departure and row.departure.died),
     )
 
 

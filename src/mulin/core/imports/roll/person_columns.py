@@ -61,7 +61,7 @@ class ImportedPerson:
     phone: str = ""
     birth_year: int | None = None
     number: str = ""  # the list's own number (编号) for the person
-    same: bool | None = None  # the answer to whether this is the registered person who was asked about
+    is_same_person: bool | None = None  # the answer to whether this is the registered person who was asked about
     birth_date: date | None = None
 
     @property
@@ -71,7 +71,7 @@ class ImportedPerson:
         number = f"{get_community_path(path)}#{self.number}" if self.number else ""
         digits = phones.extract_phone_digits(self.phone)
         return PersonInRow(
-            build_name_key(self.name), path, self.birth_year, digits, number, self.same, born=self.birth_date
+            build_name_key(self.name), path, self.birth_year, digits, number, self.is_same_person, born=self.birth_date
         )
 
 
@@ -101,7 +101,7 @@ class PersonRowParser:
 
         identifying_columns = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
         has_only_names = not any(line.cells[column].text for line in sheet.lines for column in identifying_columns)
-        list_index = ImportedListIndex(names, bare=has_only_names)
+        list_index = ImportedListIndex(names, has_only_names=has_only_names)
 
         name_counts = Counter(names)
         for name, line in zip(names, sheet.lines, strict=True):
@@ -116,7 +116,9 @@ class PersonRowParser:
         has_building_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
         unread_headings = [normalize_heading(head) for head in list_unmapped_headings(sheet, mapped)]
         self._by_building = (
-            has_building_column or sheet.divided or any(map(_BUILDING_COLUMN_HEADING.fullmatch, unread_headings))
+            has_building_column
+            or sheet.has_section_titles
+            or any(map(_BUILDING_COLUMN_HEADING.fullmatch, unread_headings))
         )
         self._by_floor = bool({"楼层", "层", "层数"} & set(unread_headings))
 

@@ -259,7 +259,7 @@ class StoredDetails:
         self, imported_mark: ImportedMark, kind: MarkKind, current_mark: Mark | None
     ) -> Mark | None:
         """Return a resident's status tag updated from the list, or a new one; unlisted values are kept."""
-        if current_mark is None and not imported_mark.holds:
+        if current_mark is None and not imported_mark.applies:
             return None
 
         mark = copy(current_mark) if current_mark else Mark(kind=kind.code)
@@ -268,7 +268,7 @@ class StoredDetails:
             mark.starts_on = date.fromisoformat(imported_mark.starts_on)
         if imported_mark.ends_on:
             mark.ends_on = date.fromisoformat(imported_mark.ends_on)
-        if not imported_mark.holds:  # the row says that the tag no longer applies
+        if not imported_mark.applies:
             mark.ends_on = self._today - timedelta(days=1)
         if mark.starts_on and mark.ends_on and mark.ends_on < mark.starts_on:
             mark.starts_on = None
@@ -296,7 +296,7 @@ def _get_resident_mark_value_and_dates(mark: Mark) -> tuple[str, date | None, da
 def _describe_resident_mark(mark: Mark, kind: MarkKind) -> str:
     starts_on = mark.starts_on.isoformat() if mark.starts_on else ""
     ends_on = mark.ends_on.isoformat() if mark.ends_on else ""
-    imported_mark = ImportedMark(kind.name, holds=True, value=mark.value, starts_on=starts_on, ends_on=ends_on)
+    imported_mark = ImportedMark(kind.name, applies=True, value=mark.value, starts_on=starts_on, ends_on=ends_on)
     return describe_imported_resident_mark(imported_mark, kind.title)
 
 

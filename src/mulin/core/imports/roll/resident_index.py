@@ -178,7 +178,7 @@ class ResidentIndex:
     def _describe_candidate(self, person: RegisteredPerson, reader: PersonRowParser) -> str:
         """Describe a resident by name, with door, birth year and masked phone if the user may see them."""
         name = self.get_display_name(person)
-        if person.former:
+        if person.is_former_entry:
             person = self.get_surviving_record(person)
         if not reader.may_edit_at(person.path):
             return name

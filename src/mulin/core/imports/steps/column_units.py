@@ -53,17 +53,18 @@ _OWN_UNIT = {
 class UnitEvidence:
     """The clues in a spreadsheet about one column's unit of measurement.
 
-    `clear` has a sentence for each unit that is stated for the whole column; `in_head` is set if its heading states
-    one. `by_row` has the units stated for single rows, by line number, and `rows_say` a sentence for each of those.
-    `hints` are sentences about what may or may not be a unit. `contradicted` is set if cells disagree.
+    `column_statements` has a sentence for each unit that is stated for the whole column; `is_in_heading` is set if
+    its heading states one. `units_by_line` has the units stated for single rows, and `row_statements` a sentence
+    for each of those.
+    `hints` are sentences about what may or may not be a unit. `is_contradicted` is set if cells disagree.
     """
 
-    clear: dict[str, str] = field(default_factory=dict)
-    by_row: dict[int, str] = field(default_factory=dict)
-    rows_say: dict[str, str] = field(default_factory=dict)
+    column_statements: dict[str, str] = field(default_factory=dict)
+    units_by_line: dict[int, str] = field(default_factory=dict)
+    row_statements: dict[str, str] = field(default_factory=dict)
     hints: list[str] = field(default_factory=list)
-    in_head: bool = False
-    contradicted: bool = False
+    is_in_heading: bool = False
+    is_contradicted: bool = False
 
 
 def _normalize_measurement_unit(word: str, measure: Measure) -> str:
@@ -120,8 +121,8 @@ def _collect_measurement_units_from_text(
             evidence.hints.append(sentence)
 
     if len(sentences_by_unit) == 1:
-        evidence.clear = sentences_by_unit | evidence.clear
-        evidence.in_head |= origin == "head"
+        evidence.column_statements = sentences_by_unit | evidence.column_statements
+        evidence.is_in_heading |= origin == "head"
     elif sentences_by_unit:  # 单位：元、万元 does not say which column has which
         evidence.hints += sentences_by_unit.values()
 
@@ -201,14 +202,14 @@ def _collect_row_measurement_units(
                 evidence.hints.append(_describe_cell(heads[unit_column], text[:_MAX_QUOTED_LENGTH]))
 
         columns_by_unit.pop("", None)  # left by a number format that names no unit
-        evidence.contradicted |= len(columns_by_unit) > 1
+        evidence.is_contradicted |= len(columns_by_unit) > 1
         for unit, source in columns_by_unit.items():
-            evidence.by_row[line.number] = unit
+            evidence.units_by_line[line.number] = unit
             if source is not None:
                 draft.mark_columns_read(source)
 
-            if unit not in evidence.rows_say:
-                evidence.rows_say[unit] = _describe_row_unit_source(unit, source, heads)
+            if unit not in evidence.row_statements:
+                evidence.row_statements[unit] = _describe_row_unit_source(unit, source, heads)
 
 
 def _collect_measurement_unit_remarks(
@@ -232,9 +233,9 @@ def _collect_conflicting_measurement_units(
     """Record cells whose stated unit of measurement casts doubt on the column's figures that state none."""
     if measure is AREA:
         units = {parsing.find_area_unit(text) for text in texts} - {""}
-        other_units = units - evidence.clear.keys()
-        if evidence.clear and not evidence.by_row and other_units:
-            evidence.contradicted = True
+        other_units = units - evidence.column_statements.keys()
+        if evidence.column_statements and not evidence.units_by_line and other_units:
+            evidence.is_contradicted = True
             evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": min(other_units)})
     elif any("万" in text for text in texts):
         figures = (float(text) for text in bare_texts if re.fullmatch(r"\d{1,9}(\.\d+)?", text))
@@ -272,18 +273,18 @@ def _gather_measurement_unit_clues(
 
 def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, row_count: int) -> str:
     """Return the unit of measurement that the spreadsheet establishes for a column beyond doubt, or ""."""
-    column_units = set(evidence.clear)
-    row_units = set(evidence.rows_say)
-    if evidence.contradicted or len(column_units) > 1:
+    column_units = set(evidence.column_statements)
+    row_units = set(evidence.row_statements)
+    if evidence.is_contradicted or len(column_units) > 1:
         return ""
 
     all_units = column_units | row_units
-    covers_all_rows = bool(column_units) or len(evidence.by_row) == row_count
+    covers_all_rows = bool(column_units) or len(evidence.units_by_line) == row_count
     if len(all_units) == 1 and (covers_all_rows or row_units == {YUAN}):
         return all_units.pop()
 
     # One line above a list of land and buildings cannot name the unit of both.
-    column_unit_may_not_apply = measure is AREA and not evidence.in_head
+    column_unit_may_not_apply = measure is AREA and not evidence.is_in_heading
     if row_units and (not column_units or column_unit_may_not_apply):
         return BY_ROW
     return ""
@@ -295,12 +296,12 @@ def _list_measurement_unit_choices(
     """Yield the common units of measurement as choices, plus any rare one that the sheet or an answer names."""
     names = {"元": _("元"), "万元": _("万元"), "平方米": _("平方米"), "亩": _("亩")}
     hint_text = "".join(evidence.hints)
-    named_units = {*COMMON_UNITS[measure.name], *evidence.clear, *evidence.rows_say}
+    named_units = {*COMMON_UNITS[measure.name], *evidence.column_statements, *evidence.row_statements}
     for unit in measure.units:
         if unit in named_units or unit in hint_text or unit in known_answers:
             yield unit, names.get(unit, unit)
 
-    if evidence.by_row:
+    if evidence.units_by_line:
         yield BY_ROW, _("按各行注明的单位")
 
     yield SEND_BACK, _("不统一，退回未注明单位的行")
@@ -321,7 +322,7 @@ def _build_measurement_unit_question(
         alias=f"unit:{measure.name}",
     )
 
-    statements = [*evidence.clear.values(), *evidence.rows_say.values()]
+    statements = [*evidence.column_statements.values(), *evidence.row_statements.values()]
     preselected = _preselect_measurement_unit(evidence, measure, len(bare_lines))
     if preselected:
         return replace(question, preselected=preselected, evidence="".join(statements))
@@ -380,9 +381,9 @@ def _set_row_measurement_units(
     units_by_line: dict[int, str] = {}
     column_unit = ""
     if answer == BY_ROW:
-        units_by_line = evidence.by_row
-        if len(evidence.clear) == 1:
-            [column_unit] = evidence.clear
+        units_by_line = evidence.units_by_line
+        if len(evidence.column_statements) == 1:
+            [column_unit] = evidence.column_statements
     elif answer in measure.units:
         column_unit = answer
 

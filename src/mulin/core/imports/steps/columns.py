@@ -167,7 +167,7 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
         return True
 
     is_household_number = (
-        heads.keys[chosen_column] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
+        heads.keys[chosen_column] == "户号" and "building" not in draft.mapped and not draft.sheet.has_section_titles
     )
     if not is_household_number:
         return False

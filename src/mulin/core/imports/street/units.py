@@ -68,9 +68,9 @@ class _PendingUnit:
 
 
 class UnitsImport:
-    """The importer of units (organisations).
+    """The importer of units (organisations), which are stored as `Group` rows.
 
-    A stored unit with the same code (代号), or the same place and name, is updated. A code that is a mere
+    A stored unit with the same key (代号), or the same place and name, is updated. A key that is a mere
     row number identifies a unit only if this is the list that assigned it.
     """
 
@@ -78,49 +78,49 @@ class UnitsImport:
         self._by = by
         self._now = now
         self._community = community
-        self._atlas = PlaceIndex()
-        groups = list(Group.objects.all())
-        self._by_key = {group.key: group for group in groups}
-        self._phones = {group.phone for group in groups}
-        self._by_name = {(group.place_path, group.name_key): group for group in groups}
-        self._rows: list[_PendingUnit] = []
+        self._place_index = PlaceIndex()
+        stored_units = list(Group.objects.all())
+        self._units_by_key = {unit.key: unit for unit in stored_units}
+        self._phones = {unit.phone for unit in stored_units}
+        self._units_by_name = {(unit.place_path, unit.name_key): unit for unit in stored_units}
+        self._pending_units: list[_PendingUnit] = []
         self._units_to_dissolve: list[Group] = []
         self._seen_keys: set[str] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._rows = []
+        self._pending_units = []
         self._units_to_dissolve = []
         self._seen_keys = set()
-        self._survey_listed_codes(sheet, mapped)
+        self._survey_listed_keys(sheet, mapped)
         return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
 
-    def _survey_listed_codes(self, sheet: Sheet, mapped: Mapped) -> None:
-        """Store what `_is_row_number_unit_code` needs to know about the list as a whole.
+    def _survey_listed_keys(self, sheet: Sheet, mapped: Mapped) -> None:
+        """Store what `_should_use_row_number_as_key` needs to know about the list as a whole.
 
-        That is the names it gives codes to, the codes that may be mere row numbers, and whether the units stored
+        That is the names it gives keys to, the keys that may be mere row numbers, and whether the units stored
         under those numbers came from another list.
         """
-        lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one code, the first has it
-        names_by_code = {
+        lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one key, the first has it
+        names_by_key = {
             collapse_whitespace(line.cells[mapped["key"]].text): build_name_key(line.cells[mapped["name"]].text)
             for line in lines
         }
-        self._listed_names = set(names_by_code.values())
-        self._row_numbers = find_row_numbers(names_by_code)
-        stored_names = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
-        self._is_another_list = compare_names_by_number(names_by_code, stored_names).is_another_list
+        self._listed_names = set(names_by_key.values())
+        self._row_numbers = find_row_numbers(names_by_key)
+        stored_names = {key: unit.name_key for key, unit in self._units_by_key.items() if key in self._row_numbers}
+        self._is_another_list = compare_names_by_number(names_by_key, stored_names).is_another_list
 
     def _resolve_unit_place(self, text: str) -> Place:
         if text:
-            named_place = self._atlas.find_place_by_name(text)
+            named_place = self._place_index.find_place_by_name(text)
             if named_place is None or named_place.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
                 raise Wrong("community", _("未找到社区、小区或街道“%(text)s”。") % {"text": text[:_MAX_QUOTE_LENGTH]})
             return named_place
         if self._community is not None:
             return self._community
 
-        streets = [candidate for candidate in self._atlas.by_path.values() if candidate.kind == PlaceKind.STREET]
+        streets = [candidate for candidate in self._place_index.by_path.values() if candidate.kind == PlaceKind.STREET]
         if len(streets) != 1:
             raise Wrong("community", _("请填写所属社区。"))
         return streets[0]
@@ -131,7 +131,7 @@ class UnitsImport:
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
 
     def _claim_unit_key(self, typed_key: str, name: str, place: Place, stored_unit: Group | None) -> str:
-        """Return a row's code: the stored, the typed or a derived one; refuse one that is already taken."""
+        """Return a row's key: the stored, the typed or a derived one; refuse one that is already taken."""
         if stored_unit:
             key = stored_unit.key
         elif typed_key:
@@ -141,7 +141,7 @@ class UnitsImport:
 
         if key in self._seen_keys:
             raise Wrong("name", _("与前面的行重复。"))
-        if stored_unit is None and key in self._by_key:
+        if stored_unit is None and key in self._units_by_key:
             raise Wrong("name", _("代号已存在，请更换。"))
 
         self._seen_keys.add(key)
@@ -154,11 +154,11 @@ class UnitsImport:
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
         place = row.parse_field("community", None, self._resolve_unit_place, collapse_whitespace(row.text("community")))
-        typed_key = row.parse_field("key", "", _parse_unit_code, row.text("key"))
+        typed_key = row.parse_field("key", "", _parse_unit_key, row.text("key"))
         answers = row.parse_field("answers", None, _parse_handles_matters_flag, row.text("answers"))
         if row.faults or kind is None or place is None:
             return ""
-        if typed_key in self._row_numbers and not self._is_row_number_unit_code(typed_key, name, phone, place):
+        if typed_key in self._row_numbers and not self._should_use_row_number_as_key(typed_key, name, phone, place):
             typed_key = ""
 
         stored_unit = self._find_existing_unit(typed_key, name, kind, place)
@@ -173,10 +173,10 @@ class UnitsImport:
             name_en = name_en or stored_unit.name_en
             phone = phone or stored_unit.phone
 
-        unit = _PendingUnit(key, kind, name, name_en, place, phone, hours, answers, stored_unit)
+        pending = _PendingUnit(key, kind, name, name_en, place, phone, hours, answers, stored_unit)
         if stored_unit is None:
             self._require_edit_permission(place)
-            self._rows.append(replace(unit, ended=bool(row.text(ENDED))))
+            self._pending_units.append(replace(pending, ended=bool(row.text(ENDED))))
             return "new"
 
         if row.text(ENDED):
@@ -189,11 +189,11 @@ class UnitsImport:
             stored_unit.hours,
             stored_unit.answers,
         )
-        if stored_values == (unit.name, unit.name_en, unit.phone, unit.hours, unit.answers):
+        if stored_values == (pending.name, pending.name_en, pending.phone, pending.hours, pending.answers):
             return "same"
 
         self._require_edit_permission(place)
-        self._rows.append(unit)
+        self._pending_units.append(pending)
         return "changed"
 
     def _plan_unit_dissolution(self, row: ImportRow, unit: Group, place: Place) -> str:
@@ -209,24 +209,33 @@ class UnitsImport:
         self._units_to_dissolve.append(unit)
         return "changed"
 
-    def _is_row_number_unit_code(self, key: str, name: str, phone: str, place: Place) -> bool:
-        """Return whether a row number is really this unit's code; if not, the unit is matched by place and name."""
-        holder = self._by_key.get(key)
+    def _should_use_row_number_as_key(self, key: str, name: str, phone: str, place: Place) -> bool:
+        """Return whether a typed key that looks like a row number (1, 2, 3…) may identify the row's unit.
+
+        If not, the caller drops it and matches the unit by place and name. Refuse the row if the key belongs to
+        a stored unit that may be either this one under an old name or another one.
+        """
         name_key = build_name_key(name, LONGEST_NAME)
-        if (place.path, name_key) in self._by_name or self._is_another_list:
+        if (place.path, name_key) in self._units_by_name or self._is_another_list:
             return False
-        if holder is None:
+
+        stored_unit = self._units_by_key.get(key)
+        if stored_unit is None:
             return True
-        if holder.name_key in self._listed_names:  # the rows were numbered anew
+        if stored_unit.name_key in self._listed_names:  # that unit is in the list too: the rows were numbered anew
             return False
-        if holder.name_key == name_key or (phone and phone == holder.phone):
+        if stored_unit.name_key == name_key or (phone and phone == stored_unit.phone):
             return True
 
         message = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位与组织”中修改；如为另一单位，请将代号留空。")
-        raise Wrong("key", message % {"key": key, "name": holder.title})
+        raise Wrong("key", message % {"key": key, "name": stored_unit.title})
 
     def _find_existing_unit(self, key: str, name: str, kind: GroupKind, place: Place) -> Group | None:
-        unit = self._by_key.get(key) if key else self._by_name.get((place.path, build_name_key(name, LONGEST_NAME)))
+        unit = (
+            self._units_by_key.get(key)
+            if key
+            else self._units_by_name.get((place.path, build_name_key(name, LONGEST_NAME)))
+        )
         if unit is not None and (unit.kind != kind or unit.place_path != place.path):
             placeholders = {"where": unit.place_path, "name": unit.title}
             raise Wrong("key", _("该代号已被%(where)s的%(name)s使用。") % placeholders)
@@ -235,39 +244,39 @@ class UnitsImport:
     def write(self, journal: ImportJournal) -> None:
         """Save the validated units, all or none."""
         with transaction.atomic():
-            updated_groups = [unit.stored_unit for unit in self._rows if unit.stored_unit]
-            journal.track_changes(Group, [group.pk for group in (*self._units_to_dissolve, *updated_groups)])
-            for group in self._units_to_dissolve:
-                dissolve_group(group=group, by=self._by, now=self._now)
+            updated_units = [pending.stored_unit for pending in self._pending_units if pending.stored_unit]
+            journal.track_changes(Group, [unit.pk for unit in (*self._units_to_dissolve, *updated_units)])
+            for unit in self._units_to_dissolve:
+                dissolve_group(group=unit, by=self._by, now=self._now)
 
-            for unit in self._rows:
-                if unit.stored_unit is not None:
+            for pending in self._pending_units:
+                if pending.stored_unit is not None:
                     update_group(
-                        group=unit.stored_unit,
-                        name=unit.name,
-                        name_en=unit.name_en,
-                        phone=unit.phone,
-                        hours=unit.hours,
-                        answers=unit.answers,
+                        group=pending.stored_unit,
+                        name=pending.name,
+                        name_en=pending.name_en,
+                        phone=pending.phone,
+                        hours=pending.hours,
+                        answers=pending.answers,
                         by=self._by,
                         now=self._now,
                     )
                 else:
-                    new_group = create_group(
-                        key=unit.key,
-                        kind=unit.kind,
-                        name=unit.name,
-                        name_en=unit.name_en,
-                        place=unit.place,
-                        phone=unit.phone,
-                        hours=unit.hours,
-                        answers=unit.answers,
+                    new_unit = create_group(
+                        key=pending.key,
+                        kind=pending.kind,
+                        name=pending.name,
+                        name_en=pending.name_en,
+                        place=pending.place,
+                        phone=pending.phone,
+                        hours=pending.hours,
+                        answers=pending.answers,
                         by=self._by,
                         now=self._now,
                     )
-                    if unit.ended:
-                        new_group = dissolve_group(group=new_group, by=self._by, now=self._now)
-                    journal.track_created([new_group])
+                    if pending.ended:
+                        new_unit = dissolve_group(group=new_unit, by=self._by, now=self._now)
+                    journal.track_created([new_unit])
 
 
 def _parse_unit_kind(text: str) -> GroupKind | None:
@@ -278,11 +287,11 @@ def _parse_unit_kind(text: str) -> GroupKind | None:
     return kind
 
 
-def _parse_unit_code(text: str) -> str:
-    code = collapse_whitespace(text)
-    if len(code) > LONGEST_KEY:
+def _parse_unit_key(text: str) -> str:
+    key = collapse_whitespace(text)
+    if len(key) > LONGEST_KEY:
         raise Wrong("key", _("代号不能超过 %(most)s 个字。") % {"most": LONGEST_KEY})
-    return code
+    return key
 
 
 def _parse_handles_matters_flag(text: str) -> bool | None:

@@ -24,12 +24,12 @@ FILLERS = ("-", "无", "0")  # providers refuse an empty value; one of these sui
 class Template:
     """A provider-approved template, with the Mulin variable that fills each of its variables.
 
-    `dedicated`: its fixed text says what happened, because it serves one kind of event.
+    `is_event_specific`: its fixed text says what happened, because it serves one kind of event.
     """
 
     code: str
     variables: Mapping[str, str]
-    dedicated: bool = False
+    is_event_specific: bool = False
 
     def uses_variables(self, *mulin_names: str) -> bool:
         """Return whether each of the given Mulin variables fills one of the template's variables."""
@@ -84,12 +84,12 @@ def _list_message_bodies(message: Message, template: Template, values: Mapping[s
     must_say_former_time = values["was"] and not template.uses_variables("was")
     former_time = f"原定{values['was']}" if must_say_former_time else ""
     has_event_variable = template.uses_variables("event")
-    says_cancelled = template.dedicated and message.form == TemplateKind.CANCELLED
+    says_cancelled = template.is_event_specific and message.form == TemplateKind.CANCELLED
 
     bodies = []
     if not has_event_variable and not says_cancelled:
         bodies.append(_join_sentences(values["event"], former_time))
-    if has_event_variable or template.dedicated:  # the template itself says what happened
+    if has_event_variable or template.is_event_specific:  # the template itself says what happened
         bodies.append(former_time)
     return [*bodies, values["news"]]
 

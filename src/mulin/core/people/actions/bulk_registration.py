@@ -36,7 +36,7 @@ UPDATED_FIELDS = [
 class ImportedPerson:
     """One person's row in an imported list.
 
-    `known` is the primary key of a person who is already registered; the name may then be empty.
+    `registered_pk` is the primary key of a person who is already registered; the name may then be empty.
     `source_key` is the person's number in the list of the community `source_list` (its path). A new person
     with `left_on` is registered as having left on that day. `particulars` are validated values of the
     personal details, by column.
@@ -48,7 +48,7 @@ class ImportedPerson:
     birth_year: int | None = None
     source_key: str = ""
     source_list: str = ""
-    known: int | None = None
+    registered_pk: int | None = None
     left_on: date | None = None
     left_day_unknown: bool = False
     particulars: tuple[tuple[str, str | date], ...] = ()
@@ -69,8 +69,12 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
         for listed_person in listed:
             require_residential_place(listed_person.place)
 
-        new_rows = [listed_person for listed_person in listed if listed_person.known is None]
-        known_rows = {listed_person.known: listed_person for listed_person in listed if listed_person.known is not None}
+        new_rows = [listed_person for listed_person in listed if listed_person.registered_pk is None]
+        known_rows = {
+            listed_person.registered_pk: listed_person
+            for listed_person in listed
+            if listed_person.registered_pk is not None
+        }
         new_people = _create_listed_people(new_rows, households, now)
         _update_listed_people(known_rows, households, by, now)
         reviews.review_households_of_newcomers((person.household_id for person in new_people), now)
