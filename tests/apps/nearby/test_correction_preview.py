@@ -88,7 +88,7 @@ def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
     response = worker.post(url, {**form_values, "points": f"{house.code}幢；{point}"})
 
     assert response.context["form"]["points"].value() == f"{point}; {point}"
-    assert response.context["placing"].at == point
+    assert response.context["placing"].centre_text == point
 
     for zoom in ("same", ""):
         not_found_response = worker.post(url, {**form_values, "points": "98 12", "zoom": zoom})

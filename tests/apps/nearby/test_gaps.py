@@ -37,7 +37,7 @@ def times() -> WalkingTimes:
 
 
 def test_everybody_is_counted_once(times: WalkingTimes) -> None:
-    residents = population.count_residents_by_building(times.ground, NOON)
+    residents = population.count_residents_by_building(times.walking_map, NOON)
 
     assert residents.sum() == 2
 
@@ -51,14 +51,20 @@ def test_everybody_is_counted_once(times: WalkingTimes) -> None:
 
 
 def test_a_way_round_the_stairs_would_help_both(times: WalkingTimes) -> None:
-    residents = population.count_residents_by_building(times.ground, NOON)
+    residents = population.count_residents_by_building(times.walking_map, NOON)
     (gap,) = find_service_gaps(times, residents, ["BG/GH/"], "pharmacy")
 
-    assert (gap.part, gap.people, gap.old, gap.nearest, gap.straight_m) == ("BG/GH/", 2, 1, None, 125)
+    assert (gap.compound_path, gap.people, gap.old, gap.nearest, gap.straight_m) == (
+        "BG/GH/",
+        2,
+        1,
+        None,
+        125,
+    )
 
     gate = wall_gates.simulate_new_wall_gate(times, residents, gap, "pharmacy")
     assert gate
-    assert (gate.people, gate.gains) == (2, 2)
+    assert (gate.people, gate.person_needs_gained) == (2, 2)
 
     (clinic_gap,) = find_service_gaps(times, residents, ["BG/GH/"], "clinic")
     assert wall_gates.simulate_new_wall_gate(times, residents, clinic_gap, "clinic") is None
@@ -66,13 +72,13 @@ def test_a_way_round_the_stairs_would_help_both(times: WalkingTimes) -> None:
 
 def test_simulated_gate_agrees_with_the_map_once_the_path_is_drawn(times: WalkingTimes) -> None:
     """The trial and the map with the path drawn on it agree."""
-    residents = population.count_residents_by_building(times.ground, NOON)
+    residents = population.count_residents_by_building(times.walking_map, NOON)
     (gap,) = find_service_gaps(times, residents, ["BG/GH/"], "pharmacy")
     gate = wall_gates.simulate_new_wall_gate(times, residents, gap, "pharmacy")
 
     assert gate
 
-    ends = [times.ground.doors.take([gate.building]), times.ground.places.take([gate.facility])]
+    ends = [times.walking_map.doors.take([gate.building_index]), times.walking_map.places.take([gate.facility_index])]
     course = [[int(end.lon7[0]), int(end.lat7[0])] for end in ends]
     walking_network.WayEdit.objects.create(
         kind="path", place_path="BG/GH/", points=str(course), source="试", starts_on=NOON.date(), set_at=NOON
@@ -82,14 +88,14 @@ def test_simulated_gate_agrees_with_the_map_once_the_path_is_drawn(times: Walkin
     assert updated_map
 
     updated_times = walking_times.compute_walking_times(updated_map, "wheelchair")
-    seconds, _nearest_facilities = updated_times.doors
+    seconds = updated_times.nearest_by_building.seconds
     building_index = updated_map.number["BG/GH/3/"]
     pharmacy_index = [need.code for need in updated_map.needs].index("pharmacy")
     assert 0 < seconds[building_index, pharmacy_index] <= 600
 
 
 def test_coverage_is_kept_as_whole_numbers_of_needs_and_people(times: WalkingTimes) -> None:
-    residents = population.count_residents_by_building(times.ground, NOON).sum(axis=1)
+    residents = population.count_residents_by_building(times.walking_map, NOON).sum(axis=1)
     served_counts = count_reachable_service_types(times)
     coverage = compute_walking_coverage(served_counts, residents)
 

@@ -44,13 +44,13 @@ def test_buildings_and_facilities_are_placed_one_after_another_by_pointing(worke
 
     # A click in the middle of the right edge of the map, which is 560 pixels wide.
     response = worker.post(get_placing_url(home), VIEW | {"spot560.x": "560", "spot560.y": "280"})
-    pin = response.context["placing"].text
+    pin = response.context["placing"].points_text
     response = worker.post(get_placing_url(home), VIEW | {"points": pin}, follow=True)
 
     home.refresh_from_db()
     assert (round(home.lon_e7, -3), home.lat_e7) == (1200052000, 300000000), "500 metres east"
     assert response.context["row"] == library
-    assert response.context["placing"].at == pin
+    assert response.context["placing"].centre_text == pin
     assert response.context["waiting"] == 1
 
     worker.post(get_placing_url(library), VIEW | {"points": pin})

@@ -48,9 +48,12 @@ def test_minutes_depend_on_the_pace(home: Place) -> None:
 
 def test_only_what_is_open_counts_when_asked(home: Place) -> None:
     assert home
-    assert set(get_minutes_by_need("old", at=NOON)) == {"market", "pharmacy"}  # nobody knows the hours of the others
-    assert set(get_minutes_by_need("old", at=NOON + timedelta(hours=7))) == {"pharmacy"}
-    assert not get_minutes_by_need("old", at=NOON + timedelta(hours=12))
+    assert set(get_minutes_by_need("old", open_at=NOON)) == {
+        "market",
+        "pharmacy",
+    }  # the hours of the others are unknown
+    assert set(get_minutes_by_need("old", open_at=NOON + timedelta(hours=7))) == {"pharmacy"}
+    assert not get_minutes_by_need("old", open_at=NOON + timedelta(hours=12))
 
 
 def test_route_is_described_step_by_step_with_its_obstacle(home: Place) -> None:

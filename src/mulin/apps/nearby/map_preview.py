@@ -23,14 +23,14 @@ MAX_LABELS = 25
 
 
 class MapPreview(NamedTuple):
-    """A map's preview image and statistics; `outside` counts positioned items beyond the map's edge."""
+    """A map's preview image and statistics; `outside_count` counts positioned items beyond the map's edge."""
 
     picture: SafeString
-    ways: int
+    way_count: int
     width_km: str
-    middle: str
-    placed: int
-    outside: int
+    centre: str
+    positioned_count: int
+    outside_count: int
 
 
 def _do_labels_overlap(label: tuple[str, int, int], other: tuple[str, int, int]) -> bool:
@@ -101,7 +101,7 @@ def build_map_preview(map_file: MapFile) -> MapPreview:
         return [(x, y) for x, y in (offsets * metres_per_unit).tolist()]
 
     [(half_width, half_height)] = to_local_metres([(east, north)])
-    frame = Frame(x=0, y=0, half=max(half_width, half_height, 100) * 1.05)  # at least 100 m, with a margin of 5 %
+    frame = Frame(x=0, y=0, half_width=max(half_width, half_height, 100) * 1.05)  # at least 100 m, with a margin of 5 %
     node_metres = to_local_metres(np.stack([network.lon7, network.lat7], axis=1))
     water_path, way_path, streets = _trace_ways(network, node_metres, frame)
 
@@ -124,9 +124,9 @@ def build_map_preview(map_file: MapFile) -> MapPreview:
     ]
     return MapPreview(
         picture=map_svg.render_svg(_("地图预览：道路、河流和地名"), parts),
-        ways=len(network.flags),
-        width_km=f"{2 * frame.half / 1000:.1f}",
-        middle=format_map_points([middle]),
-        placed=len(positioned),
-        outside=sum(not frame.contains_point(point) for point in positioned),
+        way_count=len(network.flags),
+        width_km=f"{2 * frame.half_width / 1000:.1f}",
+        centre=format_map_points([middle]),
+        positioned_count=len(positioned),
+        outside_count=sum(not frame.contains_point(point) for point in positioned),
     )

@@ -6,8 +6,8 @@ marker numbers also appear in the list beside the map, for readers who cannot se
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 import numpy as np
 from django.utils.html import format_html, format_html_join
@@ -37,7 +37,7 @@ WATER = "#bcd6d6"
 
 
 class _LineStyle(NamedTuple):
-    """How a kind of line is drawn, in the order of the placeholders of `STROKE`."""
+    """How a kind of line is drawn."""
 
     colour: str
     width: int
@@ -53,22 +53,45 @@ LINE_STYLES = {  # what lies lower is drawn first
     "steps": _LineStyle(WARM, width=9, dashes="5 5"),
 }
 
-# The keys of a study's answer for the houses `still` not within ten minutes and those newly within (`gained`).
-HOUSES = ("still", "gained")
 _SCALE_STEP_E7 = 100_000  # 0.01 degree
 
 STROKE = (
-    '<path fill="none" stroke="{}" stroke-width="{}" stroke-dasharray="{}" stroke-linecap="{}" '
-    'stroke-linejoin="round" d="{}"/>'
+    '<path fill="none" stroke="{colour}" stroke-width="{width}" stroke-dasharray="{dashes}" stroke-linecap="{ends}" '
+    'stroke-linejoin="round" d="{path}"/>'
 )
 
 
 class MapLine(NamedTuple):
     """A path, wall or waterway within the visible map area."""
 
-    pen: str  # a key of `LINE_STYLES`
+    kind: str  # a key of `LINE_STYLES`
     name: str
     points: list[Metres]
+
+
+class FacilityMarker(NamedTuple):
+    """The number to show at a facility, and the facility's index in the walking map."""
+
+    number: int
+    facility_index: int
+
+
+class StudyMapContent(NamedTuple):
+    """What a siting study's map shows: sites as (lon7, lat7), and buildings by their paths."""
+
+    chosen_sites: Sequence[tuple[int, int]]
+    alternative_sites: Sequence[tuple[int, int]]
+    newly_served_paths: Sequence[str]
+    unserved_paths: Sequence[str]
+
+
+class _StudyMapLayout(NamedTuple):
+    """A study's sites (the chosen ones first) and houses in local metres, with the frame that shows them."""
+
+    sites: list[Metres]
+    newly_served_houses: list[Metres]
+    unserved_houses: list[Metres]
+    frame: Frame
 
 
 def _format_svg_path(points: Iterable[tuple[int, int]]) -> str:
@@ -83,7 +106,7 @@ def _format_squares(spots: Iterable[tuple[int, int]], half: int) -> str:
 
 
 def _draw_stroke(path: str, *, colour: str, width: int, dashes: str = "none", ends: str = "butt") -> SafeString:
-    return format_html(STROKE, colour, width, dashes, ends, path)
+    return format_html(STROKE, colour=colour, width=width, dashes=dashes, ends=ends, path=path)
 
 
 def project_to_metres(walking_map: WalkingMap, lon7: int, lat7: int) -> Metres:
@@ -115,7 +138,7 @@ def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     network = walking_map.net.raw
     xy = walking_map.net.xy
     offsets_from_centre = np.abs(xy - (frame.x, frame.y))  # a row (x, y) for each node, in metres
-    is_node_visible: NDArray[np.bool_] = np.all(offsets_from_centre <= frame.half * 1.05, axis=1)
+    is_node_visible: NDArray[np.bool_] = np.all(offsets_from_centre <= frame.half_width * 1.05, axis=1)
 
     # `refs` lists the nodes of all ways in a row, and `start` says where each way begins in it.
     visible_positions = np.flatnonzero(is_node_visible[network.refs])
@@ -125,29 +148,37 @@ def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     for way in visible_ways.tolist():
         nodes = network.refs[network.start[way] : network.start[way + 1]]
         points = xy[nodes].tolist()
-        pen = classify_map_line(int(network.flags[way]))
+        kind = classify_map_line(int(network.flags[way]))
         name = network.names[int(network.name[way])]  # `name` holds each way's index into `names`
-        lines.append(MapLine(pen, name, points))
+        lines.append(MapLine(kind, name, points))
 
     return lines
 
 
 def _draw_map_lines(frame: Frame, map_lines: Sequence[MapLine]) -> SafeString:
-    paths_by_pen: dict[str, list[str]] = {pen: [] for pen in LINE_STYLES}
+    paths_by_kind: dict[str, list[str]] = {kind: [] for kind in LINE_STYLES}
     for line in map_lines:
-        is_closed = line.pen == "water" and line.points[0] == line.points[-1]
+        is_closed = line.kind == "water" and line.points[0] == line.points[-1]
         path = _format_svg_path(map(frame.to_drawing_units, line.points))
-        paths_by_pen[line.pen].append(path + "z" if is_closed else path)
+        paths_by_kind[line.kind].append(path + "z" if is_closed else path)
 
-    strokes = ((*LINE_STYLES[pen], "".join(paths)) for pen, paths in paths_by_pen.items() if paths)
-    return format_html_join("", STROKE, strokes)
+    strokes = []
+    for kind, paths in paths_by_kind.items():
+        if paths:
+            style = LINE_STYLES[kind]
+            strokes.append(
+                _draw_stroke(
+                    "".join(paths), colour=style.colour, width=style.width, dashes=style.dashes, ends=style.ends
+                )
+            )
+    return format_html_join("", "{}", ((stroke,) for stroke in strokes))
 
 
 def _draw_houses(walking_map: WalkingMap, frame: Frame, own_building: int) -> SafeString:
     xy = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7)
-    half_side = max(4, round(HOUSE_M * SIZE / (2 * frame.half)))  # in drawing units
+    half_side = max(4, round(HOUSE_M * SIZE / (2 * frame.half_width)))  # in drawing units
     offsets_from_centre = np.abs(xy - (frame.x, frame.y))
-    visible_houses = np.flatnonzero((offsets_from_centre <= frame.half).all(axis=1))
+    visible_houses = np.flatnonzero((offsets_from_centre <= frame.half_width).all(axis=1))
     other_houses = [
         frame.to_drawing_units(xy[number].tolist()) for number in visible_houses.tolist() if number != own_building
     ]
@@ -189,15 +220,18 @@ def _draw_street_names(frame: Frame, map_lines: Sequence[MapLine]) -> SafeString
 
 
 def _draw_numbered_markers(
-    frame: Frame, places: Iterable[tuple[int, Metres]], taken_spots: Sequence[tuple[int, int]], last_filled: int = 99
+    frame: Frame,
+    numbered_points: Iterable[tuple[int, Metres]],
+    taken_spots: Sequence[tuple[int, int]],
+    last_filled: int = 99,
 ) -> SafeString:
     """Draw numbered markers, each a group with its number in `data-n`; those above `last_filled` are hollow."""
-    markers = place_map_markers(frame, places, taken_spots)
-    # A marker that was moved aside gets a line back to its place, `marker.to`.
+    markers = place_map_markers(frame, numbered_points, taken_spots)
+    # A marker that was moved aside gets a line back to its place.
     leader_lines = format_html_join(
         "",
         f'<path stroke="{WARM}" stroke-width="4" d="M{{}} {{}}L{{}} {{}}"/>',
-        ((marker.x, marker.y, *marker.to) for marker in markers if (marker.x, marker.y) != marker.to),
+        ((marker.x, marker.y, *marker.target) for marker in markers if (marker.x, marker.y) != marker.target),
     )
 
     disc_values = []
@@ -245,18 +279,18 @@ def draw_map_placeholder(text: str) -> SafeString:
 
 
 def draw_base_layers(
-    walking_map: WalkingMap, frame: Frame, *, own: int = -1, area: reach.Area | None = None
+    walking_map: WalkingMap, frame: Frame, *, own_building: int = -1, area: reach.Area | None = None
 ) -> list[SafeString]:
     """Draw a map's background: walking area, paths, houses and street names.
 
-    `own` is the index of a building to leave out because the caller marks it; -1 leaves out none.
+    `own_building` is the index of a building to leave out because the caller marks it; -1 leaves out none.
     """
     map_lines = list_visible_lines(walking_map, frame)
     area_layers = [_draw_walking_area(walking_map, frame, area)] if area else []
     return [
         *area_layers,
         _draw_map_lines(frame, map_lines),
-        _draw_houses(walking_map, frame, own),
+        _draw_houses(walking_map, frame, own_building),
         _draw_street_names(frame, map_lines),
     ]
 
@@ -274,23 +308,20 @@ def draw_picker_map(
 
 
 def draw_building_surroundings(
-    walking_map: WalkingMap, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
+    walking_map: WalkingMap, building: int, markers: Sequence[FacilityMarker], area: reach.Area | None, *, label: str
 ) -> SafeString:
-    """Draw the map around a building, with a numbered marker for each listed facility.
-
-    `places` holds, for each facility, its marker's number and its index in `walking_map.places`.
-    """
+    """Draw the map around a building, with a numbered marker for each listed facility."""
     home = _project_snapped_point(walking_map, walking_map.doors, building)
-    facilities = walking_map.places.take(np.array([index for _number, index in places], np.int64))
+    facilities = walking_map.places.take(np.array([marker.facility_index for marker in markers], np.int64))
     facility_points: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
 
     frame = Frame.around_door(home, facility_points)
-    numbered_points = zip((number for number, _index in places), facility_points, strict=True)
+    numbered_points = zip((marker.number for marker in markers), facility_points, strict=True)
     home_spot = frame.to_drawing_units(home)
     return render_svg(
         label,
         [
-            *draw_base_layers(walking_map, frame, own=building, area=area),
+            *draw_base_layers(walking_map, frame, own_building=building, area=area),
             _draw_home_icon(home_spot),
             _draw_numbered_markers(frame, numbered_points, taken_spots=[home_spot]),
         ],
@@ -300,14 +331,14 @@ def draw_building_surroundings(
 def draw_service_gap(
     walking_map: WalkingMap,
     buildings: Sequence[int],
-    places: Sequence[int],
+    facility_indexes: Sequence[int],
     proposed_gate: ProposedGate | None,
     *,
     label: str,
 ) -> SafeString:
     """Draw the buildings that lack a service, the nearest facilities, and where a new gate would help."""
     doors = walking_map.doors.take(np.array(buildings, np.int64))
-    facilities = walking_map.places.take(np.array(places, np.int64))
+    facilities = walking_map.places.take(np.array(facility_indexes, np.int64))
     homes: list[Metres] = walking_map.net.project(doors.lon7, doors.lat7).tolist()
     facility_points: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
 
@@ -320,14 +351,14 @@ def draw_service_gap(
     two_nearest_points = sorted(facility_points, key=measure_squared_distance)[:2]
     frame = Frame.around_points([*homes, *two_nearest_points])
 
-    half_side = max(7, round(HOUSE_M * SIZE / frame.half))  # twice that of an ordinary house
+    half_side = max(7, round(HOUSE_M * SIZE / frame.half_width))  # twice that of an ordinary house
     parts = [
         *draw_base_layers(walking_map, frame),
         _draw_crosses_on_unserved_houses(map(frame.to_drawing_units, homes), half_side),
     ]
     if proposed_gate:
-        door = _project_snapped_point(walking_map, walking_map.doors, proposed_gate.building)
-        facility = _project_snapped_point(walking_map, walking_map.places, proposed_gate.facility)
+        door = _project_snapped_point(walking_map, walking_map.doors, proposed_gate.building_index)
+        facility = _project_snapped_point(walking_map, walking_map.places, proposed_gate.facility_index)
         shortcut = _format_svg_path([frame.to_drawing_units(door), frame.to_drawing_units(facility)])
         parts.append(_draw_stroke(shortcut, colour=GREEN, width=10, dashes="14 10"))
 
@@ -336,52 +367,52 @@ def draw_service_gap(
     return render_svg(label, [*parts, format_html_join("", pin, facility_spots)])
 
 
-def _compute_siting_map_layout(
-    walking_map: WalkingMap, answer: Mapping[str, Any]
-) -> tuple[list[Metres], dict[str, list[Metres]], Frame]:
-    """Return a study's sites and alternatives, the affected houses, and the frame that shows them."""
+def _compute_siting_map_layout(walking_map: WalkingMap, content: StudyMapContent) -> _StudyMapLayout:
+    """Place a study's sites and the affected houses on the map; houses that it no longer has are left out."""
     homes: list[Metres] = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7).tolist()
-    sites = [project_to_metres(walking_map, *site["at"]) for site in (*answer["sites"], *answer["others"])]
+    sites = [project_to_metres(walking_map, *site) for site in (*content.chosen_sites, *content.alternative_sites)]
     index_by_path = walking_map.number
-    houses = {}
-    for group in HOUSES:
-        houses[group] = [homes[index_by_path[path]] for path in answer[group] if path in index_by_path]
-    frame = Frame.around_points([*sites, *houses["still"], *houses["gained"]])
-    return sites, houses, frame
+    unserved = [homes[index_by_path[path]] for path in content.unserved_paths if path in index_by_path]
+    newly_served = [homes[index_by_path[path]] for path in content.newly_served_paths if path in index_by_path]
+    frame = Frame.around_points([*sites, *unserved, *newly_served])
+    return _StudyMapLayout(sites=sites, newly_served_houses=newly_served, unserved_houses=unserved, frame=frame)
 
 
-def format_siting_map_corners(walking_map: WalkingMap, answer: Mapping[str, Any]) -> str:
+def format_siting_map_corners(walking_map: WalkingMap, content: StudyMapContent) -> str:
     """Return the coordinates of two opposite corners of a study's map, for converting pixels to points."""
-    _sites, _houses, frame = _compute_siting_map_layout(walking_map, answer)
+    frame = _compute_siting_map_layout(walking_map, content).frame
     corners = [unproject_from_metres(walking_map, frame.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))]
     return format_map_points(corners)
 
 
 def draw_siting_study_map(
-    walking_map: WalkingMap, answer: Mapping[str, Any], facility_numbers: Sequence[int], *, label: str
+    walking_map: WalkingMap, content: StudyMapContent, facility_indexes: Sequence[int], *, label: str
 ) -> SafeString:
     """Draw a study's map: newly served and unserved houses, existing facilities and numbered sites."""
-    sites, houses, frame = _compute_siting_map_layout(walking_map, answer)
-    half_side = max(5, round(HOUSE_M * SIZE / frame.half))
+    layout = _compute_siting_map_layout(walking_map, content)
+    frame = layout.frame
+    half_side = max(5, round(HOUSE_M * SIZE / frame.half_width))
 
-    gained_spots = map(frame.to_drawing_units, houses["gained"])
-    squares = _format_squares(gained_spots, half_side)
+    newly_served_spots = map(frame.to_drawing_units, layout.newly_served_houses)
+    squares = _format_squares(newly_served_spots, half_side)
     parts = [*draw_base_layers(walking_map, frame), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
-    parts.append(_draw_crosses_on_unserved_houses(map(frame.to_drawing_units, houses["still"]), half_side))
+    parts.append(_draw_crosses_on_unserved_houses(map(frame.to_drawing_units, layout.unserved_houses), half_side))
 
     facility_points: list[Metres] = walking_map.net.project(walking_map.places.lon7, walking_map.places.lat7).tolist()
     facility_spots = [
-        frame.to_drawing_units(facility_points[number])
-        for number in facility_numbers
-        if frame.contains_point(facility_points[number])
+        frame.to_drawing_units(facility_points[index])
+        for index in facility_indexes
+        if frame.contains_point(facility_points[index])
     ]
     pin = f'<circle cx="{{}}" cy="{{}}" r="13" fill="#fff" stroke="{INK}" stroke-width="7"/>'
 
-    framed_points = [*sites, *houses["still"], *houses["gained"]]
+    framed_points = [*layout.sites, *layout.unserved_houses, *layout.newly_served_houses]
     highest_y = min(y for _x, y in map(frame.to_drawing_units, framed_points))
     cropped_margin = max(0, highest_y - 2 * RADIUS)  # the empty strip above the highest marker
     # The chosen sites come first and are filled; the alternatives are hollow.
-    markers = _draw_numbered_markers(frame, enumerate(sites, 1), facility_spots, last_filled=len(answer["sites"]))
+    markers = _draw_numbered_markers(
+        frame, enumerate(layout.sites, 1), facility_spots, last_filled=len(content.chosen_sites)
+    )
     return render_svg(label, [*parts, format_html_join("", pin, facility_spots), markers], top=cropped_margin)
 
 
@@ -389,13 +420,18 @@ def draw_walking_route(
     walking_map: WalkingMap, building: int, points: Sequence[tuple[int, int]], *, label: str
 ) -> SafeString:
     """Draw the walking route from a building to a facility."""
-    degrees = np.array(points, np.int64)
-    line: list[Metres] = walking_map.net.project(degrees[:, 0], degrees[:, 1]).tolist()
+    lon_lat_e7 = np.array(points, np.int64)  # a row for each point of the route
+    line: list[Metres] = walking_map.net.project(lon_lat_e7[:, 0], lon_lat_e7[:, 1]).tolist()
     frame = Frame.around_points(line)
     spots = [frame.to_drawing_units(point) for point in line]
 
     route = _draw_stroke(_format_svg_path(spots), colour=GREEN, width=12, ends="round")
     return render_svg(
         label,
-        [*draw_base_layers(walking_map, frame, own=building), route, _draw_home_icon(spots[0]), _draw_pin(spots[-1])],
+        [
+            *draw_base_layers(walking_map, frame, own_building=building),
+            route,
+            _draw_home_icon(spots[0]),
+            _draw_pin(spots[-1]),
+        ],
     )

@@ -24,8 +24,8 @@ MAX_HOME_SERVICES = 5
 
 
 def _build_walking_time_poster_row(nearest: NearestFacility) -> list[str]:
-    if nearest.unplaced:
-        return [nearest.need.title, _("暂无数据"), nearest.unplaced.title]
+    if nearest.unmapped_facility:
+        return [nearest.need.title, _("暂无数据"), nearest.unmapped_facility.title]
 
     if not nearest.facility:
         return [nearest.need.title, "—", _("附近暂无")]

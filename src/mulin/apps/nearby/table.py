@@ -62,11 +62,13 @@ def build_home_service_export_rows(rows: QuerySet[HomeService]) -> Iterator[tupl
 def build_service_gap_export_rows(rows: Sequence[ServiceGap]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per underserved compound, with its number of residents."""
     yield "社区", "在哪里", "几幢", "多少人", "60 岁以上", "最近的要走几分钟", "直线几米"
-    compound_names = dict(Place.objects.filter(path__in=[gap.part for gap in rows]).values_list("path", "name"))
+    compound_names = dict(
+        Place.objects.filter(path__in=[gap.compound_path for gap in rows]).values_list("path", "name")
+    )
     for gap in rows:
         nearest_minutes = "45 以上" if gap.nearest is None else gap.nearest
         straight_metres = gap.straight_m if gap.straight_m >= 0 else ""  # -1 if there is no such facility at all
-        compound_path = gap.part
+        compound_path = gap.compound_path
         yield (
             get_community_title(compound_path),
             compound_names.get(compound_path, ""),

@@ -144,7 +144,7 @@ def _solve_siting_study(
         walking_map, residents_by_building, study.place_path, rules.parse_siting_study_input(question)
     )
     sites = [site["near"] for site in solution.answer["sites"]]
-    return solution.answer, siting_proof.pack_siting_proof(solution.task, solution.plan), {"sites": sites}
+    return solution.answer, siting_proof.pack_siting_proof(solution.problem, solution.plan), {"sites": sites}
 
 
 def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:

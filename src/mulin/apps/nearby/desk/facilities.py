@@ -60,7 +60,7 @@ def serve_clickable_map(request: Request) -> HttpResponse:
         return HttpResponse(map_svg.draw_map_placeholder(_("暂无地图")), content_type="image/svg+xml")
 
     x, y = map_svg.project_to_metres(walking_map, *centres[0])
-    frame = Frame(x, y, half=int(half_width))
+    frame = Frame(x, y, half_width=int(half_width))
     svg = map_svg.draw_picker_map(walking_map, frame, points, label=_("地图"))
     return HttpResponse(svg, content_type="image/svg+xml")
 
@@ -180,7 +180,7 @@ def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
     try:
         had_addresses = picker.resolve_typed_addresses(typed_points, place.path)
         if had_addresses:
-            form.data["points"] = picker.text
+            form.data["points"] = picker.points_text
     except Refusal as refusal:
         picker.points = []
         return str(refusal)
@@ -213,7 +213,7 @@ def _redisplay_after_map_click(form: Any, picker: MapPicker, address_error: str)
     if address_error and not picker.points:  # a door that was not found stays as it was typed
         form.add_error("points", address_error)
     else:
-        form.data["points"] = picker.text
+        form.data["points"] = picker.points_text
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)

@@ -1,6 +1,6 @@
 """Staff pages for gaps: which needs are out of walking reach, and where.
 
-A "need" is a category of facility. `WalkingTimes.ground` is the walking map; a gap's `part` is its compound's path.
+A "need" is a category of facility.
 """
 
 from __future__ import annotations
@@ -90,7 +90,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
 
     shortfalls = []
     if times:
-        residents = population.count_residents_by_building(times.ground, now)
+        residents = population.count_residents_by_building(times.walking_map, now)
         shortfalls = count_unserved_people_per_service(times, residents, list_editable_place_paths(viewer))
 
     query = "" if walk_options.pace == OLD else walk_options.query  # the list's first tab has no query
@@ -100,7 +100,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         bars.append((shortfall.need.title, shortfall.people, gaps_url))
 
     unplaced_count = 0
-    if times and times.ground.unplaced:
+    if times and times.walking_map.unplaced:
         unplaced_count = map_quality.list_facilities_without_coordinates(viewer, today).count()
 
     own_facilities = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
@@ -117,7 +117,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         "reports": open_reports.order_by("at")[:_MAX_REPORTS_SHOWN],
         "reported": open_reports.values("facility").distinct().count(),
         "facilities": own_facilities.filter(build_in_force_filter(today)).count(),
-        "unconnected": len(_list_map_data_problems(times.ground, viewer)) if times else 0,
+        "unconnected": len(_list_map_data_problems(times.walking_map, viewer)) if times else 0,
         "nowhere": map_quality.list_buildings_without_coordinates(viewer).count(),
         "to_ask": map_quality.list_facilities_to_check(viewer, today).count(),
     }
@@ -125,7 +125,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
 
 
 def _get_facility_category_or_404(times: WalkingTimes, code: str) -> Need:
-    category = next((need for need in times.ground.needs if need.code == code), None)
+    category = next((need for need in times.walking_map.needs if need.code == code), None)
     if category is None:
         raise Http404
     return category
@@ -146,24 +146,24 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
         return render(request, "nearby/no_ways.html")
 
     category = _get_facility_category_or_404(times, need)
-    residents = population.count_residents_by_building(times.ground, now)
+    residents = population.count_residents_by_building(times.walking_map, now)
     gaps = find_service_gaps(times, residents, list_editable_place_paths(viewer), need)
     is_own_building = select_buildings_within(times, list_editable_place_paths(viewer))
     has_placed_residents = residents[is_own_building].any()
-    compounds = {place.path: place for place in Place.objects.filter(path__in=[gap.part for gap in gaps])}
+    compounds = {place.path: place for place in Place.objects.filter(path__in=[gap.compound_path for gap in gaps])}
 
     def build_compound_cell(gap: ServiceGap) -> Cell:
-        compound = compounds[gap.part]
+        compound = compounds[gap.compound_path]
         gap_url = reverse("nearby:gap", args=[need, compound.uuid]) + query
-        return Cell(compound.title, href=gap_url, note=get_community_title(gap.part))
+        return Cell(compound.title, href=gap_url, note=get_community_title(gap.compound_path))
 
     def build_straight_distance_cell(gap: ServiceGap) -> Cell:
         has_distance = gap.straight_m >= 0  # -1 if the map has no facility of this kind
         text = _("%(m)s 米") % {"m": gap.straight_m} if has_distance else "—"
-        tags = ((_("需绕行"), "gold"),) if gap.walled else ()  # near in a straight line, but far on foot
+        tags = ((_("需绕行"), "gold"),) if gap.is_cut_off else ()  # near in a straight line, but far on foot
         return Cell(text, tags=tags)
 
-    community_titles = {get_community_path(gap.part): get_community_title(gap.part) for gap in gaps}
+    community_titles = {get_community_path(gap.compound_path): get_community_title(gap.compound_path) for gap in gaps}
     unserved_count = sum(gap.people for gap in gaps)
     subtitle_template = ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", unserved_count)
     subtitle = subtitle_template % {"n": unserved_count}
@@ -171,7 +171,7 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
         "community",
         _("社区"),
         sorted(community_titles.items()),
-        apply=lambda rows, ticked: [gap for gap in rows if get_community_path(gap.part) in ticked],
+        apply=lambda rows, ticked: [gap for gap in rows if get_community_path(gap.compound_path) in ticked],
     )
 
     listing = Listing(
@@ -195,7 +195,7 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     )
     unplaced_count = sum(
         facility.need == need and viewer.can(MAP_EDIT_PERMISSION, facility.place_path)
-        for facility in times.ground.unplaced
+        for facility in times.walking_map.unplaced
     )
     return serve_list(request, listing, "nearby/gap_list.html", {"left_out": unplaced_count})
 
@@ -213,12 +213,12 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     compound = gate.get_visible_or_404(
         Place.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path")), viewer, "read", uuid=uuid
     )
-    residents = population.count_residents_by_building(times.ground, now)
+    residents = population.count_residents_by_building(times.walking_map, now)
     gaps = find_service_gaps(times, residents, [compound.path], need)
-    gap = next((other for other in gaps if other.part == compound.path), None)
+    gap = next((other for other in gaps if other.compound_path == compound.path), None)
     new_gate = wall_gates.simulate_new_wall_gate(times, residents, gap, need) if gap else None
 
-    building_paths = [times.ground.buildings[index] for index in gap.buildings] if gap else []
+    building_paths = [times.walking_map.buildings[index] for index in gap.buildings] if gap else []
     buildings = Place.objects.filter(path__in=building_paths)
     is_in_compound = select_buildings_within(times, [compound.path])
     has_placed_residents = residents[is_in_compound].any()
@@ -226,14 +226,14 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     svg = ""
     if gap:
         label = _("未覆盖的楼栋和最近的设施")
-        facility_indexes = times.numbers[need]
-        svg = map_svg.draw_service_gap(times.ground, gap.buildings, facility_indexes, new_gate, label=label)
+        facility_indexes = times.facility_indexes_by_need[need]
+        svg = map_svg.draw_service_gap(times.walking_map, gap.buildings, facility_indexes, new_gate, label=label)
 
     gate_building = None
     gate_facility = None
     if new_gate:
-        gate_building = buildings.filter(path=times.ground.buildings[new_gate.building]).first()
-        gate_facility = times.ground.facilities[new_gate.facility]
+        gate_building = buildings.filter(path=times.walking_map.buildings[new_gate.building_index]).first()
+        gate_facility = times.walking_map.facilities[new_gate.facility_index]
 
     context = {
         "want": parse_walk_options(request),
@@ -246,7 +246,7 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         "from": gate_building,
         "to": gate_facility,
         "map": svg,
-        "credit": times.ground.credit,
+        "credit": times.walking_map.credit,
     }
 
     query = parse_walk_options(request).query
@@ -315,7 +315,7 @@ def show_map_quality(request: Request) -> HttpResponse:
             faults,
             [
                 Column(gettext_lazy("位置"), build_map_problem_location_cell),
-                Column(gettext_lazy("存在问题"), lambda fault: Cell(fault.what, style="wraps")),
+                Column(gettext_lazy("存在问题"), lambda fault: Cell(fault.reason, style="wraps")),
             ],
         ),
         "nowhere": (

@@ -36,32 +36,32 @@ DEGREES = re.compile(r"\d\.\d|\d{3}\s*[,，]")
 class MapPicker:
     """The state of a form's clickable map: visible area and clicked points; `many` allows a whole path."""
 
-    ground: WalkingMap
-    middle: Point
-    half: int
+    walking_map: WalkingMap
+    centre: Point
+    half_width: int
     points: list[Point]
     many: bool = False
 
     @property
     def picture(self) -> str:
         """Return the URL of the map image."""
-        view = {"at": self.at, "half": self.half, "points": self.text}
+        view = {"at": self.centre_text, "half": self.half_width, "points": self.points_text}
         return f"{reverse('nearby:map')}?{urlencode(view)}"
 
     @property
-    def text(self) -> str:
+    def points_text(self) -> str:
         """Return the clicked points as the text of the form field."""
         return format_map_points(self.points)
 
     @property
-    def at(self) -> str:
+    def centre_text(self) -> str:
         """Return the map's centre as the text of the form field."""
-        return format_map_points([self.middle])
+        return format_map_points([self.centre])
 
     @property
     def frame(self) -> Frame:
         """Return the visible area of the map."""
-        return Frame(*map_svg.project_to_metres(self.ground, *self.middle), self.half)
+        return Frame(*map_svg.project_to_metres(self.walking_map, *self.centre), self.half_width)
 
     def resolve_typed_addresses(self, text: str, within: str) -> bool:
         """Set the points from text that includes door numbers, centring on the last; return whether it did."""
@@ -76,14 +76,14 @@ class MapPicker:
 
         require(self.many or len(points) == 1, _("只能填写一个位置。"))
         self.points = points
-        self.middle = points[-1]
+        self.centre = points[-1]
         return True
 
     def apply_map_input(self, data: Mapping[str, str]) -> bool:
         """Apply a click, zoom or undo on the map; return whether the form was sent by one of these."""
         if data.get("zoom") in {"in", "out"}:
-            half_width = self.half // 2 if data["zoom"] == "in" else self.half * 2
-            self.half = max(MIN_HALF_WIDTH, min(MAX_HALF_WIDTH, half_width))
+            half_width = self.half_width // 2 if data["zoom"] == "in" else self.half_width * 2
+            self.half_width = max(MIN_HALF_WIDTH, min(MAX_HALF_WIDTH, half_width))
             return True
 
         if data.get("zoom") == "same":  # the button that only shows the typed position
@@ -102,30 +102,30 @@ class MapPicker:
                 return True
             if all(map(str.isdecimal, click)):
                 x, y = (min(int(pixels), image_width) * SIZE // image_width for pixels in click)  # in the map's units
-                clicked_point = map_svg.unproject_from_metres(self.ground, self.frame.to_local_metres((x, y)))
+                clicked_point = map_svg.unproject_from_metres(self.walking_map, self.frame.to_local_metres((x, y)))
                 self.points = [*self.points, clicked_point] if self.many else [clicked_point]
                 return True
 
         return False
 
 
-def compute_map_centre(ground: WalkingMap, place: Place | None) -> Point:
+def compute_map_centre(walking_map: WalkingMap, place: Place | None) -> Point:
     """Return a place's own point, else the median of its placed buildings, else the network's origin."""
     if place and place.lon_e7 is not None and place.lat_e7 is not None:
         return place.lon_e7, place.lat_e7
 
     if place:
-        building_indexes = [index for path, index in ground.number.items() if path.startswith(place.path)]
+        building_indexes = [index for path, index in walking_map.number.items() if path.startswith(place.path)]
         if building_indexes:
-            longitudes = ground.doors.lon7[building_indexes]
-            latitudes = ground.doors.lat7[building_indexes]
+            longitudes = walking_map.doors.lon7[building_indexes]
+            latitudes = walking_map.doors.lat7[building_indexes]
             return int(np.median(longitudes)), int(np.median(latitudes))
 
-    return int(ground.net.origin[0]), int(ground.net.origin[1])
+    return int(walking_map.net.origin[0]), int(walking_map.net.origin[1])
 
 
 def build_map_picker(
-    ground: WalkingMap, data: Mapping[str, str], *, start: Point, points: list[Point], many: bool = False
+    walking_map: WalkingMap, data: Mapping[str, str], *, start: Point, points: list[Point], many: bool = False
 ) -> MapPicker:
     """Build the map picker from submitted form data, or in its initial state."""
     centres = parse_map_points(data.get("at", "")) or [start]
@@ -133,4 +133,4 @@ def build_map_picker(
     is_valid_width = typed_half_width.isdecimal() and MIN_HALF_WIDTH <= int(typed_half_width) <= MAX_HALF_WIDTH
     half_width = int(typed_half_width) if is_valid_width else DEFAULT_HALF_WIDTH
     chosen_points = parse_map_points(data["points"]) if "points" in data else points
-    return MapPicker(ground, middle=centres[0], half=half_width, points=chosen_points or [], many=many)
+    return MapPicker(walking_map, centre=centres[0], half_width=half_width, points=chosen_points or [], many=many)

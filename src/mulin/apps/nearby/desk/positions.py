@@ -70,12 +70,12 @@ def _build_position_editor_url(row: Row, **view: object) -> str:
 
 def _move_pin(picker: MapPicker, direction: str) -> None:
     """Move the pin one step, starting from the centre if there is none yet; the map follows it."""
-    step_metres = picker.half / STEPS_TO_EDGE  # `half` is the distance from the map's centre to its edge
+    step_metres = picker.half_width / STEPS_TO_EDGE
     east, north = (steps * step_metres for steps in DIRECTIONS[direction])
-    start = picker.points[0] if picker.points else picker.middle
-    x, y = map_svg.project_to_metres(picker.ground, *start)
-    picker.middle = map_svg.unproject_from_metres(picker.ground, (x + east, y + north))
-    picker.points = [picker.middle]
+    start = picker.points[0] if picker.points else picker.centre
+    x, y = map_svg.project_to_metres(picker.walking_map, *start)
+    picker.centre = map_svg.unproject_from_metres(picker.walking_map, (x + east, y + north))
+    picker.points = [picker.centre]
 
 
 def _apply_pin_or_map_input(picker: MapPicker, posted: Mapping[str, str]) -> bool:
@@ -87,7 +87,7 @@ def _apply_pin_or_map_input(picker: MapPicker, posted: Mapping[str, str]) -> boo
     if not picker.apply_map_input(posted):
         return False
     if posted.get("zoom") and picker.points:
-        picker.middle = picker.points[0]  # zoom around the pin
+        picker.centre = picker.points[0]  # zoom around the pin
     return True
 
 
@@ -123,7 +123,7 @@ def _clear_position(request: Request, row: Row, picker: MapPicker) -> HttpRespon
     """Remove a row's position and show the row again on the same part of the map."""
     _save_building_or_facility_position(row, point=None, viewer=request.viewer)
     messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
-    return redirect(_build_position_editor_url(row, at=picker.at, half=picker.half))
+    return redirect(_build_position_editor_url(row, at=picker.centre_text, half=picker.half_width))
 
 
 def _save_position_and_go_on(request: Request, row: Row, picker: MapPicker, next_row: Row | None) -> HttpResponse:
@@ -134,7 +134,7 @@ def _save_position_and_go_on(request: Request, row: Row, picker: MapPicker, next
     messages.success(request, _("已定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
     if next_row is None:
         return redirect(_build_position_editor_url(row))
-    return redirect(_build_position_editor_url(next_row, at=picker.text, half=picker.half))
+    return redirect(_build_position_editor_url(next_row, at=picker.points_text, half=picker.half_width))
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
@@ -171,7 +171,7 @@ def edit_map_position(request: Request) -> HttpResponse:
         for other in rows
         if _get_community_path(other) == _get_community_path(row)
     ]
-    skip_url = _build_position_editor_url(next_row, at=picker.at, half=picker.half) if next_row else ""
+    skip_url = _build_position_editor_url(next_row, at=picker.centre_text, half=picker.half_width) if next_row else ""
     context = {
         "row": row,
         "name": _format_building_or_facility_name(row),

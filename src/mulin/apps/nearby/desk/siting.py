@@ -351,7 +351,7 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
         is_map_click = picker.apply_map_input(request.GET)
         if typed_address.strip() and not is_map_click:
             picker.points = [geocode_address(study.place.path, typed_address)]
-            picker.middle = picker.points[0]
+            picker.centre = picker.points[0]
 
     lon, lat = picker.points[0] if picker.points else original_point
 

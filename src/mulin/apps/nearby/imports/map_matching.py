@@ -32,7 +32,7 @@ class FacilityCandidate(NamedTuple):
 
     facility: MapFacility
     category: str
-    beside: Place | None
+    nearest_building: Place | None
     metres: int
 
 
@@ -129,9 +129,9 @@ def _clean_phone_or_blank(text: str) -> str:
 def describe_map_facility(offer: FacilityCandidate) -> str:
     """Describe a map facility by category, name and distance from the nearest building."""
     parts = [offer.category, offer.facility.name or _("地图未标注名称")]
-    if offer.beside:
+    if offer.nearest_building:
         metres = max(10, round(offer.metres, -1))  # to the nearest ten
-        parts.append(_("距%(house)s约 %(n)s 米") % {"house": format_building_name(offer.beside), "n": metres})
+        parts.append(_("距%(house)s约 %(n)s 米") % {"house": format_building_name(offer.nearest_building), "n": metres})
     return " · ".join(parts)
 
 

@@ -24,12 +24,12 @@ CANTEEN = "canteen"
 
 @dataclass(frozen=True)
 class FacilityHours:
-    """A facility with its opening hours in words; `open` is None where the hours are unknown."""
+    """A facility with its opening hours in words; `is_open` is None where the hours are unknown."""
 
     facility: Facility
     community: str
     hours: str
-    open: bool | None
+    is_open: bool | None
     in_own_community: bool  # whether it lies in the resident's own community
 
 
@@ -58,7 +58,7 @@ def list_facility_hours(facilities: list[Facility], home_path: str, now: datetim
             facility=facility,
             community=get_community_title(facility.place_path),
             hours=describe_opening_hours(parse_opening_hours(facility.hours)),
-            open=is_facility_open(facility, local_now, holiday=is_holiday),
+            is_open=is_facility_open(facility, local_now, holiday=is_holiday),
             in_own_community=bool(home_path) and facility.place_path.startswith(home_path),
         )
         for facility in facilities

@@ -42,8 +42,8 @@ class Coverage:
 
 def count_reachable_service_types(times: WalkingTimes) -> Ints:
     """Count, for each building, the scored kinds of service (needs) within a ten-minute walk."""
-    scored_columns = [column for column, need in enumerate(times.ground.needs) if need.counts]
-    door_seconds, _facility_indexes = times.doors
+    scored_columns = [column for column, need in enumerate(times.walking_map.needs) if need.counts]
+    door_seconds = times.nearest_by_building.seconds
     seconds = door_seconds[:, scored_columns]  # -1 where nothing can be reached
     service_counts: Ints = ((seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)).sum(axis=1)
     return service_counts
@@ -69,7 +69,7 @@ def compute_community_coverage(
     times: WalkingTimes, service_counts: Ints, people: Ints, paths: Sequence[str]
 ) -> dict[str, Coverage]:
     """Compute the walking coverage of each community."""
-    building_communities = np.array([_cut_to_community_path(path) for path in times.ground.buildings], str)
+    building_communities = np.array([_cut_to_community_path(path) for path in times.walking_map.buildings], str)
     return {path: compute_walking_coverage(service_counts, people, building_communities == path) for path in paths}
 
 
@@ -78,7 +78,7 @@ class CoverageSnapshot:
     """The walking coverage on one day, for today's residents, so that it reflects only map changes."""
 
     day: date
-    all: Coverage
+    overall: Coverage
     communities: dict[str, Coverage]
 
 
@@ -89,8 +89,8 @@ def compute_quarterly_coverage(
     snapshots = []
     first_facility_day = Facility.objects.aggregate(day=Min("starts_on"))["day"]
     for quarters_ago in range(4, -1, -1):
-        day = times_today.ground.day - quarters_ago * QUARTER
-        walking_map = load_walking_map(now, day=day) if quarters_ago else times_today.ground
+        day = times_today.walking_map.day - quarters_ago * QUARTER
+        walking_map = load_walking_map(now, day=day) if quarters_ago else times_today.walking_map
         if walking_map is None:
             continue
 

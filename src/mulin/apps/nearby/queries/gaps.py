@@ -1,6 +1,6 @@
 """Service gaps: which buildings and how many people lack a need, and where a wall is the cause.
 
-`people` is an array of resident counts, (buildings, age groups). `times.ground` is the walking map.
+`people` is an array of resident counts, (buildings, age groups).
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class ServiceGap:
     straight-line distance, or -1 if there is no such facility at all.
     """
 
-    part: str  # path of the compound or hamlet
+    compound_path: str  # of a compound or a hamlet
     buildings: tuple[int, ...]  # indexes into the walking map's buildings
     people: int
     old: int  # how many of `people` are older residents
@@ -53,32 +53,32 @@ class ServiceGap:
     straight_m: int
 
     @property
-    def walled(self) -> bool:
+    def is_cut_off(self) -> bool:
         """Return whether a facility is so near in a straight line that a gate or bridge would close the gap."""
         return 0 <= self.straight_m <= NEAR_M
 
 
 def select_buildings_within(times: WalkingTimes, paths: Sequence[str]) -> NDArray[np.bool_]:
     """Return a boolean mask of the buildings at or below one of the place paths."""
-    return np.array([path.startswith(tuple(paths)) for path in times.ground.buildings], bool)
+    return np.array([path.startswith(tuple(paths)) for path in times.walking_map.buildings], bool)
 
 
 def count_unserved_people_per_service(times: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
     """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
     residents_in_places = people.sum(axis=1) * select_buildings_within(times, paths)  # 0 for a building outside
-    door_seconds, _facility_indexes = times.doors
+    door_seconds = times.nearest_by_building.seconds
     reached = reach.circle(door_seconds, residents_in_places, WALK_LIMIT_SECONDS)
     return [
         NeedShortfall(need, people=reached.total - int(reached.people[column]), total=reached.total)
-        for column, need in enumerate(times.ground.needs)
+        for column, need in enumerate(times.walking_map.needs)
         if need.counts  # it is scored
     ]
 
 
 def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> list[ServiceGap]:
     """Return the compounds in the given places with buildings that lack a service, most people first."""
-    column = next(number for number, mapped_need in enumerate(times.ground.needs) if mapped_need.code == need)
-    door_seconds, _facility_indexes = times.doors
+    column = next(number for number, mapped_need in enumerate(times.walking_map.needs) if mapped_need.code == need)
+    door_seconds = times.nearest_by_building.seconds
     seconds = door_seconds[:, column]  # -1 if unreachable
     straight_metres = _compute_straight_distances(times, need)
     is_out_of_reach = (seconds < 0) | (seconds > WALK_LIMIT_SECONDS)
@@ -87,7 +87,7 @@ def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], n
 
     buildings_by_compound: dict[str, list[int]] = {}
     for number in unserved_buildings.tolist():
-        parent_path, _slash, _building = times.ground.buildings[number].rstrip("/").rpartition("/")
+        parent_path, _slash, _building = times.walking_map.buildings[number].rstrip("/").rpartition("/")
         buildings_by_compound.setdefault(f"{parent_path}/", []).append(number)
 
     gaps = []
@@ -100,7 +100,7 @@ def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], n
         straight_m = int(straight_metres[numbers].min()) if len(straight_metres) else -1
         gaps.append(
             ServiceGap(
-                part=compound_path,
+                compound_path=compound_path,
                 buildings=tuple(numbers),
                 people=int(people[numbers].sum()),
                 old=int(people[numbers, FIRST_OLD_AGE_GROUP:UNKNOWN_AGE_GROUP].sum()),
@@ -110,17 +110,17 @@ def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], n
             )
         )
 
-    return sorted(gaps, key=lambda gap: (-gap.people, gap.part))
+    return sorted(gaps, key=lambda gap: (-gap.people, gap.compound_path))
 
 
 def _compute_straight_distances(times: WalkingTimes, need: str) -> Ints:
     """Return each building's straight-line metres to the nearest facility of a need; empty if none exists."""
-    facilities = times.ground.places.take(np.array(times.numbers[need], np.int64))
+    facilities = times.walking_map.places.take(np.array(times.facility_indexes_by_need[need], np.int64))
     if not len(facilities):
         return np.empty(0, np.int64)
 
-    doors = times.ground.net.project(times.ground.doors.lon7, times.ground.doors.lat7)
-    facility_points = times.ground.net.project(facilities.lon7, facilities.lat7)
+    doors = times.walking_map.net.project(times.walking_map.doors.lon7, times.walking_map.doors.lat7)
+    facility_points = times.walking_map.net.project(facilities.lon7, facilities.lat7)
     offsets = doors[:, None, :] - facility_points[None, :, :]  # (doors, facilities, 2): metres east and north
     distances = np.hypot(offsets[:, :, 0], offsets[:, :, 1])  # (doors, facilities)
     metres: Ints = distances.min(axis=1).astype(np.int64)

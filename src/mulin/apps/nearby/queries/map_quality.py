@@ -18,7 +18,7 @@ RECHECK_AFTER = timedelta(days=365)
 class MapFault:
     """A problem in the map data; `path` (a building) or `facility` says where to fix it."""
 
-    what: str
+    reason: str
     path: str = ""
     facility: Facility | None = None
 

@@ -30,7 +30,7 @@ class SitingResult:
     """The result of a siting study: the figures to store, and the problem and plan that prove them."""
 
     answer: dict[str, Any]
-    task: SitingProblem
+    problem: SitingProblem
     plan: siting.Siting
 
 
@@ -39,8 +39,8 @@ class SitingBaseline:
     """The situation before any new facility: each building's walking seconds and its counted residents."""
 
     cost: reach.Costs
-    today: Ints  # seconds to the nearest existing facility
-    remaining_seconds: Ints  # seconds to the nearest facility that stays; longer than `today` where one moves away
+    seconds_today: Ints  # to the nearest existing facility
+    remaining_seconds: Ints  # to the nearest facility that stays; longer than today where one moves away
     weight: Ints  # residents of the target group, per building
     facility_count: int  # the number of existing facilities
     in_place: NDArray[np.bool_]  # which buildings lie in the study's place
@@ -93,9 +93,9 @@ def compute_walking_seconds(walking_map: WalkingMap, cost: reach.Costs, destinat
 
 def list_facilities_kept_in_siting(times: walking_times.WalkingTimes, question: SitingQuestion) -> tuple[int, ...]:
     """Return the indices of a need's existing facilities that the study does not remove."""
-    existing_numbers = times.numbers.get(question.need, ())
+    existing_numbers = times.facility_indexes_by_need.get(question.need, ())
     return tuple(
-        number for number in existing_numbers if str(times.ground.facilities[number].uuid) not in question.gone
+        number for number in existing_numbers if str(times.walking_map.facilities[number].uuid) not in question.gone
     )
 
 
@@ -105,7 +105,7 @@ def compute_siting_baseline(
     """Compute the walking times of a place's residents without any new facility."""
     times = walking_times.compute_walking_times(walking_map, question.pace)
     cost = times.reach.cost
-    existing_numbers = times.numbers.get(question.need, ())
+    existing_numbers = times.facility_indexes_by_need.get(question.need, ())
     kept_numbers = list_facilities_kept_in_siting(times, question)
 
     def compute_seconds_to_nearest(numbers: tuple[int, ...]) -> Ints:
@@ -129,7 +129,7 @@ def compute_best_sites(
     """Compute the best sites for a place's residents, keeping existing facilities except removed ones."""
     baseline = compute_siting_baseline(walking_map, people, place_path, question)
     sites = _build_candidate_sites(walking_map, baseline.cost, place_path, question)
-    seconds_today = baseline.today
+    seconds_today = baseline.seconds_today
     weight = baseline.weight
     in_place = baseline.in_place
     # (buildings, sites): the walk if that site opens, to it or to a facility that stays, whichever is nearer.
@@ -252,13 +252,13 @@ def _list_alternative_sites(
         if is_much_worse or len(alternatives) == MAX_ALTERNATIVES:
             break
 
-        site = _build_site_summary(walking_map, sites, swap.column)
+        site = _build_site_summary(walking_map, sites, swap.added_site)
         compound = _get_parent_path(site["near"])
         if compound in seen_compounds:
             continue
 
         seen_compounds.add(compound)
-        columns_after_swap = [*swap.rest, swap.column]
+        columns_after_swap = [*swap.kept_sites, swap.added_site]
         seconds = problem.seconds[:, columns_after_swap].min(axis=1)
         walk_summary = summarize_walking_times(seconds, problem.weight)
         replaced_index = plan.sites.index(swap.removed_site)

@@ -25,10 +25,10 @@ class SiteSwap:
     """The swap of one chosen site for another candidate, with the resulting objective and total walk."""
 
     value: int
-    steps: int  # the seconds walked by all residents together
+    total_seconds: int  # the seconds walked by all residents together
     removed_site: int  # the column of the site that is given up
-    column: int  # the column of the site that replaces it
-    rest: tuple[int, ...]  # the columns of the sites that stay
+    added_site: int  # the column of the site that replaces it
+    kept_sites: tuple[int, ...]  # the columns of the sites that stay
 
 
 @dataclass(frozen=True)
@@ -73,12 +73,14 @@ class SitingProblem:
             values = self.compute_objective(seconds_per_candidate).tolist()
             total_walks = (self.weight @ seconds_per_candidate).tolist()
             swaps += [
-                SiteSwap(value=value, steps=total_walk, removed_site=removed, column=column, rest=remaining)
+                SiteSwap(
+                    value=value, total_seconds=total_walk, removed_site=removed, added_site=column, kept_sites=remaining
+                )
                 for column, (value, total_walk) in enumerate(zip(values, total_walks, strict=True))
                 if column not in chosen
             ]
 
-        return sorted(swaps, key=lambda swap: (swap.value, swap.steps, swap.column))
+        return sorted(swaps, key=lambda swap: (swap.value, swap.total_seconds, swap.added_site))
 
     def solve(self) -> siting.Siting:
         """Return the best plan; among equal ones, single swaps lead to the one with the least walking."""
@@ -100,9 +102,9 @@ class SitingProblem:
                 return plan
 
             best_swap = swaps[0]
-            if best_swap.value > plan.value or best_swap.steps >= total_walk:
+            if best_swap.value > plan.value or best_swap.total_seconds >= total_walk:
                 return plan
-            plan = self._replace_plan_sites(plan, sorted([*best_swap.rest, best_swap.column]))
+            plan = self._replace_plan_sites(plan, sorted([*best_swap.kept_sites, best_swap.added_site]))
 
     def _replace_plan_sites(self, plan: siting.Siting, sites: list[int]) -> siting.Siting:
         """Return the plan with other sites, and each door assigned to its cheapest one."""

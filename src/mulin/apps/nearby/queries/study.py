@@ -65,13 +65,19 @@ def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, A
         return {"map": "", "corners": "", "stays": [], "gone": [], "credit": "", "source": ""}
 
     times = walking_times.compute_walking_times(walking_map, question.pace)
-    existing_numbers = times.numbers.get(question.need, ())
+    existing_numbers = times.facility_indexes_by_need.get(question.need, ())
     kept_numbers = list_facilities_kept_in_siting(times, question)
+    content = map_svg.StudyMapContent(
+        chosen_sites=[site["at"] for site in answer["sites"]],
+        alternative_sites=[site["at"] for site in answer["others"]],
+        newly_served_paths=answer["gained"],
+        unserved_paths=answer["still"],
+    )
     return {
         "map": map_svg.draw_siting_study_map(
-            walking_map, answer, kept_numbers, label=_("新设施的位置及步行可达的楼栋")
+            walking_map, content, kept_numbers, label=_("新设施的位置及步行可达的楼栋")
         ),
-        "corners": map_svg.format_siting_map_corners(walking_map, answer),
+        "corners": map_svg.format_siting_map_corners(walking_map, content),
         "stays": [walking_map.facilities[number] for number in kept_numbers],
         "gone": [walking_map.facilities[number] for number in existing_numbers if number not in kept_numbers],
         "credit": walking_map.credit,

@@ -93,7 +93,7 @@ def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
     picture = ""
     if walking_map:
         x, y = map_svg.project_to_metres(walking_map, *question.at)
-        frame = Frame(x, y, half=MAP_HALF_WIDTH_M)
+        frame = Frame(x, y, half_width=MAP_HALF_WIDTH_M)
         picture = map_svg.draw_picker_map(walking_map, frame, [question.at], label=_("中心位置"))
 
     used_area = sum(answer["area"].values())

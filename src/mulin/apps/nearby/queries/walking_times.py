@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
+from typing import NamedTuple
 
 import numpy as np
 from django.utils import timezone
@@ -22,39 +23,51 @@ from mulin.engines import reach
 from mulin.engines.reach.nearest import round_up_to_seconds
 
 
+class NearestByBuilding(NamedTuple):
+    """The walk from each building to each need's nearest facility, as (buildings, needs) arrays; -1 if unreachable."""
+
+    seconds: NDArray[np.int32]
+    positions_in_need: NDArray[np.int32]
+
+
 @dataclass(frozen=True)
 class WalkingTimes:
-    """The nearest facility of each kind from everywhere at one walking pace; `numbers` indexes them by kind."""
+    """The nearest facility of each kind from everywhere at one walking pace.
 
-    ground: WalkingMap
+    A facility's *index* is its place in `walking_map.facilities`. The search knows it only by its *position* among the
+    facilities of its need; `facility_indexes_by_need[need][position]` is its index.
+    """
+
+    walking_map: WalkingMap
     reach: reach.Reach
-    numbers: Mapping[str, tuple[int, ...]]
+    facility_indexes_by_need: Mapping[str, tuple[int, ...]]
 
     @cached_property
-    def doors(self) -> tuple[NDArray[np.int32], NDArray[np.int32]]:
-        """Return the seconds and the nearest facility's index as (buildings, needs) arrays; -1 if unreachable."""
-        time, facility_indexes = self.reach.at(self.ground.doors)
-        return round_up_to_seconds(time), facility_indexes
+    def nearest_by_building(self) -> NearestByBuilding:
+        """Return the walk from every building's door to the nearest facility of every need."""
+        time, positions_in_need = self.reach.at(self.walking_map.doors)
+        return NearestByBuilding(round_up_to_seconds(time), positions_in_need)
 
-    def get_facility(self, need: str, index: int) -> Facility:
-        """Return the facility with the given index among those of one kind of service."""
-        return self.ground.facilities[self.numbers[need][index]]
+    def get_facility(self, need: str, position: int) -> Facility:
+        """Return the facility at a position among those of one need."""
+        facility_index = self.facility_indexes_by_need[need][position]
+        return self.walking_map.facilities[facility_index]
 
 
 @dataclass(frozen=True)
 class NearestFacility:
     """The nearest facility for one kind of service, with the walking time to it.
 
-    `seconds` is -1 beyond `SEARCH_LIMIT_SECONDS`; `at` is the facility's index. `unplaced` is set where none lies
-    within ten minutes, but the community has one without coordinates that might.
+    `seconds` is -1 beyond `SEARCH_LIMIT_SECONDS`. `unmapped_facility` is set where none lies within ten minutes, but
+    the community has one without coordinates that might.
     """
 
     number: int  # shown in the list on the page and on the map marker
     need: Need
     seconds: int
-    at: int
+    facility_index: int  # in `WalkingMap.facilities`; -1 if there is none
     facility: Facility | None
-    unplaced: Facility | None = None
+    unmapped_facility: Facility | None = None
 
     @property
     def minutes(self) -> int:
@@ -62,7 +75,7 @@ class NearestFacility:
         return round_up_minutes(self.seconds)
 
     @property
-    def within(self) -> bool:
+    def is_within_reach(self) -> bool:
         """Return whether the facility is within a ten-minute walk."""
         return 0 <= self.seconds <= WALK_LIMIT_SECONDS
 
@@ -92,42 +105,42 @@ def is_public_holiday(local_time: datetime) -> bool:
     return local_time.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local_time.date())
 
 
-def _list_shut_gates(ground: WalkingMap, minute: int) -> tuple[int, ...]:
+def _list_shut_gates(walking_map: WalkingMap, minute: int) -> tuple[int, ...]:
     """Return the nodes of the gates that have opening hours and are shut at this minute of the week."""
     shut_gates = []
-    for node, hours in reach.gates(ground.net).items():
+    for node, hours in reach.gates(walking_map.net).items():
         if hours and not any(opens <= minute < closes for opens, closes in hours):
             shut_gates.append(node)
     return tuple(shut_gates)
 
 
-def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None = None) -> WalkingTimes:
-    """Compute walking times at one pace; with `at`, use only facilities and gates open at that time.
+def compute_walking_times(walking_map: WalkingMap, pace: str, *, open_at: datetime | None = None) -> WalkingTimes:
+    """Compute walking times at one pace; with `open_at`, use only facilities and gates open at that time.
 
     Results are cached by the set of open facilities and gates, so a whole afternoon is computed once.
     """
     walker = reach.walkers()[pace]
-    usable_indexes = list(range(len(ground.facilities)))
+    usable_indexes = list(range(len(walking_map.facilities)))
     # Only facilities known to have steps are excluded; those with unknown access still count.
     if walker.wheels:
-        usable_indexes = [index for index in usable_indexes if ground.facilities[index].step_free != StepFree.NO]
+        usable_indexes = [index for index in usable_indexes if walking_map.facilities[index].step_free != StepFree.NO]
 
     minute = None
     shut_gates: tuple[int, ...] = ()
-    if at is not None:
-        local_time = timezone.localtime(at)
+    if open_at is not None:
+        local_time = timezone.localtime(open_at)
         minute = minute_of_week(local_time)
         is_holiday = is_public_holiday(local_time)
         usable_indexes = [
             index
             for index in usable_indexes
-            if is_facility_open(ground.facilities[index], local_time, holiday=is_holiday)
+            if is_facility_open(walking_map.facilities[index], local_time, holiday=is_holiday)
         ]
-        shut_gates = _list_shut_gates(ground, minute)
+        shut_gates = _list_shut_gates(walking_map, minute)
 
-    return ground.memoize(
+    return walking_map.memoize(
         ("circle", pace, tuple(usable_indexes), shut_gates),
-        lambda: _search_nearest_facilities(ground, walker, tuple(usable_indexes), minute),
+        lambda: _search_nearest_facilities(walking_map, walker, tuple(usable_indexes), minute),
     )
 
 
@@ -149,24 +162,28 @@ def _search_nearest_facilities(
 
 def list_nearest_facilities(times: WalkingTimes, building: int) -> list[NearestFacility]:
     """Return the nearest facility of every need from one building, in the order of the needs."""
-    seconds, facility_indexes = times.doors
-    unmapped_facilities = times.ground.list_unmapped_facilities(times.ground.buildings[building])
+    seconds, positions_in_need = times.nearest_by_building
+    unmapped_facilities = times.walking_map.list_unmapped_facilities(times.walking_map.buildings[building])
 
     nearest_facilities = []
-    for column, need in enumerate(times.ground.needs):
-        index_within_need = int(facility_indexes[building, column])
+    for column, need in enumerate(times.walking_map.needs):
+        position = int(positions_in_need[building, column])
         facility_index = -1
         facility = None
-        if index_within_need >= 0:
-            facility_index = times.numbers[need.code][index_within_need]
-            facility = times.ground.facilities[facility_index]
+        if position >= 0:
+            facility_index = times.facility_indexes_by_need[need.code][position]
+            facility = times.walking_map.facilities[facility_index]
 
         nearest = NearestFacility(
-            number=column + 1, need=need, seconds=int(seconds[building, column]), at=facility_index, facility=facility
+            number=column + 1,
+            need=need,
+            seconds=int(seconds[building, column]),
+            facility_index=facility_index,
+            facility=facility,
         )
-        if not nearest.within:
-            unplaced = next((unmapped for unmapped in unmapped_facilities if unmapped.need == need.code), None)
-            nearest = replace(nearest, unplaced=unplaced)
+        if not nearest.is_within_reach:
+            unmapped_facility = next((unmapped for unmapped in unmapped_facilities if unmapped.need == need.code), None)
+            nearest = replace(nearest, unmapped_facility=unmapped_facility)
         nearest_facilities.append(nearest)
 
     return nearest_facilities
@@ -174,18 +191,18 @@ def list_nearest_facilities(times: WalkingTimes, building: int) -> list[NearestF
 
 def find_route_to_nearest_facility(times: WalkingTimes, building: int, need: str) -> FacilityRoute | None:
     """Return the route from a building to the nearest facility of a need; None for an unknown need."""
-    wanted_need = next((mapped_need for mapped_need in times.ground.needs if mapped_need.code == need), None)
+    wanted_need = next((mapped_need for mapped_need in times.walking_map.needs if mapped_need.code == need), None)
     if wanted_need is None:
         return None
 
-    route = reach.explain(times.reach, times.ground.doors.take([building]), need, name=wanted_need.title)
+    route = reach.explain(times.reach, times.walking_map.doors.take([building]), need, name=wanted_need.title)
     facility = times.get_facility(need, route.facility) if route.facility >= 0 else None
     return FacilityRoute(wanted_need, route, facility)
 
 
 def compute_ten_minute_walking_area(times: WalkingTimes, building: int) -> reach.Area | None:
     """Compute the area within a ten-minute walk of a building; None if it is not on the network."""
-    door = times.ground.doors.take([building])
+    door = times.walking_map.doors.take([building])
     if door.edge[0] < 0:  # on no path
         return None
     return reach.isochrone(times.reach.cost, door, [WALK_LIMIT_SECONDS])[0]

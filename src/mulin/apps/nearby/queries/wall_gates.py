@@ -21,14 +21,14 @@ Ints = NDArray[np.int64]
 class ProposedGate:
     """A proposed passage from beside a building to a facility, with its benefit.
 
-    `people` gain at least one need within ten minutes; `gains` counts every pair of person and need.
+    `people` gain at least one need within ten minutes; `person_needs_gained` counts every pair of person and need.
     """
 
-    building: int
-    facility: int
+    building_index: int
+    facility_index: int
     metres: int
     people: int
-    gains: int
+    person_needs_gained: int
 
 
 def _measure_passages(walking_map: WalkingMap, doors: reach.Snap, places: reach.Snap) -> NDArray[np.float64]:
@@ -46,14 +46,14 @@ def _measure_passages(walking_map: WalkingMap, doors: reach.Snap, places: reach.
 
 def _find_gained_needs(times: WalkingTimes, door: reach.Snap, place: reach.Snap) -> NDArray[np.bool_]:
     """Return, as (buildings, scored needs), what a passage from a door to a place brings within ten minutes."""
-    walking_map = times.ground
+    walking_map = times.walking_map
     cost_with_gate = reach.link(times.reach.cost, door, place)
     reach_with_gate = reach.what_if(times.reach, cost=cost_with_gate).reach()
     time_after, _facility_indexes = reach_with_gate.at(walking_map.doors)
     seconds_after = round_up_to_seconds(time_after)
 
     scored_columns = [column for column, mapped_need in enumerate(walking_map.needs) if mapped_need.counts]
-    seconds_before, _nearest_facilities = times.doors
+    seconds_before = times.nearest_by_building.seconds
     is_reached_before = _is_within_ten_minutes(seconds_before[:, scored_columns])
     is_reached_after = _is_within_ten_minutes(seconds_after[:, scored_columns])
     return is_reached_after & ~is_reached_before
@@ -61,9 +61,9 @@ def _find_gained_needs(times: WalkingTimes, door: reach.Snap, place: reach.Snap)
 
 def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
     """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless."""
-    walking_map = times.ground
-    facility_indexes = times.numbers[need]
-    if not gap.walled or not facility_indexes:
+    walking_map = times.walking_map
+    facility_indexes = times.facility_indexes_by_need[need]
+    if not gap.is_cut_off or not facility_indexes:
         return None
 
     doors = walking_map.doors.take(gap.buildings)
@@ -81,11 +81,11 @@ def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, n
         return None
 
     return ProposedGate(
-        building=gap.buildings[door_row],
-        facility=facility_indexes[place_column],
+        building_index=gap.buildings[door_row],
+        facility_index=facility_indexes[place_column],
         metres=int(distances[door_row, place_column]),
         people=people_helped,
-        gains=int(residents @ gained_needs.sum(axis=1)),
+        person_needs_gained=int(residents @ gained_needs.sum(axis=1)),
     )
 
 

@@ -28,24 +28,24 @@ class Frame(NamedTuple):
 
     x: float
     y: float
-    half: float
+    half_width: float
 
     def to_drawing_units(self, at: Metres) -> Spot:
         """Convert local metres to a position on the drawing; north is up."""
         x, y = at
-        scale = SIZE / (2 * self.half)
-        return round((x - self.x + self.half) * scale), round((self.y + self.half - y) * scale)
+        scale = SIZE / (2 * self.half_width)
+        return round((x - self.x + self.half_width) * scale), round((self.y + self.half_width - y) * scale)
 
     def to_local_metres(self, spot: Spot) -> Metres:
         """Convert a position on the drawing to local metres."""
         x, y = spot
-        scale = 2 * self.half / SIZE
-        return x * scale + self.x - self.half, self.y + self.half - y * scale
+        scale = 2 * self.half_width / SIZE
+        return x * scale + self.x - self.half_width, self.y + self.half_width - y * scale
 
     def contains_point(self, point: Metres, beyond: float = 1.0) -> bool:
         """Return whether a point lies inside the frame, scaled by the factor `beyond`."""
         x, y = point
-        limit = self.half * beyond
+        limit = self.half_width * beyond
         return abs(x - self.x) <= limit and abs(y - self.y) <= limit
 
     @staticmethod
@@ -53,13 +53,13 @@ class Frame(NamedTuple):
         """Return a frame around a door that includes the nearby points, but never a whole town.
 
         >>> Frame.around_door((0, 0), [(300, 40), (5000, 0)])
-        Frame(x=0, y=0, half=345.0)
+        Frame(x=0, y=0, half_width=345.0)
         """
         door_x, door_y = door
         distances = [max(abs(x - door_x), abs(y - door_y)) for x, y in others]
         near_distances = [distance for distance in distances if distance <= MOST_M]
-        half = max([LEAST_M, *near_distances]) * 1.15  # with a margin
-        return Frame(door_x, door_y, half)
+        half_width = max([LEAST_M, *near_distances]) * 1.15  # with a margin
+        return Frame(door_x, door_y, half_width)
 
     @staticmethod
     def around_points(points: Sequence[Metres]) -> Frame:
@@ -67,8 +67,8 @@ class Frame(NamedTuple):
         xs = [x for x, _y in points]
         ys = [y for _x, y in points]
         extent = max(max(xs) - min(xs), max(ys) - min(ys), LEAST_M)
-        half = extent * 0.6  # a little over half, for a margin
-        return Frame((max(xs) + min(xs)) / 2, (max(ys) + min(ys)) / 2, half)
+        half_width = extent * 0.6  # a little over half, for a margin
+        return Frame((max(xs) + min(xs)) / 2, (max(ys) + min(ys)) / 2, half_width)
 
 
 class StreetLabel(NamedTuple):
@@ -113,7 +113,7 @@ class MapMarker(NamedTuple):
     number: int
     x: int
     y: int
-    to: Spot
+    target: Spot
 
 
 def _keep_marker_inside(coordinate: int) -> int:
@@ -154,6 +154,6 @@ def place_map_markers(
         )
         chosen_spot = next(free_spots, spots[0])
         occupied_spots.append(chosen_spot)
-        markers.append(MapMarker(number, *chosen_spot, to=(x, y)))
+        markers.append(MapMarker(number, *chosen_spot, target=(x, y)))
 
     return markers

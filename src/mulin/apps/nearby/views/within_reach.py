@@ -42,12 +42,12 @@ class WalkOptions(NamedTuple):
     """The query options of a page: the walking pace, and whether to show only what is open now."""
 
     pace: str
-    open: bool
+    only_open_now: bool
 
     @property
     def query(self) -> str:
         """Return the options as a query string for links to other pages."""
-        open_parameter = "&open=1" if self.open else ""
+        open_parameter = "&open=1" if self.only_open_now else ""
         return f"?pace={self.pace}{open_parameter}"
 
 
@@ -56,7 +56,7 @@ def parse_walk_options(request: Request) -> WalkOptions:
     pace = request.GET.get("pace", "")
     if pace not in PACES:
         pace = OLD
-    return WalkOptions(pace=pace, open=request.GET.get("open") == "1")
+    return WalkOptions(pace=pace, only_open_now=request.GET.get("open") == "1")
 
 
 def _build_facility_list_context(community: Place) -> dict[str, object]:
@@ -150,25 +150,31 @@ def _build_no_walking_times_context(place: Place, now: datetime) -> dict[str, An
 
 
 def _get_walking_times(walking_map: WalkingMap, options: WalkOptions, now: datetime) -> WalkingTimes:
-    return walking_times.compute_walking_times(walking_map, options.pace, at=now if options.open else None)
+    return walking_times.compute_walking_times(
+        walking_map, options.pace, open_at=now if options.only_open_now else None
+    )
 
 
 def _draw_ten_minute_walk_map(
     times: WalkingTimes, building_number: int, nearest_facilities: list[NearestFacility]
 ) -> SafeString:
-    markers = [(nearest.number, nearest.at) for nearest in nearest_facilities if nearest.within]
+    markers = [
+        map_svg.FacilityMarker(nearest.number, nearest.facility_index)
+        for nearest in nearest_facilities
+        if nearest.is_within_reach
+    ]
     label = _("从家步行十分钟可达的设施，编号与列表一致")
     area = walking_times.compute_ten_minute_walking_area(times, building_number)
-    return map_svg.draw_building_surroundings(times.ground, building_number, markers, area, label=label)
+    return map_svg.draw_building_surroundings(times.walking_map, building_number, markers, area, label=label)
 
 
 def _is_beyond_reach(nearest: NearestFacility) -> bool:
     """Return whether a need that counts is known to have no facility within a ten-minute walk."""
-    if nearest.within or not nearest.need.counts:
+    if nearest.is_within_reach or not nearest.need.counts:
         return False
-    # An `unplaced` facility is not on the map, so its distance is unknown.
-    is_only_facility_unplaced = not nearest.facility and nearest.unplaced
-    return not is_only_facility_unplaced
+    # The distance to a facility that is not on the map is unknown.
+    is_only_facility_unmapped = not nearest.facility and nearest.unmapped_facility
+    return not is_only_facility_unmapped
 
 
 @declare_page_access(everybody=True)
@@ -183,7 +189,7 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     building_number = walking_map.number[place.path]
     times = _get_walking_times(walking_map, options, now)
     nearest_facilities = walking_times.list_nearest_facilities(times, building_number)
-    within_reach = [nearest for nearest in nearest_facilities if nearest.within]
+    within_reach = [nearest for nearest in nearest_facilities if nearest.is_within_reach]
     beyond_reach = [nearest for nearest in nearest_facilities if _is_beyond_reach(nearest)]
 
     unmapped_offers = []
