@@ -140,7 +140,9 @@ def test_a_visit_is_to_be_arranged_then_due_soon_then_late_then_long_overdue(wor
     assert is_listed(world, "long", on="2026-03-17")
 
     counts = pairs.count_managed_pairs(world.worker, day("2026-03-10"))
-    assert counts == pairs.PairCounts(active=1, late=1, asked=0, due=1, found=0, far=0)
+    assert counts == pairs.PairCounts(
+        active=1, overdue=1, proposed=0, unplanned=1, with_reported_problem=0, living_far_apart=0
+    )
 
 
 def test_assessment_and_training_are_listed_30_days_and_a_task_14_days_before_they_end(

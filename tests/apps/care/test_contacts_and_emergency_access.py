@@ -102,9 +102,9 @@ def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: W
     def count_covered_doors(days: float) -> dict[str, int | None]:
         """Count the doors that have a contact, and those whose contact answers promptly; there are 14 in all."""
         (coverage,) = contacts.compute_contact_coverage([world.gh], later(days=days))
-        return {"named": coverage.named, "prompt": coverage.prompt}
+        return {"with_contact": coverage.with_contact, "with_prompt_contact": coverage.with_prompt_contact}
 
-    assert count_covered_doors(days=0) == {"named": 14, "prompt": 0}, "nobody has asked yet"
+    assert count_covered_doors(days=0) == {"with_contact": 14, "with_prompt_contact": 0}, "nobody has asked yet"
 
     request = actions.create_contact_request(
         contact=contact, person=world.wang, by=build_card_viewer(world.wang), now=NOON
@@ -113,23 +113,23 @@ def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: W
         contact=contact, person=world.wang, by=world.worker, now=later(hours=1)
     )
     assert repeated_request == request
-    assert count_covered_doors(days=0.5) == {"named": 14, "prompt": 0}
+    assert count_covered_doors(days=0.5) == {"with_contact": 14, "with_prompt_contact": 0}
 
     actions.mark_contact_request_answered(asked=request, by=world.worker, now=later(hours=20))
-    assert count_covered_doors(days=1) == {"named": 14, "prompt": 14}
+    assert count_covered_doors(days=1) == {"with_contact": 14, "with_prompt_contact": 14}
 
     actions.create_contact_request(contact=contact, person=world.li, by=world.worker, now=later(days=1))
-    assert count_covered_doors(days=1.5) == {"named": 14, "prompt": 14}, "there is still time"
-    assert count_covered_doors(days=2.1) == {"named": 14, "prompt": 0}
+    assert count_covered_doors(days=1.5) == {"with_contact": 14, "with_prompt_contact": 14}, "there is still time"
+    assert count_covered_doors(days=2.1) == {"with_contact": 14, "with_prompt_contact": 0}
 
     (other_coverage,) = contacts.compute_contact_coverage([world.yx], NOON)
-    assert (other_coverage.named, other_coverage.prompt) == (0, 0)
+    assert (other_coverage.with_contact, other_coverage.with_prompt_contact) == (0, 0)
 
 
 def test_coverage_of_very_few_doors_is_withheld(world: World) -> None:
     appoint_named_contact(world, Place.objects.get(path="BG/GH/3/"), "小桂", "stair")
     (coverage,) = contacts.compute_contact_coverage([world.gh], NOON)
-    assert (coverage.doors, coverage.named) == (2, None)
+    assert (coverage.households, coverage.with_contact) == (2, None)
 
 
 def test_resident_of_another_community_cannot_ask_a_contact(world: World) -> None:

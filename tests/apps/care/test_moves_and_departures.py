@@ -94,14 +94,14 @@ def test_moving_takes_the_card_along_and_lists_the_pair_as_far(world: World, pai
     today = NOON.date()
     card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
 
-    assert pairs.count_managed_pairs(world.worker, today).far == 0
+    assert pairs.count_managed_pairs(world.worker, today).living_far_apart == 0
 
     move_person(person=zhou, to=world.yx, by=world.worker, now=later(hours=1))
     reload_rows(pair, zhou)
     card.refresh_from_db()
     assert card.place_path == zhou.place_path == world.yx.path
-    assert pairs.count_managed_pairs(world.worker, today).far == 0
-    assert pairs.count_managed_pairs(world.stranger, today).far == 1  # the worker of her new community
+    assert pairs.count_managed_pairs(world.worker, today).living_far_apart == 0
+    assert pairs.count_managed_pairs(world.stranger, today).living_far_apart == 1  # the worker of her new community
     assert list(pairs.select_pairs_for_staff_list(world.stranger, pairs.FAR, today)) == [pair]
 
 

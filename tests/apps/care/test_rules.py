@@ -40,7 +40,7 @@ def test_pairs_begin_in_their_order_until_the_helper_is_full() -> None:
 
 
 def test_a_place_is_free_only_if_the_pair_that_frees_it_can_begin() -> None:
-    freeing_pair = ReadyPair(1, helper=8, ends=frozenset({10}))
+    freeing_pair = ReadyPair(1, helper=8, replaced_pair_ids=frozenset({10}))
     waiting_pair = ReadyPair(2, helper=7)
     ready_pairs = [freeing_pair, waiting_pair]
     active = {7: {10}, 8: {20}}  # helper 7 has pair 10, and helper 8 has pair 20

@@ -125,11 +125,11 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
         candidates = {
             candidate.helper.pk: candidate
             for candidate in list_stand_in_candidates(locked_pair, now)
-            if extra or not candidate.full
+            if extra or not candidate.is_at_capacity
         }
         require(helper.pk in candidates, _("该帮扶人暂不能替班：户数已满、培训过期、正在请假或与该户不匹配。"))
         chosen_candidate = candidates[helper.pk]
-        if chosen_candidate.full:
+        if chosen_candidate.is_at_capacity:
             # Temporary: ending a pair marked as extra lowers the capacity again.
             helper.capacity += 1
             helper.save(update_fields=["capacity"])
@@ -140,9 +140,9 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
             covers=locked_pair,
             first_on=first_on,
             last_on=last_on,
-            walk=chosen_candidate.walk,
-            walk_guessed=chosen_candidate.guessed,
-            extra=chosen_candidate.full,
+            walk=chosen_candidate.walk_seconds,
+            walk_guessed=chosen_candidate.walk_guessed,
+            extra=chosen_candidate.is_at_capacity,
             made_at=now,
         )
 

@@ -66,9 +66,10 @@ def edit_helper_absence(request: Request, uuid: UUID) -> HttpResponse:
 
 
 def _describe_stand_in_candidate(candidate: StandInCandidate) -> str:
-    walk = _("步行时间未知") if candidate.guessed else _("步行 %(n)s 分钟") % {"n": round_up_to_minutes(candidate.walk)}
+    minutes = round_up_to_minutes(candidate.walk_seconds)
+    walk = _("步行时间未知") if candidate.walk_guessed else _("步行 %(n)s 分钟") % {"n": minutes}
     parts = [candidate.helper.person.name, walk, *candidate.helper.when]
-    if candidate.full:
+    if candidate.is_at_capacity:
         parts.append(_("户数已满"))
     return " · ".join(map(str, parts))
 
@@ -110,7 +111,9 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("安排替班"),
         propose_chosen_helper,
-        partial(StandInForm, choices=choices, offers_extra=any(candidate.full for candidate in shown_candidates)),
+        partial(
+            StandInForm, choices=choices, offers_extra=any(candidate.is_at_capacity for candidate in shown_candidates)
+        ),
         note=note,
         success=_("已保存。下一步：征求双方意见。"),
     )

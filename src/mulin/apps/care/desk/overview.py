@@ -55,12 +55,12 @@ class OverviewRow(NamedTuple):
     """A row of the care overview: a pair or a resident without a helper, with the current needs assessment."""
 
     row: Any  # a `Pair`; on the tab of unpaired residents, an `Assessment`
-    stands: Assessment | None  # the current assessment
+    assessment: Assessment | None
 
 
 def _build_visit_due_cell(line: OverviewRow, tab: str, today: date) -> Cell:
     pair = line.row
-    assessment = line.stands
+    assessment = line.assessment
     if pair.state != Pair.State.ACTIVE:
         return Cell(_("待双方确认"))
     if assessment and assessment.paused_until:
@@ -84,7 +84,7 @@ def _build_overview_columns(tab: str, today: date, grids: GridListing) -> list[C
         Column(_("帮扶对象"), build_name_cell, sort="person__name"),
         Column(_("门牌"), "row__person__place", sort="person__place_path"),
         grids.build_column(lambda line: line.row.person.place_path),
-        Column(_("关注等级"), lambda line: line.stands.risk_label if line.stands else ""),
+        Column(_("关注等级"), lambda line: line.assessment.risk_label if line.assessment else ""),
     ]
     if tab == pairs.ALONE:
         return [*columns, Column(_("评估日期"), "row__assessed_on", sort="assessed_on")]
@@ -108,10 +108,10 @@ def _list_work_queues(viewer: Viewer, counts: pairs.PairCounts, now: datetime) -
     """Return the label, number of waiting items and URL of each queue of work."""
     unconfirmed_count, slip_count = weekly_visits.count_pending_visits(viewer, now)
     return [
-        (_("待安排走访"), counts.due, reverse("care:week")),
+        (_("待安排走访"), counts.unplanned, reverse("care:week")),
         (_("待录入回条"), slip_count, reverse("care:slips")),
         (_("待核实走访"), unconfirmed_count, reverse("care:confirming")),
-        (_("待登记意见"), counts.asked, reverse("care:answers")),
+        (_("待登记意见"), counts.proposed, reverse("care:answers")),
         (_("待回电"), contacts.select_open_contact_requests(viewer).count(), reverse("care:asks")),
     ]
 
@@ -119,10 +119,10 @@ def _list_work_queues(viewer: Viewer, counts: pairs.PairCounts, now: datetime) -
 def _build_overview_tabs(current_tab: str, counts: pairs.PairCounts) -> list[ListTab]:
     count_by_tab = {
         pairs.ALL: counts.active,
-        pairs.LATE: counts.late,
-        pairs.ASKED: counts.asked,
-        pairs.FOUND: counts.found,
-        pairs.FAR: counts.far,
+        pairs.LATE: counts.overdue,
+        pairs.ASKED: counts.proposed,
+        pairs.FOUND: counts.with_reported_problem,
+        pairs.FAR: counts.living_far_apart,
     }
     hidden_when_empty = {pairs.FOUND, pairs.FAR} - {current_tab}
 

@@ -160,14 +160,14 @@ class ContactCoverage:
     """A community's household counts: all, with a contact, with one who answers promptly; None if too few."""
 
     place: Place
-    doors: int
-    named: int | None
-    prompt: int | None
+    households: int
+    with_contact: int | None
+    with_prompt_contact: int | None
 
     @property
     def share(self) -> int:
         """Return the percentage of households whose contact answered within a day."""
-        return 100 * (self.prompt or 0) // max(1, self.doors)
+        return 100 * (self.with_prompt_contact or 0) // max(1, self.households)
 
 
 def _load_doors_by_community() -> dict[str, list[str]]:
@@ -211,9 +211,9 @@ def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[Con
         coverages.append(
             ContactCoverage(
                 place=place,
-                doors=len(doors),
-                named=_suppress_small_count(named_count),
-                prompt=_suppress_small_count(prompt_count),
+                households=len(doors),
+                with_contact=_suppress_small_count(named_count),
+                with_prompt_contact=_suppress_small_count(prompt_count),
             )
         )
 

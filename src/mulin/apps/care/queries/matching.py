@@ -35,11 +35,11 @@ class PairingInput:
     """The input for matching helpers to households in one place on one day."""
 
     candidates: pairing.Candidates
-    walk: dict[tuple[str, str], int]  # seconds, by household and helper, for every possible pair
-    now: dict[str, str]  # the present helper of each household
+    walk_seconds: dict[tuple[str, str], int]  # by household and helper, for every possible pair
+    present_helper_by_home: dict[str, str]
     risks: dict[str, int]
     buildings: tuple[str, ...]
-    unmeasured: frozenset[str] = frozenset()  # households and helpers whose building is not on the map
+    unmapped_ids: frozenset[str] = frozenset()  # households and helpers whose building is not on the map
 
 
 def _parse_code_set(codes: str) -> frozenset[str]:
@@ -209,9 +209,9 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
     walk_by_edge = _map_possible_pairs_to_walks(candidates.problem, node_by_id, walk_table.tolist())
 
     unmapped_buildings = list_unmapped_buildings(buildings, now)
-    unmeasured_ids = frozenset(ref for ref, node in node_by_id.items() if buildings[node] in unmapped_buildings)
+    unmapped_ids = frozenset(ref for ref, node in node_by_id.items() if buildings[node] in unmapped_buildings)
     risks = {str(assessment.uuid): assessment.risk for assessment in assessments}
-    return PairingInput(candidates, walk_by_edge, present_helpers, risks, buildings, unmeasured_ids)
+    return PairingInput(candidates, walk_by_edge, present_helpers, risks, buildings, unmapped_ids)
 
 
 def _ignore_progress(_done: int, _size: int) -> None:
@@ -277,11 +277,11 @@ def _build_proposed_pair(
         home=home,
         helper=helper,
         risk=pairing_input.risks[home],
-        walk=pairing_input.walk[home, helper],
-        stays=pairing_input.now.get(home) == helper,
+        walk=pairing_input.walk_seconds[home, helper],
+        stays=pairing_input.present_helper_by_home.get(home) == helper,
         other=next_best_helper,
         more=extra_seconds,
-        guessed=home in pairing_input.unmeasured or helper in pairing_input.unmeasured,
+        guessed=home in pairing_input.unmapped_ids or helper in pairing_input.unmapped_ids,
     )
 
 
@@ -304,7 +304,7 @@ def _build_pairing_proposal(
     report_progress: ProgressCallback,
 ) -> PairingProposal:
     risks = pairing_input.risks
-    present_helpers = pairing_input.now
+    present_helpers = pairing_input.present_helper_by_home
     refusal_by_home = {
         refusal.household: refusal.code for refusal in pairing_input.candidates.refused if refusal.household
     }
@@ -316,7 +316,7 @@ def _build_pairing_proposal(
         problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges
     }
     proposed_helpers = {**planned_helpers, **kept_helpers}
-    nearest_first_helpers = {**pair_households_with_nearest_helper(problem, pairing_input.walk), **kept_helpers}
+    nearest_first_helpers = {**pair_households_with_nearest_helper(problem, pairing_input.walk_seconds), **kept_helpers}
 
     lines = []
     unpaired_households = []
@@ -346,11 +346,13 @@ def _build_pairing_proposal(
         lines=tuple(lines),
         alone=tuple(unpaired_households),
         cover=_count_cover_by_risk(risks, pairings),
-        walks=tuple(_compute_mean_walking_time(helper_by_home, pairing_input.walk) for helper_by_home in pairings),
+        walks=tuple(
+            _compute_mean_walking_time(helper_by_home, pairing_input.walk_seconds) for helper_by_home in pairings
+        ),
         chains=tuple(tuple(chain) for chain in group_helper_changes_into_chains(present_helpers, proposed_helpers)),
         proven=proof.optimal,
         gap=proof.gap,
         refused=dict(Counter(refusal.code for refusal in pairing_input.candidates.refused if refusal.helper)),
         wanted=recruiting_places,
-        guessed=bool(pairing_input.unmeasured),
+        guessed=bool(pairing_input.unmapped_ids),
     )

@@ -44,11 +44,11 @@ class PairCounts:
     """The numbers of a care worker's pairs: all active ones, and those that need attention."""
 
     active: int
-    late: int
-    asked: int
-    due: int  # due within a week, and not planned
-    found: int  # the last visit found something, and nobody has asked yet
-    far: int  # living too far apart since one of the two moved
+    overdue: int
+    proposed: int
+    unplanned: int  # due within a week, and not planned
+    with_reported_problem: int  # the last visit found something, and nobody has asked yet
+    living_far_apart: int  # since one of the two moved
 
 
 def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
@@ -60,11 +60,11 @@ def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
     all_pairs = Pair.objects.all()
     counts = select_managed_pairs(viewer).aggregate(
         active=Count("pk", filter=Q(state=Pair.State.ACTIVE)),
-        late=build_count_expression(filter_overdue_pairs(all_pairs, today)),
-        asked=Count("pk", filter=Q(state=Pair.State.PROPOSED)),
-        due=build_count_expression(filter_unplanned_pairs(all_pairs, today)),
-        found=build_count_expression(filter_pairs_with_reported_problems(all_pairs)),
-        far=build_count_expression(filter_pairs_living_far_apart(all_pairs)),
+        overdue=build_count_expression(filter_overdue_pairs(all_pairs, today)),
+        proposed=Count("pk", filter=Q(state=Pair.State.PROPOSED)),
+        unplanned=build_count_expression(filter_unplanned_pairs(all_pairs, today)),
+        with_reported_problem=build_count_expression(filter_pairs_with_reported_problems(all_pairs)),
+        living_far_apart=build_count_expression(filter_pairs_living_far_apart(all_pairs)),
     )
     return PairCounts(**counts)
 

@@ -24,9 +24,9 @@ class StandInCandidate(NamedTuple):
     """A helper who could stand in, with the walking time and whether already at capacity."""
 
     helper: Helper
-    walk: int
-    full: bool
-    guessed: bool = False  # `walk` comes from the addresses
+    walk_seconds: int
+    is_at_capacity: bool
+    walk_guessed: bool = False  # the time comes from the addresses
 
 
 def filter_pairs_needing_stand_in(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
@@ -83,11 +83,11 @@ def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate
     candidates = [
         StandInCandidate(
             helper=helper,
-            walk=int(walk),
-            full=helper.load >= helper.capacity,
-            guessed=resident_building in unmapped_buildings or building in unmapped_buildings,
+            walk_seconds=int(walk),
+            is_at_capacity=helper.load >= helper.capacity,
+            walk_guessed=resident_building in unmapped_buildings or building in unmapped_buildings,
         )
         for helper, building, walk in zip(free_helpers, helper_buildings, walks, strict=True)
         if 0 <= walk < TOO_FAR_S  # a walk of -1 means out of reach
     ]
-    return sorted(candidates, key=lambda candidate: (candidate.full, candidate.walk))
+    return sorted(candidates, key=lambda candidate: (candidate.is_at_capacity, candidate.walk_seconds))

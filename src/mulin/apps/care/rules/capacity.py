@@ -12,7 +12,7 @@ class ReadyPair:
 
     pair: int
     helper: int
-    ends: frozenset[int] = frozenset()
+    replaced_pair_ids: frozenset[int] = frozenset()
 
 
 def list_pairs_within_capacity(
@@ -28,7 +28,7 @@ def list_pairs_within_capacity(
     """
     remaining = list(ready)
     while True:
-        ending_ids = {pair_id for candidate in remaining for pair_id in candidate.ends}
+        ending_ids = {pair_id for candidate in remaining for pair_id in candidate.replaced_pair_ids}
         room_by_helper = {}
         for candidate in remaining:
             staying_ids = active.get(candidate.helper, set()) - ending_ids
