@@ -171,7 +171,11 @@ def test_stocktake_over_two_days_finds_missing_foreign_and_misshelved_copies(tow
 
     stocktake = stocktaking_queries.find_running_stocktake(town.city)
     assert stocktaking_queries.compute_stocktake_findings(stocktake) == stocktaking_queries.StocktakeFindings(
-        seen=5, last=lent_but_on_shelf, elsewhere=[foreign_copy], misshelved=[misshelved], unknown=["4711"]
+        seen_count=5,
+        last_seen=lent_but_on_shelf,
+        from_other_stations=[foreign_copy],
+        misshelved=[misshelved],
+        unknown_barcodes=["4711"],
     )
     assert list(stocktaking_queries.list_missing_copies(stocktake)) == [missing]
 
@@ -241,6 +245,6 @@ def test_yearly_totals_show_only_sums_of_ten_and_more(town: Town) -> None:
     totals = yearly_totals.compute_annual_lending_totals(to_local_date(town.now).year)
 
     # The columns are own, lent, borrowed and missed. Wang's nine loans at home are too few to show.
-    assert totals.homes == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
+    assert totals.by_community == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
     # The columns are "to village" and "to city".
-    assert totals.kinds[0] == ("图书", [10, None])
+    assert totals.by_kind[0] == ("图书", [10, None])

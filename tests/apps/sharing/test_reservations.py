@@ -181,8 +181,12 @@ def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
     later_result = reservations.approve_reservation(loan=later_request, **town.how)
     earlier_result = reservations.approve_reservation(loan=earlier_request, **town.how)
 
-    assert later_result == reservations.ApprovalResult(approved=[], taken=[], behind=[later_request])
-    assert earlier_result == reservations.ApprovalResult(approved=[earlier_request], taken=[], behind=[])
+    assert later_result == reservations.ApprovalResult(
+        approved=[], unavailable=[], behind_other_request=[later_request]
+    )
+    assert earlier_result == reservations.ApprovalResult(
+        approved=[earlier_request], unavailable=[], behind_other_request=[]
+    )
     assert read_state_and_reason(later_request) == ("missed", "earlier")
     assert read_state_and_reason(next_day_request) == ("asked", "")
 
@@ -195,7 +199,7 @@ def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> No
     (second_in_turn,) = town.reserve(ladder, town.keeper, "2027-03-10")
 
     result = reservations.approve_reservation(loan=last_in_turn, **town.how)
-    assert result.behind == [last_in_turn]
+    assert result.behind_other_request == [last_in_turn]
 
     result = reservations.approve_reservation(loan=second_in_turn, **town.how)
     assert result.approved == [second_in_turn]

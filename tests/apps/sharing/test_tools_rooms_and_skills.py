@@ -73,7 +73,7 @@ def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> Non
     call_meeting_in_hall(town, days=17, hour=13)
     approval = approve_reservation(town, choir_loans)
     assert len(approval.approved) == 2
-    assert len(approval.taken) == 1
+    assert len(approval.unavailable) == 1
 
     # On day 3 the room can be had after the choir, but not for the whole day.
     whole_day_loans = request_reservation(town, room, town.world.li, days=3)
@@ -108,7 +108,7 @@ def test_less_frequent_borrower_gets_the_tool_and_the_page_says_so(town: Town) -
     wang_approval = approve_reservation(town, wang_loans)
     li_approval = approve_reservation(town, li_loans)
 
-    assert wang_approval.behind == wang_loans
+    assert wang_approval.behind_other_request == wang_loans
     assert li_approval.approved == li_loans
     assert "今年借用较少者优先" in sign_in_with_card(wang).get("/borrow/mine/").content.decode()
     assert "今年借用较少者优先" in Notification.objects.get(person=wang).text

@@ -34,10 +34,10 @@ def test_a_year_is_summed_by_community_and_by_direction(town: Town) -> None:
 
     assert yearly_totals.compute_annual_lending_totals(2027) == yearly_totals.AnnualLendingTotals(
         # Borrowed at home (10 + 2 at the year's ends), lent out (11 + 12), borrowed from others, asked for in vain.
-        homes=[("桂花新村社区", [12, 23, 13, None]), ("银杏里社区", [None, 13, 23, 14])],
+        by_community=[("桂花新村社区", [12, 23, 13, None]), ("银杏里社区", [None, 13, 23, 14])],
         # From city to village, and from village to city.
-        kinds=[("图书", [23, None]), ("工具", [None, 13]), ("车辆", [None, None]), ("场地", [None, None])],
-        lost=12,
+        by_kind=[("图书", [23, None]), ("工具", [None, 13]), ("车辆", [None, None]), ("场地", [None, None])],
+        lost_count=12,
     )
 
 

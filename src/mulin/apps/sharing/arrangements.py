@@ -124,7 +124,7 @@ class _ItemStock:
     loans: list[Loan] = field(default_factory=list)
 
     @property
-    def out(self) -> list[Loan]:
+    def loans_out(self) -> list[Loan]:
         """Return the item's loans that are currently out."""
         return [loan for loan in self.loans if loan.state == State.OUT]
 
@@ -200,7 +200,7 @@ def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: dat
         text = f"您预约的书目前不在{station_name}，社区会设法调回并为您预留。"
         return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您预约的书在别处，调回后预留", station_name))
 
-    due_by_copy = {lent.copy_id: lent.due_on for lent in stock.out}
+    due_by_copy = {lent.copy_id: lent.due_on for lent in stock.loans_out}
     are_all_overdue = all(copy.pk in due_by_copy and due_by_copy[copy.pk] + GRACE < today for copy in local_copies)
     if position == 0 and are_all_overdue:
         text = f"您在{station_name}预约的书，上一位读者逾期未还，社区正在催还，归还后将为您预留。"
@@ -248,7 +248,7 @@ def _find_reservation_obstacle(
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "可能无法借出，请先来电确认", title))
 
     # These are clones, because their dates are changed for this check only.
-    lent_to_others = [clone(lent) for lent in item_stock.out if lent.person_id != loan.person_id]
+    lent_to_others = [clone(lent) for lent in item_stock.loans_out if lent.person_id != loan.person_id]
     for lent in lent_to_others:
         if lent.due_on < today:  # overdue, so its return day is unknown
             lent.due_on = open_days.calendar.add_working_days(today, WARNING_WORKING_DAYS)

@@ -69,7 +69,7 @@ class ItemDetails:
 class NewCopy:
     """One copy to add to the catalogue; without a barcode it gets a new label from its station."""
 
-    facts: ItemDetails
+    details: ItemDetails
     station: Station
     barcode: str = ""
     state: str = Copy.State.KEPT
@@ -90,7 +90,7 @@ def _get_or_create_items(lines: Sequence[NewCopy], item_keys: Sequence[str]) -> 
     for item_key, line in zip(item_keys, lines, strict=True):
         if item_key not in items_by_key:
             item = Item(
-                station=line.station, place_path=line.station.place_path, **line.facts.build_field_values(item_key)
+                station=line.station, place_path=line.station.place_path, **line.details.build_field_values(item_key)
             )
             items_by_key[item_key] = item
             new_items.append(item)
@@ -108,7 +108,7 @@ def add_copies_to_catalogue(
     for station in stations:
         require_station_keeper(by, station, now)
 
-    item_keys = [line.facts.compute_key(line.station) for line in lines]
+    item_keys = [line.details.compute_key(line.station) for line in lines]
     with transaction.atomic():
         label_counts = Counter(line.station for line in lines if not line.barcode)
         labels_by_station = {

@@ -253,8 +253,8 @@ class ApprovalResult:
     """The dates of a request that were approved, that are taken, and on which another request comes first."""
 
     approved: list[Loan]
-    taken: list[Loan]
-    behind: list[Loan]
+    unavailable: list[Loan]
+    behind_other_request: list[Loan]
 
 
 def _list_dates_to_approve(loan: Loan, open_loans: list[Loan], now: datetime) -> list[Loan]:
@@ -282,10 +282,12 @@ def _is_outranked(
 
 def _notify_of_approval(loan: Loan, approval: ApprovalResult, now: datetime) -> None:
     if approval.approved:
-        is_partial = approval.behind or Loan.objects.filter(series=loan.series, state=State.MISSED).exists()
+        is_partial = (
+            approval.behind_other_request or Loan.objects.filter(series=loan.series, state=State.MISSED).exists()
+        )
         notices.notify_borrower(approval.approved[0], notices.PARTLY if is_partial else notices.AGREED, now)
-    elif approval.taken:
-        notices.notify_borrower(approval.taken[0], notices.MISSED, now)
+    elif approval.unavailable:
+        notices.notify_borrower(approval.unavailable[0], notices.MISSED, now)
 
 
 def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalResult:
@@ -300,20 +302,20 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
         requested_dates = _list_dates_to_approve(loan, open_loans, now)
         stock = loans.count_lendable_copies(item)
         use_counts = loans.count_item_uses_per_borrower(item, today.year)
-        approval = ApprovalResult(approved=[], taken=[], behind=[])
+        approval = ApprovalResult(approved=[], unavailable=[], behind_other_request=[])
 
         # Close the dates that have been taken meanwhile.
         for requested, clash in list_unavailable_reservation_dates(item, requested_dates, open_loans, now):
             requested.answer = clash
             close_loan(requested, State.MISSED, now, Why.TAKEN)
-            approval.taken.append(requested)
+            approval.unavailable.append(requested)
 
         # Approve the others, unless another request goes first.
         is_weekly = Loan.objects.filter(series=loan.series).count() > 1
         available_dates = [requested for requested in requested_dates if requested.state == State.ASKED]
         for requested in available_dates:
             if _is_outranked(requested, stock, open_loans, use_counts, now):
-                approval.behind.append(requested)
+                approval.behind_other_request.append(requested)
             else:
                 # A weekly reservation must be confirmed again each quarter, or its remaining dates lapse.
                 requested.state = State.READY

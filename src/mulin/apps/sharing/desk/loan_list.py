@@ -60,7 +60,7 @@ class LoanRow:
     """A row of the loan list: the first loan of a request, and the request's number of dates."""
 
     loan: Loan
-    times: int
+    date_count: int
 
 
 def build_loan_state_cell(loan: Loan) -> Cell:
@@ -80,8 +80,8 @@ def _build_item_cell(row: LoanRow) -> Cell:
         note = collapse_whitespace(span)
 
     tags = []
-    if row.times > 1:
-        tags.append((_("每周一次，%(times)s 次") % {"times": row.times}, "lake"))
+    if row.date_count > 1:
+        tags.append((_("每周一次，%(times)s 次") % {"times": row.date_count}, "lake"))
     if loan.to_door:
         tags.append((_("送上门"), "lake"))
     return Cell(loan.item.title, href=reverse("sharing:loan", args=[loan.uuid]), note=note, tags=tuple(tags))

@@ -55,10 +55,12 @@ def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> No
     approval = reservations.approve_reservation(loan=loan, by=request.viewer, now=now)
     if approval.approved:
         messages.success(request, _("已同意：%(days)s。") % _format_loan_days(approval.approved))
-    if approval.taken:
-        messages.warning(request, _("%(days)s已被占用，未能预约。") % _format_loan_days(approval.taken))
-    if approval.behind:
-        messages.warning(request, _("%(days)s有排序在前的申请，请先审核该申请。") % _format_loan_days(approval.behind))
+    if approval.unavailable:
+        messages.warning(request, _("%(days)s已被占用，未能预约。") % _format_loan_days(approval.unavailable))
+    if approval.behind_other_request:
+        messages.warning(
+            request, _("%(days)s有排序在前的申请，请先审核该申请。") % _format_loan_days(approval.behind_other_request)
+        )
 
 
 def _build_borrower_buttons(request: Request, loan: Loan, now: datetime) -> dict[str, Action]:

@@ -186,7 +186,7 @@ class BooksImport:
             message = _("“%(text)s”仅涉及部分册数，请将这几册另列一行。")
             raise Wrong("count", message % {"text": row.text(ENDED_WORDS)[:20]})
 
-        stock_key = (new_copy.station.pk, new_copy.facts.compute_key(new_copy.station))
+        stock_key = (new_copy.station.pk, new_copy.details.compute_key(new_copy.station))
         if stock_key not in self._catalogued_keys:
             self._new_copies += [new_copy] * count
             return "new"
@@ -208,7 +208,7 @@ class BooksImport:
             raise Wrong("barcode", _("该册已借出、已预留或已装箱，请在“借还登记”中办理。"))
 
         row.note_change(
-            new_copy.facts.title, new_copy.barcode, copy.get_state_display(), Copy.State(new_copy.state).label
+            new_copy.details.title, new_copy.barcode, copy.get_state_display(), Copy.State(new_copy.state).label
         )
         self._state_changes.append((copy, new_copy.state))
         return "changed"
@@ -218,12 +218,12 @@ class BooksImport:
         known_title, earlier_line = self._barcode_uses.get(barcode_key, _BarcodeUse(title=""))
         if earlier_line:
             raise Wrong("barcode", _("条码与第 %(line)s 行重复。") % {"line": earlier_line})
-        if known_title and build_name_key(known_title) != build_name_key(new_copy.facts.title):
+        if known_title and build_name_key(known_title) != build_name_key(new_copy.details.title):
             raise Wrong("barcode", _("该条码已用于《%(title)s》。") % {"title": known_title})
 
-        self._barcode_uses[barcode_key] = _BarcodeUse(new_copy.facts.title, line=row.line)
+        self._barcode_uses[barcode_key] = _BarcodeUse(new_copy.details.title, line=row.line)
         if known_title:  # the copy is already in the catalogue
-            stock_key = (new_copy.station.pk, new_copy.facts.compute_key(new_copy.station))
+            stock_key = (new_copy.station.pk, new_copy.details.compute_key(new_copy.station))
             self._unmatched[stock_key] = max(0, self._unmatched[stock_key] - 1)
             return self._plan_copy_state_change(new_copy, row) if row.text(ENDED) else "same"
 

@@ -14,11 +14,11 @@ from mulin.apps.sharing.queries.catalogue import list_shelved_copies
 class StocktakeFindings:
     """A stocktake's results so far: copies seen, the last one, misplaced ones and unknown barcodes."""
 
-    seen: int
-    last: Copy | None
-    elsewhere: list[Copy]
+    seen_count: int
+    last_seen: Copy | None
+    from_other_stations: list[Copy]
     misshelved: list[Copy]
-    unknown: list[str]
+    unknown_barcodes: list[str]
 
 
 def find_running_stocktake(station: Station) -> Stocktake | None:
@@ -71,9 +71,9 @@ def compute_stocktake_findings(stocktake: Stocktake) -> StocktakeFindings:
     shown_ids = [*elsewhere_ids, *misshelved_ids, *seen_ids[-1:]]
     copies_by_id = Copy.objects.select_related("item", "station__facility").in_bulk(shown_ids)
     return StocktakeFindings(
-        seen=len(seen_ids),
-        last=copies_by_id[seen_ids[-1]] if seen_ids else None,
-        elsewhere=[copies_by_id[copy_id] for copy_id in elsewhere_ids],
+        seen_count=len(seen_ids),
+        last_seen=copies_by_id[seen_ids[-1]] if seen_ids else None,
+        from_other_stations=[copies_by_id[copy_id] for copy_id in elsewhere_ids],
         misshelved=[copies_by_id[copy_id] for copy_id in misshelved_ids],
-        unknown=unknown_barcodes,
+        unknown_barcodes=unknown_barcodes,
     )

@@ -24,14 +24,14 @@ TotalsTable = list[tuple[str, list[int | None]]]
 class AnnualLendingTotals:
     """The lending totals of one year, by community and by kind of item.
 
-    `homes` gives for each community what its own people borrowed there, what it lent to others, what it
-    borrowed from others, and what its people requested in vain. `kinds` gives for each kind what went from
+    `by_community` gives for each community what its own people borrowed there, what it lent to others, what it
+    borrowed from others, and what its people requested in vain. `by_kind` gives for each kind what went from
     city to village and back.
     """
 
-    homes: TotalsTable
-    kinds: TotalsTable
-    lost: int | None
+    by_community: TotalsTable
+    by_kind: TotalsTable
+    lost_count: int | None
 
 
 def suppress_small_count(count: int) -> int | None:
@@ -87,4 +87,4 @@ def compute_annual_lending_totals(year: int) -> AnnualLendingTotals:
         totals = [suppress_small_count(kind_sums[item_kind.value, direction]) for direction in directions]
         by_kind.append((str(item_kind.label), totals))
 
-    return AnnualLendingTotals(homes=by_community, kinds=by_kind, lost=suppress_small_count(lost_count))
+    return AnnualLendingTotals(by_community=by_community, by_kind=by_kind, lost_count=suppress_small_count(lost_count))
