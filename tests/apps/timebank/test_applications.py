@@ -75,7 +75,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
 
     applications.decline_card_application(row=second_application, why="先用完上次的", by=world.worker, now=NOW)
     pool_year = totals.compute_public_pool_yearly_totals(2026)
-    assert pool_year == totals.PoolYear(donated=90, surplus=0, granted=60, helped=None)
+    assert pool_year == totals.PoolYear(donated=90, surplus=0, granted=60, recipient_count=None)
 
     page = Client().get("/hours/?year=2026").content.decode()
     assert "1\u00a0小时 30\u00a0分钟" in page
@@ -201,13 +201,15 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
 
     # The gift is taken back, but not by the colleague who approved it. Wang now owes what she used.
     # A line's `undo` is the number of its posting if that can be reversed, and otherwise 0.
-    gift_number = next(line.undo for line in build_card_statement(card.account).lines if line.undo)
+    gift_number = next(
+        line.reversible_number for line in build_card_statement(card.account).lines if line.reversible_number
+    )
     with pytest.raises(Refusal, match="其他同事"):
         transfers.reverse_ledger_posting(holder=card, number=gift_number, by=world.colleague, now=NOW)
 
     transfers.reverse_ledger_posting(holder=card, number=gift_number, by=world.worker, now=NOW)
 
-    assert not any(line.undo for line in build_card_statement(card.account).lines)
+    assert not any(line.reversible_number for line in build_card_statement(card.account).lines)
     assert get_balance(card.account) == 120
     assert build_card_statement(wang_card.account).owed == 90
 

@@ -191,7 +191,7 @@ def test_the_pool_is_summed_from_new_year_to_new_year(world: World, card: Holder
         )
 
     pool_year = totals.compute_public_pool_yearly_totals(2027)
-    assert pool_year == totals.PoolYear(donated=6, surplus=0, granted=0, helped=None)  # 2 + 4
+    assert pool_year == totals.PoolYear(donated=6, surplus=0, granted=0, recipient_count=None)  # 2 + 4
     assert totals.get_public_pool_balance() == 15
 
 
@@ -217,7 +217,7 @@ def test_only_help_across_a_border_is_owed_between_communities(world: World, car
         credit_help(world, schedule_help(world, starts, minutes, visitor))
 
     balances = {
-        community.path: (community.gave, community.got, community.open)
+        community.path: (community.minutes_given, community.minutes_received, community.open)
         for community in community_balances.compute_community_balances()
     }
 

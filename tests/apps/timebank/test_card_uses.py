@@ -31,6 +31,7 @@ from tests.apps.timebank.test_earning import (  # noqa: F401
     as_resident,
     create_confirmed_help,
     create_third_worker,
+    in_march,
     list_findings,
     world,
 )
@@ -90,7 +91,9 @@ def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, c
 
     with pytest.raises(Refusal, match="已注销"):
         claims.approve_help(
-            row=create_confirmed_help(world, hours=1, start=200), by=world.colleague, now=later(days=20)
+            row=create_confirmed_help(world, hours=1, starts=in_march(10, hour=20)),
+            by=world.colleague,
+            now=later(days=20),
         )
 
     with pytest.raises(Http404):
@@ -128,7 +131,7 @@ def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(w
     assert world.li.name not in page
 
     help_session = Help.objects.get()
-    later_help = create_confirmed_help(world, hours=3, start=50)
+    later_help = create_confirmed_help(world, hours=3, starts=in_march(4, hour=14))
     claims.approve_help(row=later_help, by=world.colleague, now=later(days=4, hours=1))
     assert "真实有效。开具后又有时长入账" in read_proof_page(certificate.number)
 
@@ -206,8 +209,9 @@ def test_ledger_is_append_only_and_tampering_without_triggers_is_detected(world:
 
 def test_expired_help_on_hold_is_not_credited(world: World, card: Holder) -> None:  # noqa: F811
     # Wang helps Li in return, which puts the help on hold.
-    world.li, world.wang = world.wang, world.li
-    help_in_return = create_confirmed_help(world, hours=1, start=60)
+    help_in_return = create_confirmed_help(
+        world, hours=1, starts=in_march(5, hour=0), helper=world.wang, recipient=world.li
+    )
     help_session = claims.approve_help(row=help_in_return, by=world.colleague, now=later(days=4))
 
     rejected_on_day_20 = claims.reject_expired_help_on_hold(now=later(days=20))
@@ -217,7 +221,7 @@ def test_expired_help_on_hold_is_not_credited(world: World, card: Holder) -> Non
     assert rejected_on_day_35 == 1
 
     help_session.refresh_from_db()
-    helpers_card = Holder.objects.get(person=world.li)
+    helpers_card = Holder.objects.get(person=world.wang)
     assert help_session.state == "refused"
     assert build_card_statement(helpers_card.account).balance == 0
     assert not list_findings()

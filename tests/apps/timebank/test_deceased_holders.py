@@ -20,6 +20,7 @@ from tests.apps.timebank.test_earning import (  # noqa: F401
     create_confirmed_help,
     create_planned_help,
     create_third_worker,
+    in_march,
     list_findings,
     world,
 )
@@ -39,9 +40,12 @@ class Town:
         claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
         self.card = Holder.objects.select_related("person").get(person=world.li)
         self.phone = sign_in_by_card(world.li)
-        self.late = create_confirmed_help(world, hours=1, start=60)  # given before he died, not approved yet
-        self.ahead = create_planned_help(world, hours=1, start=24 * 8)  # after the desk hears of his death
-        self.slip = create_planned_help(world, hours=1, start=24 * 6)  # after his death, before the desk hears
+        # Given before he died, not approved yet.
+        self.late = create_confirmed_help(world, hours=1, starts=in_march(5, hour=0))
+        # After the desk hears of his death.
+        self.ahead = create_planned_help(world, hours=1, starts=in_march(10, hour=12))
+        # After his death, before the desk hears.
+        self.slip = create_planned_help(world, hours=1, starts=in_march(8, hour=12))
         clock[0] = later(days=7)  # the desk hears of it two days later
         response = self.desk.post(
             reverse("people:left", args=[world.li.uuid]), {"on": f"{DIED:%Y-%m-%d}", "based_on": ""}

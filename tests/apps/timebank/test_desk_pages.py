@@ -66,9 +66,9 @@ def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card
     line = worker.get(address).context["card"].lines[0]
     colleague = signed_in("office-1", "office", world.street)
 
-    assert "捐给公益时间池" in colleague.get(address, {"do": "undo", "line": line.undo}).text
+    assert "捐给公益时间池" in colleague.get(address, {"do": "undo", "line": line.reversible_number}).text
 
-    reversal = colleague.post(address, {"undo": line.undo})
+    reversal = colleague.post(address, {"undo": line.reversible_number})
     assert reversal.status_code == 302
     assert Account.objects.get(pk=card.account).posted == 120
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import uuid
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import pytest
 from django.http import Http404
@@ -42,22 +42,47 @@ def create_third_worker(world: World) -> Viewer:
     return _create_viewer("gh-third", "worker", world.gh, None)
 
 
-def create_planned_help(world: World, hours: int = 2, start: int = 24) -> Help:
-    """Plan Li's visit to Wang, which lasts `hours` and begins `start` hours after `NOON`."""
-    plan = HelpPlan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
+def in_march(day: int, hour: int, minute: int = 0) -> datetime:
+    """Return a local time in March 2026; `NOON` is 12:00 on 2 March."""
+    return later(days=day - 2, hours=hour - 12, minutes=minute)
+
+
+NOON_ON_3_MARCH = in_march(3, hour=12)
+
+
+def create_planned_help(
+    world: World,
+    hours: int = 2,
+    starts: datetime = NOON_ON_3_MARCH,
+    *,
+    helper: Person | None = None,
+    recipient: Person | None = None,
+) -> Help:
+    """Plan a visit, by default Li's to Wang."""
+    plan = HelpPlan("visit", helper or world.li, recipient or world.wang, starts, starts + timedelta(hours=hours))
     return helping.schedule_help_session(plan=plan, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
-def create_confirmed_help(world: World, hours: int = 2, start: int = 24, early: int = 0) -> Help:
-    """Given as it was planned, or so many minutes `early`."""
-    help_session = create_planned_help(world, hours, start)
+def create_confirmed_help(
+    world: World,
+    hours: int = 2,
+    starts: datetime = NOON_ON_3_MARCH,
+    *,
+    began: datetime | None = None,
+    helper: Person | None = None,
+    recipient: Person | None = None,
+) -> Help:
+    """Plan, record and confirm a visit, by default Li's to Wang; it goes as planned unless it `began` earlier."""
+    helper = helper or world.li
+    recipient = recipient or world.wang
+    help_session = create_planned_help(world, hours, starts, helper=helper, recipient=recipient)
 
     assert help_session.planned_from
 
-    began = help_session.planned_from - timedelta(minutes=early)
+    began = began or help_session.planned_from
     ended = help_session.planned_until
-    helping.record_help_given(row=help_session, began=began, ended=ended, by=as_resident(world.li), now=ended)
-    return helping.confirm_help(row=help_session, by=as_resident(world.wang), now=ended)
+    helping.record_help_given(row=help_session, began=began, ended=ended, by=as_resident(helper), now=ended)
+    return helping.confirm_help(row=help_session, by=as_resident(recipient), now=ended)
 
 
 def list_findings() -> list[str]:
@@ -87,12 +112,14 @@ def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> No
 
 def test_batch_approval_judges_each_help_separately(world: World) -> None:
     valid_help = create_confirmed_help(world)
-    overlapping_help = create_confirmed_help(world, hours=1, start=26, early=30)
-    full_day_help = create_confirmed_help(world, hours=8, start=48)
-    unrecorded_help = create_planned_help(world, hours=1, start=90)
-    own_help = create_planned_help(world, hours=1, start=72)
+    overlapping_help = create_confirmed_help(
+        world, hours=1, starts=in_march(3, hour=14), began=in_march(3, hour=13, minute=30)
+    )
+    full_day_help = create_confirmed_help(world, hours=8, starts=in_march(4, hour=12))
+    unrecorded_help = create_planned_help(world, hours=1, starts=in_march(6, hour=6))
+    own_help = create_planned_help(world, hours=1, starts=in_march(5, hour=12))
     approval_time = later(days=4)
-    over_limit_help = create_confirmed_help(world, hours=1, start=57)
+    over_limit_help = create_confirmed_help(world, hours=1, starts=in_march(4, hour=21))
     batch = [
         help_session.uuid
         for help_session in (valid_help, overlapping_help, full_day_help, over_limit_help, unrecorded_help, own_help)
@@ -169,9 +196,9 @@ def test_help_that_is_over_cannot_be_booked(world: World) -> None:
 def test_helper_cannot_be_scheduled_twice_at_the_same_time(world: World) -> None:
     help_session = create_planned_help(world)
     with pytest.raises(Refusal, match="李志强在 3月3日 12:00 至 14:00 已有服务安排"):
-        create_planned_help(world, hours=1, start=25)
+        create_planned_help(world, hours=1, starts=in_march(3, hour=13))
 
-    create_planned_help(world, hours=1, start=26)
+    create_planned_help(world, hours=1, starts=in_march(3, hour=14))
 
     assert help_session.planned_from
     assert help_session.planned_until
@@ -199,14 +226,16 @@ def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     (pair,) = pair_everybody(world)
-    visits.plan_visit(pair=pair, starts_at=later(hours=24), minutes=60, service="company", by=world.worker, now=NOON)
+    visits.plan_visit(
+        pair=pair, starts_at=in_march(3, hour=12), minutes=60, service="company", by=world.worker, now=NOON
+    )
     with pytest.raises(Refusal, match="已有服务安排"):
         create_planned_help(world)
 
-    create_planned_help(world, hours=1, start=30)
+    create_planned_help(world, hours=1, starts=in_march(3, hour=18))
     with pytest.raises(Refusal, match="已有服务安排"):
         visits.plan_visit(
-            pair=pair, starts_at=later(hours=30), minutes=30, service="company", by=world.worker, now=NOON
+            pair=pair, starts_at=in_march(3, hour=18), minutes=30, service="company", by=world.worker, now=NOON
         )
 
 
@@ -216,9 +245,9 @@ def test_day_without_rules_is_reported_when_help_is_scheduled(world: World, monk
     rule_sets.adopt_time_bank_rule_pack(
         pack="nanjing", starts_on=first_day, ends_on=first_day + timedelta(days=3), by=world.clerk, now=NOON
     )
-    create_planned_help(world, start=24 * 5)
+    create_planned_help(world, starts=in_march(7, hour=12))
     with pytest.raises(Refusal, match="3月8日尚无适用的时长规则"):
-        create_planned_help(world, start=24 * 6)
+        create_planned_help(world, starts=in_march(8, hour=12))
 
     # A home visit on such a day is planned all the same, with a warning.
     record_need(world.wang, world.worker)
@@ -241,7 +270,7 @@ def test_scheduling_takes_over_the_matching_open_request(world: World) -> None:
     )
 
     first_help = create_planned_help(world)
-    second_help = create_planned_help(world, start=30)
+    second_help = create_planned_help(world, starts=in_march(3, hour=18))
 
     assert first_help == help_request
     assert second_help != help_request
@@ -316,19 +345,21 @@ def test_a_slip_entered_twice_counts_once(world: World) -> None:
 def test_ledger_refusals_state_their_reason(world: World) -> None:
     # The daily limit.
     claims.approve_help(row=create_confirmed_help(world, hours=8), by=world.colleague, now=later(days=2))
-    ninth_hour = create_confirmed_help(world, hours=1, start=33)
+    ninth_hour = create_confirmed_help(world, hours=1, starts=in_march(3, hour=21))
     with pytest.raises(Refusal, match="每天最多计 8 小时，当天已计 8 小时"):
         claims.approve_help(row=ninth_hour, by=world.colleague, now=later(days=2))
 
     # An overlap with credited help.
-    overlapping_help = create_confirmed_help(world, hours=2, start=51, early=30)
-    earlier_help = create_confirmed_help(world, hours=2, start=49)
+    overlapping_help = create_confirmed_help(
+        world, hours=2, starts=in_march(4, hour=15), began=in_march(4, hour=14, minute=30)
+    )
+    earlier_help = create_confirmed_help(world, hours=2, starts=in_march(4, hour=13))
     claims.approve_help(row=earlier_help, by=world.colleague, now=later(days=3))
     with pytest.raises(Refusal, match="同一时段"):
         claims.approve_help(row=overlapping_help, by=world.colleague, now=later(days=3))
 
     # An approval that comes too late.
-    old_help = create_confirmed_help(world, hours=1, start=80)
+    old_help = create_confirmed_help(world, hours=1, starts=in_march(5, hour=20))
     with pytest.raises(Refusal, match="已超过 31 天"):
         claims.approve_help(row=old_help, by=world.colleague, now=later(days=60))
     assert not list_findings()
@@ -336,10 +367,11 @@ def test_ledger_refusals_state_their_reason(world: World) -> None:
 
 def test_mutual_help_is_held_for_review(world: World) -> None:
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
-    world.li, world.wang = world.wang, world.li  # from here on the help goes the other way
-    returned_help = create_confirmed_help(world, hours=1, start=60)
+    returned_help = create_confirmed_help(
+        world, hours=1, starts=in_march(5, hour=0), helper=world.wang, recipient=world.li
+    )
     help_session = claims.approve_help(row=returned_help, by=world.colleague, now=later(days=4))
-    account = Holder.objects.get(person=world.li).account
+    account = Holder.objects.get(person=world.wang).account
 
     assert (help_session.state, help_session.why) == (State.HELD, "circle")
     assert build_card_statement(account).balance == 0
@@ -391,7 +423,7 @@ def test_street_adopts_its_own_figures_and_names_the_deciding_meeting(world: Wor
     assert "存满 2 年" in summary.note
     assert "1500 小时" in summary.note  # what was not typed is Nanjing's
 
-    two_hours_of_help = create_confirmed_help(world, start=24 * 11)
+    two_hours_of_help = create_confirmed_help(world, starts=in_march(13, hour=12))
     with pytest.raises(Refusal, match="每天最多计 1 小时"):
         claims.approve_help(row=two_hours_of_help, by=world.colleague, now=later(days=12))
 
@@ -417,8 +449,8 @@ def test_rule_packs_leave_no_gap_and_apply_from_their_start_day(world: World) ->
         )
 
     # Changning's rules, in force from the tenth day, credit two hours a day.
-    long_help = create_confirmed_help(world, hours=3, start=24 * 11)
-    short_help = create_confirmed_help(world, hours=2, start=24 * 12)
+    long_help = create_confirmed_help(world, hours=3, starts=in_march(13, hour=12))
+    short_help = create_confirmed_help(world, hours=2, starts=in_march(14, hour=12))
 
     credited_help = claims.approve_help(row=short_help, by=world.colleague, now=later(days=15))
     assert credited_help.minutes == 120
@@ -430,8 +462,11 @@ def test_rule_packs_leave_no_gap_and_apply_from_their_start_day(world: World) ->
 def test_batch_approval_reports_how_many_went_to_review(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(timezone, "now", lambda: later(days=4))
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
-    world.li, world.wang = world.wang, world.li  # from here on the help goes the other way
-    batch = [str(create_confirmed_help(world, hours=1, start=start).uuid) for start in (60, 70)]
+    returned_helps = [
+        create_confirmed_help(world, hours=1, starts=starts, helper=world.wang, recipient=world.li)
+        for starts in (in_march(5, hour=0), in_march(5, hour=10))
+    ]
+    batch = [str(help_session.uuid) for help_session in returned_helps]
     colleague = signed_in("gh-colleague", "worker", world.gh)
     page = colleague.post("/desk/hours/", {"row": batch}, follow=True).content.decode()
 

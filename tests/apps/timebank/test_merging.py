@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 import pytest
 
 from mulin.apps.timebank.actions import certificates, claims, transfers
@@ -13,7 +15,7 @@ from mulin.core.people.actions import merge_people, unmerge_people
 from mulin.core.people.models import Merge, Person
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import add_neighbour
-from tests.apps.timebank.test_earning import create_confirmed_help, list_findings, world  # noqa: F401
+from tests.apps.timebank.test_earning import NOON_ON_3_MARCH, create_confirmed_help, in_march, list_findings, world  # noqa: F401
 from tests.core.people.test_merging import dump_tables
 from tests.world import NOON, World, later
 
@@ -21,9 +23,9 @@ pytestmark = pytest.mark.django_db
 LEDGER = {"timebank.Account", "timebank.Posting", "timebank.Head"}
 
 
-def earn_hours(world: World, start: int = 24) -> int:  # noqa: F811
+def earn_hours(world: World, starts: datetime = NOON_ON_3_MARCH) -> int:  # noqa: F811
     """Credit two hours to whoever `world.li` is now, and return that person's account."""
-    claims.approve_help(row=create_confirmed_help(world, start=start), by=world.colleague, now=later(days=3))
+    claims.approve_help(row=create_confirmed_help(world, starts=starts), by=world.colleague, now=later(days=3))
     return Holder.objects.get(person=world.li).account
 
 
@@ -48,7 +50,7 @@ def test_merging_moves_the_hours_and_undoing_returns_them(world: World) -> None:
     duplicate = add_neighbour(world, "李大爷")
     li = world.li
     world.li = duplicate
-    second_account = earn_hours(world, start=30)
+    second_account = earn_hours(world, starts=in_march(3, hour=18))
     rows_before = dump_tables_but_ledger()
     merge_records(world, li, duplicate)
 
@@ -93,7 +95,7 @@ def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:
     earn_hours(world)
     li = world.li
     world.li = add_neighbour(world, "李大爷")
-    earn_hours(world, start=30)
+    earn_hours(world, starts=in_march(3, hour=18))
     merge_records(world, li, world.li)
     proof = certificates.issue_hours_certificate(person=li, year=2026, by=world.worker, now=later(days=5))
 
@@ -106,7 +108,7 @@ def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> 
     earn_hours(world)
     li = world.li
     world.li = add_neighbour(world, "李大爷")
-    earn_hours(world, start=30)
+    earn_hours(world, starts=in_march(3, hour=18))
     merge_records(world, li, world.li)
 
     [(listed_team, member_count, total)] = totals.compute_team_totals(2026, [team])

@@ -65,11 +65,11 @@ def test_each_rule_pack_has_its_citys_caps_age_and_grace() -> None:
 def test_sums_add_up_round_down_to_hours_and_show_from_ten_helpers() -> None:
     total = HoursTotal(times=2, minutes=100, helpers=4) + HoursTotal(times=3, minutes=19, helpers=6)
     assert total == HoursTotal(times=5, minutes=119, helpers=10)
-    assert total.shown == HoursTotal(times=5, minutes=119, helpers=10)
+    assert total.publishable == HoursTotal(times=5, minutes=119, helpers=10)
     assert total.hours == 1
 
     total_of_nine = HoursTotal(times=9, minutes=120, helpers=9)
-    assert total_of_nine.shown is None
+    assert total_of_nine.publishable is None
     assert total_of_nine.hours == 2
 
 
@@ -89,7 +89,7 @@ def test_no_group_of_fewer_than_ten_is_found_by_subtraction() -> None:
 
 
 def test_open_balances_are_turned_into_debts_between_communities() -> None:
-    assert CommunityBalance("BG/GH/", "", gave=300, got=120, settled=50).open == 130
+    assert CommunityBalance("BG/GH/", "", minutes_given=300, minutes_received=120, minutes_settled=50).open == 130
 
     # A debt is (debtor, creditor, minutes).
     assert compute_debts_from_balances({"a": 100, "b": 21, "c": -70, "d": -51}) == [

@@ -79,7 +79,7 @@ def _build_balance_rows(balances: list[community_balances.CommunityBalance], vie
     """Return the hours given, received and settled by each of the viewer's communities that has any."""
     rows = []
     for balance in balances:
-        figures = (balance.gave, balance.got, balance.settled)
+        figures = (balance.minutes_given, balance.minutes_received, balance.minutes_settled)
         if any(figures) and viewer.can(MANAGE_HOURS_PERMISSION, balance.path):
             rows.append((balance.title, *(format_minutes(minutes) for minutes in figures)))
     return rows

@@ -19,14 +19,14 @@ class CommunityBalance:
 
     path: str
     title: str
-    gave: int
-    got: int
-    settled: int
+    minutes_given: int
+    minutes_received: int
+    minutes_settled: int
 
     @property
     def open(self) -> int:
         """Return the unsettled minutes: positive if others owe this community, negative if it owes them."""
-        return self.gave - self.got - self.settled
+        return self.minutes_given - self.minutes_received - self.minutes_settled
 
 
 def compute_community_balances() -> list[CommunityBalance]:
@@ -54,9 +54,9 @@ def compute_community_balances() -> list[CommunityBalance]:
         CommunityBalance(
             path=community.path,
             title=community.title,
-            gave=minutes_given[community.path],
-            got=minutes_received[community.path],
-            settled=minutes_settled.get(community.path, 0),
+            minutes_given=minutes_given[community.path],
+            minutes_received=minutes_received[community.path],
+            minutes_settled=minutes_settled.get(community.path, 0),
         )
         for community in communities
     ]

@@ -48,14 +48,14 @@ OUTGOING_LABELS: dict[str, str | Promise] = {
 class StatementLine:
     """One line of a card's statement: time, description, signed minutes and the resulting balance.
 
-    `undo` is its ledger row number if a worker may reverse it at the counter, else 0.
+    `reversible_number` is its ledger row number if a worker may reverse it at the counter, else 0.
     """
 
     at: datetime
     what: str
     minutes: int
     balance: int
-    undo: int = 0
+    reversible_number: int = 0
 
 
 @dataclass(frozen=True)
@@ -65,7 +65,7 @@ class CardStatement:
     account: int
     balance: int
     status: str
-    waiting: int
+    minutes_in_review: int
     owed: int
     lines: tuple[StatementLine, ...]
 
@@ -126,17 +126,17 @@ def build_card_statement(account: int) -> CardStatement:
                 what=_describe_ledger_posting(posting, basis_by_number, is_incoming=is_incoming),
                 minutes=minutes,
                 balance=balance or 0,
-                undo=undo_number,
+                reversible_number=undo_number,
             )
         )
 
     if ledger_account is None:
-        return CardStatement(account, balance=0, status="open", waiting=0, owed=0, lines=tuple(lines))
+        return CardStatement(account, balance=0, status="open", minutes_in_review=0, owed=0, lines=tuple(lines))
     return CardStatement(
         account,
         balance=ledger_account.posted,
         status=ledger_account.status,
-        waiting=ledger_account.held_in,
+        minutes_in_review=ledger_account.held_in,
         owed=ledger_account.owed,
         lines=tuple(lines),
     )

@@ -59,7 +59,7 @@ class HoursTotal:
         return self.minutes // 60
 
     @property
-    def shown(self) -> HoursTotal | None:
+    def publishable(self) -> HoursTotal | None:
         """Return this total, or None if so few people helped that one could be identified."""
         return self if self.helpers >= MIN_PUBLIC_HELPERS else None
 
@@ -82,7 +82,7 @@ def compute_yearly_help_totals(year: int) -> tuple[HoursTotal | None, list[tuple
         for place in list_communities()
         if place.path in publishable_totals
     ]
-    return overall_total.shown, community_totals
+    return overall_total.publishable, community_totals
 
 
 def filter_publishable_totals(totals: dict[str, HoursTotal]) -> dict[str, HoursTotal]:
@@ -92,7 +92,7 @@ def filter_publishable_totals(totals: dict[str, HoursTotal]) -> dict[str, HoursT
     >>> sorted(filter_publishable_totals(totals))
     ['b']
     """
-    publishable = {path: total for path, total in totals.items() if total.shown}
+    publishable = {path: total for path, total in totals.items() if total.publishable}
     hidden_helpers = sum(total.helpers for path, total in totals.items() if path not in publishable)
 
     # A few hidden helpers could be worked out by subtraction, so hide the smallest totals too until they are enough.
@@ -110,12 +110,12 @@ def get_public_pool_balance() -> int:
 
 @dataclass(frozen=True)
 class PoolYear:
-    """The public pool's inflows and outflows in a year; `helped` is None if the recipients are too few to publish."""
+    """The public pool's inflows and outflows in a year; `recipient_count` is None if too small to publish."""
 
     donated: int
     surplus: int
     granted: int
-    helped: int | None
+    recipient_count: int | None
 
 
 def compute_public_pool_yearly_totals(year: int) -> PoolYear:
@@ -139,7 +139,7 @@ def compute_public_pool_yearly_totals(year: int) -> PoolYear:
         donated=minutes_by_kind["donate"],
         surplus=minutes_by_kind["surplus"],
         granted=minutes_by_kind["grant"],
-        helped=helped_count if helped_count >= MIN_PUBLIC_HELPERS else None,
+        recipient_count=helped_count if helped_count >= MIN_PUBLIC_HELPERS else None,
     )
 
 
