@@ -44,8 +44,8 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
 
     # Two helpers for 90 minutes and one for 45.
     assert activity_file.outcome == activities.AttendanceTotals(held=2, cancelled=1, came=12, shifts=3, minutes=225)
-    assert len(activity_file.past) == 3
-    assert len(activity_file.coming) == 1
+    assert len(activity_file.past_slots) == 3
+    assert len(activity_file.coming_slots) == 1
     assert activity_file.open is True
     assert not activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 09:45")).open
 

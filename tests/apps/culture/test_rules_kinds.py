@@ -10,7 +10,7 @@ def test_each_trait_belongs_to_its_kinds_of_activity() -> None:
         "signs_up": "course outing",
         "earns": "course lecture outing festival campaign show stall shift",
         "learning": "course lecture",
-        "whole": "festival campaign",
+        "has_parts": "festival campaign",
         "regular": "practice shift",
         "takes_room": "course lecture outing festival campaign show stall practice",
     }

@@ -266,7 +266,7 @@ def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World)
     assert try_sign_up_helpers(stall, "赵春兰") == ""
     assert "志愿者已招满" in try_sign_up_helpers(stall, "钱春兰", "孙春兰", "周春兰")
     activity_view = activities.get_activity_or_404(stall.number, SYSTEM, moment(NOW))
-    assert activity_view.slots[0].gap == 2  # the helpers still wanted
+    assert activity_view.slots[0].missing_helpers == 2
     assert "该场次已结束" in try_sign_up_helpers(stall, "钱春兰", now="2027-03-10 11:00")
     assert try_sign_up_helpers(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
     assert not activities.list_understaffed_occasions(moment(NOW)).exists()

@@ -41,7 +41,7 @@ class _SignUpCounts:
 
     people: int = 0
     placed: int = 0
-    largest: int = 0
+    largest_unplaced_party: int = 0
 
 
 def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
@@ -54,7 +54,7 @@ def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
         if state in {State.IN, State.OFFERED}:
             counts.placed += size
         else:
-            counts.largest = max(counts.largest, size)
+            counts.largest_unplaced_party = max(counts.largest_unplaced_party, size)
 
     return counts_by_activity
 
@@ -221,7 +221,9 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
         yield from festivals.list_arrangements(base, activity, now)
         if activity.places and counts.people:
             drawn_seats = activity.places - activity.kept
-            yield _build_seats_arrangement(base, activity, has_oversized_party=counts.largest > drawn_seats)
+            yield _build_seats_arrangement(
+                base, activity, has_oversized_party=counts.largest_unplaced_party > drawn_seats
+            )
 
         if activity.group_id:
             last_day = to_local_date(own_occasions[-1].starts_at)

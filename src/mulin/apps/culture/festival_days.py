@@ -41,7 +41,7 @@ class _OccasionHistory:
     def __init__(self) -> None:
         self.spans: dict[int, Span] = {}  # by occasion; a cancelled one is left out
         self.versions: dict[int, dict[int, Span]] = {}  # `spans` as it stood after each `seq`
-        self.arranged: dict[int, int] = {}  # the `seq` of each occasion's last change
+        self.last_change_seq: dict[int, int] = {}  # by occasion
         # Days left without an occasion: the `seq`, and the last occasion to leave.
         self.given_up: dict[date, tuple[int, int]] = {}
 
@@ -52,7 +52,7 @@ class _OccasionHistory:
             self.spans[order] = span
             self.given_up.pop(_get_start_day(span), None)
         self.versions[seq] = dict(self.spans)
-        self.arranged[order] = seq
+        self.last_change_seq[order] = seq
 
         if old_span:
             old_day = _get_start_day(old_span)
@@ -166,7 +166,7 @@ class FestivalDays:
             stranded_occasions = []
             when = format_brief_time(day)
             for occasion in self._list_occasions_outside_festival(part, part_occasions):
-                arranged_seq = self.histories[part.thread_id].arranged.get(occasion.order, 0)
+                arranged_seq = self.histories[part.thread_id].last_change_seq.get(occasion.order, 0)
                 loss = _find_disruptive_festival_change(self.histories[festival.thread_id], occasion, arranged_seq)
                 if loss:
                     cause, festival_order = loss

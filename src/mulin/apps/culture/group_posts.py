@@ -98,7 +98,7 @@ def _build_activity_notice_chat_post(details: ActivityDetails) -> GroupPost:
         )
 
     facts = [*_list_activity_date_lines(details), (_("报名须知"), _describe_how_to_sign_up(details))]
-    short_shifts = details.gaps  # the dates that still lack helpers; a date's `gap` is how many
+    short_shifts = details.slots_needing_helpers
     if activity.traits.signs_up or short_shifts:
         if has_public_address():
             instructions = _("扫码或点击链接，填写姓名、门牌和电话即可，无需邻里卡")
@@ -107,7 +107,7 @@ def _build_activity_notice_chat_post(details: ActivityDetails) -> GroupPost:
         facts.append((_("报名方式"), instructions))
     if activity.rain_plan:
         facts.append((_("雨天安排"), activity.rain_plan))
-    if missing_helpers := sum(slot.gap for slot in short_shifts):
+    if missing_helpers := sum(slot.missing_helpers for slot in short_shifts):
         facts.append((_("志愿者"), _("还缺 %(n)s 人") % {"n": missing_helpers}))
 
     call = _("报名参加") if activity.traits.signs_up else _("查看详情")

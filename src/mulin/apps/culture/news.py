@@ -49,8 +49,8 @@ def _list_draw_and_helper_paragraphs(details: ActivityDetails, held_slots: list[
         entrant_count = sum(ticket.people for ticket in sign_up_lists.list_lottery_tickets(activity))
         paragraphs.append(f"{entrant_count}人报名，{activity.drawn_for}个名额由抽签产生；未中签的居民下次可多得一支签")
 
-    if helper_count := sum(slot.helped for slot in held_slots):
-        minutes = sum(slot.helped * slot.row.minutes for slot in held_slots)
+    if helper_count := sum(slot.helpers_present for slot in held_slots):
+        minutes = sum(slot.helpers_present * slot.row.minutes for slot in held_slots)
         duration = formatting.format_duration(minutes).replace(" ", "")
         paragraphs.append(f"志愿者参与{helper_count}人次，共服务{duration}")
 
@@ -95,7 +95,7 @@ def _build_past_activity_news_story(details: ActivityDetails, span: news.NewsPer
             paragraphs.append(f"共支出{amounts.format_hundredths(spent_fen)}元，明细均可查询")
         paragraphs.append(activity.outcome)
 
-    weight = 7 if activity.traits.whole else 4  # `whole`: a festival, of which other activities can be parts
+    weight = 7 if activity.traits.has_parts else 4
     title = f"{activity.title}：{attendance_text}"
     return _build_activity_news_story(activity, "held", title, paragraphs, weight)
 
@@ -116,7 +116,7 @@ def _build_upcoming_activity_news_story(details: ActivityDetails) -> news.Story:
     else:
         paragraphs.append("无需报名，欢迎参加")
 
-    if missing_helpers := sum(slot.gap for slot in details.gaps):
+    if missing_helpers := sum(slot.missing_helpers for slot in details.slots_needing_helpers):
         paragraphs.append(f"还需志愿者{missing_helpers}人次")
 
     return _build_activity_news_story(activity, "coming", f"邀您参加：{activity.title}", paragraphs, weight=5)

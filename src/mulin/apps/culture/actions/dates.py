@@ -342,7 +342,7 @@ def _move_occasions_and_notify(
 
 
 def _is_festival_held_on(locked: ActivityTransaction, day: date) -> bool:
-    is_festival = locked.activity.traits.whole  # other activities can be its parts
+    is_festival = locked.activity.traits.has_parts
     return is_festival and locked.list_upcoming_occasions().filter(_build_day_filter(day)).exists()
 
 

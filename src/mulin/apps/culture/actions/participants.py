@@ -56,10 +56,10 @@ def resolve_sign_up_companion(companion: Participant, first: Person, now: dateti
     return guest, guest.name
 
 
-def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, is_confirmed: bool) -> str:
+def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, same: bool) -> str:
     """Link a resident to a sign-up that has only the name; return its code, or an empty string.
 
-    Unless `is_confirmed` confirms that the two are one person, only a companion's row is linked, and only to the
+    Unless `same` confirms that the two are one person, only a companion's row is linked, and only to the
     sole resident of that name.
     """
     unlinked_sign_ups = locked.activity.sign_ups.filter(
@@ -77,7 +77,7 @@ def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, is_
 
     sign_up = matches[0]
     guest = sign_up.person
-    if not is_confirmed:
+    if not same:
         # `first` marks the person who speaks for a party; the others are companions.
         has_phone = guest and guest.phone
         is_bare_companion = not sign_up.first and not has_phone

@@ -159,8 +159,7 @@ def announce_activity(
     require(when, _("请填写日期和起止时间。"))
     require(group is None or group.ended_on is None, _("该组织已终止，不能再举办活动。"))
     if parent is not None:
-        # A `whole` kind, a festival or campaign, consists of parts and cannot be one.
-        may_be_part = parent.traits.whole and not kinds.KINDS[kind].whole
+        may_be_part = parent.traits.has_parts and not kinds.KINDS[kind].has_parts
         require(may_be_part, _("只有睦邻节和公益行动可以下设项目，且项目不能再细分。"))
 
     activity = Activity(kind=kind, place=place, place_path=place.path, group=group, parent=parent)

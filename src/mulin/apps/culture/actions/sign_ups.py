@@ -145,7 +145,7 @@ class _SignUpRoster:
         return code
 
 
-def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: int, *, has_reserved_seat: bool) -> str:
+def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
     """Return the sign-up state of `size` people who sign up together, with `taken` already on the list.
 
     An activity without `places` has no draw and is limited only by its rooms. `kept` places are the reserved ones.
@@ -156,7 +156,7 @@ def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: i
     else:
         capacity = activity.places - activity.kept
 
-    if has_reserved_seat:
+    if kept:
         kept_left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
         require(size <= kept_left, _("预留名额仅剩 %(n)s 个。") % {"n": kept_left})
         return State.IN
@@ -189,14 +189,17 @@ def _is_actor_or_household(sign_up: SignUp, by: Viewer) -> bool:
 
 
 def _link_to_namesake(
-    locked: ActivityTransaction, roster: _SignUpRoster, party: Sequence[Participant], *, is_confirmed: bool
+    locked: ActivityTransaction, roster: _SignUpRoster, party: Sequence[Participant], *, same: bool
 ) -> str:
-    """Give a resident who comes alone the unlinked sign-up under their name; return its code, or "" if none."""
+    """Give a resident who comes alone the unlinked sign-up under their name; return its code, or "" if none.
+
+    `same` says that the actor has confirmed that the two are one person.
+    """
     person, *companions = party
     if companions or not isinstance(person, Person) or not roster.has_unlinked_namesake(person):
         return ""
 
-    code = link_sign_up_to_resident(locked, person, is_confirmed=is_confirmed)
+    code = link_sign_up_to_resident(locked, person, same=same)
     if not code:
         return ""
 
@@ -209,15 +212,15 @@ def _require_sign_up_permission(
     parties: Sequence[Sequence[Participant]],
     *,
     by: Viewer,
-    reserved: bool,
+    kept: bool,
     decides_namesake: bool,
 ) -> None:
-    """Raise 404 unless the actor may speak for each party and, if asked, give reserved places or judge namesakes."""
+    """Raise 404 unless the actor may speak for each party and, if asked, give `kept` places or judge namesakes."""
     for party in parties:
         if not party or not _may_act_for_participant(locked, party[0]):
             raise Http404
 
-    if reserved and not locked.actor_is_organiser:
+    if kept and not locked.actor_is_organiser:
         raise Http404
     if decides_namesake and not (by.can_somewhere(RUN_PERMISSION) or locked.actor_is_organiser):
         raise Http404
@@ -267,7 +270,7 @@ def sign_up_parties(
     the closing day, still join the draw.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
-        _require_sign_up_permission(locked, parties, by=by, reserved=kept, decides_namesake=namesake or same)
+        _require_sign_up_permission(locked, parties, by=by, kept=kept, decides_namesake=namesake or same)
         if locked.earlier_result is not None:  # a repeated request
             return locked.earlier_result.split()
 
@@ -284,13 +287,13 @@ def sign_up_parties(
         linked_codes = set()
         may_link = not namesake and not kept
         for party in parties:
-            linked_code = _link_to_namesake(locked, roster, party, is_confirmed=same) if may_link else ""
+            linked_code = _link_to_namesake(locked, roster, party, same=same) if may_link else ""
             if linked_code:
                 codes.append(linked_code)
                 linked_codes.add(linked_code)
                 continue
 
-            state = _choose_party_sign_up_state(locked, len(party), roster.size, has_reserved_seat=kept)
+            state = _choose_party_sign_up_state(locked, len(party), roster.size, kept=kept)
             party_sign_ups = _build_party_sign_ups(locked, party, state=state, kept=kept)
             companion_sign_ups += party_sign_ups[1:]
             codes.append(roster.add_party(party_sign_ups, namesake=namesake))
@@ -384,21 +387,23 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         lottery.advance_lottery(locked)
         party = _list_party_sign_ups_or_404(locked, code)
+        # One of a party may have waited alone, so the offer need not be for all of them.
         offered = [sign_up for sign_up in party if sign_up.state == State.OFFERED]
-        party = offered or party  # one of a party may have waited alone
-        has_accepted = bool(party) and party[0].state == State.IN
+        has_accepted = not offered and bool(party) and party[0].state == State.IN
         if locked.is_replay or has_accepted:
             return
 
         last_start = waiting_list_offers.find_last_occasion_start_time(locked.activity)
         require(last_start and now < last_start, _("活动已开始、结束或取消，无法再确认名额。"))
         require(party, _("已超过确认时间或已取消报名。如仍想参加，请重新报名。"))
-        require(party[0].state == State.OFFERED, _("该报名号尚未获得递补名额。"))
+        require(offered, _("该报名号尚未获得递补名额。"))
 
         # `lost` marks those whom the draw left without a place, and `untold` those not yet told of an offer.
-        SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in party]).update(state=State.IN, lost=False, untold=False)
+        SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in offered]).update(
+            state=State.IN, lost=False, untold=False
+        )
         private_notices.cancel_pending_private_notices(
-            [format_sign_up_reference(sign_up) for sign_up in party], now=now
+            [format_sign_up_reference(sign_up) for sign_up in offered], now=now
         )
         lottery.advance_lottery(locked)
 
@@ -420,9 +425,11 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
             locked.notify_people([(leader, activity.number, text)])
 
     by = locked.writer.by
-    # At the counter the party's first person is present and needs no message.
-    is_at_counter = by.ref == SYSTEM.ref or by.can_somewhere(RUN_PERMISSION)
-    recipients = sign_ups[1:] if is_at_counter else sign_ups
+    # The party's first person needs no message when present at the counter, nor when the system acts: it does so
+    # for a visitor who cancels on their own receipt page, and for a person whose data is being erased.
+    is_by_system = by.ref == SYSTEM.ref
+    is_at_counter = by.can_somewhere(RUN_PERMISSION)
+    recipients = sign_ups[1:] if is_by_system or is_at_counter else sign_ups
     locked.notify_people(
         (sign_up.person, format_sign_up_reference(sign_up), f"报名号{sign_up.code}已取消。") for sign_up in recipients
     )

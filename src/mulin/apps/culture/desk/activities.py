@@ -340,10 +340,12 @@ def _suggest_next_activity_step(
     if details.open and activity.traits.signs_up:
         return "", Link(_("登记报名"), desk.build_page_url("sign_ups", do="come"), "plus")
 
-    if details.gaps:
-        missing_helpers = sum(slot.gap for slot in details.gaps)
+    if details.slots_needing_helpers:
+        missing_helpers = sum(slot.missing_helpers for slot in details.slots_needing_helpers)
         text = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", missing_helpers) % {"n": missing_helpers}
-        return text, build_occasion_link(details.gaps[0], _("登记志愿者"), action="help", icon="hand-heart")
+        return text, build_occasion_link(
+            details.slots_needing_helpers[0], _("登记志愿者"), action="help", icon="hand-heart"
+        )
     if not details.open and details.outcome.came and not activity.outcome:
         return _("活动已结束，请填写总结。"), "report"
     return "", "certify"
@@ -357,8 +359,7 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     activity = details.row
     desk = ActivityDesk(request, details)
 
-    # A slot is `unrolled` until its roll call has been entered.
-    slots_awaiting_roll = [slot for slot in details.slots if slot.unrolled and slot.row.ends_at <= details.now]
+    slots_awaiting_roll = [slot for slot in details.slots if slot.awaits_roll_call and slot.row.ends_at <= details.now]
     actions = _build_activity_actions(desk, slots_awaiting_roll)
     actions["places"] = add_dependency_check(request, actions["places"], activity)
     hint, next_step = _suggest_next_activity_step(desk, actions, slots_awaiting_roll)
@@ -374,8 +375,8 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
             latest_sign_ups = sign_ups.select_related("person").order_by("-pk")[:LATEST]
             sign_up_totals = sign_up_lists.compute_sign_up_totals(activity)
 
-        current_slots = [*(slot for slot in details.past if slot.unrolled), *details.coming]
-        past_slots = [slot for slot in details.past if not slot.unrolled]
+        current_slots = [*(slot for slot in details.past_slots if slot.awaits_roll_call), *details.coming_slots]
+        past_slots = [slot for slot in details.past_slots if not slot.awaits_roll_call]
         return desk.build_context("keep") | {
             "turn": hint,
             "visible_links": [*paste_links, *desk.list_sign_up_check_links()],
@@ -392,7 +393,7 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
 
     print_group = _("打印和查看")
     links = [Link(_("打印通知"), desk.build_page_url("notice", "notice"), "printer", print_group, frequent=True)]
-    if activity.traits.whole:  # other activities can be its parts
+    if activity.traits.has_parts:
         links.append(Link(_("新增项目"), reverse("culture:new", query={"parent": number}), "plus", _("活动安排")))
         links.append(Link(_("打印分工表"), desk.build_page_url("paper", "tasks"), "printer", print_group))
     if details.outcome.came:

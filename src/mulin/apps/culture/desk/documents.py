@@ -48,9 +48,9 @@ def _serve_receipt(request: Request, print_context: ActivityPrintContext) -> Htt
     code = parse_sign_up_code(request.GET.get("code", ""))
     for party in sign_up_lists.find_sign_up_parties_for_viewer(activity, request.viewer, code):
         is_requested = party.head.code == code and party.head.activity_id == activity.pk
-        if is_requested and party.shown:
+        if is_requested and party.visible_sign_ups:
             receipt = personal_documents.build_sign_up_receipt(print_context, party)
-            people = [sign_up.person for sign_up in party.shown]
+            people = [sign_up.person for sign_up in party.visible_sign_ups]
             return _serve_pdf_with_personal_names("slip", activity, "poster", receipt, people)
     raise Http404
 

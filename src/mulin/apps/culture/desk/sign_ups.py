@@ -113,12 +113,12 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
     if head.occasion:
         parent = Link(desk.file.row.title, desk.build_page_url("occasion", head.occasion.order))
 
-    members = [(sign_up, _build_sign_up_state_cell(sign_up)) for sign_up in party.shown]
+    members = [(sign_up, _build_sign_up_state_cell(sign_up)) for sign_up in party.visible_sign_ups]
     party_context = {
         "head": head,
         "status": _build_sign_up_state_cell(head),
         "members": members,
-        "active_names": [sign_up.who for sign_up in party.shown if sign_up in party.active],
+        "active_names": [sign_up.who for sign_up in party.visible_sign_ups if sign_up in party.active],
     }
     record = Record(
         title=_("报名号 %(code)s") % {"code": head.code},

@@ -95,7 +95,7 @@ def _list_sign_up_identity_choices(proposal: ResidentMatch) -> Iterator[tuple[st
 class CheckSignUpsForm(forms.Form):
     """The form for deciding who each unverified sign-up is; only a clearly matching resident is preselected.
 
-    A proposal's `row` is the sign-up, and `clear` that resident. `rest` answers for the sign-ups left undecided.
+    A proposal's `row` is the sign-up, and `exact_match` that resident. `rest` answers for the sign-ups left undecided.
     """
 
     rest = forms.ChoiceField(
@@ -115,7 +115,7 @@ class CheckSignUpsForm(forms.Form):
             self.fields[f"who{proposal.row.code}"] = forms.ChoiceField(
                 label=_("登记为"),
                 choices=list(_list_sign_up_identity_choices(proposal)),
-                initial=str(proposal.clear.uuid) if proposal.clear else "",
+                initial=str(proposal.exact_match.uuid) if proposal.exact_match else "",
                 required=False,
             )
 
@@ -125,7 +125,7 @@ class CheckSignUpsForm(forms.Form):
 
     def count_questions(self) -> int:
         """Return how many sign-ups have no preselected answer."""
-        return sum(not proposal.clear for proposal in self.proposals)
+        return sum(not proposal.exact_match for proposal in self.proposals)
 
     def read_answers(self) -> dict[UUID, CheckDecision]:
         """Return the decision for each sign-up, skipping any made after the page was opened."""

@@ -154,12 +154,12 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         super().__init__(*args, **kwargs)
         self.viewer = viewer
         self.parent = parent
-        self.works = viewer.can_somewhere(RUN_PERMISSION)  # the viewer is staff, not a group's officer
+        self.viewer_is_staff = viewer.can_somewhere(RUN_PERMISSION)  # not merely a group's officer
 
         # What the choices of group and of place stand for, by their values.
         self.groups = {str(group.uuid): group for group in self._list_organising_groups(today)}
         places = Place.objects.filter(kind__in=(PlaceKind.STREET, *COMMUNITIES)).order_by("path")
-        self.homes = {place.path: place for place in places}
+        self.places_by_path = {place.path: place for place in places}
 
         self._set_kind_choices()
         self._set_group_choices()
@@ -179,13 +179,13 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         kind_field: Any = self.fields["kind"]
         choices = kinds.list_activity_kind_choices()
         if self.parent:  # a part cannot have parts of its own
-            choices = [(code, label) for code, label in choices if not kinds.KINDS[code].whole]
+            choices = [(code, label) for code, label in choices if not kinds.KINDS[code].has_parts]
         kind_field.choices = choices
 
     def _set_group_choices(self) -> None:
         group_field: Any = self.fields["group"]
         choices: list[tuple[str, Any]] = [(group_uuid, group.title) for group_uuid, group in self.groups.items()]
-        may_omit_group = self.works or self.parent
+        may_omit_group = self.viewer_is_staff or self.parent
         group_field.required = not may_omit_group
         group_field.choices = [("", _("社区主办")), *choices] if may_omit_group else choices
 
@@ -195,7 +195,9 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
             del self.fields["place"]
             return self.parent.place_path
 
-        choices = [(path, place.title) for path, place in self.homes.items() if self.viewer.can(RUN_PERMISSION, path)]
+        choices = [
+            (path, place.title) for path, place in self.places_by_path.items() if self.viewer.can(RUN_PERMISSION, path)
+        ]
         if not choices:
             del self.fields["place"]
             return ""
@@ -227,7 +229,7 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         return {
             "kind": cleaned["kind"],
             "words": self.to_activity_description(),
-            "place": self.homes[path],
+            "place": self.places_by_path[path],
             "when": self.list_planned_occasions(),
             "group": group,
             "leader": NameResolver(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
@@ -339,7 +341,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         self.set_room_choices(self.file.rooms, self.file.row.place_path, nowhere=_("场地不变"))
 
         days = dict.fromkeys(
-            to_local_date(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came
+            to_local_date(slot.row.starts_at) for slot in self.file.coming_slots if slot.open and not slot.row.came
         )
         day_choices = [(str(day), formatting.format_day_with_weekday(day)) for day in days]
         self.set_choices("day", [*day_choices, (self.ALL, _("全部未举办的场次"))])

@@ -157,7 +157,7 @@ class ShiftSignUpForm(_ParticipantForm):
 
     def _set_shift_choices(self) -> None:
         posted_shift = self.data.get("shift")
-        shown_slots = self.file.gaps[:MAX_SHIFTS_SHOWN]  # `gaps` are the occasions that still need helpers
+        shown_slots = self.file.slots_needing_helpers[:MAX_SHIFTS_SHOWN]
         if posted_shift:  # it stays a valid choice even if it has been filled meanwhile
             posted_slots = [slot for slot in self.file.slots if str(slot.row.uuid) == posted_shift]
             shown_slots += [slot for slot in posted_slots if slot not in shown_slots]
@@ -173,7 +173,7 @@ class ShiftSignUpForm(_ParticipantForm):
 
     def _format_shift_label(self, slot: ProgrammeSlot) -> str:
         shift = slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
-        gap = _("还缺 %(n)s 人") % {"n": slot.gap}
+        gap = _("还缺 %(n)s 人") % {"n": slot.missing_helpers}
         return f"{shift} · {gap}"
 
     def build_action_arguments(self) -> dict[str, Any]:

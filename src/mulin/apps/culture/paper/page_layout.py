@@ -26,7 +26,7 @@ class ActivityPrintContext:
     link: str
 
     @cached_property
-    def head(self) -> dict[str, Any]:
+    def header_values(self) -> dict[str, Any]:
         """Return the header values that every printed page needs: community, telephone, day and language."""
         place = self.file.row.place
         today = to_local_date(self.file.now)
@@ -49,7 +49,7 @@ class ActivityPrintContext:
             blocks=blocks,
             number=activity.number,
             signed=signature,
-            **self.head,
+            **self.header_values,
             **(defaults | overrides),
         )
 

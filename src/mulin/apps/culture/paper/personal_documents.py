@@ -44,9 +44,9 @@ def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpPart
     elif head.state == State.WAITING:
         note = _("如有名额空出，社区会通知您。")
 
-    named_members = party.shown
+    named_members = party.visible_sign_ups
     if party.active:  # those who have left are named only if all have
-        named_members = [sign_up for sign_up in party.shown if sign_up in party.active]
+        named_members = [sign_up for sign_up in party.visible_sign_ups if sign_up in party.active]
     names = _("、").join(sign_up.who for sign_up in named_members)
     blocks: list[Block] = [
         Facts([(_("活动名称"), activity.title), (_("姓名"), names)]),
@@ -85,12 +85,12 @@ def build_attendance_sheet(print_context: ActivityPrintContext, occasion: Occasi
         rows=rows,
         blank_rows=max(ROWS_PER_PAGE - len(rows), _MIN_BLANK_ROWS),
         row_mm=9,
-        **print_context.head,
+        **print_context.header_values,
     )
 
 
 def _list_planned_occasions(print_context: ActivityPrintContext) -> list[ProgrammeSlot]:
-    slots = print_context.file.coming or print_context.file.slots
+    slots = print_context.file.coming_slots or print_context.file.slots
     return [slot for slot in slots if not slot.row.cancelled]
 
 
@@ -113,8 +113,8 @@ def build_duty_roster(print_context: ActivityPrintContext) -> ListSheet:
     for slot in _list_planned_occasions(print_context):
         when = f"{format_short_date(to_local_date(slot.row.starts_at))} {slot.row.hours}"
         helpers = list(helper_names.get(slot.row.pk, ()))
-        if slot.gap:
-            helpers.append(_("还缺 %(n)s 人") % {"n": slot.gap})
+        if slot.missing_helpers:
+            helpers.append(_("还缺 %(n)s 人") % {"n": slot.missing_helpers})
         helpers_text = _("、").join(helpers)[:_MAX_HELPERS_TEXT_LENGTH]
         rows.append([when, slot.activity.title, slot.row.where, slot.activity.needs, helpers_text])
 
@@ -131,7 +131,7 @@ def build_duty_roster(print_context: ActivityPrintContext) -> ListSheet:
         rows=rows,
         blank_rows=0 if rows else 1,
         lying=True,  # landscape
-        **print_context.head,
+        **print_context.header_values,
     )
 
 
@@ -149,7 +149,7 @@ def build_course_certificate(print_context: ActivityPrintContext, proof: Proof, 
         (_("合计"), formatting.format_duration(proof.minutes)),
         (_("编号"), proof.number),
     ]
-    head = print_context.head | {"day": to_local_date(proof.issued_at)}
+    head = print_context.header_values | {"day": to_local_date(proof.issued_at)}
     return Record(
         title=_("学习证明"),
         number=print_context.file.row.number,

@@ -45,11 +45,11 @@ def _describe_part_location(occasion: Occasion, festival_room_ids: Collection[in
 def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
     """Yield the activity's own dates, then a table a day of its parts; past dates only if none is to come."""
     own_slots = [slot for slot in details.slots if slot.activity == details.row]
-    coming_slots = [slot for slot in own_slots if slot in details.coming]
+    coming_slots = [slot for slot in own_slots if slot in details.coming_slots]
     shown_slots = coming_slots or own_slots
     yield build_dates_block(shown_slots)
 
-    part_slots = [slot for slot in (details.coming or details.slots) if slot.activity != details.row]
+    part_slots = [slot for slot in (details.coming_slots or details.slots) if slot.activity != details.row]
     festival_room_ids = {slot.row.room_id for slot in shown_slots}
     for day, slots in group_programme_by_day(part_slots):
         yield Heading(formatting.format_day_with_weekday(day))
@@ -58,7 +58,7 @@ def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
                 formatting.format_time_range(slot.row.starts_at, slot.row.ends_at),
                 slot.activity.title,
                 _describe_part_location(slot.row, festival_room_ids),
-                _("还缺 %(n)s 人") % {"n": slot.gap} if slot.gap else "",
+                _("还缺 %(n)s 人") % {"n": slot.missing_helpers} if slot.missing_helpers else "",
             ]
             for slot in slots
         ]
@@ -110,7 +110,7 @@ def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
         blocks += _build_sign_up_blocks(details)
 
     extra_facts = [(_("雨天安排"), activity.rain_plan)] if activity.rain_plan else []
-    missing_helpers = sum(slot.gap for slot in details.gaps)
+    missing_helpers = sum(slot.missing_helpers for slot in details.slots_needing_helpers)
     if missing_helpers:
         timebank_note = _("服务时长将计入爱心储蓄卡。") if activity.traits.earns else ""
         call_for_helpers = _("还缺 %(n)s 人次，请扫码或到窗口报名。") % {"n": missing_helpers}

@@ -31,7 +31,7 @@ ACTIVE = (State.ENTERED, State.IN, State.WAITING, State.OFFERED)
 
 def build_occasions_filter(activity: Activity) -> Q:
     """Build the filter for the dates (occasions) of an activity and of its sub-activities."""
-    if not activity.traits.whole:  # only a "whole", such as a festival, has sub-activities
+    if not activity.traits.has_parts:
         return Q(activity=activity)
     return Q(activity__in=Activity.objects.filter(Q(pk=activity.pk) | Q(parent=activity)))
 
@@ -54,19 +54,19 @@ class ProgrammeSlot(NamedTuple):
 
     row: Occasion
     activity: Activity
-    helping: int  # helpers who signed up
-    helped: int  # helpers who attended
+    helpers_signed_up: int
+    helpers_present: int
     open: bool  # neither cancelled nor over
 
     @property
-    def gap(self) -> int:
+    def missing_helpers(self) -> int:
         """Return how many helpers are still needed."""
-        return max(0, self.row.helpers_wanted - self.helping) if self.open else 0
+        return max(0, self.row.helpers_wanted - self.helpers_signed_up) if self.open else 0
 
     @property
-    def unrolled(self) -> bool:
+    def awaits_roll_call(self) -> bool:
         """Return whether attendance is still to be recorded; a festival counts people at its sub-activities."""
-        counted_here = self.activity.kind != "festival" or self.helping > 0
+        counted_here = self.activity.kind != "festival" or self.helpers_signed_up > 0
         return counted_here and not (self.row.cancelled or self.row.rolled_at)
 
 
@@ -91,7 +91,7 @@ class ActivityDetails:
     def slots(self) -> list[ProgrammeSlot]:
         """Return the dates (occasions) of the activity and its sub-activities, in order of time."""
         activities_by_id = {self.row.pk: self.row}
-        if self.row.traits.whole:
+        if self.row.traits.has_parts:
             parts = Activity.objects.filter(parent=self.row.pk).select_related("thread")
             activities_by_id |= {part.pk: part for part in parts.only(*_OF_A_PART)}
 
@@ -106,30 +106,30 @@ class ActivityDetails:
         return slots
 
     @cached_property
-    def coming(self) -> list[ProgrammeSlot]:
+    def coming_slots(self) -> list[ProgrammeSlot]:
         """Return the activity's dates (occasions) of today and later."""
         today = to_local_date(self.now)
         return [slot for slot in self.slots if to_local_date(slot.row.starts_at) >= today]
 
     @property
-    def past(self) -> list[ProgrammeSlot]:
+    def past_slots(self) -> list[ProgrammeSlot]:
         """Return the activity's dates (occasions) before today."""
-        return self.slots[: len(self.slots) - len(self.coming)]
+        return self.slots[: len(self.slots) - len(self.coming_slots)]
 
     @property
     def open(self) -> bool:
         """Return whether any of the activity's dates is neither over nor cancelled."""
-        return any(slot.open for slot in self.coming)
+        return any(slot.open for slot in self.coming_slots)
 
     @property
     def next(self) -> Occasion | None:
         """Return the activity's own next date (occasion), ignoring its sub-activities."""
-        return next((slot.row for slot in self.coming if slot.open and slot.activity == self.row), None)
+        return next((slot.row for slot in self.coming_slots if slot.open and slot.activity == self.row), None)
 
     @cached_property
     def parts_to_sign_up(self) -> list[Activity]:
         """Return the coming sub-activities that require sign-up, in order of time."""
-        parts = (slot.activity for slot in self.coming if slot.open and slot.activity != self.row)
+        parts = (slot.activity for slot in self.coming_slots if slot.open and slot.activity != self.row)
         return [part for part in dict.fromkeys(parts) if part.traits.signs_up]
 
     @property
@@ -152,9 +152,9 @@ class ActivityDetails:
         return list(money.list_money_lines(*threads))
 
     @cached_property
-    def gaps(self) -> list[ProgrammeSlot]:
+    def slots_needing_helpers(self) -> list[ProgrammeSlot]:
         """Return the coming occasions that still need helpers."""
-        return [slot for slot in self.coming if slot.gap]
+        return [slot for slot in self.coming_slots if slot.missing_helpers]
 
     @property
     def wants_helpers(self) -> bool:
@@ -168,8 +168,8 @@ class ActivityDetails:
             held=sum(slot.row.came > 0 for slot in self.slots),
             cancelled=sum(slot.row.cancelled for slot in self.slots),
             came=sum(slot.row.came for slot in self.slots),
-            shifts=sum(slot.helped for slot in self.slots),
-            minutes=sum(slot.helped * slot.row.minutes for slot in self.slots),
+            shifts=sum(slot.helpers_present for slot in self.slots),
+            minutes=sum(slot.helpers_present * slot.row.minutes for slot in self.slots),
         )
 
 

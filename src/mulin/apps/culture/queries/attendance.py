@@ -73,7 +73,7 @@ class AttendanceRow:
         return self.sign_up.person if self.sign_up else None
 
     @property
-    def registered(self) -> bool:
+    def is_resident(self) -> bool:
         """Return whether the person is a known resident."""
         return self.person is not None and not self.person.guest
 

@@ -72,10 +72,10 @@ def list_unverified_guest_ids() -> QuerySet[Any, Any]:
 
 
 class ResidentMatch(NamedTuple):
-    """The residents a sign-up may refer to; `clear` is the one whose name, address and telephone all match."""
+    """The residents a sign-up may refer to; an exact match has the same name, address and telephone."""
 
     row: SignUp
-    clear: Person | None
+    exact_match: Person | None
     candidates: tuple[Person, ...]
     remark: str
 
@@ -108,14 +108,16 @@ def match_sign_ups_to_residents(sign_ups: Sequence[SignUp], within: str, viewer:
     seen_phones = set()
     for sign_up, party, match in zip(sign_ups, typed_parties, matches, strict=True):
         if sign_up.person and sign_up.is_resident:  # merged into a resident's record meanwhile
-            proposals.append(ResidentMatch(sign_up, clear=sign_up.person, candidates=(sign_up.person,), remark=""))
+            proposals.append(
+                ResidentMatch(sign_up, exact_match=sign_up.person, candidates=(sign_up.person,), remark="")
+            )
             continue
 
-        clear_match, remark = _check_match_by_phone(match, party.phone)
-        if not clear_match and (sign_up.occasion_id, party.phone) in seen_phones:
+        exact_match, remark = _check_match_by_phone(match, party.phone)
+        if not exact_match and (sign_up.occasion_id, party.phone) in seen_phones:
             remark += _("电话与上方一条报名相同。")
 
         seen_phones.add((sign_up.occasion_id, party.phone))
-        proposals.append(ResidentMatch(sign_up, clear_match, match.candidates, remark))
+        proposals.append(ResidentMatch(sign_up, exact_match, match.candidates, remark))
 
     return proposals

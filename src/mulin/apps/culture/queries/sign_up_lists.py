@@ -103,10 +103,10 @@ def compute_sign_up_totals(activity: Activity) -> SignUpTotals:
 
 
 class SignUpParty(NamedTuple):
-    """The sign-ups that share one code; `shown` are those whose names the viewer may read."""
+    """The sign-ups that share one code, and those of them whose names the viewer may read."""
 
     rows: list[SignUp]
-    shown: list[SignUp]
+    visible_sign_ups: list[SignUp]
 
     @property
     def active(self) -> list[SignUp]:

@@ -62,7 +62,7 @@ class FilingRequirements:
     source: str
 
     @property
-    def named(self) -> list[str]:
+    def translated_papers(self) -> list[str]:
         """Return the required documents, with the default ones translated into the visitor's language."""
         return [translate_stored_text(paper) for paper in self.papers]
 

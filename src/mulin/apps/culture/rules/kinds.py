@@ -20,7 +20,7 @@ class ActivityKind:
         Helping earns time on the savings card.
     learning
         Presence counts as learning and can be certified.
-    whole
+    has_parts
         Other activities can be its parts.
     regular
         It meets so often that the calendar shows it once a month.
@@ -33,7 +33,7 @@ class ActivityKind:
     signs_up: bool = False
     earns: bool = True
     learning: bool = False
-    whole: bool = False
+    has_parts: bool = False
     regular: bool = False
     takes_room: bool = True
 
@@ -44,8 +44,8 @@ KINDS = {
         ActivityKind("course", pgettext_lazy("activity", "科普大学课程"), signs_up=True, learning=True),
         ActivityKind("lecture", pgettext_lazy("activity", "讲座"), learning=True),
         ActivityKind("outing", pgettext_lazy("activity", "邻里活动"), signs_up=True),
-        ActivityKind("festival", pgettext_lazy("activity", "睦邻节"), whole=True),
-        ActivityKind("campaign", pgettext_lazy("activity", "公益行动"), whole=True),
+        ActivityKind("festival", pgettext_lazy("activity", "睦邻节"), has_parts=True),
+        ActivityKind("campaign", pgettext_lazy("activity", "公益行动"), has_parts=True),
         ActivityKind("show", pgettext_lazy("activity", "节目")),
         ActivityKind("stall", pgettext_lazy("activity", "摊位")),
         ActivityKind("practice", pgettext_lazy("activity", "社团日常活动"), earns=False, regular=True),

@@ -113,8 +113,8 @@ def _render_activity_sidebar(details: ActivityDetails) -> SafeString:
     context = {
         "file": details,
         "row": activity,
-        "days": group_programme_by_day(details.coming[:MOST_DATES]),
-        "past": group_programme_by_day(details.past[-MOST_DATES:]),
+        "days": group_programme_by_day(details.coming_slots[:MOST_DATES]),
+        "past": group_programme_by_day(details.past_slots[-MOST_DATES:]),
         "lessons": lessons.order_by("published_at") if activity.traits.learning else [],
         "real": money.build_money_table(details.money, MONEY_KINDS),
         "planned": money.build_money_table(details.money, MONEY_KINDS, planned=True),
@@ -179,7 +179,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
 
     takes_sign_ups = activity.traits.signs_up and details.open
     may_join = may_sign_up and takes_sign_ups and (may_sign_up_others or not is_signed_up)
-    may_help = may_sign_up and details.gaps
+    may_help = may_sign_up and details.slots_needing_helpers
     context = {
         "file": details,
         "row": activity,
@@ -203,7 +203,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         context["takes_names"] = details.open and (activity.traits.signs_up or details.wants_helpers)
         if context["sums"]:
             context["join"] = cardless.build_cardless_form_context(request, details, helping=False)
-        if details.gaps:
+        if details.slots_needing_helpers:
             context["join_shift"] = cardless.build_cardless_form_context(request, details, helping=True)
 
     return render(request, "culture/activity.html", context, status=get_form_status_code(request))

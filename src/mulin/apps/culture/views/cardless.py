@@ -90,7 +90,7 @@ def build_cardless_form_context(
 
 def _is_open_for_sign_up(details: ActivityDetails, *, helping: bool) -> bool:
     if helping:
-        return bool(details.gaps)
+        return bool(details.slots_needing_helpers)
     return details.row.traits.signs_up and details.open
 
 
