@@ -59,7 +59,7 @@ def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: lis
     sections = build_staff_menu(viewer, path).sections
     items = [item for section in sections for item in section.items]
 
-    assert [str(item.entry.title) for item in items if item.here] == current
+    assert [str(item.entry.title) for item in items if item.is_current] == current
     assert [str(section.title) for section in sections if section.open] == open_groups
 
 

@@ -66,10 +66,10 @@ def test_navigation_entry_without_a_page_is_hidden() -> None:
 
 
 def test_only_the_current_tab_is_marked() -> None:
-    at_home = [link.here for link in context_processors.build_nav_links(context_processors.TABS, "/")]
+    at_home = [link.is_current for link in context_processors.build_nav_links(context_processors.TABS, "/")]
     assert at_home == [True, False, False]
 
-    at_matters = [link.here for link in context_processors.build_nav_links(context_processors.TABS, "/matters/")]
+    at_matters = [link.is_current for link in context_processors.build_nav_links(context_processors.TABS, "/matters/")]
     assert at_matters == [False, False, True]
 
 

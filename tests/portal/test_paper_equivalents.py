@@ -51,8 +51,8 @@ def test_offline_equivalent_has_a_counter_page_and_a_printable_form(name: str, d
     assert counter.verb or is_shared, "a counter is for whoever holds a verb, or serves residents and workers alike"
     assert "POST" in counter.methods
 
-    if equivalent.printed:
-        assert "GET" in PAGES[equivalent.printed].methods
+    if equivalent.print_view:
+        assert "GET" in PAGES[equivalent.print_view].methods
         return
     assert equivalent.paper in FORMS
 

@@ -61,7 +61,7 @@ class NavLink:
     title: Text = field(compare=False)
     icon: str = ""
     short: Text = field(default="", compare=False)
-    here: bool = False
+    is_current: bool = False
 
 
 @dataclass(frozen=True)
@@ -131,7 +131,7 @@ def build_nav_links(entries: tuple[_NavEntry, ...], path: str) -> list[NavLink]:
         href = reverse_url_or_empty(entry.name)
         if href:
             is_current = path == href or (href != "/" and path.startswith(href))
-            links.append(NavLink(href, entry.title, entry.icon, entry.short, here=is_current))
+            links.append(NavLink(href, entry.title, entry.icon, entry.short, is_current=is_current))
     return links
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, timedelta
 from functools import partial
+from typing import NamedTuple
 from urllib.parse import quote
 
 from django.core.paginator import Paginator
@@ -64,6 +65,24 @@ BREAKDOWN_LABELS = {
     NEWCOMERS: gettext_lazy("居住不满五年的居民"),
     LANDLESS: gettext_lazy("被征地居民"),
 }
+
+
+class IndicatorTable(NamedTuple):
+    """A table of an indicator's page; the rows that are withheld are only named, below it."""
+
+    caption: str
+    headings: list[str]
+    rows: list[list[str]]
+    withheld_labels: list[str]
+
+
+class ObservationRow(NamedTuple):
+    """A thread or a building that an indicator counted; only a visible thread has a link and a number."""
+
+    title: str
+    verdict: str
+    href: str = ""
+    number: str = ""
 
 
 def _load_stored_indicators_or_404(
@@ -156,11 +175,11 @@ def _format_indicator_value_cells(
 
 
 def _describe_recount(
-    history: IndicatorHistory, indicator: IndicatorDefinition, count: IndicatorCount, place: str
+    history: IndicatorHistory, indicator: IndicatorDefinition, stored_figures: IndicatorCount, place: str
 ) -> str:
     """Return a note on a later count that gave another figure, or "" if there is none that may be shown."""
-    recount = count.again
-    if not recount or not recount[place].n or recount[place].figure == count[place].figure:
+    recount = stored_figures.again
+    if not recount or not recount[place].n or recount[place].figure == stored_figures[place].figure:
         return ""
     if place in history.compute_suppressed_places(indicator, recount):
         return ""
@@ -173,42 +192,39 @@ def _list_monthly_indicator_rows(
     """Yield an indicator's table rows by month, noting years without a survey and changes in how it is counted."""
     year_without_row = history.month.year  # the latest such year; the counts come newest first
     version = indicator.version
-    for count, is_disclosed in history.list_monthly_counts(indicator, place):
+    for stored_figures, is_disclosed in history.list_monthly_counts(indicator, place):
         if indicator.shape is Aggregation.ASKED:  # it comes from the yearly survey
-            for missed_year in range(year_without_row, count.month.year, -1):
+            for missed_year in range(year_without_row, stored_figures.month.year, -1):
                 yield [str(missed_year), _("未调查"), ""]
-            year_without_row = count.month.year - 1
-        if count.version != version:
-            version = count.version
+            year_without_row = stored_figures.month.year - 1
+        if stored_figures.version != version:
+            version = stored_figures.version
             yield [_("以下采用第 %(n)s 版统计方法") % {"n": version}, "", ""]
 
-        value, sample_size = _format_indicator_value_cells(indicator, count[place], is_published=is_disclosed)
+        value, sample_size = _format_indicator_value_cells(indicator, stored_figures[place], is_published=is_disclosed)
         if is_disclosed:
-            value += _describe_recount(history, indicator, count, place)
-        yield [format_year_month(count.month), value, sample_size]
+            value += _describe_recount(history, indicator, stored_figures, place)
+        yield [format_year_month(stored_figures.month), value, sample_size]
 
 
-def _format_place_comparison_cells(text: IndicatorText, count: IndicatorCount, place: str) -> list[str]:
+def _format_place_comparison_cells(text: IndicatorText, stored_figures: IndicatorCount, place: str) -> list[str]:
     indicator = text.definition
-    cell = count[place]
-    is_disclosed = place not in text.hidden
+    cell = stored_figures[place]
+    is_disclosed = place not in text.withheld_places
     verdicts = {0: _("无明显差异"), 1: _("明显较高"), -1: _("明显较低")}
     verdict = ""
     if is_disclosed and cell.n:
-        subdistrict_cell = count[text.book.top.path]  # `book` is the indicator's history
+        subdistrict_cell = stored_figures[text.history.top.path]
         verdict = verdicts[cell.compare_significantly(subdistrict_cell)]
 
     cells = _format_indicator_value_cells(indicator, cell, is_published=is_disclosed)
     return [*cells, verdict] if indicator.chance else cells  # only a figure in which chance plays a part is compared
 
 
-def _build_indicator_table(
-    caption: str, headings: list[str], rows: list[list[str]]
-) -> tuple[str, list[str], list[list[str]], list[str]]:
-    """Return a table as the template takes it: caption, headings, disclosed rows, and the withheld rows' labels."""
+def _build_indicator_table(caption: str, headings: list[str], rows: list[list[str]]) -> IndicatorTable:
     disclosed_rows = [[label, value, *rest] for label, value, *rest in rows if value != WITHHELD_MARK]
     withheld_labels = [label for label, value, *_rest in rows if value == WITHHELD_MARK]
-    return caption, headings, disclosed_rows, withheld_labels
+    return IndicatorTable(caption, headings, disclosed_rows, withheld_labels)
 
 
 @declare_page_access(everybody=True)
@@ -220,19 +236,19 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
     monthly_rows = list(_list_monthly_indicator_rows(history, indicator, place.path))
 
     tables = []
-    count = text.count
-    if count and place == history.top:  # the sub-district
+    stored_figures = text.stored_figures
+    if stored_figures and place == history.top:  # the sub-district
         headings = [_("统计范围"), *value_headings]
         if indicator.chance:
             headings.append(_("与街道整体相比"))
 
         breakdown_rows = [
-            [str(title), *_format_place_comparison_cells(text, count, name)]
+            [str(title), *_format_place_comparison_cells(text, stored_figures, name)]
             for name, title in BREAKDOWN_LABELS.items()
-            if name in count.cells
+            if name in stored_figures.cells
         ]
         community_rows = [
-            [community.title, *_format_place_comparison_cells(text, count, community.path)]
+            [community.title, *_format_place_comparison_cells(text, stored_figures, community.path)]
             for community in history.communities
         ]
         tables.append(_build_indicator_table(_("各社区（由北向南）"), headings, community_rows))
@@ -246,15 +262,13 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
         "door": _find_indicator_action_link(request, text, place),
         "tables": tables,
     }
-    if count and count.number:
-        context["survey"] = reverse("surveys:survey", args=[count.number])
+    if stored_figures and stored_figures.number:
+        context["survey"] = reverse("surveys:survey", args=[stored_figures.number])
 
     return render(request, "portal/distance.html", context)
 
 
-def _build_indicator_rows_for_threads(
-    request: Request, observations: list[Observation]
-) -> list[tuple[str, str, str, str]]:
+def _build_indicator_rows_for_threads(request: Request, observations: list[Observation]) -> list[ObservationRow]:
     """Return each thread's title, link, number and whether it meets the indicator."""
     threads = Thread.objects.filter(number__in=[observation.number for observation in observations])
     visible_threads = {thread.number: thread for thread in gate.filter_visible(threads, request.viewer, "list")}
@@ -269,10 +283,10 @@ def _build_indicator_rows_for_threads(
 
         thread = visible_threads.get(observation.number)
         if thread:
-            rows.append((thread.title, get_thread_link(thread), thread.number, verdict))
+            rows.append(ObservationRow(thread.title, verdict, get_thread_link(thread), thread.number))
         else:
             # A thread that the viewer may not see still gets a row, without its title or number.
-            rows.append((_("不公开事项"), "", "", verdict))
+            rows.append(ObservationRow(_("不公开事项"), verdict))
 
     return rows
 
@@ -290,8 +304,8 @@ def _count_doors_by_building(observations: list[Observation]) -> list[tuple[str,
 
 def _build_indicator_rows_for_buildings(
     door_counts: list[tuple[str, Counter[int | None]]],
-) -> list[tuple[str, str, str, str]]:
-    """Return each building's name and coverage, in the columns of the rows for threads; it has no link or number."""
+) -> list[ObservationRow]:
+    """Return each building's name and coverage."""
     buildings = Place.objects.filter(path__in=[path for path, _doors in door_counts]).select_related("parent")
     names = {}
     for building in buildings:
@@ -302,7 +316,7 @@ def _build_indicator_rows_for_buildings(
     for path, doors in door_counts:
         has_unmeasured_doors = doors[None] > 0
         coverage = _("未在地图上标注") if has_unmeasured_doors else f"{doors[_MEETS]} / {doors.total()}"
-        rows.append((f"{get_community_title(path)} {names[path]}", "", "", coverage))
+        rows.append(ObservationRow(f"{get_community_title(path)} {names[path]}", coverage))
     return rows
 
 
@@ -314,11 +328,11 @@ def list_indicator_observations(request: Request, key: str) -> HttpResponse:
     page_number = request.GET.get("page")
     if key == "contact":  # this indicator once had a list; a list by building would now reveal who asked
         return redirect(reverse("distance", args=[key], query={"place": place.path}))
-    if not indicator.rows or text.count is None or text.withheld:
+    if not indicator.rows or text.stored_figures is None or text.is_withheld:
         raise Http404
 
-    span = MonthRange(text.count.first, text.count.last, place.path)
-    # An indicator yields its observations one by one or as a Counter; `elements` gives them one by one either way.
+    span = MonthRange(text.stored_figures.first, text.stored_figures.last, place.path)
+    # `indicator.count` yields the observations singly or as a Counter; `elements` gives them singly either way.
     all_observations = Counter(indicator.count(span)).elements()
     observations = [observation for observation in all_observations if observation.path.startswith(place.path)]
     if indicator.rows == "threads":
@@ -341,15 +355,27 @@ def list_indicator_observations(request: Request, key: str) -> HttpResponse:
     return render(request, "portal/distance_rows.html", context)
 
 
+def _build_distance_point(section: IndicatorSection) -> Point:
+    lead = section.lead
+    notes = [
+        lead.counts_note,
+        lead.non_response_note,
+        lead.period_note,
+        lead.last_year_note,
+        lead.quality_warnings,
+        section.caveats,
+    ]
+    return Point(lead.sentence, join_sentences(notes))
+
+
+def _build_outcome_point(outcome: IndicatorText) -> Point:
+    notes = [outcome.counts_note, outcome.sampling_error_note, outcome.last_year_note]
+    return Point(outcome.sentence, join_sentences(notes))
+
+
 def _build_indicator_poster_blocks(sections: list[IndicatorSection]) -> Iterator[Block]:
     """Yield the indicator poster's blocks; the four outcome figures share their notes, to keep the print large."""
-    # Each of a lead's attributes used here is a sentence or "": `of` gives its counts, `silent` who did not answer.
-    distance_leads = [(section.lead, section.caveats) for section in sections if section.key in DISTANCES]
-    distance_points = [
-        Point(lead.sentence, join_sentences([lead.of, lead.silent, lead.days, lead.before, lead.cautions, caveats]))
-        for lead, caveats in distance_leads
-    ]
-    yield Points(distance_points)
+    yield Points([_build_distance_point(section) for section in sections if section.key in DISTANCES])
 
     outcomes = [section.lead for section in sections if section.key not in DISTANCES]
     yield Heading(_("四项感受（每年调查一次）"))
@@ -358,15 +384,13 @@ def _build_indicator_poster_blocks(sections: list[IndicatorSection]) -> Iterator
         yield Paragraph(join_sentences([*(outcome.sentence for outcome in outcomes), str(METHOD_NOTE)]))
         return
 
-    yield Points(
-        [Point(outcome.sentence, join_sentences([outcome.of, outcome.doubt, outcome.before])) for outcome in outcomes]
-    )
+    yield Points([_build_outcome_point(outcome) for outcome in outcomes])
     yield Heading(_("统计方法"))
     method_sentences = [
-        surveyed_outcome.days,
-        surveyed_outcome.silent,
+        surveyed_outcome.period_note,
+        surveyed_outcome.non_response_note,
         *(caveat.sentence for caveat in surveyed_outcome.caveats),
-        surveyed_outcome.written,
+        surveyed_outcome.staff_entry_note,
         str(METHOD_NOTE),
     ]
     yield Paragraph(join_sentences(method_sentences))
@@ -417,8 +441,8 @@ def _build_yearly_indicator_article(span: news.NewsPeriod) -> Iterator[news.Stor
     paragraphs = []
     for section in sections:
         caveats = section.caveats if section.key in keys_with_caveats else ""
-        paragraphs.append(join_sentences([section.lead.sentence, section.lead.ground, caveats]))
-    paragraphs.append(join_sentences([last_outcome.lead.written, str(METHOD_NOTE)]))
+        paragraphs.append(join_sentences([section.lead.sentence, section.lead.standard_notes, caveats]))
+    paragraphs.append(join_sentences([last_outcome.lead.staff_entry_note, str(METHOD_NOTE)]))
 
     yield news.Story(
         key=f"distances:{month.year}",

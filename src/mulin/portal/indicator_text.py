@@ -50,42 +50,44 @@ def format_indicator_value(indicator: IndicatorDefinition, cell: IndicatorCell) 
 class IndicatorText:
     """The display texts of one indicator for one place.
 
-    A `count` holds the indicator's values at all places, and a `cell` those of one place: `good` of `n` answers,
-    `silent` people who gave none, `noted` answers that a worker wrote down and `rushed` ones that came in a burst.
+    `stored_figures` has a cell for every place, and `cell` is this place's: `good` of `n` answers, `silent` people
+    who gave none, `noted` answers that a worker wrote down and `rushed` ones that came in a burst.
     """
 
-    book: IndicatorHistory
+    history: IndicatorHistory
     definition: IndicatorDefinition
     place: str
 
     @cached_property
-    def _latest_count(self) -> IndicatorCount | None:
-        return self.book.find_current_count(self.definition)
+    def _latest_figures(self) -> IndicatorCount | None:
+        return self.history.find_current_count(self.definition)
 
     @property
-    def count(self) -> IndicatorCount | None:
+    def stored_figures(self) -> IndicatorCount | None:
         """Return the stored figures for all places; None if there are none under this version of the definition."""
-        latest = self._latest_count
+        latest = self._latest_figures
         if latest and latest.version == self.definition.version:
             return latest
         return None
 
     @cached_property
-    def hidden(self) -> set[str]:
+    def withheld_places(self) -> set[str]:
         """Return the places for which the indicator is withheld."""
-        return self.book.compute_suppressed_places(self.definition, self.count) if self.count else set()
+        if not self.stored_figures:
+            return set()
+        return self.history.compute_suppressed_places(self.definition, self.stored_figures)
 
     @cached_property
     def cell(self) -> IndicatorCell | None:
         """Return the indicator's totals for the place, or None if there is nothing to count or they are withheld."""
-        if self.count and self.count[self.place].n and not self.withheld:
-            return self.count[self.place]
+        if self.stored_figures and self.stored_figures[self.place].n and not self.is_withheld:
+            return self.stored_figures[self.place]
         return None
 
     @property
-    def withheld(self) -> bool:
+    def is_withheld(self) -> bool:
         """Return whether the place's figure is withheld because it covers too few people."""
-        return self.place in self.hidden
+        return self.place in self.withheld_places
 
     @property
     def sentence(self) -> str:
@@ -95,15 +97,15 @@ class IndicatorText:
         return _("%(title)s：%(words)s") % {"title": self.definition.title, "words": self._explain_missing_figure()}
 
     def _explain_missing_figure(self) -> Text:
-        if self.count:
+        if self.stored_figures:
             # `nobody` is the indicator's wording for a place with nothing to count.
-            return explain_why_figure_is_withheld() if self.withheld else self.definition.nobody
-        if self._latest_count:
+            return explain_why_figure_is_withheld() if self.is_withheld else self.definition.nobody
+        if self._latest_figures:
             return _("统计方法已调整，暂无新数据。")
         return _("近一年未调查。") if self.definition.shape is Aggregation.ASKED else _("尚未统计。")
 
     @property
-    def marked(self) -> SafeString:
+    def sentence_html(self) -> SafeString:
         """Return the indicator's sentence as HTML, with the figure in bold."""
         if not self.cell:
             return conditional_escape(self.sentence)
@@ -113,50 +115,51 @@ class IndicatorText:
         return format_html("{}<b>{}</b>{}", before, self.cell.figure, after)
 
     @property
-    def of(self) -> str:
+    def counts_note(self) -> str:
         """Return the figure's numerator and denominator in words."""
         if not self.cell:
             return ""
-        return str(self.definition.of) % self.cell._asdict()
+        counts_wording = str(self.definition.of)
+        return counts_wording % self.cell._asdict()
 
     @property
-    def silent(self) -> str:
+    def non_response_note(self) -> str:
         """Return a sentence on how many people gave no answer, or ""."""
-        if not self.count or self.withheld:
+        if not self.stored_figures or self.is_withheld:
             return ""
-        silent_count = self.count[self.place].silent
+        silent_count = self.stored_figures[self.place].silent
         return str(self.definition.silent) % {"n": silent_count} if silent_count else ""
 
     @property
-    def brief(self) -> str:
+    def sentence_with_non_responses(self) -> str:
         """Return the indicator's sentence followed by the number of non-responses."""
-        return join_sentences([self.sentence, self.silent])
+        return join_sentences([self.sentence, self.non_response_note])
 
     @property
     def caveats(self) -> list[IndicatorText]:
         """List the other indicators that must be read beside this one and have something to report."""
         caveat_texts = (
-            IndicatorText(self.book, indicator, self.place)
-            for indicator in indicator_definitions.list_caveat_indicators(self.definition, self.book.month)
+            IndicatorText(self.history, indicator, self.place)
+            for indicator in indicator_definitions.list_caveat_indicators(self.definition, self.history.month)
         )
-        return [text for text in caveat_texts if text.cell or text.silent]
+        return [text for text in caveat_texts if text.cell or text.non_response_note]
 
     @property
-    def days(self) -> str:
+    def period_note(self) -> str:
         """Return a sentence on the period that the count covers."""
-        if self.count is None:
+        if self.stored_figures is None:
             return ""
 
         format_day = _format_full_date if self.definition.shape is Aggregation.ASKED else format_year_month
-        first = format_day(self.count.first)
-        last = format_day(self.count.last)
+        first = format_day(self.stored_figures.first)
+        last = format_day(self.stored_figures.last)
         if first == last:
             return _("统计月份为 %(month)s。") % {"month": last}
 
         return _("统计期间为 %(first)s至 %(last)s。") % {"first": first, "last": last}
 
     @property
-    def doubt(self) -> str:
+    def sampling_error_note(self) -> str:
         """Return a sentence on the figure's sampling error, or ""."""
         if not self.cell or not self.definition.chance:  # `chance`: the figure is subject to sampling error
             return ""
@@ -168,23 +171,25 @@ class IndicatorText:
         return _("考虑抽样误差，约在 %(low)s 至 %(high)s 之间。") % {"low": low, "high": high}
 
     @property
-    def ground(self) -> str:
+    def standard_notes(self) -> str:
         """Return the notes always shown with a figure: sample size, non-responses, period, error and last year."""
-        last_year = self.before or self._no_earlier
-        return join_sentences([self.of, self.silent, self.days, self.doubt, last_year])
+        last_year = self.last_year_note or self._no_last_year_note
+        return join_sentences(
+            [self.counts_note, self.non_response_note, self.period_note, self.sampling_error_note, last_year]
+        )
 
     @property
-    def _no_earlier(self) -> str:
+    def _no_last_year_note(self) -> str:
         return _("去年无可比数据。") if self.cell else ""
 
     @cached_property
-    def before(self) -> str:
+    def last_year_note(self) -> str:
         """Describe last year's figure and whether the difference is significant."""
-        current = self.count
-        previous = self.book.find_previous_count(self.definition, self.count)
+        current = self.stored_figures
+        previous = self.history.find_previous_count(self.definition, self.stored_figures)
         if previous is None or not previous[self.place].n:
             return ""
-        if self.place in self.book.compute_suppressed_places(self.definition, previous):
+        if self.place in self.history.compute_suppressed_places(self.definition, previous):
             return ""
         if previous.version != self.definition.version:
             return _("统计方法已调整，不与往期比较。")
@@ -194,7 +199,7 @@ class IndicatorText:
             "n": format_indicator_value(self.definition, previous[self.place]),
         }
         sentences = [_("%(when)s为 %(n)s。") % placeholders]
-        if current and self.cell and self.book.has_boundary_changed(self.place, current, previous):
+        if current and self.cell and self.history.has_boundary_changed(self.place, current, previous):
             sentences.append(_("此后辖区范围或人口变化较大，两期数据不可比。"))
         elif self.cell and self.definition.chance:
             verdicts = {0: _("差异不明显。"), 1: _("本期明显上升。"), -1: _("本期明显下降。")}
@@ -203,7 +208,7 @@ class IndicatorText:
         return join_sentences(sentences)
 
     @property
-    def written(self) -> str:
+    def staff_entry_note(self) -> str:
         """Describe how many answers were entered by staff, and how many arrived in bursts."""
         cell = self.cell or IndicatorCell()
         sentences = []
@@ -214,13 +219,13 @@ class IndicatorText:
         return join_sentences(sentences)
 
     @cached_property
-    def cautions(self) -> str:
+    def quality_warnings(self) -> str:
         """Return the data-quality warnings: staff-entered answers, their bias and any later recount."""
-        if not self.count or not self.cell:
+        if not self.stored_figures or not self.cell:
             return ""
         bias_notes = self._list_bias_notes(self.cell)
-        recount_notes = self._list_recount_notes(self.count, self.cell)
-        return join_sentences([self.written, *bias_notes, *recount_notes])
+        recount_notes = self._list_recount_notes(self.stored_figures, self.cell)
+        return join_sentences([self.staff_entry_note, *bias_notes, *recount_notes])
 
     def _list_bias_notes(self, cell: IndicatorCell) -> Iterator[str]:
         """Yield the sentence that compares the answers entered by staff with the others, if it may be shown."""
@@ -236,15 +241,15 @@ class IndicatorText:
             percentages = {"noted": staff_entered.percent, "own": self_entered.percent}
             yield _("代填的回答中为 %(noted)s%%，其余回答中为 %(own)s%%。") % percentages
 
-    def _list_recount_notes(self, count: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
+    def _list_recount_notes(self, stored_figures: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
         """Yield the sentences on a later recount that gave another figure for this place."""
-        recount = count.again
+        recount = stored_figures.again
         if not recount:
             return
 
         recounted_cell = recount[self.place]
         is_unchanged = recounted_cell.good == cell.good and recounted_cell.n == cell.n
-        if is_unchanged or self.place in self.book.compute_suppressed_places(self.definition, recount):
+        if is_unchanged or self.place in self.history.compute_suppressed_places(self.definition, recount):
             return
 
         # The counts are left out: their difference would point to the one person whose record changed.
@@ -272,18 +277,18 @@ class IndicatorSection:
     @property
     def caveats(self) -> str:
         """Return the sentences that must be printed with the section's lead indicator."""
-        return join_sentences([caveat.brief for caveat in self.lead.caveats])
+        return join_sentences([caveat.sentence_with_non_responses for caveat in self.lead.caveats])
 
 
-def list_indicator_sections(book: IndicatorHistory, place: str) -> list[IndicatorSection]:
+def list_indicator_sections(history: IndicatorHistory, place: str) -> list[IndicatorSection]:
     """List the indicator report's sections, one for each theme that at least one app measures."""
     sections = []
-    in_force = indicator_definitions.list_indicators_in_force(book.month)
+    in_force = indicator_definitions.list_indicators_in_force(history.month)
     for key, title in (DISTANCES | OUTCOMES).items():
         indicators = [indicator for indicator in in_force if indicator.heading == key]
         indicators.sort(key=lambda indicator: not indicator.lead)  # the lead indicator first
         if indicators:
-            lead, *others = [IndicatorText(book, indicator, place) for indicator in indicators]
+            lead, *others = [IndicatorText(history, indicator, place) for indicator in indicators]
             sections.append(IndicatorSection(key, title, lead, others))
 
     return sections

@@ -57,6 +57,13 @@ PEOPLE: dict[str, tuple[str | Promise, frozenset[str]]] = {
     "others": (_("工作人员和列席（人次）"), OTHERS),
 }
 UNNAMED = "residents"  # the figure of `PEOPLE` to which those who were only counted are added
+# The heading of every figure, in the order of the report's columns.
+TITLES: dict[str, str | Promise] = {
+    "held": HELD,
+    **{name: title for name, (title, _capacities) in PEOPLE.items()},
+    **MATTERS,
+}
+MINOR_FIGURES = ("power", "others")  # the totals of officials and of staff and guests, shown below the table
 
 
 @dataclass
@@ -67,14 +74,10 @@ class MeetingStatistics:
     people: dict[str, int] = field(default_factory=lambda: dict.fromkeys(PEOPLE, 0))
     matters: dict[str, set[str]] = field(default_factory=lambda: {name: set() for name in MATTERS})
 
-    def cells(self) -> list[tuple[str, str | Promise, int]]:
-        """List each figure as its key, label and value."""
-        cells: list[tuple[str, str | Promise, int]] = [("held", HELD, self.held)]
-        for name, count in self.people.items():
-            title, _capacities = PEOPLE[name]
-            cells.append((name, title, count))
-        cells += [(name, MATTERS[name], len(numbers)) for name, numbers in self.matters.items()]
-        return cells
+    def count_figures(self) -> dict[str, int]:
+        """Return the value of each figure of `TITLES`."""
+        matter_counts = {name: len(numbers) for name, numbers in self.matters.items()}
+        return {"held": self.held, **self.people, **matter_counts}
 
     def add_statistics(self, other: MeetingStatistics) -> None:
         """Add another place's figures to these."""
@@ -89,7 +92,31 @@ class PlaceRow(NamedTuple):
     """One place's row in the yearly meeting report."""
 
     place: Place
-    figures: list[tuple[str, str | Promise, int]]
+    figures: dict[str, int]
+
+
+class TotalLink(NamedTuple):
+    """A figure's total over all places, with the link to its rows."""
+
+    title: str | Promise
+    value: int
+    href: str
+
+
+class DiscussedNumber(NamedTuple):
+    """The register number of something that a place's meeting discussed."""
+
+    place_path: str
+    number: str
+    is_decided: bool
+
+
+class CountedMatter(NamedTuple):
+    """A matter that counts in one of a place's figures of `MATTERS`."""
+
+    place_path: str
+    figure: str
+    number: str
 
 
 def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[Meeting]:
@@ -101,31 +128,31 @@ def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[
     return gate.filter_visible(meetings, viewer, "desk")
 
 
-def _list_discussed_register_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
+def _list_discussed_register_numbers(meetings: QuerySet[Meeting]) -> Iterable[DiscussedNumber]:
     """Yield the place and register number of everything the meetings discussed, and whether it was decided."""
     agenda_items = AgendaItem.objects.filter(meeting__in=meetings).exclude(about="")
     agenda_rows = agenda_items.values_list("meeting__place_path", "meeting__kind", "about", "disposition", "postponed")
     for path, kind, number, disposition, postponed in agenda_rows:
         decided = bool(disposition) and not postponed and kind not in CONSULTATIVE_KINDS
-        yield path, number, decided
+        yield DiscussedNumber(path, number, is_decided=decided)
 
     # What was only said at a meeting is raised but not decided; a voice counts under the number that it continues in.
     in_remarks = Q(number__in=Remark.objects.filter(meeting__in=meetings).values("number"))
     in_reports = Q(number__in=list_report_numbers(meetings.values("thread")))
     threads = Thread.objects.filter(in_remarks | in_reports)
     for path, number, continues_in in threads.values_list("place_path", "number", "continues_in"):
-        yield get_community_path(path), continues_in or number, False
+        yield DiscussedNumber(get_community_path(path), continues_in or number, is_decided=False)
 
     resolved_matters = ResolvedMatter.objects.filter(resolution__meeting__in=meetings)
     resolved_matters = resolved_matters.exclude(resolution__state=Resolution.State.REVOKED)
     for path, number in resolved_matters.values_list("resolution__place_path", "number"):
-        yield path, number, True
+        yield DiscussedNumber(path, number, is_decided=True)
 
 
-def _list_outcomes_of_discussed_matters(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
-    """Yield (place, statistic, matter number) for each meeting statistic that a discussed matter counts in."""
+def _list_outcomes_of_discussed_matters(meetings: QuerySet[Meeting]) -> Iterator[CountedMatter]:
+    """Yield each discussed matter once for every figure that it counts in."""
     discussed = list(_list_discussed_register_numbers(meetings))
-    matters = Matter.objects.filter(thread__number__in={number for _path, number, _decided in discussed})
+    matters = Matter.objects.filter(thread__number__in={item.number for item in discussed})
     states_by_number = {
         number: (phase, outcome)
         for number, phase, outcome in matters.values_list("thread__number", "phase", "outcome")
@@ -139,7 +166,7 @@ def _list_outcomes_of_discussed_matters(meetings: QuerySet[Meeting]) -> Iterator
         phase, outcome = states_by_number[number]
         is_delivered = phase == Phase.DONE or (phase == Phase.CLOSED and outcome != Outcome.EXPLAINED)
         counts_in = {"raised": True, "decided": decided, "delivered": is_delivered, "solved": outcome == Outcome.SOLVED}
-        yield from ((path, name, number) for name, applies in counts_in.items() if applies)
+        yield from (CountedMatter(path, name, number) for name, applies in counts_in.items() if applies)
 
 
 def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, MeetingStatistics]:
@@ -155,8 +182,8 @@ def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, Meeting
         name = next(figure for figure, (_title, capacities) in PEOPLE.items() if capacity in capacities)
         statistics[path].people[name] += count
 
-    for path, name, number in _list_outcomes_of_discussed_matters(meetings):
-        statistics[path].matters[name].add(number)
+    for counted in _list_outcomes_of_discussed_matters(meetings):
+        statistics[counted.place_path].matters[counted.figure].add(counted.number)
 
     return statistics
 
@@ -179,15 +206,11 @@ def _build_statistic_drilldown_url(name: str, year: int, place: Place | None = N
     return reverse("talk-rows", args=[name]) + "?" + urlencode(query)
 
 
-def _build_meeting_statistic_column(position: int, year: int) -> Column:
-    """Build the column for the figure at `position` of `MeetingStatistics.cells`."""
-    name, title, _value = MeetingStatistics().cells()[position]
-
+def _build_meeting_statistic_column(name: str, year: int) -> Column:
     def build_cell(row: PlaceRow) -> Cell:
-        _name, _title, value = row.figures[position]
-        return Cell(value, href=_build_statistic_drilldown_url(name, year, row.place))
+        return Cell(row.figures[name], href=_build_statistic_drilldown_url(name, year, row.place))
 
-    return Column(title, build_cell, numeric=True)
+    return Column(TITLES[name], build_cell, numeric=True)
 
 
 @declare_page_access(verb="meeting.call")
@@ -206,7 +229,7 @@ def show_yearly_meeting_report(request: Request) -> HttpResponse:
 
         place_statistics = statistics_by_path.get(place.path, MeetingStatistics())
         total.add_statistics(place_statistics)
-        rows.append(PlaceRow(place, place_statistics.cells()))
+        rows.append(PlaceRow(place, place_statistics.count_figures()))
 
     listing = Listing(
         title=_("%(year)s年会议统计") % {"year": year},
@@ -214,7 +237,7 @@ def show_yearly_meeting_report(request: Request) -> HttpResponse:
         rows=rows,
         columns=[
             Column(_("社区"), lambda row: row.place.title),
-            *(_build_meeting_statistic_column(position, year) for position in range(len(total.cells()))),
+            *(_build_meeting_statistic_column(name, year) for name in TITLES),
         ],
         export=Export(NOBODY),
         links=[
@@ -223,9 +246,15 @@ def show_yearly_meeting_report(request: Request) -> HttpResponse:
         ],
     )
 
-    figures = {name: (title, value, _build_statistic_drilldown_url(name, year)) for name, title, value in total.cells()}
-    minor_figures = [figures.pop("power"), figures.pop("others")]
-    return serve_list(request, listing, "portal/talks.html", {"figures": figures.values(), "lesser": minor_figures})
+    total_links = {
+        name: TotalLink(TITLES[name], value, _build_statistic_drilldown_url(name, year))
+        for name, value in total.count_figures().items()
+    }
+    context = {
+        "figures": [link for name, link in total_links.items() if name not in MINOR_FIGURES],
+        "minor_figures": [total_links[name] for name in MINOR_FIGURES],
+    }
+    return serve_list(request, listing, "portal/talks.html", context)
 
 
 def _list_previous_and_next_year(year: int, today: date) -> list[tuple[int, str]]:
@@ -278,7 +307,7 @@ def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResp
     if what not in MATTERS:
         raise Http404
 
-    numbers = {number for _path, name, number in _list_outcomes_of_discussed_matters(meetings) if name == what}
+    numbers = {counted.number for counted in _list_outcomes_of_discussed_matters(meetings) if counted.figure == what}
     matters = gate.filter_visible(Matter.objects.filter(thread__number__in=numbers), viewer, "list")
     export_rows = iter_commitment_export_rows if request.GET.get("list") == "promises" else iter_matter_export_rows
     matter_listing = build_listing(

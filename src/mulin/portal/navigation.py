@@ -46,7 +46,7 @@ class MenuItem:
 
     entry: MenuEntry = field(compare=False)
     href: str
-    here: bool = False
+    is_current: bool = False
 
 
 @dataclass(frozen=True)
@@ -141,7 +141,7 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
 
     def collect_menu_items(group: MenuGroup, current: str) -> tuple[MenuItem, ...]:
         return tuple(
-            MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query, here=entry.url_name == current)
+            MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query, is_current=entry.url_name == current)
             for entry in entries
             if entry.group == group
         )
@@ -150,7 +150,7 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
     for group, (title, icon) in HEADINGS.items():
         if items := collect_menu_items(group, current_in_sidebar):
             is_first = not sections
-            is_current = any(item.here for item in items)
+            is_current = any(item.is_current for item in items)
             is_open = is_first or is_current or (group, current_in_sidebar) == OPEN_ON_TODO
             sections.append(MenuSection(group, title, icon, items, is_open))
 

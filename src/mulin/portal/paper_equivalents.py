@@ -13,13 +13,13 @@ from dataclasses import dataclass
 class OfflineEquivalent:
     """The offline alternative to one online action: the staff's service-desk page and the paper form.
 
-    `paper` is the form's name under `/paper/`, `printed` the URL name that prints it. A page that serves
+    `paper` is the form's name under `/paper/`, `print_view` the URL name that prints it. A page that serves
     both the resident and the worker who writes for the resident is its own counter.
     """
 
     counter: str
     paper: str = ""
-    printed: str = ""
+    print_view: str = ""
 
 
 OFFLINE_EQUIVALENTS = {
@@ -40,42 +40,42 @@ OFFLINE_EQUIVALENTS = {
     "voice:recognise": OfflineEquivalent("voice:known", "own"),
     "voice:thread": OfflineEquivalent("voice:thread", "say"),
     "deliberation:meeting": OfflineEquivalent("deliberation:meeting", "say"),
-    "surveys:answer": OfflineEquivalent("surveys:stack", printed="surveys:forms"),
-    "surveys:open": OfflineEquivalent("surveys:stack", printed="surveys:forms"),
-    "deliberation:object": OfflineEquivalent("deliberation:object", printed="deliberation:paper"),
+    "surveys:answer": OfflineEquivalent("surveys:stack", print_view="surveys:forms"),
+    "surveys:open": OfflineEquivalent("surveys:stack", print_view="surveys:forms"),
+    "deliberation:object": OfflineEquivalent("deliberation:object", print_view="deliberation:paper"),
     "governance:start": OfflineEquivalent("governance:start", "say"),
-    "governance:demand": OfflineEquivalent("governance:demand", printed="governance:demand_pdf"),
-    "mediation:case": OfflineEquivalent("mediation:case", printed="mediation:paper"),
+    "governance:demand": OfflineEquivalent("governance:demand", print_view="governance:demand_pdf"),
+    "mediation:case": OfflineEquivalent("mediation:case", print_view="mediation:paper"),
     "reporting:new": OfflineEquivalent("reporting:new", "say"),
     "reporting:report": OfflineEquivalent("reporting:report", "say"),
-    "election:mine": OfflineEquivalent("election:register", printed="election:paper"),
+    "election:mine": OfflineEquivalent("election:register", print_view="election:paper"),
     "culture:association_keep": OfflineEquivalent("culture:association_keep", "say"),
-    "culture:activity": OfflineEquivalent("culture:activity", printed="culture:paper"),
-    "culture:join": OfflineEquivalent("culture:sign_ups", printed="culture:paper"),
-    "culture:join_shift": OfflineEquivalent("culture:occasion", printed="culture:paper"),
-    "culture:receipt": OfflineEquivalent("culture:sign_ups", printed="culture:paper"),
+    "culture:activity": OfflineEquivalent("culture:activity", print_view="culture:paper"),
+    "culture:join": OfflineEquivalent("culture:sign_ups", print_view="culture:paper"),
+    "culture:join_shift": OfflineEquivalent("culture:occasion", print_view="culture:paper"),
+    "culture:receipt": OfflineEquivalent("culture:sign_ups", print_view="culture:paper"),
     "culture:new": OfflineEquivalent("culture:new", "say"),
     "culture:keep": OfflineEquivalent("culture:keep", "say"),
     "culture:sign_ups": OfflineEquivalent("culture:sign_ups", "say"),
-    "culture:occasion": OfflineEquivalent("culture:occasion", printed="culture:paper"),
+    "culture:occasion": OfflineEquivalent("culture:occasion", print_view="culture:paper"),
     "nearby:facility": OfflineEquivalent("nearby:keep", "say"),
-    "care:act": OfflineEquivalent("care:pair_act", printed="care:slip"),
-    "care:plan": OfflineEquivalent("care:pair", printed="care:slip"),
+    "care:act": OfflineEquivalent("care:pair_act", print_view="care:slip"),
+    "care:plan": OfflineEquivalent("care:pair", print_view="care:slip"),
     "care:away": OfflineEquivalent("care:away_for", "say"),
-    "care:ask": OfflineEquivalent("care:ask_for", printed="care:door"),
-    "rounds:reply_by_card": OfflineEquivalent("rounds:door", printed="rounds:doors"),
-    "rounds:reply_by_link": OfflineEquivalent("rounds:door", printed="rounds:doors"),
-    "care:here": OfflineEquivalent("care:pair_act", printed="care:slip"),
+    "care:ask": OfflineEquivalent("care:ask_for", print_view="care:door"),
+    "rounds:reply_by_card": OfflineEquivalent("rounds:door", print_view="rounds:doors"),
+    "rounds:reply_by_link": OfflineEquivalent("rounds:door", print_view="rounds:doors"),
+    "care:here": OfflineEquivalent("care:pair_act", print_view="care:slip"),
     "timebank:mine": OfflineEquivalent("timebank:plan", "say"),
     "timebank:certify": OfflineEquivalent("timebank:account", "say"),
     "timebank:use": OfflineEquivalent("timebank:use_desk", "say"),
-    "timebank:own_help": OfflineEquivalent("timebank:help", printed="timebank:slip_pdf"),
+    "timebank:own_help": OfflineEquivalent("timebank:help", print_view="timebank:slip_pdf"),
     "timebank:skills": OfflineEquivalent("timebank:skills", "say"),
     "timebank:skill": OfflineEquivalent("timebank:skill", "say"),
     "sharing:item": OfflineEquivalent("sharing:item", "say"),
-    "sharing:loan": OfflineEquivalent("sharing:loan", printed="sharing:sheet"),
+    "sharing:loan": OfflineEquivalent("sharing:loan", print_view="sharing:sheet"),
     "notifications:wechat": OfflineEquivalent("notifications:hers", "my-data"),
-    "notifications:message": OfflineEquivalent("notifications:waiting", printed="notifications:doors_pdf"),
+    "notifications:message": OfflineEquivalent("notifications:waiting", print_view="notifications:doors_pdf"),
     "notifications:mine": OfflineEquivalent("notifications:hers", "my-data"),
     "access:my_ask": OfflineEquivalent("access:rights", "my-data"),
     "access:my_withdraw": OfflineEquivalent("people:withdraw", "my-data"),

@@ -45,7 +45,7 @@ def _sort_places(places: QuerySet[Place]) -> list[Place]:
 class GridForm(TokenForm):
     """Form for a grid's name, worker, telephone and places.
 
-    `offered` holds the places that can be ticked, by UUID; `linked_doors` the grid's single doors, by address.
+    `offered_places` holds the places that can be ticked, by UUID; `linked_doors` the grid's single doors, by address.
     """
 
     name = forms.CharField(label=_("名称"), max_length=LONGEST_NAME)
@@ -70,7 +70,7 @@ class GridForm(TokenForm):
         super().__init__(*args)
         self.community = community
 
-        self.offered = {str(place.uuid): place for place in self._list_places_above_doors()}
+        self.offered_places = {str(place.uuid): place for place in self._list_places_above_doors()}
         self.linked_doors: dict[str, Place] = {}
 
         workers = list_grid_worker_candidates([community.path], today)[community.path]
@@ -78,7 +78,7 @@ class GridForm(TokenForm):
         cast("forms.ChoiceField", self.fields["worker"]).choices = [("", _("暂不指定")), *workers.items()]
         cast("forms.ChoiceField", self.fields["places"]).choices = [
             (uuid, self._format_place_choice_label(place, grid_map.by_path.get(place.path), grid))
-            for uuid, place in self.offered.items()
+            for uuid, place in self.offered_places.items()
         ]
 
         if grid:
@@ -138,7 +138,7 @@ class GridForm(TokenForm):
     def read_values(self) -> dict[str, Any]:
         """Return the cleaned arguments shared by the actions that add and edit a grid."""
         cleaned_data = self.cleaned_data
-        places = [*(self.offered[uuid] for uuid in cleaned_data["places"]), *cleaned_data["doors"]]
+        places = [*(self.offered_places[uuid] for uuid in cleaned_data["places"]), *cleaned_data["doors"]]
         return {
             "name": cleaned_data["name"],
             "worker": cleaned_data["worker"],

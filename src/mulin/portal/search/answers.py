@@ -56,14 +56,14 @@ class Answer:
     """What the directory says to a question.
 
     It `is_direct` if the listings are what was asked for, and `is_referral` if they are only whom to ask; otherwise
-    they are something like it. `covered` are the codes of the search sections that would only repeat it.
+    they are something like it. `redundant_sections` are the codes of search sections that would only repeat it.
     """
 
     question: Reading
     cards: Sequence[AnswerCard] = ()
     is_direct: bool = False
     is_referral: bool = False
-    covered: frozenset[str] = frozenset()
+    redundant_sections: frozenset[str] = frozenset()
     depends_on_community: bool = False
 
 
@@ -340,10 +340,10 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
     else:
         return Answer(question)
 
-    covered: frozenset[str] = frozenset()
+    redundant_sections: frozenset[str] = frozenset()
     is_complete = len(cards) <= MOST_CARDS and len(shown_listings) <= MOST_ROWS
     if cards and is_complete:
-        covered = _list_covered_sections(question, shown_listings, is_referral=is_referral)
+        redundant_sections = _list_covered_sections(question, shown_listings, is_referral=is_referral)
 
     communities = {get_community_path(listing.path) for listing in shown_listings if _lies_in_a_community(listing)}
     return Answer(
@@ -351,6 +351,6 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
         cards=cards[:MOST_CARDS],
         is_direct=is_direct,
         is_referral=is_referral,
-        covered=covered,
+        redundant_sections=redundant_sections,
         depends_on_community=len(communities) > 1 and not named_place,
     )

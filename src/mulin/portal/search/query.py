@@ -27,8 +27,7 @@ class SearchSource:
     """One searchable kind of row, with the columns (named in `CELLS`) that describe each result.
 
     Sources with the same `code` share a section. `labels` gives the words for the codes in the column
-    `label`. With `near`, the visitor's own community comes first. With `verb`, it is searched only for
-    holders of that permission.
+    `label`. With `verb`, it is searched only for holders of that permission.
     """
 
     code: str
@@ -38,7 +37,7 @@ class SearchSource:
     columns: Mapping[str, str | Expression]
     labels: Mapping[str, Any] = field(default_factory=dict)
     order: tuple[str, ...] = ("-pk",)
-    near: bool = False
+    own_community_first: bool = False
     read: Callable[[str], str] = str  # turns the stored column `text` into what is shown
     verb: str = ""
 
@@ -50,13 +49,13 @@ class SearchResult:
     url: str
     head: str
     text: str
-    beside: tuple[str, ...]
+    details: tuple[str, ...]
     phone: str
 
 
 def _fetch_search_result_rows(source: SearchSource, rows: QuerySet[Any], *, limit: int, home: str) -> list[Cells]:
     order = list[str | Expression](source.order)
-    if source.near and home:
+    if source.own_community_first and home:
         is_at_home = Q((f"{source.columns['path']}__startswith", home))
         order.insert(0, Case(When(is_at_home, then=0), default=1))
     # The full-text index already returns the newest first.
@@ -79,7 +78,7 @@ def _build_search_result(source: SearchSource, cells: Cells) -> SearchResult:
     text = source.read(choose_localized_name(row["text"], row["text_en"]))
     details = tuple(str(detail) for detail in (label, community, day_text) if detail)
     heading = translate_stored_text(head) or str(source.title)
-    return SearchResult(url=source.url(row), head=heading, text=text, beside=details, phone=row["phone"])
+    return SearchResult(url=source.url(row), head=heading, text=text, details=details, phone=row["phone"])
 
 
 def search_all_sources(

@@ -107,7 +107,7 @@ UNITS = SearchSource(
     url=_build_community_url,
     columns={**_NAMED, "text": "hours"},
     order=("place_path", "pk"),
-    near=True,
+    own_community_first=True,
 )
 HELD = replace(MATTERS, code="held", title=_("该单位办理的事"), find=search_matters_by_responsible_unit)
 SURVEYS = SearchSource(
@@ -135,7 +135,7 @@ FOR_ALL = (
             "text_en": "papers_en",
         },
         order=("name", "pk"),
-        near=True,
+        own_community_first=True,
         read=lambda papers: gettext("、").join(line for line in papers.splitlines() if line.strip()),
     ),
     SearchSource(
@@ -145,7 +145,7 @@ FOR_ALL = (
         url=_make_result_url_builder("nearby:facility"),
         columns={**_NAMED, "key": "uuid"},
         order=("name", "pk"),
-        near=True,
+        own_community_first=True,
     ),
     SearchSource(
         code="coming",
@@ -160,7 +160,7 @@ FOR_ALL = (
         ),
         url=lambda _row: reverse("nearby:where"),
         columns={**_NAMED, "text": "does", "text_en": "does_en", "label": "fee"},
-        near=True,
+        own_community_first=True,
     ),
     SearchSource(
         code="staff",
@@ -169,7 +169,7 @@ FOR_ALL = (
         url=_build_community_url,
         columns={"head": "name", "path": "place_path", "phone": "phone", "label": "role"},
         labels=dict(Contact.Role.choices),
-        near=True,
+        own_community_first=True,
     ),
     SearchSource(
         code="staff",
@@ -186,7 +186,7 @@ FOR_ALL = (
             "label": "group__name",
             "label_en": "group__name_en",
         },
-        near=True,
+        own_community_first=True,
     ),
     SearchSource(
         code="articles",

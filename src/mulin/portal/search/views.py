@@ -70,7 +70,7 @@ class SearchHit:
     url: str
     head: Sequence[ExcerptPart]
     text: Sequence[ExcerptPart] = ()
-    beside: Sequence[str] = ()
+    details: Sequence[str] = ()
     person: Person | None = None  # the person whom the 拨打 button beside the result calls
     phone: str = ""
 
@@ -95,7 +95,7 @@ def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
 
 def _build_matter_search_hit(matter: Matter, spellings: Sequence[str]) -> SearchHit:
     return SearchHit(
-        beside=(matter.thread.number, matter.holder.title, day(matter.opened_at)),
+        details=(matter.thread.number, matter.holder.title, day(matter.opened_at)),
         url=reverse("voice:matter_desk", args=[matter.thread.number]),
         head=build_search_excerpt(matter.title, spellings),
         text=build_search_excerpt(matter.details, spellings),
@@ -139,7 +139,7 @@ def _build_voice_search_hit(voice: Voice, spellings: Sequence[str]) -> SearchHit
     details = (voice.get_state_display(), voice.get_channel_display(), str(voice.place.title), day(voice.heard_at))
     url = reverse("voice:voice_desk", args=[voice.thread.number])
     heading = [ExcerptPart(voice.thread.number, found=False)]
-    return SearchHit(url, head=heading, text=build_search_excerpt(text, spellings), beside=details)
+    return SearchHit(url, head=heading, text=build_search_excerpt(text, spellings), details=details)
 
 
 def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:
@@ -150,7 +150,7 @@ def _build_person_search_hit(person: Person, spellings: Sequence[str]) -> Search
     return SearchHit(
         url=reverse("people:person", args=[person.uuid]),
         head=build_search_excerpt(person.name, spellings),
-        beside=(str(person.place.title),),
+        details=(str(person.place.title),),
         person=person,
     )
 
@@ -168,7 +168,7 @@ class SectionResults:
 
     section: StaffSearchSection | SearchSource
     hits: list[SearchHit]
-    more: bool
+    has_more: bool
 
 
 def _find_url_for_register_number(words: str, viewer: Viewer, *, is_staff: bool) -> str:
@@ -200,7 +200,7 @@ def _run_staff_search_for_section(
     rows = list(section.find(viewer, words)[start : start + count + 1])
     spellings = _list_search_word_spellings(words)
     hits = [section.show(row, spellings) for row in rows[:count]]
-    return SectionResults(section, hits, more=len(rows) > count)
+    return SectionResults(section, hits, has_more=len(rows) > count)
 
 
 def _get_visitor_community_path(request: Request) -> str:
@@ -231,12 +231,12 @@ def _search_sources_into_result_sections(
                 url=result.url,
                 head=build_search_excerpt(result.head, spellings),
                 text=build_search_excerpt(result.text, spellings),
-                beside=result.beside,
+                details=result.details,
                 phone=result.phone,
             )
             for result in results[:count]
         ]
-        sections.append(SectionResults(source, hits, more=len(results) > count))
+        sections.append(SectionResults(source, hits, has_more=len(results) > count))
 
     return sections
 
@@ -295,7 +295,7 @@ def _fit_results_to_answer(
 ) -> list[SectionResults]:
     """Drop the sections that repeat a resident's answer or are irrelevant to it, and add notices on its subject."""
     question = answer.question
-    excluded_codes = answer.covered
+    excluded_codes = answer.redundant_sections
     if answer.cards and question.is_question:
         all_results = _keep_hits_about_the_words(all_results)
         excluded_codes |= RECORD_SECTIONS
@@ -314,7 +314,7 @@ def _fit_results_to_answer(
             [NOTICES_BY_SUBJECT], request, words, start=0, count=RESULTS_PER_SECTION
         )
         if notices.hits:
-            all_results.insert(0, replace(notices, more=False))
+            all_results.insert(0, replace(notices, has_more=False))
     return all_results
 
 

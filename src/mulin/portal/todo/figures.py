@@ -25,13 +25,13 @@ _MAX_FIGURES = 5
 
 
 class DashboardFigure(NamedTuple):
-    """A number on the to-do page with its link; `warm` means that any value above zero is a warning."""
+    """A number on the to-do page with its link."""
 
     label: str
     number: int
     href: str
     note: str = ""
-    warm: bool = False
+    warns_above_zero: bool = False
 
 
 def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datetime) -> list[DashboardFigure]:
@@ -57,12 +57,12 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
 
     if viewer.can_somewhere("system.run"):
         failed_night_jobs = _build_dashboard_count_of_task_type(items, _("夜间任务失败"), "upkeep.night")
-        role_figures.append(failed_night_jobs._replace(warm=True))
+        role_figures.append(failed_night_jobs._replace(warns_above_zero=True))
 
     deadline_figures = [
         _build_dashboard_count_of_task_filter(items, _("7 天内到期"), "week"),
         _build_dashboard_count_of_task_filter(items, _("今天到期"), "today"),
-        _build_dashboard_count_of_task_filter(items, _("已逾期"), "late")._replace(warm=True),
+        _build_dashboard_count_of_task_filter(items, _("已逾期"), "late")._replace(warns_above_zero=True),
     ]
     # Drop the least pressing deadline figures, so that there are at most five in all.
     dropped_count = max(0, len(role_figures) + len(deadline_figures) - _MAX_FIGURES)
@@ -136,7 +136,7 @@ def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[Dashboa
             counts["late"],
             build_matter_list_url(state="late"),
             delay_note,
-            warm=True,
+            warns_above_zero=True,
         ),
         DashboardFigure(
             _("待回访事项"),
