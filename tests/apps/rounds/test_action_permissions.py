@@ -71,7 +71,7 @@ def test_answering(s: Scene) -> None:
     do(attempts.record_stop_outcomes, stops=[stop], outcome="missed")
     do(corrections.withdraw_attempt, attempt=Attempt.objects.get())
 
-    stale_input = StopInput(stop.uuid, answers={"contact": AnswerInput("王小明", shown="an older value")})
+    stale_input = StopInput(stop.uuid, answers={"contact": AnswerInput("王小明", shown_digest="an older value")})
     visit = DoorVisit(time=VisitTime(at=s.now, known_at=s.now), stops=[stale_input])
     do(attempts.record_door_visit, visit=visit)
     do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)

@@ -23,8 +23,8 @@ def _list_answer_history(person: Person, viewer: Viewer, limit: int) -> Iterator
 
     for progress in load_progress(stops).values():
         stop = progress.stop
-        if stop.noted_at and progress.current:
-            answers = describe_answers(stop.round, progress.current.values(), facts)
+        if stop.noted_at and progress.latest_answers:
+            answers = describe_answers(stop.round, progress.latest_answers.values(), facts)
             url = reverse("rounds:door", args=[stop.uuid])
             yield HistoryItem(stop.noted_at, stop.round.title, answers, url=url, icon="list-checks")
 

@@ -37,11 +37,11 @@ SAID_NOTHING = (NOTHING, "无")
 
 @dataclass(frozen=True)
 class AnswerInput:
-    """An answer as it was chosen or typed; `shown` is the digest of the roll's value that the page showed."""
+    """An answer as it was chosen or typed; `shown_digest` stands for the roll's value that the page showed."""
 
     value: str
     note: str = ""
-    shown: str = ""
+    shown_digest: str = ""
     photo: bytes = b""
 
 
@@ -120,7 +120,7 @@ class AnswerWriter:
         """
         require(self.by.can("people.edit", roll.stop.home.path), _("该居民的档案已转至其他社区。"))
         stored = roll.read()
-        was_shown = is_shown_value(answer_input.shown, roll.fact.key, stored)
+        was_shown = is_shown_value(answer_input.shown_digest, roll.fact.key, stored)
         if answer.value == UNCHANGED:
             if was_shown:
                 roll.confirm()

@@ -29,7 +29,7 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
         stop.outcome = progress.outcome
         stop.noted_at = attempt.at if attempt else None
         stop.noted_by = attempt.recorded_by if attempt else ""
-        stop.has_conflict = bool(progress.unresolved)
+        stop.has_conflict = bool(progress.unresolved_answers)
         stop.receipt_count = len(progress.receipts)
     bulk_save_locked_rows(stops, _COMPUTED_FIELDS)
 

@@ -81,7 +81,7 @@ def receive_reply(
 
         # In the order of `AnswerInput`'s fields, from which `read_reply` builds it again.
         stored_answers = {
-            question_key: [given.value, given.note, given.shown] for question_key, given in answers.items()
+            question_key: [given.value, given.note, given.shown_digest] for question_key, given in answers.items()
         }
         Reply.objects.create(
             round=round_,

@@ -123,7 +123,7 @@ class RoundColumns:
 
     def _read_cell(self, question: RoundQuestion, locked: Stop) -> str:
         stop = Stop.objects.select_related(*RELATED).get(pk=locked.pk)
-        answer = load_progress([stop])[stop.pk].current.get(question.key)
+        answer = load_progress([stop])[stop.pk].latest_answers.get(question.key)
         return load_roll_values([stop], self.viewer, self.now, log=False).get_cell_value(stop, question, answer)
 
     def _write_cell(self, question: RoundQuestion, stop: Stop, value: str) -> str:
@@ -166,7 +166,7 @@ class RoundColumns:
         def build_cell(row: StopRow) -> Cell:
             if editor.subject(row.stop) is None:
                 return Cell(_("表中已有"), style="soft", value="")
-            value = row.roll.get_cell_value(row.stop, question, row.progress.current.get(question.key))
+            value = row.roll.get_cell_value(row.stop, question, row.progress.latest_answers.get(question.key))
             # A declined answer is exported as empty; otherwise the file could be filtered for those who declined.
             exported_value = "" if value == DECLINED else None
             return Cell(editor.describe(value), value=exported_value)
@@ -174,7 +174,7 @@ class RoundColumns:
         return Column(question.title, build_cell, name=question.key, editor=editor)
 
     def _build_note_cell(self, row: StopRow) -> Cell:
-        answers = row.progress.current.values()
+        answers = row.progress.latest_answers.values()
         notes = _("；").join(answer.note for answer in answers if answer.note)
         return Cell(notes, note=" ".join(answer.report_number for answer in answers if answer.report_number))
 

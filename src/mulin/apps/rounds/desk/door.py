@@ -58,7 +58,7 @@ class Conflict:
     subject: str
     question: str
     answer_text: str
-    stored: str
+    roll_text: str
 
 
 @dataclass(frozen=True)
@@ -102,7 +102,7 @@ class DoorPage:
         groups = defaultdict[object, list[tuple[Stop, RoundQuestion, Answer]]](list)
         for stop in self.stops:
             questions = {question.key: question for question in stop.round.questions}
-            for answer in self.progress[stop.pk].unresolved:
+            for answer in self.progress[stop.pk].unresolved_answers:
                 question = questions[answer.question]
                 same_fact = (stop.person_id, question.fact, answer.at, answer.value, answer.state)
                 group_key = same_fact if question.fact else answer.pk

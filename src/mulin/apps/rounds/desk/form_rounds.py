@@ -59,13 +59,13 @@ class FormRoundStart:
         self.read_form = read_form
 
     @cached_property
-    def gapped(self) -> GappedForm:
+    def gapped_form(self) -> GappedForm:
         """The form with its gaps."""
         return self.read_form()
 
     def build_form(self, *form_data: Any) -> RoundForm:
         """Build the round's form, with a question for each gap."""
-        gapped_form = self.gapped
+        gapped_form = self.gapped_form
         community_paths = sorted(set(map(get_community_path, gapped_form.people.values())))
         choices = RoundChoices(
             handlers=list_handlers(self.viewer, community_paths, self.now),
@@ -87,9 +87,9 @@ class FormRoundStart:
 
     def _list_targets(self, questions: Sequence[RoundQuestion]) -> list[Target]:
         """Return those on the form who lack an answer to at least one of the questions."""
-        people_lacking = {gap.column: gap.people for gap in self.gapped.gaps}
+        people_lacking = {gap.column: gap.people for gap in self.gapped_form.gaps}
         targets = []
-        for person_id, path in self.gapped.people.items():
+        for person_id, path in self.gapped_form.people.items():
             prefilled = [
                 question.key
                 for question in questions
@@ -102,7 +102,7 @@ class FormRoundStart:
 
     def create(self, form: RoundForm) -> str:
         """Create the rounds, have the form's file kept for them, and return the address that shows them."""
-        gapped_form = self.gapped
+        gapped_form = self.gapped_form
         terms = form.read_terms()
         require(terms.questions, _("请至少保留一个问题。"))
         require_permitted_selection(Selection.from_query(gapped_form.selection))
@@ -178,7 +178,7 @@ def _load_answers(form_key: str, place_path: str, viewer: Viewer) -> dict[int, d
     answers: dict[int, dict[str, str | bool]] = {}
     for progress in load_progress(list(stops.order_by("round", "pk"))).values():
         for question in progress.stop.round.questions:
-            answer = progress.current.get(question.key)
+            answer = progress.latest_answers.get(question.key)
             if not answer or not question.column:
                 continue
             value = _convert_for_form(question, answer.value)

@@ -64,9 +64,11 @@ class _SectionTemplates:
 
     def add(self, stop: Stop, sheet: AnswerSheet) -> int:
         """Return the number of a stop's section, rendering it if none like it was."""
-        section_key = (stop.round_id, tuple(sheet.questions), tuple(sheet.known), sheet.one_press)
+        section_key = (stop.round_id, tuple(sheet.questions), tuple(sheet.roll_texts), sheet.one_press)
         if section_key not in self._numbers:
-            sheet_without_values = replace(sheet, known=dict.fromkeys(sheet.known, _("联网后显示")), shown={})
+            sheet_without_values = replace(
+                sheet, roll_texts=dict.fromkeys(sheet.roll_texts, _("联网后显示")), roll_digests={}
+            )
             context = {"round": stop.round, "title": stop.round.get_kind_display(), "stop_key": STOP_PLACEHOLDER}
             form = AnswersForm(sheet=sheet_without_values, prefix=STOP_PLACEHOLDER)
             self._numbers[section_key] = len(self.html)
@@ -110,7 +112,7 @@ def download_pack(request: Request) -> HttpResponse:
                 "stop": stop.uuid.hex,
                 "who": _name_person_without_name(stop, door_stops),
                 "template": templates.add(stop, sheet),
-                "shown": sheet.shown,  # digests of the roll's values, not the values
+                "shown": sheet.roll_digests,
             }
             for stop, sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True)
         ]

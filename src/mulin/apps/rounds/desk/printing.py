@@ -35,7 +35,7 @@ class PrintedQuestion:
     """A question on paper: what the roll says, boxes to tick, and perhaps a line to write on."""
 
     label: str
-    known: str
+    roll_text: str
     boxes: Sequence[str]
     has_line: bool
 
@@ -57,15 +57,15 @@ def _describe_roll_value(sheet: AnswerSheet, question: RoundQuestion, fact: Fact
         return ""
     if fact.key == "ethnicity":
         return ""
-    return sheet.known.get(question.key, "")
+    return sheet.roll_texts.get(question.key, "")
 
 
 def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Iterator[PrintedQuestion]:
     if not progress.stop.round.questions:
-        yield PrintedQuestion(label="", known="", boxes=[_("联系上了"), _("无需上门")], has_line=False)
+        yield PrintedQuestion(label="", roll_text="", boxes=[_("联系上了"), _("无需上门")], has_line=False)
 
     for question in sheet.questions:
-        if question.key in progress.current:
+        if question.key in progress.latest_answers:
             continue
 
         fact = sheet.facts.get(question.fact)

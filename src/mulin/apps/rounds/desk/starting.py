@@ -98,13 +98,13 @@ class ListedResidents:
 
     def __init__(self, request: Request, now: datetime) -> None:
         query = request.GET.copy()
-        self.ticked = [parsing.parse_uuid(text) for text in query.pop("id", [])]
+        self.ticked_uuids = [parsing.parse_uuid(text) for text in query.pop("id", [])]
         self.viewer = request.viewer
         self.list_query = ResidentQuery(request, now)
         self.is_searched = bool(query.get("q"))
 
         is_filtered = self.list_query.selection.conditions or self.list_query.refusal
-        self.is_given = bool(self.ticked or self.is_searched or is_filtered or ALL_PAGES in query)
+        self.is_given = bool(self.ticked_uuids or self.is_searched or is_filtered or ALL_PAGES in query)
 
         for name in ("do", "page", ALL_PAGES, AS_SHOWN, FILL_COLUMN):
             query.pop(name, None)
@@ -114,16 +114,16 @@ class ListedResidents:
     def people(self) -> QuerySet[Person]:
         """Those of them who live where the viewer makes rounds."""
         people = self.list_query.select_people().filter(self.viewer.build_scope_filter(ROUND_PERMISSION), left_on=None)
-        if not self.ticked:
+        if not self.ticked_uuids:
             return people
-        return people.filter(uuid__in=[uuid for uuid in self.ticked if uuid])  # an unreadable one is None
+        return people.filter(uuid__in=[uuid for uuid in self.ticked_uuids if uuid])  # an unreadable one is None
 
     def find_targets(self) -> TargetList:
         """Return them as targets; a list that is only filtered can be chosen again when the round is repeated."""
         selection = self.list_query.selection
         require_permitted_selection(selection)
         # An `uncounted` selection stands for the residents who lack the data that its filters need.
-        is_picked = self.ticked or self.is_searched or selection.uncounted
+        is_picked = self.ticked_uuids or self.is_searched or selection.uncounted
         repeatable_query = None if is_picked else selection.to_query().urlencode()
         return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), selection=repeatable_query)
 
@@ -137,15 +137,15 @@ class StartPage:
         self.now = timezone.now()
         self.kind = kind
         self.template = TEMPLATES[kind]
-        self.listed = ListedResidents(request, self.now)
+        self.listed_residents = ListedResidents(request, self.now)
         self.community_paths = [place.path for place in list_permitted_communities(self.viewer, ROUND_PERMISSION)]
 
-        self.earlier = None  # the round that is being repeated
+        self.repeated_round = None
         if earlier_uuid := parsing.parse_uuid(request.GET.get(REPEATED, "")):
-            self.earlier = gate.get_visible_or_404(
+            self.repeated_round = gate.get_visible_or_404(
                 Round.objects.filter(kind=kind), self.viewer, "read", uuid=earlier_uuid
             )
-            self.community_paths = [self.earlier.place_path]
+            self.community_paths = [self.repeated_round.place_path]
 
     def _find_repeated_targets(self, earlier: Round) -> TargetList:
         """Choose the earlier round's targets again, so that newcomers join; hand-picked ones stay the same."""
@@ -160,10 +160,10 @@ class StartPage:
     @cached_property
     def target_choices(self) -> list[tuple[str, Text]]:
         """The targets on offer, the proposed ones first."""
-        if self.earlier:
+        if self.repeated_round:
             return [(REPEATED, _("沿用上一轮的条件"))]
-        if self.listed.is_given:
-            return [(LISTED, _label_targets(_("所选居民"), self.listed.people.count(), Round.Target.PEOPLE))]
+        if self.listed_residents.is_given:
+            return [(LISTED, _label_targets(_("所选居民"), self.listed_residents.people.count(), Round.Target.PEOPLE))]
 
         choices_with_targets: list[tuple[str, Text]] = []
         empty_choices: list[tuple[str, Text]] = []
@@ -185,7 +185,7 @@ class StartPage:
 
     def _list_area_choices(self) -> list[tuple[str, Text]]:
         """Return the communities, or the buildings of a single one."""
-        if self.earlier or self.listed.is_given:
+        if self.repeated_round or self.listed_residents.is_given:
             return []
 
         places = list(list_permitted_communities(self.viewer, ROUND_PERMISSION))
@@ -197,17 +197,17 @@ class StartPage:
     def _list_offers(self) -> list[OfferedQuestion] | None:
         if self.kind == Round.Kind.PAIRING:
             return None
-        if self.earlier:
-            return [OfferedQuestion(question) for question in self.earlier.questions]
+        if self.repeated_round:
+            return [OfferedQuestion(question) for question in self.repeated_round.questions]
 
         spare_offers = [OfferedQuestion(question, ticked=False) for question in self.template.spare_questions]
         return [*map(OfferedQuestion, self.template.questions), *spare_offers]
 
     def _find_targets(self, choice: str, areas: Sequence[str]) -> TargetList:
-        if self.earlier:
-            return self._find_repeated_targets(self.earlier)
+        if self.repeated_round:
+            return self._find_repeated_targets(self.repeated_round)
         if choice == LISTED:
-            return self.listed.find_targets()
+            return self.listed_residents.find_targets()
         if choice.startswith(SAVED):
             return find_targets(Round.Target.PEOPLE, choice.removeprefix(SAVED), areas, self.viewer, self.now)
 
@@ -234,10 +234,10 @@ class StartPage:
         initial = build_initial_terms(self.kind, self.viewer, self.community_paths, self.now)
         default_targets, _label = self.target_choices[0]
         initial["targets"] = default_targets
-        if self.earlier:
+        if self.repeated_round:
             initial |= {
-                "purpose": self.earlier.purpose or self.template.purpose,
-                "keep_months": self.earlier.keep_months,
+                "purpose": self.repeated_round.purpose or self.template.purpose,
+                "keep_months": self.repeated_round.keep_months,
             }
 
         choices = RoundChoices(
@@ -259,7 +259,7 @@ class StartPage:
         )
 
     def _list_tiles(self) -> list[dict[str, Any]]:
-        query = QueryDict() if self.earlier else self.request.GET
+        query = QueryDict() if self.repeated_round else self.request.GET
         tiles = []
         for kind in TILES:
             if kind == Round.Kind.FORM:  # a superior's form starts its round from its own page
@@ -276,11 +276,12 @@ class StartPage:
     def build_context(self) -> dict[str, object]:
         """Return the kinds to choose from and, for a list of residents, the first of them."""
         context: dict[str, object] = {"tiles": self._list_tiles()}
-        if self.listed.is_given:
-            people = list(self.listed.people.select_related("place").order_by("place_path", "pk")[:PREVIEW_COUNT])
+        residents = self.listed_residents
+        if residents.is_given:
+            people = list(residents.people.select_related("place").order_by("place_path", "pk")[:PREVIEW_COUNT])
             log_round_access(people, self.viewer, self.now)
-            count = self.listed.people.count()
-            uncounted = 0 if self.listed.ticked else self.listed.list_query.count_with_missing_data()
+            count = residents.people.count()
+            uncounted = 0 if residents.ticked_uuids else residents.list_query.count_with_missing_data()
             context |= {"people": people, "count": count, "more": count > PREVIEW_COUNT, "uncounted": uncounted}
         return context
 
@@ -292,7 +293,7 @@ def start_round(request: Request, kind: str) -> HttpResponse:
         raise Http404
 
     page = StartPage(request, kind)
-    listed_residents = page.listed
+    listed_residents = page.listed_residents
     if listed_residents.is_given:
         with catch_refusal() as caught:
             require_permitted_selection(listed_residents.list_query.selection)

@@ -68,15 +68,15 @@ class AnswerCheckboxes(_MarksConsequences, forms.CheckboxSelectMultiple):
 class AnswerSheet:
     """What one form asks and shows; the mappings are by question key.
 
-    `known` has what the roll says to the facts that are to be confirmed, `shown` the digests of the roll's values, and
-    `earlier` the answers so far. With `one_press` the page's own button confirms the known facts.
+    `roll_texts` has what the roll says to the facts that are to be confirmed, as display text.
+    With `one_press` the page's own button confirms the known facts.
     """
 
     questions: Sequence[RoundQuestion]
     facts: Mapping[str, Fact]
-    known: Mapping[str, str] = field(default_factory=dict)
-    shown: Mapping[str, str] = field(default_factory=dict)
-    earlier: Mapping[str, str] = field(default_factory=dict)
+    roll_texts: Mapping[str, str] = field(default_factory=dict)
+    roll_digests: Mapping[str, str] = field(default_factory=dict)
+    earlier_answers: Mapping[str, str] = field(default_factory=dict)
     one_press: bool = False
     by_resident: bool = False
 
@@ -90,8 +90,8 @@ class QuestionFields:
     other: forms.BoundField | None
     note: forms.BoundField | None
     photo: forms.BoundField | None
-    known: str
-    earlier: str
+    roll_text: str
+    earlier_answer: str
 
 
 def _build_radio_field(label: str, choices: Sequence[tuple[str, Any]]) -> forms.CharField:
@@ -114,7 +114,7 @@ class AnswersForm(forms.Form):
         words = (DECLINED,) if sheet.one_press else (UNCHANGED, DECLINED)
         self.fields["facts"] = _build_radio_field(_("档案信息是否正确？"), _name_words(*words))
         self.fields["listed"] = forms.CharField(
-            required=False, max_length=2000, initial=" ".join(sheet.known), widget=forms.HiddenInput
+            required=False, max_length=2000, initial=" ".join(sheet.roll_texts), widget=forms.HiddenInput
         )
 
         results = [
@@ -132,7 +132,7 @@ class AnswersForm(forms.Form):
         """List the answers such as 不愿回答 that a question offers besides its own."""
         if not fact:
             return question.other_answers
-        if question.key in self.sheet.known:
+        if question.key in self.sheet.roll_texts:
             return []  # one button declines all of the known facts together
         if fact.type is FactType.TEXT:
             return [NOTHING, UNSURE, DECLINED]
@@ -173,7 +173,7 @@ class AnswersForm(forms.Form):
     def _add_detail_fields(self, question: RoundQuestion) -> None:
         key = question.key
         if question.fact:
-            digest = self.sheet.shown.get(key, "")
+            digest = self.sheet.roll_digests.get(key, "")
             self.fields[f"{key}-shown"] = forms.CharField(
                 required=False, max_length=40, initial=digest, widget=forms.HiddenInput
             )
@@ -191,20 +191,20 @@ class AnswersForm(forms.Form):
     def _find_field(self, name: str) -> forms.BoundField | None:
         return self[name] if name in self.fields else None
 
-    def _list_question_fields(self, *, known: bool) -> list[QuestionFields]:
+    def _list_question_fields(self, *, on_roll: bool) -> list[QuestionFields]:
         question_fields = []
         for question in self.sheet.questions:
             key = question.key
-            is_known = key in self.sheet.known
-            if is_known == known:
+            is_on_roll = key in self.sheet.roll_texts
+            if is_on_roll == on_roll:
                 fields = QuestionFields(
                     question,
                     answer=self[key],
                     other=self._find_field(f"{key}-other"),
                     note=self._find_field(f"{key}-note"),
                     photo=self._find_field(f"{key}-photo"),
-                    known=self.sheet.known.get(key, ""),
-                    earlier=self.sheet.earlier.get(key, ""),
+                    roll_text=self.sheet.roll_texts.get(key, ""),
+                    earlier_answer=self.sheet.earlier_answers.get(key, ""),
                 )
                 question_fields.append(fields)
         return question_fields
@@ -212,12 +212,12 @@ class AnswersForm(forms.Form):
     @property
     def listed_questions(self) -> list[QuestionFields]:
         """The facts that the roll knows, which are confirmed together."""
-        return self._list_question_fields(known=True)
+        return self._list_question_fields(on_roll=True)
 
     @property
     def asked_questions(self) -> list[QuestionFields]:
         """The questions that are asked one by one."""
-        return self._list_question_fields(known=False)
+        return self._list_question_fields(on_roll=False)
 
     @property
     def has_changes(self) -> bool:
@@ -255,7 +255,7 @@ class AnswersForm(forms.Form):
             key: AnswerInput(
                 value,
                 note=self.read_text(f"{key}-note"),
-                shown=self.read_text(f"{key}-shown"),
+                shown_digest=self.read_text(f"{key}-shown"),
                 photo=self._read_photo(key),
             )
             for key, value in typed_answers.items()

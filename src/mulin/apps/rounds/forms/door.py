@@ -55,19 +55,19 @@ def is_one_press_door(stops: Sequence[Stop]) -> bool:
 
 def build_answer_sheet(stop: Stop, roll: RollValues, questions: Sequence[RoundQuestion]) -> AnswerSheet:
     """Return a stop's questions with the roll's values; an optional tag that the resident lacks is listed as well."""
-    known_values = {}
-    shown_digests = {}
+    roll_texts = {}
+    roll_digests = {}
     for question in questions:
         fact = roll.facts.get(question.fact)
         if fact is None:
             continue
 
-        shown_digests[question.key] = compute_value_digest(fact.key, roll.get_text(stop, question))
+        roll_digests[question.key] = compute_value_digest(fact.key, roll.get_text(stop, question))
         if text := roll.get_masked_text(stop, question):
-            known_values[question.key] = roll.describe(question, text)
+            roll_texts[question.key] = roll.describe(question, text)
         elif question.optional and fact.type is FactType.YES_NO:
-            known_values[question.key] = _("未登记")
-    return AnswerSheet(questions=questions, facts=roll.facts, known=known_values, shown=shown_digests)
+            roll_texts[question.key] = _("未登记")
+    return AnswerSheet(questions=questions, facts=roll.facts, roll_texts=roll_texts, roll_digests=roll_digests)
 
 
 def list_door_sheets(stops: Sequence[Stop], roll: RollValues) -> list[AnswerSheet]:
@@ -95,12 +95,12 @@ def build_sections(
     for stop_progress, sheet in zip(progress, sheets, strict=True):
         stop = stop_progress.stop
         earlier_answers = {
-            question.key: roll.describe(question, stop_progress.current[question.key].value)
+            question.key: roll.describe(question, stop_progress.latest_answers[question.key].value)
             for question in sheet.questions
-            if question.key in stop_progress.current
+            if question.key in stop_progress.latest_answers
         }
         own_data = data if stop.uuid.hex in sent_stop_uuids else None
-        form = AnswersForm(own_data, sheet=replace(sheet, earlier=earlier_answers), prefix=stop.uuid.hex)
+        form = AnswersForm(own_data, sheet=replace(sheet, earlier_answers=earlier_answers), prefix=stop.uuid.hex)
         sections.append(DoorSection(stop, form))
     return sections
 
@@ -109,7 +109,7 @@ class SentDoor:
     """What was sent from a door's page, read for the stops that the page had, whatever has happened to them since."""
 
     def __init__(self, data: QueryDict, files: Any) -> None:
-        self.pressed = data.get("do", "")  # the button: `NOBODY_HOME`, `ALL_UNCHANGED` or neither
+        self.pressed_button = data.get("do", "")  # `NOBODY_HOME`, `ALL_UNCHANGED` or neither
         self.visit_form = VisitForm(data)
         sent_uuids = filter(None, map(parse_uuid, data.getlist("stop")))
         self.stop_uuids = list(dict.fromkeys(sent_uuids))[:MOST_SECTIONS]
@@ -127,7 +127,7 @@ class SentDoor:
 
     def _read_answers(self) -> dict[int, dict[str, AnswerInput]]:
         """Return the answers by stop, with each fact given to every round that asks for it."""
-        all_unchanged = self.pressed == ALL_UNCHANGED
+        all_unchanged = self.pressed_button == ALL_UNCHANGED
         answers_by_stop = {
             section.stop.pk: section.form.read_answers(all_unchanged=all_unchanged) for section in self.sections
         }
@@ -150,21 +150,22 @@ class SentDoor:
     def _list_stop_inputs(self) -> list[StopInput]:
         """Return the outcome of each stop; a stop about which the page says nothing is left out."""
         answers = self._read_answers()
-        seen_people = {section.stop.person_id for section in self.sections if answers[section.stop.pk]}
+        people_who_answered = {section.stop.person_id for section in self.sections if answers[section.stop.pk]}
 
         inputs = []
         for section in self.sections:
             stop = section.stop
             result = section.form.read_text("result")
-            was_seen_anyway = not stop.round.questions and stop.person_id in seen_people
+            # A round without questions only has to reach the person, which an answer in another round proves.
+            is_reached_in_other_round = not stop.round.questions and stop.person_id in people_who_answered
 
             if answers[stop.pk]:
                 inputs.append(StopInput(stop.uuid, Outcome.REACHED, answers[stop.pk]))
             elif result in Outcome.values:
                 inputs.append(StopInput(stop.uuid, result))
-            elif was_seen_anyway or self.pressed == ALL_UNCHANGED:
+            elif is_reached_in_other_round or self.pressed_button == ALL_UNCHANGED:
                 inputs.append(StopInput(stop.uuid, Outcome.REACHED))
-            elif self.pressed == NOBODY_HOME and stop.person_id not in seen_people:
+            elif self.pressed_button == NOBODY_HOME and stop.person_id not in people_who_answered:
                 inputs.append(StopInput(stop.uuid, Outcome.MISSED))
         return inputs
 

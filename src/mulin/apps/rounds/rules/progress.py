@@ -21,7 +21,7 @@ class StopProgress:
     answers: Sequence[Answer]
 
     @cached_property
-    def current(self) -> dict[str, Answer]:
+    def latest_answers(self) -> dict[str, Answer]:
         """The latest answer to each question, by key; a later answer does not undo a receipt."""
         accepted_answers = [answer for answer in self.answers if answer.state != Answer.State.REFUSED]
         # For each question the last one wins, so the receipts come last.
@@ -34,7 +34,7 @@ class StopProgress:
         return list(receipt_by_attempt.values())
 
     @property
-    def unresolved(self) -> list[Answer]:
+    def unresolved_answers(self) -> list[Answer]:
         """The answers that a worker has to look at."""
         return [answer for answer in self.answers if answer.state in UNRESOLVED]
 
@@ -42,7 +42,7 @@ class StopProgress:
     def open_questions(self) -> list[RoundQuestion]:
         """The questions that must still be answered."""
         # `prefilled` has the keys of the questions that a superior's form has already answered.
-        settled_keys = {*self.stop.prefilled.split(), *self.current}
+        settled_keys = {*self.stop.prefilled.split(), *self.latest_answers}
         return [
             question
             for question in self.stop.round.questions
