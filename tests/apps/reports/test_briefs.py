@@ -71,9 +71,9 @@ def test_figures_are_counted_from_the_rows(world: World) -> None:
         "matters": 2, "voices": 2, "people": 2, "nameless": 0, "promised": 1, "delivered": 1, "late": 1, "dropped": 0,
         "solved": 1, "not_solved": 0, "unjudged": 0, "running": 1,
     }  # fmt: skip
-    assert [event.what for event in evidence.events] == ["heard", "promised", "delivered", "judged"]
+    assert [event.kind for event in evidence.events] == ["heard", "promised", "delivered", "judged"]
     # Answered in time, solved, satisfied.
-    assert [(rate.good, rate.n, rate.silent) for rate in evidence.three] == [(1, 2, 1), (1, 1, 0), (1, 1, 0)]
+    assert [(rate.good, rate.n, rate.silent) for rate in evidence.rates] == [(1, 2, 1), (1, 1, 0), (1, 1, 0)]
     assert [(name, count) for _path, name, count in evidence.places] == [("桂花新村社区", 2)]
 
 
@@ -110,7 +110,7 @@ def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
         rows_url = reverse("reports:brief_rows", args=[published_brief.thread.number, name])
         assert count_rows_on_page(rows_url) == evidence.figures[name], name
 
-    for rate_kind, rate in evidence.three.list_rates_with_kinds():
+    for rate_kind, rate in evidence.rates.list_rates_with_kinds():
         counts = {"good": rate.good, "all": rate.n, "silent": rate.silent, "rest": rate.n - rate.good}
         row_counts = {
             part: list_rounds_behind_brief_rate(published_brief, rate_kind, part, now=later(days=9)).count()
@@ -132,7 +132,9 @@ def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None
     assert "身份未确认的反映 1 次（公布时为 0）" in get_brief_page(published_brief)
 
     evidence = compute_brief_evidence(published_brief, now=later(days=9))
-    changed_figures = [(row.name, row.then, row.now) for row in evidence.compared if row.changed]
+    changed_figures = [
+        (row.name, row.published_value, row.current_value) for row in evidence.compared_figures if row.changed
+    ]
     assert changed_figures == [("voices", 2, 3), ("nameless", 0, 1)]
 
 
@@ -170,7 +172,7 @@ def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(wor
     page = get_brief_page(published_brief)
     clauses = [part for sentence in sentences for part in sentence.parts]
     for clause in clauses:
-        address = reverse("reports:brief_rows", args=[published_brief.thread.number, clause.what])
+        address = reverse("reports:brief_rows", args=[published_brief.thread.number, clause.figure_name])
         assert f'href="{address}"' in page
         assert count_rows_on_page(address) == clause.n, clause
 
@@ -365,6 +367,6 @@ def test_first_heard_names_the_matter_of_the_earliest_voice(world: World) -> Non
     )
     first_event = compute_brief_evidence(published_brief, now=later(days=9)).events[0]
 
-    assert first_event.what == "heard"
+    assert first_event.kind == "heard"
     assert first_event.day == to_local_date(later(days=-2))
     assert first_event.matter.thread.number == second_matter

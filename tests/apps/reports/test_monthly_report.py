@@ -109,7 +109,7 @@ def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office:
     nonzero_lines = 0
     for _section, line in report.iter_lines():
         rows = counting.list_records_counted_in_month(
-            line.what, Month(MARCH.number, line.place), line.key, now=later(days=20)
+            line.figure_name, Month(MARCH.number, line.place), line.key, now=later(days=20)
         )
         assert rows.count() == line.n, line
         if line.n > 0:

@@ -99,8 +99,8 @@ def test_past_month_report_names_who_held_a_late_matter_then(world: World) -> No
 
     march_report = build_month_report(Month(202603), [], world.clerk, now=april)
     april_report = build_month_report(Month(202604), [], world.clerk, now=april)
-    assert [(holder.name, holder.n) for holder in march_report.holders] == [(world.property.name, 1)]
-    assert describe_office_follow_up(march_report.late[0]) == "催办 1 次 · 督办中"
+    assert [(holder.name, holder.n) for holder in march_report.overdue_units] == [(world.property.name, 1)]
+    assert describe_office_follow_up(march_report.overdue_matters[0]) == "催办 1 次 · 督办中"
 
     sentences = build_summary_sentences(march_report, "百果街道")
     first_sentence, *_middle, holders_sentence, last_sentence = sentences
@@ -111,12 +111,12 @@ def test_past_month_report_names_who_held_a_late_matter_then(world: World) -> No
 
     # Later reports compare themselves with March: as last month, and as a year ago.
     assert build_summary_sentences(april_report, "百果街道")[0].endswith("收到诉求0条（上月1条）。")
-    opened_last_month, opened_a_year_ago = april_report.get_total_line("opened").compared
+    opened_last_month, opened_a_year_ago = april_report.get_total_line("opened").compared_counts
     assert (opened_last_month, opened_a_year_ago) == (1, None)
 
     next_year_report = build_month_report(Month(202703), [], world.clerk, now=later(days=400))
-    _opened_in_february, opened_in_march_2026 = next_year_report.get_total_line("opened").compared
+    _opened_in_february, opened_in_march_2026 = next_year_report.get_total_line("opened").compared_counts
     assert opened_in_march_2026 == 1
 
-    rates_of_last_month, _rates_of_a_year_ago = april_report.compared
-    assert rates_of_last_month == march_report.three
+    rates_of_last_month, _rates_of_a_year_ago = april_report.compared_rates
+    assert rates_of_last_month == march_report.rates

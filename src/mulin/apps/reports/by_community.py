@@ -54,7 +54,7 @@ def render_community_comparison_rows(
         html_parts.append(f'<tr><th scope="row">{title}</th>')
         for head, line in zip(escaped_heads, lines, strict=True):
             comparisons = ""
-            for period, count in zip(period_heads, line.compared, strict=True):
+            for period, count in zip(period_heads, line.compared_counts, strict=True):
                 figure = "—" if count is None else count
                 comparisons += f"<span><i>{period} </i>{figure}</span>"
 

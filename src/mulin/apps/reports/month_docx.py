@@ -59,7 +59,7 @@ def _add_summary_section(document: Document, report: MonthReport, place_name: st
 
     for number, chart in enumerate(summary.build_summary_charts(report), 1):
         try:
-            bars = [(bar.label, bar.n, bar.month == report.month) for bar in chart.bars]  # this month's are filled
+            bars = [bar_picture.Bar(bar.label, bar.n, is_filled=bar.month == report.month) for bar in chart.bars]
             png = bar_picture.render_bar_chart_png(bars)
         except NoFont:
             return
@@ -95,7 +95,7 @@ def _format_report_title(report: MonthReport, place_name: str) -> str:
 def _build_comparison_cells(line: ReportLine, month: Month, site: str) -> list[DocxCell]:
     """Return a figure's linked cells for this month, last month and a year ago; a dash where it is not known."""
     cells = []
-    for count, line_month in zip((line.n, *line.compared), (month, *month.compared), strict=True):
+    for count, line_month in zip((line.n, *line.compared_counts), (month, *month.compared), strict=True):
         if count is None:
             cells.append(DocxCell("—"))
         else:
@@ -113,9 +113,9 @@ def _add_community_table(document: Document, report: MonthReport, site: str) -> 
     legend = document.add_paragraph(_("小字为上月 / 去年同月数据"), style=SMALL)
     legend.paragraph_format.keep_with_next = True
 
-    community_rows = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.across]
-    figure_widths = [1.5] * len(report.heads)
-    add_table(document, [_("社区"), *report.heads], community_rows, widths=(3, *figure_widths))
+    community_rows = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.community_rows]
+    figure_widths = [1.5] * len(report.community_headings)
+    add_table(document, [_("社区"), *report.community_headings], community_rows, widths=(3, *figure_widths))
 
 
 def add_month_report(document: Document, report: MonthReport, *, place_name: str, site: str) -> None:
@@ -135,12 +135,13 @@ def add_month_report(document: Document, report: MonthReport, *, place_name: str
                 add_body_paragraph(document, note_line)
         if section.lines:
             rows = [
-                (DocxCell(line.named), *_build_comparison_cells(line, report.month, site)) for line in section.lines
+                (DocxCell(line.full_label), *_build_comparison_cells(line, report.month, site))
+                for line in section.lines
             ]
             add_table(document, [_("指标"), *summary.get_comparison_headings()], rows, widths=(7, 2, 2, 2))
         _add_report_section_details(document, report, section.code, site)
 
-    if report.across:  # the figures of each community
+    if report.community_rows:
         _add_numbered_heading(document, _("各社区"), number=len(report.sections) + 2)
         _add_community_table(document, report, site)
 
@@ -151,13 +152,14 @@ def _add_report_section_details(document: Document, report: MonthReport, code: s
         _add_rates_table(document, report, site)
     elif code == "decided":
         _add_meeting_decisions(document, report)
-    elif code == "late" and report.late:
+    elif code == "late" and report.overdue_matters:
         unit_rows = [
-            (DocxCell(unit.name), DocxCell(str(unit.n)), DocxCell(unit.longest.title)) for unit in report.holders
+            (DocxCell(unit.name), DocxCell(str(unit.n)), DocxCell(unit.longest_overdue.title))
+            for unit in report.overdue_units
         ]
         heads = [_("承办单位"), pgettext("report", "件数"), _("逾期最久的事项")]
         add_table(document, heads, unit_rows, widths=(6, 1.4, 7))
-        _add_overdue_table(document, report.late, site)
+        _add_overdue_table(document, report.overdue_matters, site)
     elif code == "topics":
         _add_hot_topics(document, report, site)
 
@@ -176,7 +178,6 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
         query = urlencode({"rate": kind, "part": part} | scope_query)
         return DocxCell(str(count), f"{site}{reverse('voice:rate_rows')}?{query}")
 
-    # `three` are the three rates: answered in time, solved and satisfied.
     comparisons = summary.build_rate_comparison_rows(report)
     shares = [
         (
@@ -186,14 +187,14 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
             build_linked_count_cell(kind, "all", rate.n),
             build_linked_count_cell(kind, "silent", rate.silent),
         )
-        for kind, (name, formatted_rates), rate in zip(RateKind, comparisons, report.three, strict=True)
+        for kind, (name, formatted_rates), rate in zip(RateKind, comparisons, report.rates, strict=True)
     ]
     heads = [_("比例"), *summary.get_comparison_headings(), _("达标数"), _("总数"), _("未答复或未评价")]
     add_table(document, heads, shares, widths=(2.2, 3.4, 3.4, 3.4, 1.7, 1.4, 2.2))
 
 
 def _add_meeting_decisions(document: Document, report: MonthReport) -> None:
-    for item in report.decided:
+    for item in report.decided_items:
         day = _format_full_date(item.meeting.starts_at or report.made_at)
         placeholders = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
         opening = _("%(day)s，%(where)s商议“%(title)s”：") % placeholders
@@ -229,5 +230,5 @@ def _add_hot_topics(document: Document, report: MonthReport, site: str) -> None:
         add_linked_text(line, DocxCell(people, site + reverse("reports:topic", args=[topic.uuid])))
 
     if not report.topics:
-        note = _("本节为实时数据，仅列入当月月报。") if report.over else _("暂无。")  # `over`: the month has ended
+        note = _("本节为实时数据，仅列入当月月报。") if report.has_month_ended else _("暂无。")
         add_body_paragraph(document, note)

@@ -51,9 +51,9 @@ def format_rate_for_table(rate: Rate) -> str:
 def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]]]:
     """Return each rate's name and its formatted value this month, last month and a year ago."""
     names = (_("按时答复率"), _("解决率"), _("满意率"))
-    this_month = report.three
+    this_month = report.rates
     rows = []
-    for name, *rates_by_month in zip(names, this_month, *report.compared, strict=True):
+    for name, *rates_by_month in zip(names, this_month, *report.compared_rates, strict=True):
         rows.append((name, [format_rate_for_table(rate) for rate in rates_by_month]))
     return rows
 
@@ -77,7 +77,7 @@ def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str
 
     `with_unit` formats an earlier month's figure with its measure word.
     """
-    last_month, year_ago = line.compared
+    last_month, year_ago = line.compared_counts
     comparisons = []
     if last_month is not None:
         comparisons.append(_("上月%(figure)s") % {"figure": with_unit % {"n": last_month}})
@@ -91,7 +91,7 @@ def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str
 
 def _describe_top_category(report: MonthReport) -> str:
     # The figure "about" counts the voices in each category; its lines come largest first.
-    category_lines = [line for _section, line in report.iter_lines() if line.what == "about" and line.n]
+    category_lines = [line for _section, line in report.iter_lines() if line.figure_name == "about" and line.n]
     if not category_lines:
         return _("无诉求归入事项。")
 
@@ -111,18 +111,18 @@ def _describe_timely_answers(rate: Rate) -> str:
 
 
 def _describe_units_with_overdue_matters(report: MonthReport) -> str:
-    if not report.holders:
+    if not report.overdue_units:
         return _("各承办单位均无逾期事项。")
 
-    longest_overdue = report.late[0]
-    named_units = report.holders[:MAX_NAMED_UNITS]
+    longest_overdue = report.overdue_matters[0]
+    named_units = report.overdue_units[:MAX_NAMED_UNITS]
     unit_counts = (_("%(name)s%(n)s件") % {"name": unit.name, "n": unit.n} for unit in named_units)
     placeholders = {
         "whose": _("、").join(unit_counts),
         "title": longest_overdue.title,
         "day": format_short_date(to_local_date(longest_overdue.due_at or report.made_at), report.month.first),
     }
-    if len(report.holders) > MAX_NAMED_UNITS:
+    if len(report.overdue_units) > MAX_NAMED_UNITS:
         return _("逾期较多的单位有%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
 
     return _("其中%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
@@ -150,7 +150,7 @@ def build_summary_sentences(report: MonthReport, place_name: str) -> list[str]:
 
     heard_values = build_placeholders("heard") | {"when": month_name, "where": place_name}
     heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % heard_values
-    if report.over and not any(line.n for _section, line in report.iter_lines()):
+    if report.has_month_ended and not any(line.n for _section, line in report.iter_lines()):
         heard += _("本月无任何记录，0 仅表示未登记。")
 
     judged = _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % get_totals("solved", "not_solved")
@@ -162,14 +162,14 @@ def build_summary_sentences(report: MonthReport, place_name: str) -> list[str]:
     else:
         meetings = _("未启用会议功能，无会议统计数据。")
 
-    late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今日逾期%(n)s件%(then)s。")
+    late = _("截至月底逾期%(n)s件%(then)s。") if report.has_month_ended else _("截至今日逾期%(n)s件%(then)s。")
     steering = _("催办%(urged)s次。") if is_community_alone() else _("街道催办%(urged)s次，督办%(watched)s件。")
     return [
         heard,
         _describe_top_category(report),
         _("受理事项%(n)s件%(then)s。") % build_placeholders("opened"),
         _("单位承诺%(promised)s项；办结%(n)s项%(then)s。") % (build_placeholders("delivered") | get_totals("promised")),
-        _describe_timely_answers(report.three.answered),
+        _describe_timely_answers(report.rates.answered),
         judged,
         meetings,
         late % build_placeholders("late"),
@@ -186,16 +186,18 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
     comparison_bars = []
     for what, name in names.items():
         total = report.get_total_line(what)
-        periods = zip(get_comparison_headings(), (month, *month.compared), (total.n, *total.compared), strict=True)
+        periods = zip(
+            get_comparison_headings(), (month, *month.compared), (total.n, *total.compared_counts), strict=True
+        )
         for heading, bar_month, count in periods:
             if count is not None:
                 comparison_bars.append(ChartBar(f"{name} · {heading}", count, total, bar_month))
 
-    if report.across:  # the per-community table, in which the voices heard come first
+    if report.community_rows:  # the per-community table, in which the voices heard come first
         title = _("各社区诉求量")
-        labelled_lines = [(name, heard_line) for name, (heard_line, *_other_lines) in report.across]
+        labelled_lines = [(name, heard_line) for name, (heard_line, *_other_lines) in report.community_rows]
     else:
-        channel_lines = [line for _section, line in report.iter_lines() if line.parted == "channel"]
+        channel_lines = [line for _section, line in report.iter_lines() if line.breakdown == "channel"]
         title = _("诉求来源")
         labelled_lines = [(line.label, line) for line in channel_lines]
 

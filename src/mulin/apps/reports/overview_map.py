@@ -88,5 +88,7 @@ def build_overview_map(
         house_points = []
 
     topic_points = [point for topic in topics if (point := _find_hot_topic_coordinates(topic, places))]
-    drawing = lay_out_pin_map(regions, pins, houses=[point for point in house_points if point], hot=topic_points)
+    drawing = lay_out_pin_map(
+        regions, pins, houses=[point for point in house_points if point], topic_points=topic_points
+    )
     return OverviewMap(drawing, named_buildings, pinned=sum(pin.running for pin in pins))

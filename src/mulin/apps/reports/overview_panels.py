@@ -92,7 +92,7 @@ class OverviewPanels:
         self.now = now
         self.links = OverviewLinks(place)
         self.month = Period(overview.year.months[-1:])  # the current month, which is the last of the twelve
-        self.heads = [
+        self.column_headings = [
             _("本月受理"),
             str(STATE_NAMES["running"]),
             str(STATE_NAMES["late"]),
@@ -116,7 +116,7 @@ class OverviewPanels:
         return LinkedFigure(label or STATE_NAMES[state], count, self.links.build_state_url(state, group), style=style)
 
     def _build_completion_and_solved_rates(self, group: str) -> list[LinkedFigure]:
-        *_count_headings, completion_heading, solved_heading = self.heads
+        *_count_headings, completion_heading, solved_heading = self.column_headings
         completion = self.overview.get_completion_rate(group)
         solved = self.overview.get_solved_rate(group)
         due_url = self.links.build_figure_url("due", self.overview.period, group)
@@ -171,7 +171,7 @@ class OverviewPanels:
     def build_group_row(self, group: str, name: Text, href: str = "") -> GroupRow:
         """Return the table row of one community or category, or of the total."""
         opened = self.overview.list_monthly_counts("opened", group)
-        opened_heading, running_heading, late_heading, *_rate_headings = self.heads
+        opened_heading, running_heading, late_heading, *_rate_headings = self.column_headings
         numbers = [
             LinkedFigure(opened_heading, opened[-1], self.links.build_figure_url("opened", self.month, group)),
             self._build_matter_count_for_state("running", group, running_heading),

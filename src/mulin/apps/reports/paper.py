@@ -45,13 +45,13 @@ def _describe_round_result(result: str) -> str:
 
 def _describe_timeline_event(event: TimelineEvent) -> str:
     number = event.matter.thread.number
-    if event.what == "heard":
+    if event.kind == "heard":
         return _("首次反映（%(number)s）") % {"number": number}
 
     placeholders = {"what": event.text, "number": number}
-    if event.what == "promised":
+    if event.kind == "promised":
         return _("承诺办理：%(what)s（%(number)s）") % placeholders
-    if event.what == "delivered":
+    if event.kind == "delivered":
         return _("办结：%(what)s（%(number)s）") % placeholders
 
     return _("%(what)s（%(number)s）") % {"what": _describe_round_result(event.text), "number": number}
@@ -79,7 +79,7 @@ def _describe_attempt_to_solve_matter(attempt: Attempt) -> str:
         "what": promise.what,
         "days": promise.days,
         "done": progress,
-        "result": _("待反映人评价") if attempt.asked else _describe_round_result(attempt.result),
+        "result": _("待反映人评价") if attempt.awaits_evaluation else _describe_round_result(attempt.result),
     }
 
 
@@ -127,10 +127,10 @@ def _build_brief_sections(brief: Brief, evidence: BriefEvidence) -> Iterator[typ
         ]
         yield typeset.Section(_("办理经过"), "events", rows)
 
-    if evidence.tried:
+    if evidence.attempts_by_matter:
         rows = [
             [history.matter.title, "\n".join(map(_describe_attempt_to_solve_matter, history.attempts))]
-            for history in evidence.tried
+            for history in evidence.attempts_by_matter
         ]
         yield typeset.Section(_("已采取的措施"), "tried", rows)
 

@@ -145,7 +145,7 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
             raise Refusal(_("请至少选择一件依据事项。"))
 
         # Each rate is stored as its good cases, all its cases, and those without an answer.
-        rates = {str(kind): [rate.good, rate.n, rate.silent] for kind, rate in evidence.three.list_rates_with_kinds()}
+        rates = {str(kind): [rate.good, rate.n, rate.silent] for kind, rate in evidence.rates.list_rates_with_kinds()}
         numbers = [matter.thread.number for matter in evidence.matters]
 
         chain = Chain.objects.filter(name=REGISTER).first()

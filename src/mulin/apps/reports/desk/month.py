@@ -90,9 +90,9 @@ def _render_report_section_rows(lines: list[ReportLine], month: Month) -> SafeSt
     months = (month, *month.compared)
     rows = []
     for line in lines:
-        counts = (line.n, *line.compared)
+        counts = (line.n, *line.compared_counts)
         urls = [line.build_rows_url(line_month) for line_month in months]
-        rows.append((line.named, list(zip(counts, urls, strict=True))))
+        rows.append((line.full_label, list(zip(counts, urls, strict=True))))
     return render_community_rows(summary.get_comparison_headings(), rows)
 
 
@@ -176,7 +176,7 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
 
     rate_rows = []
     comparison_rows = summary.build_rate_comparison_rows(report)
-    rates_with_kinds = report.three.list_rates_with_kinds()  # answered in time, solved and satisfied
+    rates_with_kinds = report.rates.list_rates_with_kinds()  # answered in time, solved and satisfied
     for (name, formatted_rates), (kind, rate) in zip(comparison_rows, rates_with_kinds, strict=True):
         rate_rows.append((name, formatted_rates, kind, rate))
 
@@ -186,7 +186,7 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
 
     subdistrict_path, *_lower_paths = list_path_prefixes(place.path)
     decided_rows = [
-        (item, place_titles.get(get_community_path(item.meeting.place_path), "")) for item in report.decided
+        (item, place_titles.get(get_community_path(item.meeting.place_path), "")) for item in report.decided_items
     ]
     following_month = Month(month.following) if month.end <= timezone.now() else None
 
@@ -202,9 +202,9 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
         "sections": [(section, _render_report_section_rows(section.lines, month)) for section in report.sections],
         "heads": summary.get_comparison_headings(),
         "shares": rate_rows,
-        "late": [(row, summary.describe_office_follow_up(row)) for row in report.late],
+        "late": [(row, summary.describe_office_follow_up(row)) for row in report.overdue_matters],
         "decided": decided_rows,
-        "table": render_community_comparison_rows(report.heads, report.across, month),
+        "table": render_community_comparison_rows(report.community_headings, report.community_rows, month),
         "before": Month(month.before),
         "after": following_month,
         "link": urlencode(link_query),
@@ -226,7 +226,7 @@ def list_records_behind_monthly_figure(request: Request, text: str, what: str) -
         records = gate.filter_visible(records, request.viewer, "list")
 
     row_spec = ROW_KINDS[records.model]
-    breakdown = figures.FIGURE_TYPES[what].by
+    breakdown = figures.FIGURE_TYPES[what].breakdown_by
     if not (key and breakdown):
         subtitle = ""
     elif breakdown == "channel":
@@ -263,13 +263,13 @@ def download_month_docx(request: Request, text: str) -> HttpResponse:
 
 
 def _serialize_figure(section: str, line: ReportLine, place: Place) -> dict[str, Any]:
-    last_month, last_year = line.compared
+    last_month, last_year = line.compared_counts
     return {
         "section": section,
-        "what": line.what,
+        "what": line.figure_name,
         "label": line.label,
         "place": line.place or place.path,
-        "by": line.parted,
+        "by": line.breakdown,
         "key": line.key,
         "n": line.n,
         "last_month": last_month,
@@ -305,5 +305,5 @@ def download_month_figures(request: Request, text: str, form: str) -> HttpRespon
 def _serialize_rates(report: MonthReport) -> dict[str, dict[str, int]]:
     return {
         str(kind): {"good": rate.good, "n": rate.n, "silent": rate.silent, "least": rate.least}
-        for kind, rate in zip(RateKind, report.three, strict=True)
+        for kind, rate in zip(RateKind, report.rates, strict=True)
     }

@@ -101,7 +101,7 @@ def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> lis
 
 def _build_building_rows(panels: OverviewPanels, overview_map: OverviewMap) -> list[tuple[str, list[LinkedFigure]]]:
     """Return the name of each listed building, with its open and its overdue matters."""
-    _received_heading, running_heading, late_heading, *_rate_headings = panels.heads
+    _received_heading, running_heading, late_heading, *_rate_headings = panels.column_headings
     building_limit = LISTED_BUILDINGS if overview_map.drawing else BUILDINGS_WITHOUT_MAP
     rows = []
     for name, building in overview_map.buildings[:building_limit]:
@@ -165,7 +165,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "buildings": building_rows,
         "all_buildings": f"{panels.links.rows}pinned/?{urlencode({'place': path})}",
         "group_head": group_heading,
-        "heads": panels.heads,
+        "heads": panels.column_headings,
         "groups": group_rows,
         "total": panels.build_group_row(TOTAL, total_label),
         "late_units": panels.build_overdue_unit_rows(),

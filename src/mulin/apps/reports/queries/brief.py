@@ -81,7 +81,7 @@ class TimelineEvent:
     """One event on a brief's timeline."""
 
     day: date
-    what: str  # heard, promised, delivered, judged
+    kind: str  # heard, promised, delivered, judged
     matter: Matter
     text: str = ""
 
@@ -95,7 +95,7 @@ class Attempt:
     result: str
 
     @property
-    def asked(self) -> bool:
+    def awaits_evaluation(self) -> bool:
         """Return whether the work is reported done and awaits evaluation by the residents who raised the matter."""
         return not self.result and self.promise is not None and self.promise.delivered_at is not None
 
@@ -114,20 +114,20 @@ class BriefEvidence:
 
     matters: list[Matter]
     figures: dict[str, int]
-    compared: list[ComparedFigure]  # the figures beside their values at publication
+    compared_figures: list[ComparedFigure]  # the figures beside their values at publication
     places: list[tuple[str, str, int]]  # each community's path, title and number of matters
     categories: list[tuple[str, str, int]]  # each category's code, name and number of matters
-    three: RateSet  # the three rates: answered in time, solved and satisfied
-    first: datetime | None  # when the earliest report was heard
+    rates: RateSet  # answered in time, solved and satisfied
+    first_heard_at: datetime | None
     months: list[tuple[Month, int]]
-    tried: list[MatterAttempts]
+    attempts_by_matter: list[MatterAttempts]
     events: list[TimelineEvent]
     quotes: list[Voice]
 
     @property
     def changed(self) -> bool:
         """Return whether any figure differs from its value at publication."""
-        return any(figure.changed for figure in self.compared)
+        return any(figure.changed for figure in self.compared_figures)
 
 
 def _count_commitments_by_state(promises: list[Commitment]) -> dict[str, int]:
@@ -193,15 +193,15 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     return BriefEvidence(
         matters=matters,
         figures=figures,
-        compared=compare_figures_with_published(brief.counted.get("figures", {}), figures),
+        compared_figures=compare_figures_with_published(brief.counted.get("figures", {}), figures),
         places=places,
         categories=category_rows,
-        three=rates.compute_rates_of_matter_rounds(
+        rates=rates.compute_rates_of_matter_rounds(
             _list_brief_handling_rounds(brief), now=now, least=rates.get_minimum_sample_size(to_local_date(now))
         ),
-        first=first_heard_at,
+        first_heard_at=first_heard_at,
         months=_count_voices_by_month(brief),
-        tried=_group_attempts_by_matter(matters, promises, rounds),
+        attempts_by_matter=_group_attempts_by_matter(matters, promises, rounds),
         events=_build_timeline_events(brief, promises, rounds),
         quotes=list(quotes.order_by("heard_at", "pk")[:QUOTES]),
     )

@@ -27,21 +27,21 @@ class Clause:
     """A clause in a proposal (brief) that states one statistic: wording, name, value now and at publication."""
 
     words: str
-    what: str
+    figure_name: str
     n: int
-    then: int | None = None  # the value at publication
+    published_n: int | None = None
 
     @property
     def changed(self) -> bool:
         """Return whether the figure differs from its value at publication."""
-        return self.then is not None and self.then != self.n
+        return self.published_n is not None and self.published_n != self.n
 
     @property
     def text(self) -> str:
         """Return the clause's words, followed by the figure at publication if that differs."""
         if not self.changed:
             return self.words
-        return self.words + _("（公布时为 %(n)s）") % {"n": self.then}
+        return self.words + _("（公布时为 %(n)s）") % {"n": self.published_n}
 
 
 @dataclass(frozen=True)
@@ -49,18 +49,18 @@ class Sentence:
     """A sentence of a brief: a figure in large type, the clause that continues it, and further clauses."""
 
     figure: str
-    lead: Clause
-    rest: tuple[Clause, ...]
+    first_clause: Clause
+    other_clauses: tuple[Clause, ...]
 
     @property
     def parts(self) -> tuple[Clause, ...]:
         """Return all clauses of the sentence."""
-        return (self.lead, *self.rest)
+        return (self.first_clause, *self.other_clauses)
 
     @property
     def words(self) -> str:
         """Return the text that follows the sentence's large-type number as one string, for printing."""
-        return _("，").join([self.lead.text, *(clause.text for clause in self.rest)]) + _("。")
+        return _("，").join([self.first_clause.text, *(clause.text for clause in self.other_clauses)]) + _("。")
 
 
 def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentence]:
@@ -76,13 +76,13 @@ def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentenc
         return build_clause(template % {"n": counts[figure_name]}, figure_name)
 
     def build_rate_clause(kind: RateKind, words: str, part: str) -> Clause:
-        rate = dict(evidence.three.list_rates_with_kinds())[kind]
+        rate = dict(evidence.rates.list_rates_with_kinds())[kind]
         index = (GOOD, ALL, SILENT).index(part)  # the order in which a published brief stores them
         published_count = published_rates[kind][index] if kind in published_rates else None
         count = (rate.good, rate.n, rate.silent)[index]
-        return Clause(words, what=f"{kind}-{part}", n=count, then=published_count)
+        return Clause(words, figure_name=f"{kind}-{part}", n=count, published_n=published_count)
 
-    answered, solved, satisfied = evidence.three
+    answered, solved, satisfied = evidence.rates
     reports_sentence = _build_sentence(
         build_clause(ngettext("件事项", "件事项", counts["matters"]), "matters"),
         [
@@ -142,7 +142,7 @@ def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentenc
 
 
 def _has_something_to_say(sentence: Sentence) -> bool:
-    return bool(sentence.rest or sentence.lead.n or sentence.lead.changed)
+    return bool(sentence.other_clauses or sentence.first_clause.n or sentence.first_clause.changed)
 
 
 def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:
@@ -151,11 +151,11 @@ def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:
 
 
 def _build_earliest_voice_date_clause(evidence: BriefEvidence) -> list[Clause]:
-    if evidence.first is None:
+    if evidence.first_heard_at is None:
         return []
-    day = dateformat.format(to_local_date(evidence.first), _("Y年n月j日"))
+    day = dateformat.format(to_local_date(evidence.first_heard_at), _("Y年n月j日"))
     # The clause states no count; n=1 keeps `_build_sentence` from omitting it as zero.
-    return [Clause(_("最早反映于 %(day)s") % {"day": day}, what="first", n=1)]
+    return [Clause(_("最早反映于 %(day)s") % {"day": day}, figure_name="first", n=1)]
 
 
 def _append_percentage(words: str, rate: Rate) -> str:

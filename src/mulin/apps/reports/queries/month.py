@@ -31,12 +31,12 @@ class FigureType(NamedTuple):
 
     rows: Callable[[Month, datetime], QuerySet[Any]]
     path: str
-    by: str | Callable[[Month], Combinable]
+    breakdown_by: str | Callable[[Month], Combinable]
     order: str
 
     def build_breakdown_key(self, month: Month) -> Combinable:
         """Return the expression that the figure is broken down by, as of the end of the month."""
-        return F(self.by) if isinstance(self.by, str) else self.by(month)
+        return F(self.breakdown_by) if isinstance(self.breakdown_by, str) else self.breakdown_by(month)
 
 
 def _build_within_month_filter(column: str, month: Month) -> Q:
@@ -71,7 +71,7 @@ def _build_ended_rounds_figure(*results: str) -> FigureType:
             .filter(stood__in=[str(result) for result in results])
         )
 
-    return FigureType(rows=list_ended_rounds, path="place_path", by="", order="ended_at")
+    return FigureType(rows=list_ended_rounds, path="place_path", breakdown_by="", order="ended_at")
 
 
 def _list_reopened_rounds(month: Month, _now: datetime) -> QuerySet[Round]:
@@ -88,14 +88,14 @@ def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
 
 
 FIGURE_TYPES = {
-    "heard": FigureType(rows=_list_month_voices, path="heard_in", by="channel", order="heard_at"),
+    "heard": FigureType(rows=_list_month_voices, path="heard_in", breakdown_by="channel", order="heard_at"),
     # The voices that were linked to a matter at the end of the month, by that matter's category.
     "about": FigureType(
         rows=lambda month, now: _list_month_voices(month, now).filter(
             Q(links__undone_at=None) | Q(links__undone_at__gte=month.end), links__at__lt=month.end
         ),
         path="heard_in",
-        by=lambda month: as_of.select_past_matter_category(month.end, "links__matter"),
+        breakdown_by=lambda month: as_of.select_past_matter_category(month.end, "links__matter"),
         order="heard_at",
     ),
     "opened": FigureType(
@@ -103,36 +103,36 @@ FIGURE_TYPES = {
             ~as_of.match_matters_merged_before(month.end), _build_within_month_filter("opened_at", month)
         ),
         path="place_path",
-        by=lambda month: as_of.select_past_matter_category(month.end),
+        breakdown_by=lambda month: as_of.select_past_matter_category(month.end),
         order="opened_at",
     ),
     "promised": FigureType(
         rows=lambda month, _now: Commitment.objects.filter(_build_within_month_filter("promised_at", month)),
         path="matter__place_path",
-        by="",
+        breakdown_by="",
         order="promised_at",
     ),
     "delivered": FigureType(
         rows=lambda month, _now: Commitment.with_unpromised.filter(_build_within_month_filter("delivered_at", month)),
         path="matter__place_path",
-        by="",
+        breakdown_by="",
         order="delivered_at",
     ),
     "solved": _build_ended_rounds_figure(RoundResult.SOLVED),
     "not_solved": _build_ended_rounds_figure(*NOT_SOLVED),
     "unjudged": _build_ended_rounds_figure(RoundResult.UNJUDGED),
-    "reopened": FigureType(rows=_list_reopened_rounds, path="place_path", by="", order="started_at"),
-    "late": FigureType(rows=_list_overdue_matters, path="place_path", by="", order="due_at"),
+    "reopened": FigureType(rows=_list_reopened_rounds, path="place_path", breakdown_by="", order="started_at"),
+    "late": FigureType(rows=_list_overdue_matters, path="place_path", breakdown_by="", order="due_at"),
     "raised": FigureType(
         rows=lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="late_told"),
         path="thread__place_path",
-        by="",
+        breakdown_by="",
         order="at",
     ),
     "urged": FigureType(
         rows=lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="urged"),
         path="thread__place_path",
-        by="",
+        breakdown_by="",
         order="at",
     ),
     "watched": FigureType(
@@ -140,7 +140,7 @@ FIGURE_TYPES = {
             thread__in=Entry.objects.filter(_build_within_month_filter("at", month), verb="watched").values("thread")
         ),
         path="place_path",
-        by="",
+        breakdown_by="",
         order="opened_at",
     ),
     "decided": FigureType(
@@ -148,7 +148,7 @@ FIGURE_TYPES = {
             _build_within_month_filter("meeting__starts_at", month), meeting__state__in=HELD_STATES, postponed=False
         ).exclude(disposition=""),
         path="meeting__place_path",
-        by="",
+        breakdown_by="",
         order="meeting__starts_at",
     ),
     "meetings": FigureType(
@@ -156,7 +156,7 @@ FIGURE_TYPES = {
             _build_within_month_filter("starts_at", month), state__in=HELD_STATES
         ),
         path="place_path",
-        by="",
+        breakdown_by="",
         order="starts_at",
     ),
 }
@@ -171,7 +171,7 @@ def list_records_counted_in_month(figure_name: str, month: Month, key: str, *, n
     """Return the rows that a monthly figure counts, newest first; overdue matters come longest overdue first."""
     kind = FIGURE_TYPES[figure_name]
     records = _list_counted_records_in_place(kind, month, now)
-    if key and kind.by:
+    if key and kind.breakdown_by:
         records = records.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
     # Selected again by primary key, so that a row that a join repeats is listed once.
     records = records.model._default_manager.filter(pk__in=records.values("pk"))
@@ -228,7 +228,7 @@ def count_month_figures(months: Sequence[Month], figure_names: Iterable[str], no
                 "of_month": Value(month.number),
                 "figure": build_text_literal(figure_name),
                 "home": select_community_path(kind.path),
-                "key": kind.build_breakdown_key(month) if kind.by else build_text_literal(""),
+                "key": kind.build_breakdown_key(month) if kind.breakdown_by else build_text_literal(""),
             }
             records = (
                 _list_counted_records_in_place(kind, month, now).order_by().annotate(**columns).values_list(*columns)

@@ -94,25 +94,25 @@ class ReportLine:
 
     label: str
     n: int
-    what: str
+    figure_name: str
     place: str = ""
     key: str = ""
-    parted: str = ""  # the breakdown: "channel" or "category"; empty for a total
-    compared: tuple[int | None, ...] = ()  # last month and a year ago; None where nothing at all was recorded then
+    breakdown: str = ""  # "channel" or "category"; empty for a total
+    compared_counts: tuple[int | None, ...] = ()  # last month and a year ago; None where nothing was recorded then
 
     @property
-    def narrow(self) -> str:
+    def rows_query_string(self) -> str:
         """Return the query string that selects the rows this figure counts."""
         return _encode_drill_down_query_string(self.place, self.key)
 
     @property
-    def named(self) -> str:
+    def full_label(self) -> str:
         """Return the figure's label, prefixed by its breakdown (channel or category) if it has one."""
-        return f"{BREAKDOWN_LABELS[self.parted]} · {self.label}" if self.parted else self.label
+        return f"{BREAKDOWN_LABELS[self.breakdown]} · {self.label}" if self.breakdown else self.label
 
     def build_rows_url(self, month: Month) -> str:
         """Return the URL of the rows that this figure counts in a month."""
-        return f"{_build_drill_down_base_url(month.text)}{self.what}/?{self.narrow}"
+        return f"{_build_drill_down_base_url(month.text)}{self.figure_name}/?{self.rows_query_string}"
 
 
 @dataclass(frozen=True)
@@ -130,7 +130,7 @@ class OverdueUnit(NamedTuple):
 
     name: str
     n: int
-    longest: Matter
+    longest_overdue: Matter
 
 
 @dataclass(frozen=True)
@@ -139,32 +139,32 @@ class MonthReport:
 
     month: Month
     sections: list[ReportSection]
-    across: list[tuple[str, list[ReportLine]]]  # the per-community table: each community's name and lines
-    three: RateSet  # the three rates: answered in time, solved and satisfied
-    late: list[Matter]
+    community_rows: list[tuple[str, list[ReportLine]]]  # each community's name and lines
+    rates: RateSet  # answered in time, solved and satisfied
+    overdue_matters: list[Matter]
     topics: list[Topic]
     made_at: datetime
     communities: list[Place]
-    heads: list[str]  # the headings of the per-community table
-    compared: list[RateSet]  # the rates of last month and of a year ago
-    holders: list[OverdueUnit]
-    decided: list[AgendaItem]
+    community_headings: list[str]  # the headings of the per-community table
+    compared_rates: list[RateSet]  # of last month and of a year ago
+    overdue_units: list[OverdueUnit]
+    decided_items: list[AgendaItem]
 
     @property
-    def over(self) -> bool:
+    def has_month_ended(self) -> bool:
         """Return whether the month has ended, in which case the report shows nothing of today's state."""
         return self.month.end <= self.made_at
 
     def get_total_line(self, figure_name: str) -> ReportLine:
         """Return a figure's total line, without breakdown."""
         lines = (line for section in self.sections for line in section.lines)
-        return next(line for line in lines if line.what == figure_name and not line.parted)
+        return next(line for line in lines if line.figure_name == figure_name and not line.breakdown)
 
     def iter_lines(self) -> Iterable[tuple[str, ReportLine]]:
         """Yield every figure with its section code, the per-community figures last."""
         for section in self.sections:
             yield from ((section.code, line) for line in section.lines)
-        for _place, lines in self.across:
+        for _place, lines in self.community_rows:
             yield from (("places", line) for line in lines)
 
 
@@ -185,7 +185,15 @@ def _build_monthly_report_line(
         for figures in earlier_months
     )
     count = current.get_count(figure_name, place=place, key=key)
-    return ReportLine(label=label, n=count, what=figure_name, place=place, key=key, parted=breakdown, compared=compared)
+    return ReportLine(
+        label=label,
+        n=count,
+        figure_name=figure_name,
+        place=place,
+        key=key,
+        breakdown=breakdown,
+        compared_counts=compared,
+    )
 
 
 def _build_report_lines_by_section(
@@ -264,7 +272,7 @@ def _group_overdue_by_unit(late: list[Matter]) -> list[OverdueUnit]:
         matters_by_unit.setdefault(matter.holder_id, []).append(matter)
 
     units = [
-        OverdueUnit(name=matters[0].holder.title, n=len(matters), longest=matters[0])
+        OverdueUnit(name=matters[0].holder.title, n=len(matters), longest_overdue=matters[0])
         for matters in matters_by_unit.values()
     ]
     return sorted(units, key=lambda unit: -unit.n)
@@ -341,14 +349,14 @@ def build_month_report(report_month: Month, places: list[Place], viewer: Viewer,
             ReportSection(code, str(TITLES[code]), lines[code], notes.get(code))
             for code in list_visible_report_sections(viewer)
         ],
-        across=community_rows,
-        three=current_rates,
-        late=late[:LATE],
+        community_rows=community_rows,
+        rates=current_rates,
+        overdue_matters=late[:LATE],
         topics=topics,
         made_at=now,
         communities=places,
-        heads=headings,
-        compared=compared_rates,
-        holders=_group_overdue_by_unit(late),
-        decided=decided,
+        community_headings=headings,
+        compared_rates=compared_rates,
+        overdue_units=_group_overdue_by_unit(late),
+        decided_items=decided,
     )

@@ -21,13 +21,13 @@ class ComparedFigure:
     """A brief's figure at publication (None for a draft) and now."""
 
     name: str
-    then: int | None
-    now: int
+    published_value: int | None
+    current_value: int
 
     @property
     def changed(self) -> bool:
         """Return whether the figure differs from its value at publication."""
-        return self.then is not None and self.then != self.now
+        return self.published_value is not None and self.published_value != self.current_value
 
 
 def compare_figures_with_published(published: Mapping[str, int], current: Mapping[str, int]) -> list[ComparedFigure]:

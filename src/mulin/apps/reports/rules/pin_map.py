@@ -71,7 +71,7 @@ class PinMap(NamedTuple):
     names: list[tuple[str, int, int]]
     houses: list[Spot]
     pins: list[DrawnPin]
-    hot: list[Spot]
+    topic_spots: list[Spot]
 
 
 def convert_to_degrees(lon_e7: int | None, lat_e7: int | None) -> Point | None:
@@ -167,7 +167,7 @@ def _position_region_label(
 
 
 def lay_out_pin_map(
-    regions: Sequence[Region], pins: Sequence[Pin], *, houses: Sequence[Point] = (), hot: Sequence[Point] = ()
+    regions: Sequence[Region], pins: Sequence[Pin], *, houses: Sequence[Point] = (), topic_points: Sequence[Point] = ()
 ) -> PinMap | None:
     """Lay out the overview map; return None if there is no outline and no building has coordinates."""
     regions_with_rings = [(region, parse_outer_rings(region.shape)) for region in regions]
@@ -203,5 +203,9 @@ def lay_out_pin_map(
             names += _position_region_label(region.name, label_ring, name_boxes, pin_boxes)
 
     return PinMap(
-        outlines=outlines, names=names, houses=list(map(project, houses)), pins=drawn_pins, hot=list(map(project, hot))
+        outlines=outlines,
+        names=names,
+        houses=list(map(project, houses)),
+        pins=drawn_pins,
+        topic_spots=list(map(project, topic_points)),
     )
