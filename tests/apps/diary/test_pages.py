@@ -69,7 +69,7 @@ def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:
     assert [len(page) for page in pages] == [20, 20, 5]  # 30 things and 15 follow-ups
 
     due_items = [due_item for page in pages for due_item in page]
-    assert [due_item.on for due_item in due_items] == sorted(due_item.on for due_item in due_items)
+    assert [due_item.due_on for due_item in due_items] == sorted(due_item.due_on for due_item in due_items)
     assert len({(due_item.entry, due_item.thing) for due_item in due_items}) == 45
     assert sum(due_item.thing is None for due_item in due_items) == 15
 

@@ -188,7 +188,7 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
             Column(pgettext("kind", "事项"), build_issue_cell),
             Column(_("地点"), lambda row: row.entry.door or row.entry.place),
             Column(_("类型"), lambda row: Cell(Way.WATCHED.label, note=row.thing.whom) if row.thing else _("跟进")),
-            Column(_("时限"), lambda row: build_due_cell(row.on, today)),
+            Column(_("时限"), lambda row: build_due_cell(row.due_on, today)),
             Column(_("操作"), build_done_button),
         ],
         export=None,

@@ -80,7 +80,7 @@ class DueDiaryItem:
 
     entry: DiaryEntry
     thing: DiaryThing | None
-    on: date
+    due_on: date
     late: bool
 
 
@@ -127,7 +127,7 @@ def load_due_diary_items(keys: Iterable[tuple[date, datetime, int, int | None]],
     issue_ids = {issue_id for _due_on, _heard_at, _entry_id, issue_id in keys if issue_id}
     issues = DiaryThing.objects.in_bulk(issue_ids)
     return [
-        DueDiaryItem(entries[entry_id], issues.get(issue_id), on=due_on, late=due_on < today)
+        DueDiaryItem(entries[entry_id], issues.get(issue_id), due_on=due_on, late=due_on < today)
         for due_on, _heard_at, entry_id, issue_id in keys
     ]
 
