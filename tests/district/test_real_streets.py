@@ -52,7 +52,7 @@ def test_district_polls_two_real_streets_and_notices_a_revoked_token(tmp_path, s
 
         rows = office.get("/desk/district/").context["rows"]
 
-        assert [(row.street.name, row.old, row.counts["opened"]) for row, _sparkline, _cells in rows] == [
+        assert [(row.street.name, row.is_outdated, row.counts["opened"]) for row, _sparkline, _cells in rows] == [
             ("百果街道", False, 2),
             ("青石街道", False, 3),
         ]

@@ -185,13 +185,13 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     stored_drill = status.find_latest_restore_drill(shelf.root)
     assert stored_drill is not None
     assert (stored_drill.name, stored_drill.at, stored_drill.checked) == (drill.name, now, drill.checked)
-    assert stored_drill.good is True
+    assert stored_drill.passed is True
 
     # A drill of a backup that is cut short.
     data_file = backup.folder / backup.manifest.get_part("data").name
     data_file.write_bytes(data_file.read_bytes()[:-9])
     failed_drill = restore_drill.run_restore_drill(shelf, now=now)
-    assert not failed_drill.good
+    assert not failed_drill.passed
     assert "文件不完整" in " ".join(failed_drill.wrong)
 
     stored_seconds = int(failed_drill.seconds * 1000) / 1000  # it is stored in whole milliseconds

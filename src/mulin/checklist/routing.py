@@ -47,7 +47,7 @@ class RoutingTable:
     """
 
     def __init__(self, today: date) -> None:
-        self.homes = list(list_communities())  # a "home" is a community or village
+        self.communities = list(list_communities())
         building_parents = Place.objects.filter(kind=Kind.BUILDING).values_list("parent", flat=True)
         self._ids_of_places_with_buildings = set(building_parents.distinct())
         self._estates = list(Place.objects.filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
@@ -58,9 +58,9 @@ class RoutingTable:
         self.street_units = {str(unit.uuid): unit for unit in office_first if _is_street_unit(unit)}
 
         current_routes = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit").order_by("pk")
-        # The routes that this table saved, by place and category; `own` are the custom ones, added one by one.
+        # The routes that this table saved, by place and category; `custom_routes` were added one by one.
         self._saved = {(route.place, route.category): route for route in current_routes if route.source == SOURCE}
-        self.own = [route for route in current_routes if route.source != SOURCE]
+        self.custom_routes = [route for route in current_routes if route.source != SOURCE]
 
     def list_estates(self, home: Place) -> list[Place]:
         """Return the estates and hamlets of a community."""
@@ -82,7 +82,7 @@ class RoutingTable:
     def find_firm(self, place: Place) -> Group | None:
         """Return a place's property firm by the routing rules or, before the first save, its only firm."""
         firms = self.list_firms(place)
-        routes = [*self._saved.values(), *self.own]
+        routes = [*self._saved.values(), *self.custom_routes]
         categories = {route.category for route in routes}
         winning_routes = (choose_assignment_route(routes, place.path, category) for category in categories)
         firm_routes = [route for route in winning_routes if route and route.unit in firms]
@@ -102,7 +102,7 @@ class RoutingTable:
         """Return who handles a category of reports by the routing rules, or the default if no rule says."""
         saved_routes = [route for route in self._saved.values() if route.category == category]
         street_wide_custom_routes = [
-            route for route in self.own if route.category == category and _is_street_path(route.place_path)
+            route for route in self.custom_routes if route.category == category and _is_street_path(route.place_path)
         ]
         routes = [*saved_routes, *street_wide_custom_routes]
 
@@ -131,7 +131,7 @@ class RoutingTable:
     def plan_routes(self, firms: Mapping[Place, Group | None], handlers: Mapping[str, str]) -> Routes:
         """Return the fewest routing rules that express the chosen firms and handlers, leaving custom rules alone."""
         plan: Routes = {}
-        for home in self.homes:
+        for home in self.communities:
             committee = self._committees[home.path]
             plan[home, ""] = committee
             for category, handler in handlers.items():
@@ -147,7 +147,7 @@ class RoutingTable:
                     if estate_firm != community_unit:
                         plan[estate, category] = estate_firm or committee
 
-        custom_keys = {(route.place, route.category) for route in self.own}
+        custom_keys = {(route.place, route.category) for route in self.custom_routes}
         return {
             (place, category): unit
             for (place, category), unit in plan.items()

@@ -39,7 +39,7 @@ class RoutingForm(PreviewedForm):
         super().__init__(*args, **kwargs)
         # By field name, the place that the field is about and its firms by uuid.
         self._places: dict[str, tuple[Place, dict[str, Group]]] = {}
-        for home in table.homes:
+        for home in table.communities:
             for place in table.list_served_places(home):
                 self._add_firm_field(place, home, table)
 
@@ -100,9 +100,9 @@ def edit_default_report_routing(request: Request) -> HttpResponse:
     now = timezone.now()
     street = get_managed_street_or_404(by)
     table = RoutingTable(to_local_date(now))
-    if not table.homes:
+    if not table.communities:
         return redirect_to_communities_step(request)
-    if list_places_missing_unit(street, table.homes):
+    if list_places_missing_unit(street, table.communities):
         messages.warning(request, _("请先登记办事处和各社区的居（村）委会，再设置分工。"))
         return redirect("checklist:units")
 
@@ -152,15 +152,15 @@ def _build_report_routing_preview(
     """Build a table of which unit handles which categories in each community, and of each estate's exceptions."""
     rows = []
     estates_without_firm = []
-    for home in table.homes:
+    for home in table.communities:
         for place in (home, *table.list_estates(home)):
             label = home.title if place == home else f"{home.title} · {place.title}"
             for unit, names in _list_category_names_by_unit(planned, place).items():
                 rows.append([label, unit.title, _("、").join(names)])
 
-            # `table.own` holds the custom routes; a catch-all among them already covers the estate.
+            # A catch-all among the custom routes already covers the estate.
             lacks_firm = place.kind == Kind.COMPOUND and not firms.get(place)
-            if lacks_firm and not choose_assignment_route(table.own, place.path, category=""):
+            if lacks_firm and not choose_assignment_route(table.custom_routes, place.path, category=""):
                 estates_without_firm.append(place)
 
     notes = []
@@ -170,8 +170,8 @@ def _build_report_routing_preview(
             % {"names": format_place_names(estates_without_firm)}
         )
 
-    if table.own:
+    if table.custom_routes:
         note = _("另有 %(n)s 条单独设置的分工，均予保留。多条同时适用时，以范围最小的为准。")
-        notes.append(note % {"n": len(table.own)})
+        notes.append(note % {"n": len(table.custom_routes)})
 
     return PreviewTable(_("分工预览"), [_("适用范围"), _("承办单位"), _("类别")], rows, notes)

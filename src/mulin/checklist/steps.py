@@ -36,11 +36,11 @@ class SetupStep:
 
     name: str
     title: str
-    why: str
+    purpose: str
     link: Link
     done: bool
-    found: str = ""
-    lacking: str = ""
+    progress_note: str = ""
+    missing_note: str = ""
 
 
 def list_setup_steps(street: Place, viewer: Viewer, now: datetime) -> list[SetupStep]:
@@ -91,7 +91,7 @@ def _build_communities_setup_step(homes: list[Place]) -> SetupStep:
         _("居民、工作人员和诉求都归属于社区或村，请先填写。"),
         Link(_("填写社区和村"), reverse("checklist:communities")),
         done=bool(homes),
-        found=format_place_names(homes),
+        progress_note=format_place_names(homes),
     )
 
 
@@ -122,8 +122,8 @@ def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> 
         link,
         # A second account is required: whoever records a report may not make its follow-up call.
         done=has_colleague or can_sign_in_count > 1,
-        found=_("可登记诉求：%(n)s 人") % {"n": len(logins)} if logins else "",
-        lacking=lacking if logins else "",
+        progress_note=_("可登记诉求：%(n)s 人") % {"n": len(logins)} if logins else "",
+        missing_note=lacking if logins else "",
     )
 
 
@@ -147,8 +147,10 @@ def _build_residents_setup_step(homes: list[Place], viewer: Viewer) -> SetupStep
         _("上传现有名单，系统按住址自动生成小区、楼栋和门牌，导入前可预览。"),
         _build_link_or_role_offer(_("导入居民名单"), "imports:people", "people.edit", viewer),
         done=bool(resident_count),
-        found=_("居民 %(people)s，楼栋（组）%(buildings)s，门牌 %(doors)s") % figures if resident_count else "",
-        lacking=_describe_places_lacking_setup(_("尚无居民：%(names)s"), empty_communities) if resident_count else "",
+        progress_note=_("居民 %(people)s，楼栋（组）%(buildings)s，门牌 %(doors)s") % figures if resident_count else "",
+        missing_note=_describe_places_lacking_setup(_("尚无居民：%(names)s"), empty_communities)
+        if resident_count
+        else "",
     )
 
 
@@ -173,8 +175,8 @@ def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
         _("事项只能派给已登记的单位。居（村）委会自动登记，请补充物业及其他单位。"),
         Link(_("填写承办单位"), reverse("checklist:units")),
         done=bool(homes) and not uncovered_places,
-        found=_("可派单单位：%(n)s 家") % {"n": count} if count else "",
-        lacking=lacking if count else "",
+        progress_note=_("可派单单位：%(n)s 家") % {"n": count} if count else "",
+        missing_note=lacking if count else "",
     )
 
 
@@ -188,8 +190,8 @@ def _build_report_routing_setup_step(homes: list[Place], today: date) -> SetupSt
         _("设置各类事项的承办单位，受理时自动推荐，如路灯由小区物业承办。"),
         Link(_("查看默认分工"), reverse("checklist:routes")),
         done=bool(homes) and not uncovered_homes,
-        found=_("已生效分工：%(n)s 条") % {"n": len(paths)} if paths else "",
-        lacking=_describe_places_lacking_setup(_("尚无分工：%(names)s"), uncovered_homes) if paths else "",
+        progress_note=_("已生效分工：%(n)s 条") % {"n": len(paths)} if paths else "",
+        missing_note=_describe_places_lacking_setup(_("尚无分工：%(names)s"), uncovered_homes) if paths else "",
     )
 
 
@@ -203,8 +205,8 @@ def _build_duty_phones_setup_step(street: Place, homes: list[Place]) -> SetupSte
         _("电话显示在居民页面和回执上，方便不上网的居民联系。"),
         Link(_("填写值班电话"), reverse("checklist:phones")),
         done=bool(homes) and not phoneless_places,
-        found=_("已填写电话：%(n)s 处") % {"n": count} if count else "",
-        lacking=_describe_places_lacking_setup(_("尚无电话：%(names)s"), phoneless_places) if count else "",
+        progress_note=_("已填写电话：%(n)s 处") % {"n": count} if count else "",
+        missing_note=_describe_places_lacking_setup(_("尚无电话：%(names)s"), phoneless_places) if count else "",
     )
 
 
@@ -229,7 +231,7 @@ def _build_second_place_setup_step() -> SetupStep:
         _("备份仅存在本机，电脑损坏时会一并丢失。请选择 U 盘或另一块硬盘。"),
         Link(_("选择位置"), reverse("checklist:second_place")),
         done=folder is not None,
-        found=str(folder or ""),
+        progress_note=str(folder or ""),
     )
 
 
@@ -268,8 +270,8 @@ def _build_backup_setup_step() -> SetupStep:
         _("立即备份一次，确认备份功能正常。"),
         Link(_("备份"), reverse("checklist:backup")),
         done=backup_holds_residents,
-        found=found,
-        lacking=lacking,
+        progress_note=found,
+        missing_note=lacking,
     )
 
 
@@ -281,5 +283,5 @@ def _build_first_report_setup_step(viewer: Viewer) -> SetupStep:
         _("登记一条真实诉求，走完受理、派单、办结、评价的全流程。"),
         _build_link_or_role_offer(_("登记诉求"), "voice:intake", "voice.record", viewer),
         done=bool(count),
-        found=_("已登记：%(n)s 条") % {"n": count} if count else "",
+        progress_note=_("已登记：%(n)s 条") % {"n": count} if count else "",
     )

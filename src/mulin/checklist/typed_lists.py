@@ -53,9 +53,9 @@ class TypedListPage:
     note: str
     columns: tuple[str, ...]
     read: Callable[[str], Iterable[Cells]]
-    registered: Link
-    onward: str = "checklist:steps"
-    complete: Callable[[list[Cells]], Iterable[Cells]] | None = None  # rows that need no typing
+    edit_link: Link
+    next_url_name: str = "checklist:steps"
+    list_automatic_rows: Callable[[list[Cells]], Iterable[Cells]] | None = None  # rows that need no typing
 
 
 class LinesForm(PreviewedForm):
@@ -66,7 +66,7 @@ class LinesForm(PreviewedForm):
         self.fields["lines"] = forms.CharField(
             label=typed.title,
             help_text=typed.hint,
-            required=typed.complete is None,
+            required=typed.list_automatic_rows is None,
             max_length=MAX_TEXT_LENGTH,
             strip=False,
             widget=forms.Textarea(attrs={"rows": 8}),
@@ -85,7 +85,7 @@ def add_communities(request: Request) -> HttpResponse:
         note=_("代号用作编号前缀，保存后不可修改。如需自定义，请写在名称后。"),
         columns=("name", "kind", "code", "phone"),
         read=parser.parse_community_line,
-        registered=Link(_("楼栋房屋"), reverse("places:list")),
+        edit_link=Link(_("楼栋房屋"), reverse("places:list")),
     )
     return _serve_typed_list_setup_page(request, page, parser)
 
@@ -111,8 +111,8 @@ def add_staff(request: Request) -> HttpResponse:
         note=_("保存后请打印初始密码，当面交给本人。已登记单位的人员也可在此添加，格式为：姓名、单位。"),
         columns=("name", "role", "community", "group", "username"),
         read=parser.parse_staff_line,
-        registered=Link(_("账号与权限"), reverse("access:logins")),
-        onward="access:slips",
+        edit_link=Link(_("账号与权限"), reverse("access:logins")),
+        next_url_name="access:slips",
     )
     return _serve_typed_list_setup_page(request, page, parser)
 
@@ -132,8 +132,8 @@ def add_units(request: Request) -> HttpResponse:
         note=_("名称和电话将对外公开。物业与小区的对应关系可在下一步调整。"),
         columns=("name", "kind", "community", "phone"),
         read=parser.parse_unit_line,
-        registered=Link(_("单位与组织"), reverse("groups")),
-        complete=parser.list_missing_units,
+        edit_link=Link(_("单位与组织"), reverse("groups")),
+        list_automatic_rows=parser.list_missing_units,
     )
     return _serve_typed_list_setup_page(request, page, parser)
 
@@ -167,7 +167,7 @@ def _serve_typed_list_setup_page(request: Request, page: TypedListPage, parser: 
             return preview_response
 
         _import_typed_rows(request, page, sheet, mapping)
-        return reverse(page.onward)
+        return reverse(page.next_url_name)
 
     action = Action(
         page.title,
@@ -193,9 +193,9 @@ def _parse_typed_lines(page: TypedListPage, lines: list[str]) -> tuple[list[tupl
         if len(rows) + len(errors) > MAX_LINES:
             raise Refusal(_("每次最多 %(most)s 行，请分批保存。") % {"most": MAX_LINES})
 
-    if page.complete:
+    if page.list_automatic_rows:
         typed_cells = [cells for _number, cells in rows]
-        rows += [(0, cells) for cells in page.complete(typed_cells)]
+        rows += [(0, cells) for cells in page.list_automatic_rows(typed_cells)]
 
     return rows, errors
 

@@ -24,8 +24,8 @@ class StreetFigures:
     """One sub-district's figures; `counts` is None, not zero, if it sent no month of the period."""
 
     street: Street
-    old: bool  # its figures are stale, or lack the period's last month
-    least: int = 0  # its minimum sample size for a rate
+    is_outdated: bool  # its figures are stale, or lack the period's last month
+    min_sample_size: int = 0  # for a rate
     counts: Counter[str] | None = None
     months: dict[str, Counter[str]] = field(default_factory=dict)
 
@@ -39,14 +39,14 @@ class DistrictTotals:
     categories: dict[str, Counter[str]] = field(default_factory=lambda: defaultdict(Counter))
 
     @property
-    def lacking(self) -> list[Street]:
+    def missing_streets(self) -> list[Street]:
         """Return the sub-districts that are missing from the sums."""
         return [row.street for row in self.rows if row.counts is None]
 
     @property
-    def old(self) -> list[Street]:
+    def outdated_streets(self) -> list[Street]:
         """Return the sub-districts that are included in the sums with outdated figures."""
-        return [row.street for row in self.rows if row.counts is not None and row.old]
+        return [row.street for row in self.rows if row.counts is not None and row.is_outdated]
 
     def sum_month(self, month: str, name: str) -> int | None:
         """Sum one figure for one month; return None if no sub-district has sent that month."""
@@ -58,19 +58,19 @@ def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: da
     """Sum the sub-districts' figures for some months, matching standard categories by code and others by name."""
     totals = DistrictTotals()
     for street in streets:
-        street_figures = StreetFigures(street, old=street.is_stale(now))
+        street_figures = StreetFigures(street, is_outdated=street.is_stale(now))
         totals.rows.append(street_figures)
         if not street.figures:
             continue
 
         figures = json.loads(street.figures)
-        street_figures.least = figures["least"]
+        street_figures.min_sample_size = figures["least"]
         street_figures.months = _sum_counts_by_month(figures)
         if street_figures.months.keys().isdisjoint(period):
             continue
 
         lacks_last_month = period[-1] not in street_figures.months
-        street_figures.old = street_figures.old or lacks_last_month
+        street_figures.is_outdated = street_figures.is_outdated or lacks_last_month
         street_figures.counts = Counter()
         for category_name, counts in _list_category_counts(figures, period):
             street_figures.counts.update(counts)
@@ -122,19 +122,19 @@ class DistrictIndicator:
     """One indicator across the sub-districts that reported it for the same month and definition version."""
 
     definition: IndicatorDefinition
-    sent: dict[Street, dict[str, Any]]
+    figures_by_street: dict[Street, dict[str, Any]]
 
     def compute_total(self, *, recounted: bool = False) -> dict[str, Any] | None:
         """Total an indicator over the sub-districts, as stored or as recounted; None if none of them sent it.
 
         `good` is a rate's numerator, `n` its denominator, and `silent` the cases left without a verdict.
         """
-        if not self.sent:
+        if not self.figures_by_street:
             return None
 
         sums = []
         amounts: Counter[int] = Counter()  # for a median: how often each value occurred
-        for figure in self.sent.values():
+        for figure in self.figures_by_street.values():
             if recounted and figure["recounted"]:
                 sums.append(figure["recounted"])
             else:

@@ -31,24 +31,24 @@ def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() ->
         child.poll_or_start(now)
         assert child.process is None
 
-        child.poll_or_start(now + child.pause - 0.01)
+        child.poll_or_start(now + child.pause_seconds - 0.01)
         assert child.process is None, "not before its pause is over"
 
-        pauses.append(child.pause)
-        now += child.pause
+        pauses.append(child.pause_seconds)
+        now += child.pause_seconds
 
     assert pauses == [1, 2, 4, 8, 10, 10, 10]
 
 
 def test_a_child_that_was_well_for_long_starts_again_at_once() -> None:
-    child = SupervisedProcess([sys.executable, "-c", ""], pause=30)
+    child = SupervisedProcess([sys.executable, "-c", ""], pause_seconds=30)
     child.poll_or_start(0)
 
     assert child.process is not None
 
     child.process.wait(30)
     child.poll_or_start(supervisor.HEALTHY_AFTER_SECONDS + 1)
-    assert child.pause == 1
+    assert child.pause_seconds == 1
 
 
 # Supervises a sleeping child and the program in its first argument; the second argument is the grace in seconds.

@@ -125,7 +125,9 @@ def _list_streets_missing_an_indicator(
 ) -> list[Street]:
     """Return the sub-districts that did not send an indicator which another one sent."""
     return [
-        street for street in streets if any(indicator.sent and street not in indicator.sent for indicator in indicators)
+        street
+        for street in streets
+        if any(indicator.figures_by_street and street not in indicator.figures_by_street for indicator in indicators)
     ]
 
 
@@ -135,7 +137,9 @@ def _build_indicator_tables(
     """Yield a table for each of the four distances, with a column for each indicator and a row for each street."""
 
     def build_street_cell(indicator: DistrictIndicator, street: Street) -> Cell:
-        sums = indicator.sent.get(street, {})  # "kept" as first stored, "recounted" if a later count differed
+        sums = indicator.figures_by_street.get(
+            street, {}
+        )  # "kept" as first stored, "recounted" if a later count differed
         return build_indicator_cell(sums.get("kept"), sums.get("recounted"), min_sample_size)
 
     def build_total_cell(indicator: DistrictIndicator) -> Cell:
@@ -163,7 +167,7 @@ def _build_indicator_tables(
 
 def _get_total_counts(totals: DistrictTotals, streets: Sequence[Street]) -> Counter[str] | None:
     """Return the district's counts; if no sub-district has sent figures they are unknown (None), not zero."""
-    return totals.counts if len(totals.lacking) < len(streets) else None
+    return totals.counts if len(totals.missing_streets) < len(streets) else None
 
 
 class _IndicatorColumn(NamedTuple):
@@ -179,7 +183,7 @@ class _IndicatorColumn(NamedTuple):
         return f"{month:%Y-%m} {title}（{part_label}）"
 
     def get_street_value(self, street: Street) -> object:
-        return self._get_part(self.indicator.sent.get(street, {}).get("kept"))
+        return self._get_part(self.indicator.figures_by_street.get(street, {}).get("kept"))
 
     def compute_total_value(self) -> object:
         return self._get_part(self.indicator.compute_total())
@@ -205,12 +209,12 @@ def _list_matter_count_values(counts: Counter[str] | None) -> list[object]:
 def _describe_data_state(row: StreetFigures) -> str:
     if row.counts is None:
         return "没有数据"
-    return "旧数据" if row.old else "最新"
+    return "旧数据" if row.is_outdated else "最新"
 
 
 def _describe_data_gaps(totals: DistrictTotals, streets_missing_an_indicator: Sequence[Street]) -> str:
     """Name the sub-districts whose figures are missing from the total or outdated, or say that it is complete."""
-    gaps = {"缺": totals.lacking, "旧数据": totals.old, "四个距离缺": streets_missing_an_indicator}
+    gaps = {"缺": totals.missing_streets, "旧数据": totals.outdated_streets, "四个距离缺": streets_missing_an_indicator}
     parts = []
     for label, streets in gaps.items():
         if streets:
@@ -303,7 +307,9 @@ def show_district_overview(request: Request) -> HttpResponse:
     street_rows = []
     for row in totals.rows:
         cells = [
-            *_build_matter_statistics_cells(row.counts, min_sample_size=row.least),  # each sub-district sends its own
+            *_build_matter_statistics_cells(
+                row.counts, min_sample_size=row.min_sample_size
+            ),  # each sub-district sends its own
             Cell(row.street.last_status.get("version", UNKNOWN)),
             *(build_nightly_job_cell(row.street, name) for name in ("backup", "verification")),
         ]

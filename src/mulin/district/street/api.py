@@ -56,11 +56,11 @@ def serve_street_status(params: Mapping[str, Any], now: datetime) -> ApiResult:
 
     drill = None
     if last_drill := system_status.drill:
-        drill = {"at": format_local_timestamp(last_drill.at), "passed": last_drill.good}
+        drill = {"at": format_local_timestamp(last_drill.at), "passed": last_drill.passed}
 
     verification = None
     if last_verification := system_status.verified:
-        verification = {"at": format_local_timestamp(last_verification.at), "findings": last_verification.found}
+        verification = {"at": format_local_timestamp(last_verification.at), "findings": last_verification.problem_count}
 
     return ApiResult(
         {

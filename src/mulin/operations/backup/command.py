@@ -168,14 +168,14 @@ def run_restore_drill_command(args: argparse.Namespace) -> int:
         return print_error(error)
 
     print_line(f"{drill.name} · {drill.seconds:.1f} s · {', '.join(drill.checked)}")
-    if drill.checked == (restore_drill.PARTS,) and drill.good:
+    if drill.checked == (restore_drill.PARTS,) and drill.passed:
         print_line(
             "加密备份仅校验了字节；完整演练需 --identity。 Only bytes were checked; give --identity for the rest."
         )
     for problem in drill.wrong:
         print_error(problem)
 
-    if not drill.good:
+    if not drill.passed:
         print_line("✗ 演练未通过 · the drill failed")
         return WRONG
 

@@ -49,9 +49,9 @@ ProgressCallback = Callable[[str], None]
 
 @dataclass
 class RestoreResult:
-    """The result of a restore; `wrong` lists the mismatches and `warnings` the warnings."""
+    """The result of a restore; any of `problems` means that it failed."""
 
-    wrong: list[str] = field(default_factory=list)
+    problems: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
     erased: int = 0
     migrated: int = 0
@@ -165,7 +165,7 @@ def restore_backup_set(
         _restore_postgres(backup, keys)
 
     step("核对清单 · checking against the manifest")
-    outcome.wrong += list(_compare_restore_with_manifest(backup))
+    outcome.problems += list(_compare_restore_with_manifest(backup))
 
     step("附件 · files")
     _restore_files(backup, films=films)
@@ -181,11 +181,11 @@ def restore_backup_set(
         outcome.migrated = migration_count - migrations_in_backup
 
     step("重新执行删除 · erasing again")
-    outcome.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=outcome.wrong)
+    outcome.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=outcome.problems)
     outcome.warnings += [*backup.damaged, *_check_attachment_hashes()]
 
     step("全面校验 · verifying")
-    outcome.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
+    outcome.problems += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
     return outcome
 
 

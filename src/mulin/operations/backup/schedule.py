@@ -71,7 +71,7 @@ def run_restore_drill_job(work: JobRun) -> None:
         raise Refusal(str(error)) from error
 
     work.report_counters(checked=len(drill.checked), wrong=len(drill.wrong), milliseconds=int(drill.seconds * 1000))
-    if not drill.good:
+    if not drill.passed:
         raise Refusal(_("恢复演练未通过，请运行 mulin drill 查看原因。"))
 
 

@@ -99,10 +99,10 @@ class PostgresSnapshot:
     engine = "postgresql"
     suffix = "data.pgdump"
 
-    def __init__(self, own: BaseDatabaseWrapper) -> None:
-        self.own = own
-        self.schema = schemas.get_configured_schema(own.settings_dict)
-        self.cursor = own.cursor()
+    def __init__(self, own_connection: BaseDatabaseWrapper) -> None:
+        self.own_connection = own_connection
+        self.schema = schemas.get_configured_schema(own_connection.settings_dict)
+        self.cursor = own_connection.cursor()
         self.cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY")
         self.cursor.execute("SELECT pg_export_snapshot()")
         self.name = str(self.cursor.fetchone()[0])
@@ -120,7 +120,7 @@ class PostgresSnapshot:
 
     def columns(self, table: str) -> list[str]:
         """List the column names of a table in the PostgreSQL snapshot."""
-        return [column.name for column in self.own.introspection.get_table_description(self.cursor, table)]
+        return [column.name for column in self.own_connection.introspection.get_table_description(self.cursor, table)]
 
     def data(self) -> Iterator[bytes]:
         """Yield the output of pg_dump for this snapshot, without the excluded tables' rows."""
@@ -136,13 +136,13 @@ class PostgresSnapshot:
             f"--snapshot={self.name}",
             f"--schema={self.schema}",
             *exclusions,
-            *build_postgres_connection_args(self.own.settings_dict),
+            *build_postgres_connection_args(self.own_connection.settings_dict),
         ]
         with subprocess.Popen(  # noqa: S603 - a fixed command; the names are checked
             command,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
-            env=build_pgpassword_environment(self.own.settings_dict),
+            env=build_pgpassword_environment(self.own_connection.settings_dict),
         ) as dump:
             if dump.stdout is None or dump.stderr is None:
                 raise Unusable("pg_dump 没有输出。 pg_dump gave nothing.")

@@ -64,7 +64,7 @@ class DrillResult:
     wrong: tuple[str, ...]
 
     @property
-    def good(self) -> bool:
+    def passed(self) -> bool:
         """Return whether the drill found no problems."""
         return not self.wrong
 

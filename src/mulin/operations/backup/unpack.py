@@ -57,16 +57,16 @@ def unpack_backup(
     if outcome.erased:
         step(f"  备份后删除的 {outcome.erased} 处已再次删除 · {outcome.erased} erased since the backup, erased again")
 
-    for line in outcome.wrong[:MAX_ERRORS_SHOWN]:
+    for line in outcome.problems[:MAX_ERRORS_SHOWN]:
         refuse(line)
 
-    if len(outcome.wrong) > MAX_ERRORS_SHOWN:
-        refuse(f"…… {len(outcome.wrong)}")
-    if outcome.wrong and connection.vendor == "postgresql":
+    if len(outcome.problems) > MAX_ERRORS_SHOWN:
+        refuse(f"…… {len(outcome.problems)}")
+    if outcome.problems and connection.vendor == "postgresql":
         _quarantine_faulty_restored_schema()
 
     connection.close()
-    return 1 if outcome.wrong else 0
+    return 1 if outcome.problems else 0
 
 
 def _quarantine_faulty_restored_schema() -> None:

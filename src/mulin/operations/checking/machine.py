@@ -109,7 +109,7 @@ def check_backups(now: datetime) -> Iterator[Finding]:
         )
 
     drill = status.find_latest_restore_drill()
-    if drill is None or not drill.good or now - drill.at > OLD_DRILL:
+    if drill is None or not drill.passed or now - drill.at > OLD_DRILL:
         yield Finding(
             WARNING, "drill", "近一周未进行恢复演练。", "No backup was tried out this week.",
             "请运行 mulin drill。", "Run `mulin drill`.",

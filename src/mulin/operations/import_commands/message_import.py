@@ -32,14 +32,14 @@ MAX_ROWS = 1_000_000
 
 @dataclass
 class MessageImportResult:
-    """The result of a message import; `notes` holds notes about the file and `unread` its ignored columns."""
+    """The result of a message import; `notes` holds notes about the file."""
 
     read: int = 0
     new: int = 0
     known: int = 0
     # Each rejected row's line number, its reasons, and its cells by heading.
     rejected: list[tuple[int, str, Mapping[str, str]]] = field(default_factory=list)
-    unread: list[str] = field(default_factory=list)
+    unread_columns: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     source: Import | None = None
     choices: dict[str, str] = field(default_factory=dict)  # what the rejects take along
@@ -150,7 +150,7 @@ def import_messages_file(
     table = draft.sheet
     mapping = draft.mapped
     notes = [*table.told, *kind.remarks(table, mapping)]  # `told`: what was skipped or chosen in reading the file
-    outcome = MessageImportResult(unread=draft.unread_columns, notes=notes, choices=choices_for_rejects)
+    outcome = MessageImportResult(unread_columns=draft.unread_columns, notes=notes, choices=choices_for_rejects)
 
     # A dry run checks every row; a real one checks the first rows here, only to show how values were read.
     rows_to_check = table if dry else table.slice_rows(0, FIRST_ROWS)

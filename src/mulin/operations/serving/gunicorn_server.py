@@ -33,7 +33,7 @@ class GunicornServer(BaseApplication):  # type: ignore[misc]
     """
 
     def __init__(self, *, bind: str, name: str, workers: int = 1, **more: Any) -> None:
-        self.chosen = {
+        self.chosen_settings = {
             "bind": bind,
             "proc_name": name,
             "workers": workers,
@@ -51,7 +51,7 @@ class GunicornServer(BaseApplication):  # type: ignore[misc]
 
     def load_config(self) -> None:
         """Pass the chosen options to Gunicorn."""
-        for name, value in self.chosen.items():
+        for name, value in self.chosen_settings.items():
             self.cfg.set(name, value)
 
     def load(self) -> Any:

@@ -29,18 +29,18 @@ class SupervisedProcess:
 
     command: Sequence[str]
     process: subprocess.Popen[bytes] | None = None
-    began: float = 0  # when it was last started, by the monotonic clock
-    pause: float = 0  # the seconds of waiting after its last death; 0 if it has not died yet
-    due: float = 0  # when it is to be started again
-    refused: bool = False  # it ended with `STOP_ALL`
+    started_at: float = 0  # by the monotonic clock
+    pause_seconds: float = 0  # the wait after its last death; 0 if it has not died yet
+    restart_at: float = 0
+    asked_to_stop_all: bool = False
 
     def poll_or_start(self, now: float) -> None:
         """Check whether the process has died, or start it if its restart is due."""
         if self.process is not None:
             self.schedule_restart_if_dead(now)
-        elif now >= self.due:
+        elif now >= self.restart_at:
             self.process = subprocess.Popen(self.command)  # noqa: S603 - our own command
-            self.began = now
+            self.started_at = now
 
     def schedule_restart_if_dead(self, now: float) -> None:
         """If the process has died, log its status and set the time of its next start."""
@@ -50,18 +50,18 @@ class SupervisedProcess:
 
         if status == STOP_ALL:
             self.process = None
-            self.refused = True
+            self.asked_to_stop_all = True
             return
 
-        was_healthy = now - self.began >= HEALTHY_AFTER_SECONDS
-        if was_healthy or not self.pause:
-            self.pause = _FIRST_PAUSE
+        was_healthy = now - self.started_at >= HEALTHY_AFTER_SECONDS
+        if was_healthy or not self.pause_seconds:
+            self.pause_seconds = _FIRST_PAUSE
         else:
-            self.pause = min(2 * self.pause, LONGEST_PAUSE)
+            self.pause_seconds = min(2 * self.pause_seconds, LONGEST_PAUSE)
 
         self.process = None
-        self.due = now + self.pause
-        log.error("a child died with status %s; it starts again in %s s", status, int(self.pause))
+        self.restart_at = now + self.pause_seconds
+        log.error("a child died with status %s; it starts again in %s s", status, int(self.pause_seconds))
 
     def send_signal(self, number: int) -> None:
         """Send the process a signal if it is alive."""
@@ -76,7 +76,7 @@ def supervise_processes(commands: Sequence[Sequence[str]]) -> int:
         signal.signal(signal_number, lambda *_: stop.set())
 
     children = [SupervisedProcess(command) for command in commands]
-    while not stop.is_set() and not any(child.refused for child in children):
+    while not stop.is_set() and not any(child.asked_to_stop_all for child in children):
         for child in children:
             child.poll_or_start(time.monotonic())
         stop.wait(POLL_SECONDS)
@@ -88,7 +88,7 @@ def supervise_processes(commands: Sequence[Sequence[str]]) -> int:
 
     deadline = time.monotonic() + GRACE
     statuses = [_wait_or_kill(child, deadline) for child in children]
-    if any(child.refused for child in children):
+    if any(child.asked_to_stop_all for child in children):
         return 2
 
     # A child that the signal itself ended had only just started and held nothing yet.

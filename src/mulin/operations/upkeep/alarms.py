@@ -130,7 +130,7 @@ def _list_backup_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operator
             todo=_("请运行 mulin drill。演练在临时位置恢复并校验，随后自动清除，不影响正式数据。"),
         )
 
-    if facts.drill and not facts.drill.good:
+    if facts.drill and not facts.drill.passed:
         yield OperatorAlarm(
             grave=True,
             what=_("最近一次恢复演练未通过。"),
@@ -171,7 +171,7 @@ def _list_office_computer_alarms() -> Iterator[OperatorAlarm]:
 
 
 def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
-    last_entry_at = facts.written
+    last_entry_at = facts.last_entry_at
     if last_entry_at and last_entry_at - now > CLOCK_TOLERANCE:
         yield OperatorAlarm(
             grave=True,
@@ -179,7 +179,7 @@ def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operat
             todo=_("请先校准时间（timedatectl set-ntp true）再继续使用，时限和校验码均以本机时间为准。"),
         )
 
-    if facts.verified and facts.verified.found:  # the number of problems found
+    if facts.verified and facts.verified.problem_count:
         yield OperatorAlarm(
             grave=True,
             what=_("台账校验发现异常。"),

@@ -35,7 +35,7 @@ class VerificationResult:
     """The result of the last nightly verification of the register."""
 
     at: datetime
-    found: int
+    problem_count: int
     rows: int
 
 
@@ -60,7 +60,7 @@ class SystemStatus:
     encrypted: bool
     backup: BackupSummary | None
     drill: DrillResult | None
-    written: datetime | None
+    last_entry_at: datetime | None
     sealed_day: date | None
     sealed_code: str
     chains: tuple[tuple[str, int, str], ...]
@@ -93,7 +93,7 @@ def _find_last_verification() -> VerificationResult | None:
     if job is None or job.ended_at is None:
         return None
     counters = json.loads(job.told)  # what the job reported
-    return VerificationResult(job.ended_at, found=counters["found"], rows=counters["rows"])
+    return VerificationResult(job.ended_at, problem_count=counters["found"], rows=counters["rows"])
 
 
 def _find_worker_heartbeat() -> datetime | None:
@@ -188,7 +188,7 @@ def collect_system_status(now: datetime) -> SystemStatus:
         store_away=store_away,
         servers_differ=servers_differ,
         drill=backups.drill,
-        written=last_entry_at,
+        last_entry_at=last_entry_at,
         sealed_day=sealed_day.date if sealed_day else None,
         sealed_code=sealed_day.code if sealed_day else "",
         chains=chains,
