@@ -63,14 +63,16 @@ def test_a_budget_is_typed_in_square_metres() -> None:
         "money": "200平方米",
         "rule": "shares",
     }
-    form = QuestionForm(fields, before=[])
+    form = QuestionForm(fields, earlier_questions=[])
 
     assert form.is_valid()
     assert form.build_question().offered == ["阅览室（150 m²）", "卫生站（80 m²）"]
 
 
 def test_statements_lose_the_numbers_they_were_pasted_with() -> None:
-    form = QuestionForm({"kind": "agree", "label": "同意吗", "options": "1. 晚上也开\n二、涨 1 元"}, before=[])
+    form = QuestionForm(
+        {"kind": "agree", "label": "同意吗", "options": "1. 晚上也开\n二、涨 1 元"}, earlier_questions=[]
+    )
     assert form.is_valid()
     assert form.build_question().options == ("晚上也开", "涨 1 元")
 

@@ -17,7 +17,7 @@ from mulin.core.refusals import Refusal
 
 
 def build_scale_question(low: str, high: str) -> Question:
-    form = QuestionForm({"kind": "scale", "label": "价钱合适吗？", "low": low, "high": high}, before=[])
+    form = QuestionForm({"kind": "scale", "label": "价钱合适吗？", "low": low, "high": high}, earlier_questions=[])
     assert form.is_valid()
 
     question = form.build_question()

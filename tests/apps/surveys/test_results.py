@@ -92,11 +92,11 @@ def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(pub
         }
     }
     published_survey.results = json.dumps(results)
-    cross = result_queries.list_question_results(published_survey)[0].crosses[0]
+    cross = result_queries.list_question_results(published_survey)[0].cross_tables[0]
 
     assert cross.heads == [("35 到 59 岁", 30)]
     assert cross.rows == [("吃饭", [(61, "35 到 59 岁")]), ("看病", [(39, "35 到 59 岁")])]
-    assert cross.less
+    assert cross.has_omissions
 
 
 def test_small_counts_are_hidden_in_a_question() -> None:

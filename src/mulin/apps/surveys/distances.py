@@ -94,7 +94,7 @@ def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAn
             noted=proxy_flags[index],  # a worker wrote the answers down
             rushed=index in rushed_indices,
             weight=answer.weight,
-            unseen=answer.unseen,
+            unseen=answer.nonresponse_share,
             groups=tuple(group for group, question in group_questions if _answered_yes(answer, question.key)),
         )
         observations.append((answer, observation))

@@ -151,13 +151,13 @@ class QuestionForm(forms.Form):
         label=_("选择以下选项时显示"), required=False, max_length=60, help_text=_("填写选项序号，可填多个，如 1、3")
     )
 
-    def __init__(self, *args: Any, before: Sequence[Question], **kwargs: Any) -> None:
-        """Offer the questions `before` this one as those on whose answer it may depend."""
+    def __init__(self, *args: Any, earlier_questions: Sequence[Question], **kwargs: Any) -> None:
+        """Offer `earlier_questions` as those on whose answer this one may depend."""
         super().__init__(*args, **kwargs)
-        self.before = {question.key: question for question in before}
+        self.earlier_by_key = {question.key: question for question in earlier_questions}
         condition_choices = [
             (question.key, f"{number}. {question.label}")
-            for number, question in enumerate(before, 1)
+            for number, question in enumerate(earlier_questions, 1)
             if question.kind in {"one", "many", "scale"}
         ]
         self.fields["when"].choices = [("", _("所有人都回答")), *condition_choices]  # type: ignore[attr-defined]
@@ -174,7 +174,7 @@ class QuestionForm(forms.Form):
             options = tuple(amounts.strip_line_numbers(options))
 
         among = []
-        condition_question = self.before.get(values["when"])
+        condition_question = self.earlier_by_key.get(values["when"])
         if condition_question:
             # The typed option numbers are parsed like an answer to a question with as many options.
             stand_in = Question(key="", kind=MANY, label="", options=("",) * condition_question.top)
@@ -227,10 +227,10 @@ class TypoCorrectionForm(forms.Form):
         return [self.cleaned_data[name] for name in self.fields]
 
 
-def describe_question_conditions(described_question: Question, before: Sequence[Question]) -> list[str]:
+def describe_question_conditions(described_question: Question, earlier_questions: Sequence[Question]) -> list[str]:
     """Return phrases on when a question is asked, how many options may be chosen, and any budget."""
     parts = []
-    for number, question in enumerate(before, 1):
+    for number, question in enumerate(earlier_questions, 1):
         if question.key == described_question.when:
             options = format_condition_options(question, described_question.among)
             parts.append(gettext("第 %(n)s 题选%(among)s的请作答") % {"n": number, "among": options})

@@ -201,16 +201,16 @@ def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
         note_parts = [_("本题 %(n)s 份作答") % {"n": question.n} if question.n else _("作答人数过少，不予显示。")]
         if question.note:
             note_parts.append(question.note)
-        if question.few:
-            note_parts.append(_("以下选项因选择人数过少不予显示：%(few)s") % {"few": question.few})
+        if question.suppressed_labels:
+            note_parts.append(_("以下选项因选择人数过少不予显示：%(few)s") % {"few": question.suppressed_labels})
         note = " · ".join(note_parts)
 
         blocks.append(typeset.Heading(f"{question.number}. {question.label}"))
-        budget_result = question.first
+        budget_result = question.budget_result
         if budget_result or question.verdicts:  # budgets and statements are shown without bars
             blocks.append(typeset.Paragraph(note))
         else:
-            bars = [(line.label, line.percent, line.says) for line in question.lines if line.percent is not None]
+            bars = [(line.label, line.percent, line.margin_text) for line in question.lines if line.percent is not None]
             blocks.append(typeset.Bars(bars, note))
 
         if budget_result:

@@ -52,7 +52,7 @@ def _build_question_actions(request: Request, survey: Survey) -> dict[str, Actio
         "add": Action(
             _("添加题目"),
             add_question,
-            partial(QuestionForm, before=survey_queries.list_localized_questions(survey)),
+            partial(QuestionForm, earlier_questions=survey_queries.list_localized_questions(survey)),
             offered=is_editable,
             success=_("已添加，可以继续添加下一题。"),
             button=_("保存题目"),

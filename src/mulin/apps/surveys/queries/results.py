@@ -30,7 +30,7 @@ class OptionResult:
 
     label: str
     percent: int | None
-    says: str
+    margin_text: str
 
 
 @dataclass(frozen=True)
@@ -46,13 +46,13 @@ class ChartBar:
 class CrossTable:
     """A question's results by group: column heads with their n, and cells that are None if suppressed.
 
-    Options and groups with nothing to show are left out; `less` says that there were some.
+    Options and groups with nothing to show are left out; `has_omissions` says that there were some.
     """
 
     name: str
     heads: list[tuple[str, int]]
     rows: list[tuple[str, list[tuple[int | None, str]]]]
-    less: bool = False
+    has_omissions: bool = False
 
 
 @dataclass(frozen=True)
@@ -64,12 +64,12 @@ class QuestionResult:
     note: str
     n: int | None
     lines: list[OptionResult]
-    crosses: list[CrossTable]
-    first: BudgetResult | None = None  # of a budget, in place of bars
+    cross_tables: list[CrossTable]
+    budget_result: BudgetResult | None = None  # shown in place of bars
     verdicts: list[tuple[str, list[tuple[str, str]]]] = field(default_factory=list)  # heading: statement, figures
 
     @property
-    def few(self) -> str:
+    def suppressed_labels(self) -> str:
         """Return the labels of the options that too few people chose to be shown."""
         return _("、").join(line.label for line in self.lines if line.percent is None)
 
@@ -77,7 +77,7 @@ class QuestionResult:
     def bars(self) -> list[tuple[str, ChartBar]]:
         """Return a chart bar for each option that may be shown."""
         return [
-            (line.label, ChartBar(width=10 * line.percent, value=line.percent, says=line.says))
+            (line.label, ChartBar(width=10 * line.percent, value=line.percent, says=line.margin_text))
             for line in self.lines
             if line.percent is not None
         ]
@@ -176,7 +176,7 @@ def _build_cross_tables(
             rows.append((_format_option_label(label, question), row_cells))
 
         has_omissions = len(lines) < len(table["cells"]) or len(columns) < len(table["groups"])
-        cross_tables.append(CrossTable(table_names[key], heads, rows, less=has_omissions))
+        cross_tables.append(CrossTable(table_names[key], heads, rows, has_omissions=has_omissions))
 
     return cross_tables
 
@@ -220,7 +220,11 @@ def list_survey_budget_results(number: str, viewer: Viewer) -> list[BudgetResult
     survey = gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "read").first()
     if survey is None:
         return []
-    return [question_result.first for question_result in list_question_results(survey) if question_result.first]
+    return [
+        question_result.budget_result
+        for question_result in list_question_results(survey)
+        if question_result.budget_result
+    ]
 
 
 def list_question_results(survey: Survey, part: str = "questions") -> list[QuestionResult]:
@@ -246,7 +250,9 @@ def list_question_results(survey: Survey, part: str = "questions") -> list[Quest
             note = budget_results.describe_budget_rule(question)
             budget_result = _build_budget_priorities(tabulated, question)
             question_results.append(
-                QuestionResult(number, question.label, note, answer_count, lines=[], crosses=[], first=budget_result)
+                QuestionResult(
+                    number, question.label, note, answer_count, lines=[], cross_tables=[], budget_result=budget_result
+                )
             )
             continue
 

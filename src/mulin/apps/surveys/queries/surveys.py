@@ -59,7 +59,7 @@ def list_localized_questions(survey: Survey) -> list[Question]:
 class ResponseCounts:
     """A survey's counts of invited households by outcome, and of answers by channel (`by_door`).
 
-    `apart` counts the answers from outside the sample, which are those without a stratum.
+    The answers from outside the sample are those without a stratum.
     """
 
     invited: int
@@ -68,23 +68,23 @@ class ResponseCounts:
     away: int
     empty: int
     waiting: int
-    apart: int
+    outside_sample: int
     by_door: dict[str, int]
 
     @property
-    def sampled(self) -> int:
+    def from_sample(self) -> int:
         """Return the number of answers from sampled households."""
-        return sum(self.by_door.values()) - self.apart
+        return sum(self.by_door.values()) - self.outside_sample
 
     @property
     def too_few(self) -> bool:
         """Return whether there are too few answers to show any result."""
-        return max(self.sampled, self.apart) < survey_results.MIN_CELL_SIZE
+        return max(self.from_sample, self.outside_sample) < survey_results.MIN_CELL_SIZE
 
     @property
-    def thin(self) -> bool:
+    def too_few_for_all_results(self) -> bool:
         """Return whether there are too few answers to show all results of even a three-option question."""
-        return max(self.sampled, self.apart) < 3 * survey_results.MIN_CELL_SIZE
+        return max(self.from_sample, self.outside_sample) < 3 * survey_results.MIN_CELL_SIZE
 
 
 def find_reopen_deadline(survey: Survey, now: datetime) -> datetime | None:
@@ -130,7 +130,7 @@ def count_survey_responses(survey: Survey) -> ResponseCounts:
         away=outcome_counts["away"],
         empty=outcome_counts["empty"],
         waiting=outcome_counts["waiting"],
-        apart=sum(apart for _door, _count, apart in channel_counts),
+        outside_sample=sum(apart for _door, _count, apart in channel_counts),
         by_door={door: count for door, count, _apart in channel_counts},
     )
 
@@ -171,12 +171,12 @@ def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
         for answer in list_valid_answers(survey).exclude(stratum="").order_by("uuid")
     ]
     known_figures = {(figure.place_path, figure.age): figure.count for figure in list_population_figures(survey)}
-    weights, unseen_shares = survey_results.compute_answer_weights(
+    weights, nonresponse_shares = survey_results.compute_answer_weights(
         answers, PopulationTotals(known_figures, survey.frame_counts)
     )
     weighted_answers = [
-        replace(answer, weight=weight, unseen=unseen)
-        for answer, weight, unseen in zip(answers, weights.weights, unseen_shares, strict=True)
+        replace(answer, weight=weight, nonresponse_share=share)
+        for answer, weight, share in zip(answers, weights.weights, nonresponse_shares, strict=True)
     ]
     return weighted_answers, weights
 

@@ -24,7 +24,7 @@ class CountedAnswer:
     """One answer as it enters a survey's results.
 
     `adults` are the people it represents where people are counted. `weight` is in millionths of the mean,
-    0 for answers outside the sample; `unseen` is the part of its stratum that did not answer, in millionths.
+    0 for answers outside the sample; `nonresponse_share` is the part of its stratum that did not answer, in millionths.
     """
 
     place: str
@@ -33,7 +33,7 @@ class CountedAnswer:
     values: Mapping[str, Sequence[int]]
     adults: int = 1
     weight: int = 0
-    unseen: int = sample.MILLION
+    nonresponse_share: int = sample.MILLION
 
 
 @dataclass(frozen=True)
@@ -228,7 +228,9 @@ def _build_option_percentage_row(
         permille = (2000 * count + len(answers)) // (2 * len(answers))  # 1000 * count / answers, rounded half up
         return {"label": label, "count": count, "permille": permille}
 
-    share = sample.share([answer.weight for answer in answers], chosen, [answer.unseen for answer in answers])
+    share = sample.share(
+        [answer.weight for answer in answers], chosen, [answer.nonresponse_share for answer in answers]
+    )
     return {
         "label": label,
         "count": count,
