@@ -228,7 +228,7 @@ class LayoutResult:
 
     pieces: list[ComposedPiece]
     layout: Layout
-    refused: dict[str, str]
+    refusal_reasons: dict[str, str]
 
 
 def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetime) -> LayoutResult:
@@ -308,7 +308,7 @@ def _collect_and_fit_pieces(issue: Issue, now: datetime) -> LayoutResult:
     stories, duplicate_titles = issue_composition.drop_duplicate_stories(offered_stories, edits_by_key)
     fitted = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, stories), now)
     for key, title in duplicate_titles.items():
-        fitted.refused[key] = f"与《{title}》内容重复。如需同时刊登，请设为必登。"
+        fitted.refusal_reasons[key] = f"与《{title}》内容重复。如需同时刊登，请设为必登。"
     return fitted
 
 
@@ -353,7 +353,7 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
         locked_issue.state = Issue.State.PROOF
         locked_issue.save()
 
-        refused_stories = [DroppedStory(key, reason) for key, reason in fitted.refused.items()]
+        refused_stories = [DroppedStory(key, reason) for key, reason in fitted.refusal_reasons.items()]
         _record_newspaper_piece_pages(locked_issue, pages, [*fitted.layout.dropped, *refused_stories])
         replace_page_images(locked_issue, pictures)
 

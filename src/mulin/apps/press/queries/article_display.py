@@ -46,7 +46,7 @@ class DisplayBlock:
     kind: str
     block: Block
     photo: Photo | None = None
-    counted: ComputedFigure | None = None
+    figure: ComputedFigure | None = None
 
 
 def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
@@ -94,7 +94,7 @@ def build_article_display_blocks(article: Article) -> list[DisplayBlock]:
                 display_blocks.append(DisplayBlock("photo", block, photo=photos[block.photo]))
         else:
             figure = compute_article_live_statistic(block) if isinstance(block, LiveFigure) else None
-            display_blocks.append(DisplayBlock(BLOCK_TYPE_NAMES[type(block)], block, counted=figure))
+            display_blocks.append(DisplayBlock(BLOCK_TYPE_NAMES[type(block)], block, figure=figure))
 
     return display_blocks
 
