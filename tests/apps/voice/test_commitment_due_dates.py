@@ -331,7 +331,7 @@ def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
     world: World, number: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with monkeypatch.context() as earlier:
-        earlier.setattr("mulin.apps.voice.actions.commitments.NEAREST", {})
+        earlier.setattr("mulin.apps.voice.actions.commitments.NEAREST_DEADLINE_MARKER", {})
         make_promise(world, number, FENCE, due_day=1)
         make_promise(world, number, BED, due_day=40)
     assert to_deadline_day(Matter.objects.get().due_at) == get_day(40)
@@ -364,8 +364,8 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
 
     state_after = compute_matter_state_from_entries([opened_entry, first_promise, second_promise, proposal, approval])
     assert state_after is not None
-    assert {promise.due for promise in state_after.promises} == {date(2026, 5, 1)}
-    assert {promise.first for promise in state_after.promises} == {None}
+    assert {promise.due for promise in state_after.commitments} == {date(2026, 5, 1)}
+    assert {promise.original_due for promise in state_after.commitments} == {None}
 
     current_state = compute_matter_state_from_entries(
         [
@@ -377,7 +377,7 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
         ]
     )
     assert current_state is not None
-    assert [promise.due for promise in current_state.promises] == [date(2026, 3, 3), date(2026, 5, 1)]
+    assert [promise.due for promise in current_state.commitments] == [date(2026, 3, 3), date(2026, 5, 1)]
     assert to_deadline_day(current_state.due) == date(2026, 3, 3)
 
 

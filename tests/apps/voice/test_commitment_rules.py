@@ -13,11 +13,13 @@ import pytest
 from mulin.core.refusals import Refusal
 from tests.apps.voice.matter_states import apply_entry, build_march_moment, build_opened_state, build_promised_state
 
-NEAREST = {"clock": "nearest"}
+NEAREST_DEADLINE_MARKER = {"clock": "nearest"}
 
 
 def deliver_promise(state, promise_id):
-    return apply_entry(state, "delivered", id=promise_id, window_ends=build_march_moment("11T00:00"), **NEAREST)
+    return apply_entry(
+        state, "delivered", id=promise_id, window_ends=build_march_moment("11T00:00"), **NEAREST_DEADLINE_MARKER
+    )
 
 
 def test_nearest_open_promise_sets_the_deadline():
@@ -36,16 +38,16 @@ def test_releasing_the_only_promise_sets_the_given_deadline():
 
 def test_earlier_entries_went_by_the_farthest_promise_until_one_was_missed():
     state = build_promised_state(20, 6, clock="")
-    missed_state = apply_entry(state, "missed", **NEAREST)
+    missed_state = apply_entry(state, "missed", **NEAREST_DEADLINE_MARKER)
 
     assert state.due == build_march_moment("21T00:00")
     assert missed_state.due == build_march_moment("07T00:00")
 
 
 def test_a_day_is_brought_forward_by_at_least_one():
-    state = apply_entry(build_promised_state(6), "brought_forward", id="6", due="2026-03-05", **NEAREST)
+    state = apply_entry(build_promised_state(6), "brought_forward", id="6", due="2026-03-05", **NEAREST_DEADLINE_MARKER)
     assert state.due == build_march_moment("06T00:00")
-    assert state.promises[0].first == date(2026, 3, 6)
+    assert state.commitments[0].original_due == date(2026, 3, 6)
 
     with pytest.raises(Refusal, match="须早于原承诺日期"):
         apply_entry(build_promised_state(6), "brought_forward", id="6", due="2026-03-06")
@@ -63,24 +65,24 @@ def test_a_later_day_counts_only_once_it_is_agreed(promise_fields, unchanged_day
 
     proposed_state = apply_entry(state, "date_proposed", due=f"2026-03-{asked_day:02}", **promise_fields)
     assert proposed_state.due == build_march_moment("07T00:00")
-    assert proposed_state.asked_day == date(2026, 3, asked_day)
+    assert proposed_state.latest_requested_day == date(2026, 3, asked_day)
 
-    agreed_state = apply_entry(proposed_state, "date_agreed", **promise_fields, **NEAREST)
-    assert [promise.due.day for promise in agreed_state.promises] == agreed_days
+    agreed_state = apply_entry(proposed_state, "date_agreed", **promise_fields, **NEAREST_DEADLINE_MARKER)
+    assert [promise.due.day for promise in agreed_state.commitments] == agreed_days
     assert agreed_state.due == build_march_moment(agreed_due)
-    assert agreed_state.asked_day is None
+    assert agreed_state.latest_requested_day is None
 
-    refused_state = apply_entry(proposed_state, "date_refused", **promise_fields, **NEAREST)
-    assert refused_state.asked_day is None
+    refused_state = apply_entry(proposed_state, "date_refused", **promise_fields, **NEAREST_DEADLINE_MARKER)
+    assert refused_state.latest_requested_day is None
     assert refused_state.due == build_march_moment("07T00:00")
 
 
 def test_a_day_that_was_asked_for_lapses_when_a_pause_reaches_it():
-    (promise,) = apply_entry(build_promised_state(6), "date_proposed", id="6", due="2026-03-09").promises
+    (promise,) = apply_entry(build_promised_state(6), "date_proposed", id="6", due="2026-03-09").commitments
 
-    assert promise.with_due_date(date(2026, 3, 8)).wanted == date(2026, 3, 9)
-    assert promise.with_due_date(date(2026, 3, 9)).wanted is None
-    assert promise.with_due_date(date(2026, 3, 8)).with_due_date(date(2026, 3, 6)).first is None
+    assert promise.with_due_date(date(2026, 3, 8)).requested_due == date(2026, 3, 9)
+    assert promise.with_due_date(date(2026, 3, 9)).requested_due is None
+    assert promise.with_due_date(date(2026, 3, 8)).with_due_date(date(2026, 3, 6)).original_due is None
 
 
 def test_milestone_beyond_the_units_own_limit_waits_for_approval():
@@ -98,11 +100,13 @@ def test_postponing_resets_the_escalation_but_bringing_forward_does_not():
     escalated_state = apply_entry(build_promised_state(6), "late_told", "08T00:00", step=1)
 
     proposed_state = apply_entry(escalated_state, "date_proposed", id="6", due="2026-03-07")
-    postponed_state = apply_entry(proposed_state, "date_agreed", id="6", **NEAREST)
-    advanced_state = apply_entry(escalated_state, "brought_forward", id="6", due="2026-03-05", **NEAREST)
+    postponed_state = apply_entry(proposed_state, "date_agreed", id="6", **NEAREST_DEADLINE_MARKER)
+    advanced_state = apply_entry(
+        escalated_state, "brought_forward", id="6", due="2026-03-05", **NEAREST_DEADLINE_MARKER
+    )
 
-    assert postponed_state.told == 0
-    assert advanced_state.told == 1
+    assert postponed_state.escalation_steps == 0
+    assert advanced_state.escalation_steps == 1
 
 
 def test_the_result_is_judged_until_the_window_ends():
@@ -111,7 +115,7 @@ def test_the_result_is_judged_until_the_window_ends():
     judged_state = apply_entry(state, "judged", at="10T23:59:59", **payload)
 
     assert state.due is None
-    assert list(judged_state.judged) == ["a"]
+    assert list(judged_state.evaluations_by_voice) == ["a"]
 
     with pytest.raises(Refusal, match="本轮评价已结束"):
         apply_entry(state, "judged", at="11T00:00", **payload)
@@ -203,4 +207,4 @@ def test_due_day_cannot_be_changed_after_the_matter_was_explained_as_unsolvable(
 
 def test_unit_stays_an_owner_after_its_promise_is_released():
     state = apply_entry(build_promised_state(6), "released", id="6", due=build_march_moment("30T00:00"))
-    assert (state.promises, state.released, state.owners) == ((), {"6"}, {"物业"})
+    assert (state.commitments, state.released_commitment_ids, state.involved_units) == ((), {"6"}, {"物业"})

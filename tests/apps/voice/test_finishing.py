@@ -71,7 +71,7 @@ def test_the_unit_that_finished_unasked_is_barred_from_judging() -> None:
         window_ends=matter_states.build_march_moment("11T00:00"),
     )
 
-    assert state.owners == {"物业"}
+    assert state.involved_units == {"物业"}
 
 
 @pytest.mark.parametrize("state", ["paused", "planned", "handover", "extension"])

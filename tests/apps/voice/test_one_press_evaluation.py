@@ -104,7 +104,7 @@ def test_words_after_not_solved_reach_the_unit_as_the_reason(world: World) -> No
 
     assert Correction.objects.get().words.text == "昨晚还在响"
     unit_view = load_locations_and_supplements(Matter.objects.get(), staff=False)
-    assert unit_view.pressing is True
+    assert unit_view.has_unsolved_reason is True
     assert unit_view.added[0].text == "昨晚还在响"
     assert "昨晚还在响" not in phone.source
 

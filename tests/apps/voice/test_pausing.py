@@ -87,19 +87,19 @@ def test_a_pause_moves_each_promise_and_remembers_its_day():
     state = pause_clock(promised_state, until=5, due=build_march_moment("07T00:00"), days=moved_days)
 
     assert state.due == build_march_moment("10T00:00")
-    assert [promise.unpaused for promise in state.promises] == [date(2026, 3, 6), date(2026, 3, 20)]
+    assert [promise.unpaused_due for promise in state.commitments] == [date(2026, 3, 6), date(2026, 3, 20)]
 
     resumed_state = apply_entry(state, "resumed", "04T12:00", due=None, days={"6": "2026-03-07"})
     assert resumed_state.due == build_march_moment("08T00:00")
-    assert [(promise.due.day, promise.unpaused) for promise in resumed_state.promises] == [(7, None), (23, None)]
+    assert [(promise.due.day, promise.unpaused_due) for promise in resumed_state.commitments] == [(7, None), (23, None)]
 
 
 def test_lateness_is_escalated_after_the_deadline_one_step_at_a_time():
     escalated_state = apply_entry(build_opened_state(), "late_told", "10T00:00", step=1)
-    assert escalated_state.told == 1
+    assert escalated_state.escalation_steps == 1
 
     escalated_twice_state = apply_entry(escalated_state, "late_told", "13T00:00", step=2)
-    assert escalated_twice_state.told == 2
+    assert escalated_twice_state.escalation_steps == 2
 
     for state, at, step in (
         (build_opened_state(), "09T23:59:59", 1),
@@ -110,7 +110,7 @@ def test_lateness_is_escalated_after_the_deadline_one_step_at_a_time():
             apply_entry(state, "late_told", at, step=step)
 
     paused_state = pause_clock(escalated_state, until=20, at="11T12:00")
-    assert paused_state.told == 0
+    assert paused_state.escalation_steps == 0
 
 
 def test_the_clock_of_a_matter_that_waits_for_a_meeting_is_not_paused():

@@ -93,13 +93,13 @@ def record_counter_voice(world: World, words: str) -> str:
 
 def test_the_office_is_the_fallback_and_routes_come_and_go_by_day(world: World) -> None:
     assert suggest_unit(world, "utilities").unit == world.office
-    assert "兜底" in suggest_unit(world, "utilities").said
+    assert "兜底" in suggest_unit(world, "utilities").explanation
 
     add_route(world, world.street, "utilities", world.water)
     add_route(world, world.gh, "", world.property, day=TODAY + timedelta(days=2))
     assert suggest_unit(world, "utilities").unit == world.water
-    assert "自来水营业所" in suggest_unit(world, "utilities").said
-    assert "街道会议" in suggest_unit(world, "utilities").said
+    assert "自来水营业所" in suggest_unit(world, "utilities").explanation
+    assert "街道会议" in suggest_unit(world, "utilities").explanation
     assert suggest_unit(world, "noise").unit == world.office
     assert suggest_unit(world, "utilities", TODAY + timedelta(days=2)).unit == world.property
 
@@ -200,7 +200,7 @@ def test_stored_reason_does_not_depend_on_the_workers_language(world: World) -> 
             "category": "utilities",
             "office": "街道办事处",
         }
-        assert "兜底" not in suggest_unit(world, "utilities").said
+        assert "兜底" not in suggest_unit(world, "utilities").explanation
 
 
 def test_reason_stored_as_text_by_an_earlier_version_is_shown_as_it_is() -> None:

@@ -101,8 +101,8 @@ def test_speaker_with_three_voices_evaluates_once_and_all_slips_show_it(world: W
     for number in (numbers[0], numbers[1], numbers[3]):
         speaker_page = voices.build_speaker_page(Voice.objects.get(thread__number=number), now=later(hours=31))
         assert speaker_page.may_judge is False
-        assert speaker_page.judged is not None
-        assert speaker_page.judged.solved is True
+        assert speaker_page.evaluation is not None
+        assert speaker_page.evaluation.solved is True
         with pytest.raises(Refusal, match="本轮已评价"):
             evaluate_voice(number, solved=False)
     assert [voice.thread.number for voice in voices.list_voices_awaiting_evaluation(world.callback)] == [numbers[2]]
@@ -156,7 +156,7 @@ def test_typing_a_residents_name_and_phone_online_does_not_use_up_the_evaluation
         evaluate_voice(web_number, solved=True)
 
     speaker_page = voices.build_speaker_page(Voice.objects.get(thread__number=web_number), now=later(hours=31))
-    assert (speaker_page.known_better, speaker_page.may_judge) == (True, False)
+    assert (speaker_page.needs_other_credential, speaker_page.may_judge) == (True, False)
 
     matter = evaluate_voice(wang_number, solved=False)
     assert matter.round == 2
@@ -290,7 +290,7 @@ def test_staff_of_the_unit_cannot_evaluate_even_as_residents(world: World) -> No
 
     speaker_page = voices.build_speaker_page(Voice.objects.get(thread__number=numbers[0]), now=later(hours=31))
 
-    assert (speaker_page.staff, speaker_page.may_judge) == (True, False)
+    assert (speaker_page.is_unit_staff, speaker_page.may_judge) == (True, False)
 
     payloads = "".join(Entry.objects.filter(thread=load_only_matter().thread).values_list("payload", flat=True))
     assert str(world.li.uuid) not in payloads, "the register does not say that one of them complained"

@@ -33,7 +33,7 @@ def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterato
 def _verify_matters() -> Iterator[int | Finding]:
     """Recompute every matter from its entries and compare it with the stored rows."""
     all_matters = Matter.objects.prefetch_related(
-        "holder", "rounds__unit", "commitments", "assistance__unit", speaker_marks.LINKS
+        "holder", "rounds__unit", "commitments", "assistance__unit", speaker_marks.FLAGGED_LINKS_PREFETCH
     )
     matters = {matter.thread_id: matter for matter in all_matters.iterator(chunk_size=2000)}
     for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):

@@ -20,13 +20,13 @@ from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 
-OPEN = "matter.open"
-STEER = "matter.steer"
+OPEN_MATTER_PERMISSION = "matter.open"
+STEER_PERMISSION = "matter.steer"
 
 
 def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
     """Return the waiting reports, except those that stand first on the list as a danger or an unheard recording."""
-    unhandled = voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN))
+    unhandled = voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN_MATTER_PERMISSION))
     return unhandled.filter(danger_since=None, unheard_since=None)
 
 
@@ -35,11 +35,15 @@ def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: dateti
 
 
 def _list_matters_to_assign(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
-    return _list_matters_in_phase(Phase.OPEN, OPEN, viewer, now).exclude(task_bars.match_matters_escalated_to_office())
+    return _list_matters_in_phase(Phase.OPEN, OPEN_MATTER_PERMISSION, viewer, now).exclude(
+        task_bars.match_matters_escalated_to_office()
+    )
 
 
 def _list_escalated_matters_to_assign(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
-    return _list_matters_in_phase(Phase.OPEN, STEER, viewer, now).filter(task_bars.match_matters_escalated_to_office())
+    return _list_matters_in_phase(Phase.OPEN, STEER_PERMISSION, viewer, now).filter(
+        task_bars.match_matters_escalated_to_office()
+    )
 
 
 def _list_open_commitments() -> QuerySet[Commitment]:
@@ -50,7 +54,7 @@ def _list_overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     """Return overdue matters, except those that already have a task for a due commitment or for assignment."""
     promise_due = _list_open_commitments().filter(matter=OuterRef("pk"), due_on__lte=to_local_date(now))
     overdue = Matter.objects.filter(
-        viewer.build_scope_filter(OPEN), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
+        viewer.build_scope_filter(OPEN_MATTER_PERMISSION), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
     )
     overdue = overdue.filter(task_bars.match_matters_not_left_to_office(viewer))
     return overdue.exclude(phase__in=[Phase.OPEN, Phase.RETURNED])
@@ -100,7 +104,7 @@ def register_deadline_tasks() -> None:
         tasks.TaskType(
             name="voice.waiting",
             title=_("受理新诉求"),
-            verb=OPEN,
+            verb=OPEN_MATTER_PERMISSION,
             rows=_list_voices_awaiting_triage,
             day=tasks.build_last_second_expression("due_at"),
             hourly=True,
@@ -116,7 +120,7 @@ def register_deadline_tasks() -> None:
         tasks.TaskType(
             name="voice.assign",
             title=_("派单"),
-            verb=OPEN,
+            verb=OPEN_MATTER_PERMISSION,
             rows=_list_matters_to_assign,
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="send",
@@ -125,7 +129,7 @@ def register_deadline_tasks() -> None:
         tasks.TaskType(
             name="voice.escalated",
             title=_("提级事项待派单"),
-            verb=STEER,
+            verb=STEER_PERMISSION,
             rows=_list_escalated_matters_to_assign,
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="send",
@@ -134,8 +138,8 @@ def register_deadline_tasks() -> None:
         tasks.TaskType(
             name="voice.returned",
             title=_("退单待转派"),
-            verb=STEER,
-            rows=partial(_list_matters_in_phase, Phase.RETURNED, STEER),
+            verb=STEER_PERMISSION,
+            rows=partial(_list_matters_in_phase, Phase.RETURNED, STEER_PERMISSION),
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="undo-2",
             **matter_options,
@@ -143,7 +147,7 @@ def register_deadline_tasks() -> None:
         tasks.TaskType(
             name="voice.overdue",
             title=_("跟进逾期事项"),
-            verb=OPEN,
+            verb=OPEN_MATTER_PERMISSION,
             rows=_list_overdue_matters,
             url=partial(_build_task_url, "matter_desk", ""),
             whom="holder__name",
@@ -154,7 +158,7 @@ def register_deadline_tasks() -> None:
         tasks.TaskType(
             name="voice.ticket_reply",
             title=_("回复热线"),
-            verb=OPEN,
+            verb=OPEN_MATTER_PERMISSION,
             rows=lambda viewer, _now: tickets.list_unreplied_tickets(viewer),
             day=tasks.build_last_second_expression("ticket_due_at"),
             hourly=True,

@@ -32,7 +32,7 @@ NEWSWORTHY_EVENT_TYPES = (
 )
 MAX_STORIES = 40
 ROWS = 12
-LISTED = 8
+MAX_LISTED_MATTERS = 8
 _MAX_STORY_WEIGHT = 8
 
 
@@ -240,9 +240,9 @@ def _build_overdue_matters_article(span: NewsPeriod) -> Iterator[Story]:
         news_text.describe_overdue_matter(
             matter.thread.number, matter.title, matter.holder.name, _find_deadline_day(matter), today
         )
-        for matter in overdue_matters[:LISTED]
+        for matter in overdue_matters[:MAX_LISTED_MATTERS]
     ]
-    remainder = (f"另有{count - LISTED}件，详见社区网站。",) if count > LISTED else ()
+    remainder = (f"另有{count - MAX_LISTED_MATTERS}件，详见社区网站。",) if count > MAX_LISTED_MATTERS else ()
     yield Story(
         key="late",
         section=DEEDS,
@@ -274,7 +274,7 @@ def _build_new_matters_article(span: NewsPeriod) -> Iterator[Story]:
         news_text.describe_new_matter(
             matter.thread.number, matter.title, matter.holder.name, _find_deadline_day(matter)
         )
-        for matter in new_matters[:LISTED]
+        for matter in new_matters[:MAX_LISTED_MATTERS]
     ]
     yield Story(
         key="fresh",

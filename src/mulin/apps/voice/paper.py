@@ -13,7 +13,7 @@ from django.utils.translation import gettext_noop, pgettext
 
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.speaker_actions import WITH_WORDS, SpeakerAction
-from mulin.apps.voice.forms.fields import UNIT_READS
+from mulin.apps.voice.forms.fields import UNIT_CAN_READ_NOTICE
 from mulin.apps.voice.models import Commitment, Matter, Sheet, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.matters import MatterPage
@@ -92,7 +92,7 @@ def _build_evaluation_form_content(number: str) -> dict[str, Any]:
             typeset.Choice(_("这件事解决了吗？"), [_("解决了"), _("没解决")]),
             typeset.Choice(_("工作人员认真听取您的意见了吗？（可不填）"), [_("有"), _("没有")]),
             typeset.Choice(_("您满意吗？（可不填）"), satisfied),
-            typeset.Space(_("如果没解决，请说明原因；也可以写下其他意见"), mm=40, hint=str(UNIT_READS)),
+            typeset.Space(_("如果没解决，请说明原因；也可以写下其他意见"), mm=40, hint=str(UNIT_CAN_READ_NOTICE)),
         ],
     }
 
@@ -105,7 +105,7 @@ def _build_speaker_action_form_content(number: str) -> dict[str, Any]:
         "fields": [
             *_build_receipt_number_fill_in(number),
             typeset.Choice(_("您要办理什么"), [str(label) for label in SpeakerAction.labels]),
-            typeset.Space(" / ".join(labels_with_words), mm=70, hint=str(UNIT_READS)),
+            typeset.Space(" / ".join(labels_with_words), mm=70, hint=str(UNIT_CAN_READ_NOTICE)),
             typeset.Blank(_("签名、日期"), lines=1),
         ],
     }
@@ -243,7 +243,7 @@ def render_work_order_pdf(
     place = list_communities().filter(path=get_community_path(matter.place_path)).first()
     locations = [matter.where]
     for spot in speaker_input.spots:
-        locations += [spot.words, spot.place, spot.beside, spot.point]
+        locations += [spot.words, spot.place, spot.nearby_place, spot.point]
     location_lines = [line for line in dict.fromkeys(locations) if line]
     if not location_lines:
         location_lines = [_("未填写位置，可请窗口向反映人核实。")]
@@ -272,7 +272,7 @@ def render_work_order_pdf(
     )
 
     supplement_numbers = [supplement.number for supplement in speaker_input.added if supplement.text]
-    quoted_voices = Voice.objects.filter(thread__number__in=[*speaker_input.located, *supplement_numbers])
+    quoted_voices = Voice.objects.filter(thread__number__in=[*speaker_input.spot_voice_numbers, *supplement_numbers])
     discloses = build_speaker_disclosure(quoted_voices, gettext_noop("打印上门办事的单子"), field="words")
     return render_pdf_response(
         "large_print", piece, file=f"{matter.thread.number}-carry", place_path=matter.place_path, discloses=discloses

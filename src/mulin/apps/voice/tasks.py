@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.actions.reminders import STEER
+from mulin.apps.voice.actions.reminders import STEER_PERMISSION
 from mulin.apps.voice.models import Commitment, Matter, VoiceLink
 from mulin.apps.voice.queries import reminders, task_bars, voices
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
@@ -66,7 +66,7 @@ def _list_reminders_to_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
 
 def _list_reminders_at_viewer_places(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
-    is_outside_office_scope = ~viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP)
+    is_outside_office_scope = ~viewer.build_scope_filter(STEER_PERMISSION, ENTRY_PLACE_LOOKUP)
     is_addressed_to_viewer = is_outside_office_scope | Q(thread__matter__holder__kind=GroupKind.OFFICE)
     return (
         reminders.list_unanswered_reminders()
@@ -77,7 +77,7 @@ def _list_reminders_at_viewer_places(viewer: Viewer, _now: datetime) -> QuerySet
 
 def _list_overdue_reminders(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
     unanswered = reminders.list_unanswered_reminders().filter(
-        RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP)
+        RUNNING, viewer.build_scope_filter(STEER_PERMISSION, ENTRY_PLACE_LOOKUP)
     )
     # The day is stored as ISO text, which sorts as dates do.
     due_text = Cast(reminders.select_payload_value("due"), TextField())
@@ -85,7 +85,9 @@ def _list_overdue_reminders(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
 
 
 def _list_active_supervision_entries(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
-    return reminders.list_active_supervisions().filter(RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP))
+    return reminders.list_active_supervisions().filter(
+        RUNNING, viewer.build_scope_filter(STEER_PERMISSION, ENTRY_PLACE_LOOKUP)
+    )
 
 
 def _build_reminder_task_type(
@@ -165,6 +167,10 @@ def register_tasks() -> None:
         ),
         _build_reminder_task_type("urged_unit", _("回复催办"), verb="", rows=_list_reminders_to_unit),
         _build_reminder_task_type("urged", _("回复催办"), verb="matter.open", rows=_list_reminders_at_viewer_places),
-        _build_reminder_task_type("urged_in_vain", _("催办未回复"), verb=STEER, rows=_list_overdue_reminders),
-        _build_reminder_task_type("watched", _("检查督办事项"), verb=STEER, rows=_list_active_supervision_entries),
+        _build_reminder_task_type(
+            "urged_in_vain", _("催办未回复"), verb=STEER_PERMISSION, rows=_list_overdue_reminders
+        ),
+        _build_reminder_task_type(
+            "watched", _("检查督办事项"), verb=STEER_PERMISSION, rows=_list_active_supervision_entries
+        ),
     )

@@ -21,9 +21,9 @@ from mulin.core.db import shared_cache
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 
-CODE = re.compile(r"[a-z][a-z0-9-]{1,39}")
-EDIT = "rules.set"
-GO_BACK = "system.run"
+CODE_PATTERN = re.compile(r"[a-z][a-z0-9-]{1,39}")
+EDIT_CATEGORIES_PERMISSION = "rules.set"
+ACTIVATE_CLASSIFIER_PERMISSION = "system.run"
 
 
 def record_category_decision(
@@ -67,12 +67,12 @@ def create_or_reword_category(
     ends_on: date | None = None,
 ) -> Category:
     """Create a category or reword one from today on; the categories of existing matters stay readable."""
-    if not by.can_somewhere(EDIT):
+    if not by.can_somewhere(EDIT_CATEGORIES_PERMISSION):
         raise Http404
 
     name = " ".join(name.split())
     words = " ".join(re.split(r"[\s、，,；;]+", words)).strip()
-    if not CODE.fullmatch(code):
+    if not CODE_PATTERN.fullmatch(code):
         raise Refusal(_("代号须以小写字母开头，至少 2 位，可含数字和短横线。"))
     if not name:
         raise Refusal(_("请填写类别名称。"))
@@ -103,7 +103,7 @@ def create_or_reword_category(
 
 def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> Learnt:
     """Activate a trained classifier version; an older one stays pinned until the newest is activated again."""
-    if not by.can_somewhere(GO_BACK):
+    if not by.can_somewhere(ACTIVATE_CLASSIFIER_PERMISSION):
         raise Http404
 
     with transaction.atomic():
@@ -119,5 +119,5 @@ def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> L
         is_newest = classifier is classifiers[0]
         classifier.held_by = "" if is_newest else by.ref  # who pinned it
         classifier.save(update_fields=["in_use", "held_by"])
-    shared_cache.drop_cached_value(categories.IN_USE)
+    shared_cache.drop_cached_value(categories.ACTIVE_CLASSIFIER_CACHE_KEY)
     return classifier

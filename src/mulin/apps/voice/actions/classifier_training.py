@@ -81,7 +81,7 @@ def train_category_classifier(work: JobRun) -> None:
 
         _erase_surplus_versions(now)
         work.report_counters(examples=len(examples))
-    shared_cache.drop_cached_value(categories.IN_USE)
+    shared_cache.drop_cached_value(categories.ACTIVE_CLASSIFIER_CACHE_KEY)
 
 
 def _erase_surplus_versions(now: datetime) -> None:

@@ -18,7 +18,7 @@ from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Commitment
 from mulin.apps.voice.rules import handovers
-from mulin.apps.voice.rules.commitments import NEAREST
+from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.matter import CommitmentState, Phase
 from mulin.core import gate
 from mulin.core.dates import to_deadline_day, to_local_date
@@ -40,7 +40,7 @@ def create_commitment(
     number = locked.matter.thread.number
     now = locked.writer.now
     payload = {"id": name, "owner": str(owner.uuid), "owner_name": owner.name, "what": what, "due": due.isoformat()}
-    locked.apply_entry("promised", {**payload, **NEAREST, **extra_payload})
+    locked.apply_entry("promised", {**payload, **NEAREST_DEADLINE_MARKER, **extra_payload})
 
     Commitment.objects.create(
         uuid=name,
@@ -96,7 +96,7 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
     if state.phase is not Phase.PROMISED and state.due is not None and state.due <= now:
         return to_deadline_day(state.due)
 
-    agreed_days = [promise.due for promise in state.open_promises]
+    agreed_days = [commitment.due for commitment in state.open_commitments]
     if state.phase is Phase.PLANNED and state.own_due is not None:
         agreed_days.append(to_deadline_day(state.own_due))
 
@@ -112,9 +112,9 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
     """Add a commitment of the responsible unit, or change the date of its open one with the same wording."""
     clean_due_date(due, now)  # only to refuse an invalid date
     holder = locked.matter.holder
-    for promise in locked.state.open_promises:
-        if promise.owner == str(holder.uuid) and is_same_wording(promise.what, what):
-            reschedule_commitment(locked, promise, due, text="", now=now)
+    for commitment in locked.state.open_commitments:
+        if commitment.owner == str(holder.uuid) and is_same_wording(commitment.what, what):
+            reschedule_commitment(locked, commitment, due, text="", now=now)
             return
 
     commitment_id = str(uuid.uuid4())
@@ -125,7 +125,7 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
 
     if due > latest_allowed:  # the date that the unit wants becomes a request
         reason = _("已超过办理时限") if is_late else _("超出单位可自行承诺的期限")
-        new_promise = locked.state.promises[-1]
+        new_promise = locked.state.commitments[-1]
         reschedule_commitment(locked, new_promise, due, reason, now)
 
 
@@ -144,7 +144,7 @@ def reschedule_commitment(
     if due == promise.due:
         raise Refusal(_("承诺时限已是%(day)s，无需修改。") % {"day": format_short_date(due)})
     if due < promise.due:
-        locked.apply_entry("brought_forward", {**payload, **NEAREST})
+        locked.apply_entry("brought_forward", {**payload, **NEAREST_DEADLINE_MARKER})
     else:
         locked.apply_entry("date_proposed", payload)
     save_commitment_dates(locked.matter, locked.state)
@@ -154,7 +154,7 @@ def get_commitment_to_reschedule(
     locked: MatterTransaction, commitment: uuid.UUID | None, by: Viewer
 ) -> CommitmentState:
     """Return the named commitment or else the last one due, preferring those of the viewer's own units."""
-    promises = locked.state.open_promises
+    promises = locked.state.open_commitments
     if commitment is not None:
         promises = tuple(promise for promise in promises if promise.id == str(commitment))
     if not promises:
@@ -178,15 +178,15 @@ def find_extension_request(locked: MatterTransaction, commitment: uuid.UUID | No
     if state.phase is Phase.PLANNED:
         return None
 
-    waiting = [promise for promise in state.open_promises if promise.wanted]  # `wanted` is the requested date
-    if state.proposal and state.open_promises:  # requested before commitments had dates of their own
-        waiting = [max(state.open_promises, key=lambda promise: promise.due)]
+    waiting = [promise for promise in state.open_commitments if promise.requested_due]
+    if state.proposed_day and state.open_commitments:  # requested before commitments had dates of their own
+        waiting = [max(state.open_commitments, key=lambda promise: promise.due)]
     if commitment is not None:
         waiting = [promise for promise in waiting if promise.id == str(commitment)]
 
     if not waiting:
         raise Refusal(_("没有待审核的延期申请。"))
-    return max(waiting, key=lambda promise: promise.wanted or promise.due)
+    return max(waiting, key=lambda promise: promise.requested_due or promise.due)
 
 
 def find_extension_requester(locked: MatterTransaction, promise: CommitmentState | None) -> str | None:

@@ -13,7 +13,7 @@ from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Commitment, Matter, ResponseClass
 from mulin.apps.voice.rules import deadlines
-from mulin.apps.voice.rules.commitments import NEAREST
+from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, Phase
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
@@ -98,10 +98,10 @@ def _compute_dates_after_pause(locked: MatterTransaction, until: date, now: date
     calendar = _find_working_calendar(get_matter_response_class(locked))
     extend_deadline = partial(deadlines.extend_deadline_for_pause, at=now, until=until, working=calendar)
     dates: dict[str, Any] = {"due": extend_deadline(state.own_due).isoformat()}
-    if state.open_promises:
+    if state.open_commitments:
         dates["days"] = {
-            promise.id: to_deadline_day(extend_deadline(end_of_day(promise.due))).isoformat()
-            for promise in state.open_promises
+            commitment.id: to_deadline_day(extend_deadline(end_of_day(commitment.due))).isoformat()
+            for commitment in state.open_commitments
         }
     return dates
 
@@ -112,7 +112,7 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
         raise Refusal(_("请从列表中选择挂起理由。"))
 
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
-        responsible_units = {locked.state.holder, *(promise.owner for promise in locked.state.open_promises)}
+        responsible_units = {locked.state.holder, *(commitment.owner for commitment in locked.state.open_commitments)}
         if by.groups & responsible_units:
             raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
 
@@ -143,9 +143,9 @@ def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> d
     resume_deadline = partial(deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=calendar)
     matter_due = "" if state.unpaused_due is None else resume_deadline(state.unpaused_due).isoformat()
     commitment_days = {
-        promise.id: to_deadline_day(resume_deadline(end_of_day(promise.unpaused))).isoformat()
-        for promise in state.open_promises
-        if promise.unpaused
+        commitment.id: to_deadline_day(resume_deadline(end_of_day(commitment.unpaused_due))).isoformat()
+        for commitment in state.open_commitments
+        if commitment.unpaused_due
     }
     if commitment_days:
         return {"due": "", "days": commitment_days}
@@ -219,7 +219,7 @@ def _record_missed_commitments(now: datetime) -> None:
     for number in _list_matters_with_missed_commitment(now, to_local_date(now)):
         with write_to_register(by=SYSTEM, now=now) as writer:
             locked = lock_matter(writer, number)
-            locked.apply_entry("missed", {**NEAREST}, on_behalf_of="")
+            locked.apply_entry("missed", {**NEAREST_DEADLINE_MARKER}, on_behalf_of="")
             locked.save_and_notify()
 
 
@@ -236,10 +236,10 @@ def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime)
     if state.phase not in LIVE:
         return 0
     thresholds = _get_escalation_threshold_hours(get_matter_response_class(locked))
-    if not deadlines.is_escalation_due(state.due, state.told, thresholds, now=now):
+    if not deadlines.is_escalation_due(state.due, state.escalation_steps, thresholds, now=now):
         return 0
 
-    step = state.told + 1
+    step = state.escalation_steps + 1
     recipient = get_community_committee(matter.place_path) if step == deadlines.COMMUNITY else get_subdistrict_office()
     recipient_name = recipient.name
     if step == deadlines.LEADERS:

@@ -44,13 +44,13 @@ from mulin.core.refusals import Refusal, require
 
 def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransaction) -> None:
     """Refuse to let the worker who recorded a unit's answer also record its evaluation."""
-    if actor_ref in locked.state.writers:  # the logins that wrote a unit's answer
+    if actor_ref in locked.state.answer_authors:
         raise Refusal(_("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记回访。"))
 
 
 def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
     """Refuse an evaluation by or through the responsible unit, by a stranger, or through the voice's recorder."""
-    belongs_to_unit_that_answered = by.groups & locked.state.owners
+    belongs_to_unit_that_answered = by.groups & locked.state.involved_units
     if belongs_to_unit_that_answered:
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
@@ -263,13 +263,13 @@ def _choose_outcome(verdict: Verdict | None, *, is_explained: bool) -> Outcome:
 
 def _count_solved_share(state: MatterState) -> list[int]:
     """Return an entry's `share`: how many speakers said solved, how many evaluated, and how many there are."""
-    solved_count = sum(evaluation.solved for evaluation in state.counted.values())
-    return [solved_count, len(state.counted), len(state.speakers)]
+    solved_count = sum(evaluation.solved for evaluation in state.evaluations_by_speaker.values())
+    return [solved_count, len(state.evaluations_by_speaker), len(state.speakers)]
 
 
 def _compute_verdict(state: MatterState, *, window_over: bool) -> Verdict | None:
     """Return what the speakers' evaluations of this round come to, or None while that is undecided."""
-    solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
+    solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.evaluations_by_speaker.items()}
     return compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=window_over)
 
 
@@ -371,7 +371,7 @@ def reopen_closed_matter(
             return locked.matter
 
         require_active_voice(locked_voice)
-        if voice in locked.state.following:
+        if voice in locked.state.follower_voices:
             raise Refusal(_("您只是关注了这件事，不能申请重新办理。如仍有问题，请重新反映。"))
         closed_at = locked.state.closed_at
         if locked.state.phase is not Phase.CLOSED or closed_at is None:

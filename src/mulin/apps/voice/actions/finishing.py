@@ -16,9 +16,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.queries.assessment_deadlines import EVALUATION_WINDOW
+from mulin.apps.voice.queries.assessment_deadlines import compute_evaluation_window_end
 from mulin.apps.voice.queries.unit import find_finishing_unit
-from mulin.apps.voice.rules.commitments import NEAREST
+from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
 from mulin.apps.voice.rules.state import CommitmentState
 from mulin.core import gate
@@ -26,7 +26,6 @@ from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import CommitmentDelivered, MatterDelivered, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.notifications.deadlines import compute_response_deadline
 from mulin.core.refusals import Refusal, require
 
 
@@ -56,20 +55,19 @@ def finish_matter(
     require(photos or without_photo, _("请上传照片或单据；如没有，请勾选“不附照片”。"))
 
     with matter_transaction(number, "finish", by=by, now=now, key=key) as locked:
-        locked.store_result(number)
         if locked.is_replay:
             return locked.matter
 
         unit = find_finishing_unit(locked.matter, by)
-        promises = _choose_commitments(locked, unit, commitments, by)
-        owners = [promise.owner for promise in promises] or [str(unit.uuid)]
+        finished = _choose_commitments(locked, unit, commitments, by)
+        owners = [commitment.owner for commitment in finished] or [str(unit.uuid)]
         is_entered_by_worker = by.groups.isdisjoint(owners)
         if is_entered_by_worker:
             locked.writer.on_behalf_of = f"unit:{owners[0]}"
         else:
             relayed = None  # a unit cannot date its own report back
 
-        payload = _identify_commitments(promises) if promises else _identify_unpromised_work(locked, unit)
+        payload = _identify_commitments(finished) if finished else _identify_unpromised_work(locked, unit)
         done_at = now
         if relayed:
             done_at = _clean_completion_time(locked, relayed)
@@ -77,18 +75,18 @@ def finish_matter(
 
         payload["text"] = text.strip()
         payload["photos"] = store_public_photos(locked.matter, photos, role="after", now=now)
-        window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)  # with its minimum of working days
-        payload["window_ends"] = window_ends.isoformat()
-        locked.apply_entry("delivered", {**payload, **NEAREST})
+        payload["window_ends"] = compute_evaluation_window_end(now).isoformat()
+        locked.apply_entry("delivered", {**payload, **NEAREST_DEADLINE_MARKER})
 
-        if not promises:
+        if not finished:
             _create_unpromised_work(locked, unit, done_at)
-        Commitment.objects.filter(uuid__in=[promise.id for promise in promises]).update(delivered_at=done_at)
+        Commitment.objects.filter(uuid__in=[commitment.id for commitment in finished]).update(delivered_at=done_at)
 
-        for promise in promises:
-            publish_event(CommitmentDelivered(number, promise.id, now))
-        if not locked.state.open_promises:
+        for commitment in finished:
+            publish_event(CommitmentDelivered(number, commitment.id, now))
+        if not locked.state.open_commitments:
             publish_event(MatterDelivered(number, now))
+        locked.store_result(number)
         return locked.save_and_notify()
 
 
@@ -96,23 +94,23 @@ def _choose_commitments(
     locked: MatterTransaction, unit: Group, named: Collection[uuid.UUID], by: Viewer
 ) -> list[CommitmentState]:
     """Return the open commitments that a report is about; only those who answer for the matter name another's."""
-    open_promises = locked.state.open_promises
+    open_commitments = locked.state.open_commitments
     if not named:
-        return [promise for promise in open_promises if promise.owner == str(unit.uuid)]
+        return [commitment for commitment in open_commitments if commitment.owner == str(unit.uuid)]
 
-    named_ids = {str(commitment) for commitment in named}
-    chosen = [promise for promise in open_promises if promise.id in named_ids]
+    named_ids = {str(commitment_id) for commitment_id in named}
+    chosen = [commitment for commitment in open_commitments if commitment.id in named_ids]
     require(len(chosen) == len(named_ids), _("该承诺不存在或已办结。"))
 
-    other_owners = {promise.owner for promise in chosen} - by.groups
+    other_owners = {commitment.owner for commitment in chosen} - by.groups
     if other_owners and not gate.has_permission(by, "answer", locked.matter):
         owner = Group.objects.get(uuid=min(other_owners))
         raise Refusal(_("该承诺由%(unit)s作出，须由该单位办结。") % {"unit": owner.title})
     return chosen
 
 
-def _identify_commitments(promises: Sequence[CommitmentState]) -> dict[str, Any]:
-    first_id, *further_ids = (promise.id for promise in promises)
+def _identify_commitments(commitments: Sequence[CommitmentState]) -> dict[str, Any]:
+    first_id, *further_ids = (commitment.id for commitment in commitments)
     if further_ids:
         return {"id": first_id, "also": further_ids}
     return {"id": first_id}
@@ -134,7 +132,7 @@ def _clean_completion_time(locked: MatterTransaction, relayed: RelayedAnswer) ->
 
 
 def _create_unpromised_work(locked: MatterTransaction, unit: Group, done_at: datetime) -> None:
-    work = locked.state.promises[-1]  # the entry has just added it
+    work = locked.state.commitments[-1]  # the entry has just added it
     Commitment.with_unpromised.create(
         uuid=work.id,
         matter=locked.matter,

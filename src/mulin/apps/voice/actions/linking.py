@@ -80,8 +80,9 @@ def find_repeat_speakers(locked: MatterTransaction, voices: Sequence[Voice]) -> 
     """Map each report by somebody who has already reported on the matter to that person's first report."""
     if not voices:
         return {}
-    # `heard` also has the voices that evaluated this round and have since moved to another matter.
-    linked_numbers = [number for number in locked.state.heard if number not in locked.state.following]
+    linked_numbers = [
+        number for number in locked.state.voices_and_moved_evaluators if number not in locked.state.follower_voices
+    ]
     return speaker_marks.map_repeat_speakers([voice.thread.number for voice in voices], before=linked_numbers)
 
 

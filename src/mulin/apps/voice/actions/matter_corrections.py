@@ -43,7 +43,7 @@ def _compute_raised_deadlines(
     """Count a more urgent class from now: a unit cannot have been late for a time that it did not know."""
     raised = min(due, deadlines.compute_response_deadline(response_class, now))
     last_day = max(to_deadline_day(raised), to_local_date(now))
-    return raised, {promise.id: last_day for promise in state.open_promises if promise.due > last_day}
+    return raised, {commitment.id: last_day for commitment in state.open_commitments if commitment.due > last_day}
 
 
 def _read_deadlines_before_correction(
@@ -54,7 +54,7 @@ def _read_deadlines_before_correction(
         return due, {}
 
     payload = last_correction.payload
-    open_ids = {promise.id for promise in state.open_promises}
+    open_ids = {commitment.id for commitment in state.open_commitments}
     promised_days = {
         promise_id: parse_entry_date(day) for promise_id, day in payload["was_days"].items() if promise_id in open_ids
     }
@@ -76,7 +76,7 @@ def _compute_lowered_deadlines(
 
 def _list_working_units(state: MatterState) -> set[str]:
     assisting = {unit for unit, part in state.assistants.items() if not part.done}
-    return {state.holder, *assisting, *(promise.owner for promise in state.open_promises)}
+    return {state.holder, *assisting, *(commitment.owner for commitment in state.open_commitments)}
 
 
 def _build_urgency_payload(
@@ -84,20 +84,20 @@ def _build_urgency_payload(
 ) -> dict[str, Any]:
     """Build the part of a correction's payload that holds the old (`was_…`) and the new class and deadlines."""
     due, promised_days = new_deadlines
-    moved_promises = [promise for promise in state.open_promises if promise.id in promised_days]
+    moved_promises = [commitment for commitment in state.open_commitments if commitment.id in promised_days]
     payload = {
         "was_class": old_class.code,
         "was_class_from": old_class.starts_on.isoformat(),
         "was_due": (state.own_due or now).isoformat(),
-        "was_days": {promise.id: promise.due.isoformat() for promise in moved_promises},
+        "was_days": {commitment.id: commitment.due.isoformat() for commitment in moved_promises},
         "class": new_class.code,
         "class_from": new_class.starts_on.isoformat(),
         "pause_days": new_class.pause_days,
         "due": due.isoformat(),
         "days": {promise_id: day.isoformat() for promise_id, day in promised_days.items()},
     }
-    if state.limit is not None and state.limit < due:  # a hotline's deadline comes earlier
-        payload["limit"] = state.limit.isoformat()
+    if state.hotline_due is not None and state.hotline_due < due:
+        payload["limit"] = state.hotline_due.isoformat()
     if state.due is not None and state.due <= now:
         payload["missed"] = state.due.isoformat()
     return payload
@@ -273,11 +273,11 @@ def correct_unit_report(
 def _restore_commitment_rows(locked: MatterTransaction) -> list[str]:
     """Bring the round's commitment rows back in line with the state, and return the ids of those that are open."""
     commitments = locked.matter.commitments.filter(round=locked.state.round)
-    open_ids = [promise.id for promise in locked.state.open_promises]
+    open_ids = [commitment.id for commitment in locked.state.open_commitments]
     commitments.filter(uuid__in=open_ids).update(delivered_at=None, dropped_at=None)
 
     unpromised = Commitment.with_unpromised.filter(matter=locked.matter, round=locked.state.round, promised_at=None)
-    unpromised.exclude(uuid__in=[promise.id for promise in locked.state.promises]).delete()
+    unpromised.exclude(uuid__in=[commitment.id for commitment in locked.state.commitments]).delete()
     return open_ids
 
 

@@ -2,7 +2,7 @@
 
 None of these changes a voice's words, receipt or recording time.
 
-A matter's state has `limits`, the hotline's deadlines by voice number, and `own_due`, its deadline apart from those.
+A matter's state has `hotline_deadlines`, by voice number, and `own_due`, its deadline apart from those.
 """
 
 from __future__ import annotations
@@ -73,7 +73,7 @@ def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTra
         for entry in source.writer.list_thread_entries(source.matter.thread)
         if _is_resolution_commitment(entry)
     }
-    if any(promise.id in resolved_ids for promise in source_state.open_promises):
+    if any(commitment.id in resolved_ids for commitment in source_state.open_commitments):
         raise Refusal(
             _("该事项有会议决定且未办结的承诺，不能合并到其他事项。可将 %(into)s 合并到本事项。") % {"into": into}
         )
@@ -97,12 +97,12 @@ def _build_merge_delays_deadline_refusal(due: datetime, into: str) -> Refusal:
 def _record_voices_joining(source: MatterTransaction, target: MatterTransaction, reason: str) -> list[Voice]:
     """Record on the target that each of the source's voices joins it, with its hotline deadline; return the voices."""
     voices = _list_voices_by_number(source.state.voices)
-    followers = source.state.following
+    followers = source.state.follower_voices
     judging_voices = [voice for voice in voices if voice.thread.number not in followers]
     repeat_speakers = find_repeat_speakers(target, judging_voices)
     for voice in voices:
         follows = voice.thread.number in followers
-        hotline_deadline = source.state.limits.get(voice.thread.number)
+        hotline_deadline = source.state.hotline_deadlines.get(voice.thread.number)
         payload = build_voice_link_payload(target, voice, reason, repeat_speakers, follows=follows)
         target.apply_entry("linked", payload | build_hotline_deadline_payload(hotline_deadline))
     return voices
@@ -150,18 +150,18 @@ def _copy_hotline_deadlines_back(source: MatterTransaction, target: MatterTransa
     """Record on the source each hotline deadline that changed while its voice was in the target."""
     for voice in voices:
         voice_number = voice.thread.number
-        hotline_deadline = target.state.limits.get(voice_number)
-        if hotline_deadline != source.state.limits.get(voice_number):
+        hotline_deadline = target.state.hotline_deadlines.get(voice_number)
+        if hotline_deadline != source.state.hotline_deadlines.get(voice_number):
             due_text = hotline_deadline.isoformat() if hotline_deadline else ""
             source.apply_entry(TICKET_DUE_SET, {"voice": voice_number, "due": due_text})
 
 
 def _restore_state_before_merge(source: MatterTransaction, reason: str) -> None:
-    """Record the unmerge with the phase and deadline that the matter had when merged (`stood`, `stood_due`)."""
-    due = source.state.stood_due
+    """Record the unmerge with the phase and deadline that the matter had when merged."""
+    due = source.state.due_before_merge
     if due is None:
         due = compute_response_deadline(get_matter_response_class(source), source.state.clock_start)
-    phase = str(source.state.stood or Phase.OPEN)
+    phase = str(source.state.phase_before_merge or Phase.OPEN)
     source.apply_entry("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason})
 
 
@@ -192,7 +192,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
         for voice_number in sorted(numbers_unlinked_meanwhile):
             source.apply_entry("unlinked", {"voice": voice_number, "reason": reason})
 
-        evaluation_count_before = len(target.state.counted)
+        evaluation_count_before = len(target.state.evaluations_by_speaker)
         for voice in voices:
             payload = build_voice_unlink_payload(target, voice, reason)
             target.apply_entry("unlinked", payload | {"back_to": number})
@@ -200,11 +200,11 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
 
         _copy_hotline_deadlines_back(source, target, voices)
         _restore_state_before_merge(source, reason)
-        no_longer_only_following = source.state.following - target.state.following
+        no_longer_only_following = source.state.follower_voices - target.state.follower_voices
         speaker_marks.update_matter_evaluator_flags(source, judge=no_longer_only_following)
         source.saved_marks = {}  # its voices have new links, which carry no marks yet
 
-        if evaluation_count_before != len(target.state.counted) or target.state.phase in JUDGING:
+        if evaluation_count_before != len(target.state.evaluations_by_speaker) or target.state.phase in JUDGING:
             evaluations.recompute_matter_outcome(target)
         target.save_and_notify()
         return source.save_and_notify()
@@ -241,7 +241,9 @@ def split_matter(
         if Matter.objects.filter(thread__in=[voice.thread_id for voice in split_voices]).exists():
             raise Refusal(_("所选诉求中有事项的原始诉求，不能单独拆分。"))
 
-        followers = [voice.thread.number for voice in split_voices if voice.thread.number in source.state.following]
+        followers = [
+            voice.thread.number for voice in split_voices if voice.thread.number in source.state.follower_voices
+        ]
         for voice in split_voices:
             source.apply_entry("unlinked", build_voice_unlink_payload(source, voice, reason))
 
@@ -258,7 +260,7 @@ def split_matter(
         extra_payload: dict[str, Any] = {"follow": followers} if followers else {}
         extra_payload["limits"] = {
             voice_number: hotline_deadline
-            for voice_number, hotline_deadline in source.state.limits.items()
+            for voice_number, hotline_deadline in source.state.hotline_deadlines.items()
             if voice_number in voices
         }
         split_off = create_matter(

@@ -20,7 +20,7 @@ from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Matter, Voice
 from mulin.apps.voice.queries.routes import AssignmentReason
-from mulin.apps.voice.rules.commitments import NEAREST
+from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.matter import HANDOVER_PHASES, Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
@@ -169,16 +169,16 @@ def decide_extension_request(
     the one with the latest requested date is meant.
     """
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
-        if by.groups & locked.state.owners:
+        if by.groups & locked.state.involved_units:
             raise Refusal(_("单位不能审核自己的延期申请。"))
         promise = commitments.find_extension_request(locked, commitment)
-        payload = {"text": text.strip(), **NEAREST}
+        payload = {"text": text.strip(), **NEAREST_DEADLINE_MARKER}
         if agreed and commitments.find_extension_requester(locked, promise) == by.ref:
             raise Refusal(_("该延期申请由您代单位提交，请由其他同事审核。"))
 
         if promise is not None:
             # The state holds the date of a request made before commitments had dates of their own.
-            day = promise.wanted or locked.state.proposal or promise.due
+            day = promise.requested_due or locked.state.proposed_day or promise.due
             payload |= {"id": promise.id, "what": promise.what, "was": promise.due.isoformat(), "due": day.isoformat()}
         verb = "date_agreed" if agreed else "date_refused"
         locked.apply_entry(verb, payload)

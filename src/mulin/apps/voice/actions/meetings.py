@@ -150,7 +150,7 @@ def _release_commitment(writer: RegisterWriter, commitment: Commitment, event: R
     """Drop a revoked resolution's commitment, if its matter still has it open."""
     locked = lock_matter(writer, commitment.matter.thread.number)
     commitment_id = str(commitment.uuid)
-    open_ids = {promise.id for promise in locked.state.open_promises}
+    open_ids = {promise.id for promise in locked.state.open_commitments}
     if locked.state.phase is not Phase.PROMISED or commitment_id not in open_ids:
         return
 
@@ -211,8 +211,8 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         locked = lock_matter(writer, matter_number)
         evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
-        # `event.logins` are the appraiser's own logins; `writers` are the logins that wrote a unit's answer.
-        appraiser_wrote_answer = any(ref in locked.state.writers for ref in event.logins)
+        # `event.logins` are the appraiser's own logins.
+        appraiser_wrote_answer = any(ref in locked.state.answer_authors for ref in event.logins)
         if appraiser_wrote_answer or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
             raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
     if not event.person:
@@ -248,12 +248,14 @@ def _may_record_appraisal(event: CommitmentAppraised, voice: Voice, locked: Matt
     state = locked.state
     number = voice.thread.number
     is_window_over = state.window_ends is None or event.at >= state.window_ends
-    has_evaluated = number in state.judged or state.get_speaker_key(number) in state.counted
+    has_evaluated = (
+        number in state.evaluations_by_voice or state.get_speaker_key(number) in state.evaluations_by_speaker
+    )
     if state.phase not in JUDGING or is_window_over or has_evaluated:
         return False
 
     recorder_took_down_voice = voice.recorded_by == event.by
-    recorder_is_in_responsible_unit = state.owners & set(event.groups)
+    recorder_is_in_responsible_unit = state.involved_units & set(event.groups)
     if recorder_took_down_voice or recorder_is_in_responsible_unit:
         return False
     return not is_speaker_in_responsible_unit(voice, locked.matter, state)

@@ -162,7 +162,7 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     deadlines = {
         number: deadline
         for number, deadline in map_voices_to_evaluation_deadlines(matter).items()
-        if now < deadline.ends and state.get_speaker_key(number) not in state.counted
+        if now < deadline.ends and state.get_speaker_key(number) not in state.evaluations_by_speaker
     }
     voices = ACTIVE_VOICES.filter(thread__number__in=deadlines).defer(None)
     links = _map_voices_to_links(voices)

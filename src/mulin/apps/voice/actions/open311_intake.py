@@ -47,7 +47,7 @@ class Open311Request:
     print: str = ""  # hash over everything that was sent
 
     @property
-    def said(self) -> str:
+    def text(self) -> str:
         """Return the request's text or, if it has none, the service name and the answers to its questions."""
         if self.words.strip():
             return self.words
@@ -65,7 +65,7 @@ def compute_request_fingerprint(fields: Mapping[str, Sequence[str]]) -> str:
 
 def validate_open311_request(*, service_request: Open311Request, now: datetime) -> None:
     """Raise the refusal that recording an Open311 request would raise, without writing anything."""
-    intake.clean_voice_text_and_time(service_request.said, heard_at=None, now=now)
+    intake.clean_voice_text_and_time(service_request.text, heard_at=None, now=now)
 
 
 def record_open311_request(*, service_request: Open311Request, key: ApiKey, now: datetime) -> tuple[Receipt, bool]:
@@ -88,7 +88,7 @@ def record_open311_request(*, service_request: Open311Request, key: ApiKey, now:
         receipt = intake.record_voice(
             by=by,
             now=now,
-            words=service_request.said,
+            words=service_request.text,
             channel=Channel.OPEN311,
             place=coarsen_place_to_building(place),
             where=ProblemLocation(

@@ -28,20 +28,20 @@ def build_matter_db_values(state: rules.MatterState) -> dict[str, Any]:
         "round": state.round,
         "clock_start": state.clock_start,
         "due_at": state.due,
-        "ticket_due_at": state.limit if state.limits else None,
-        "told": state.told,
+        "ticket_due_at": state.hotline_due if state.hotline_deadlines else None,
+        "told": state.escalation_steps,
         "handover": state.handover,
         "paused_until": state.paused_until,
-        "proposal": state.asked_day,
+        "proposal": state.latest_requested_day,
         "milestone": state.milestone,
         "window_ends": state.window_ends,
         "closed_at": state.closed_at,
         "merged_into": state.merged_into,
-        "judged_yes": sum(evaluation.solved for evaluation in state.counted.values()),
-        "judged_count": len(state.counted),
+        "judged_yes": sum(evaluation.solved for evaluation in state.evaluations_by_speaker.values()),
+        "judged_count": len(state.evaluations_by_speaker),
         "voice_count": len(state.voices),
         "speaker_count": len(state.speakers),
-        "follower_count": state.followers,
+        "follower_count": state.follower_count,
     }
 
 
@@ -117,9 +117,9 @@ def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
     commitments_by_id = {
         str(commitment.uuid): commitment for commitment in Commitment.objects.filter(matter=matter, round=state.round)
     }
-    for promise in state.promises:
+    for promise in state.commitments:
         commitment = commitments_by_id[promise.id]
-        days = (promise.due, promise.first, promise.wanted)
+        days = (promise.due, promise.original_due, promise.requested_due)
         if (commitment.due_on, commitment.first_on, commitment.wanted_on) != days:
             commitment.due_on, commitment.first_on, commitment.wanted_on = days
             commitment.save(update_fields=["due_on", "first_on", "wanted_on"])
@@ -145,7 +145,7 @@ def _commitment_rows_match_replayed_state(matter: Matter, state: rules.MatterSta
     stored_promises = set()
     for commitment in matter.commitments.all():
         promise_id = str(commitment.uuid)
-        is_released = commitment.dropped_at and promise_id in state.released
+        is_released = commitment.dropped_at and promise_id in state.released_commitment_ids
         if commitment.round == state.round and not is_released:
             is_delivered = commitment.delivered_at is not None
             stored_promises.add(
@@ -153,7 +153,8 @@ def _commitment_rows_match_replayed_state(matter: Matter, state: rules.MatterSta
             )
 
     replayed_promises = {
-        (promise.id, promise.due, promise.first, promise.wanted, promise.delivered) for promise in state.promises
+        (promise.id, promise.due, promise.original_due, promise.requested_due, promise.delivered)
+        for promise in state.commitments
     }
     return stored_promises == replayed_promises
 

@@ -24,7 +24,7 @@ from mulin.core.records.checks import Finding
 from mulin.core.records.models import Attachment, Entry, Thread
 from mulin.core.records.writing import write_to_register
 
-CONVERT = "voice.convert_recording"
+CONVERSION_JOB = "voice.convert_recording"
 
 
 def validate_optional_audio_recording(recording: bytes | ValidatedRecording | None) -> ValidatedRecording | None:
@@ -55,7 +55,7 @@ def store_audio_recording(thread: Thread, recording: ValidatedRecording | None, 
     name = uuid.uuid4()
     file_fields = _store_recording_file(name, recording, audio.SUFFIXES[recording.content_type])
     Attachment.objects.create(uuid=name, thread=thread, role=role, audience=Attachment.WORDS, at=now, **file_fields)
-    jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(name)})
+    jobs.enqueue_job(CONVERSION_JOB, by=SYSTEM, now=now, facts={"recording": str(name)})
 
 
 def _convert_recording_to_aac(work: JobRun) -> None:
@@ -102,4 +102,4 @@ def verify_recording_hashes() -> Iterator[Finding]:
 
 
 def register_audio_conversion_job() -> None:
-    jobs.register(CONVERT, _convert_recording_to_aac, title=gettext_lazy("转换录音"))
+    jobs.register(CONVERSION_JOB, _convert_recording_to_aac, title=gettext_lazy("转换录音"))

@@ -12,13 +12,13 @@ from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
 from mulin.core.refusals import require
 
-STEER = "matter.steer"
+STEER_PERMISSION = "matter.steer"
 
 
 def _record_reminder_or_supervision(
     verb: str, number: str, *, text: str, due: date | None, by: Viewer, now: datetime, key: str
 ) -> Matter:
-    with matter_transaction(number, STEER, by=by, now=now, key=key) as locked:
+    with matter_transaction(number, STEER_PERMISSION, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
         require(text.strip(), _("请填写内容，承办单位和反映人均可查看。"))

@@ -16,7 +16,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.records.transaction import FoldedTransaction
 
 # The links that carry a flag: the voice repeats another's speaker (`same_as`), or may not evaluate (`judges`).
-LINKS = Prefetch(
+FLAGGED_LINKS_PREFETCH = Prefetch(
     "links",
     VoiceLink.objects.filter(~Q(same_as=None) | Q(judges=False), undone_at=None).select_related(
         "voice__thread", "same_as__thread"
@@ -83,14 +83,14 @@ def update_matter_evaluator_flags(
     if state.phase not in LIVE | JUDGING:
         return False
 
-    identities, withdrawn_numbers = _load_speaker_identities(state.heard)
+    identities, withdrawn_numbers = _load_speaker_identities(state.voices_and_moved_evaluators)
     registered_followers = {
-        identity.voice for identity in identities if identity.person and identity.voice in state.following
+        identity.voice for identity in identities if identity.person and identity.voice in state.follower_voices
     }
     new_evaluators = {*judge, *registered_followers}
 
     payload = speakers.build_evaluator_flags_payload(state, identities, withdrawn_numbers, new_evaluators)
-    misattributed_numbers = sorted(number for number in set(unjudged) if number in state.judged)
+    misattributed_numbers = sorted(number for number in set(unjudged) if number in state.evaluations_by_voice)
     if misattributed_numbers:
         payload["unjudged"] = misattributed_numbers
     if not payload:
@@ -119,7 +119,10 @@ def save_evaluator_flags_to_links(
 
 
 def find_evaluator_flag_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
-    """Yield a message if a matter's stored evaluator flags differ from its entries; load `matter` with `LINKS`."""
+    """Yield a message if a matter's stored evaluator flags differ from its entries.
+
+    Load `matter` with `FLAGGED_LINKS_PREFETCH`.
+    """
     stored = {}
     for link in matter.links.all():
         first_number = link.same_as.thread.number if link.same_as else ""

@@ -22,7 +22,7 @@ from mulin.apps.voice.actions.finishing import finish_matter
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
-from mulin.apps.voice.queries.assessment_deadlines import EVALUATION_WINDOW
+from mulin.apps.voice.queries.assessment_deadlines import compute_evaluation_window_end
 from mulin.apps.voice.queries.matters import has_only_resolved_commitments
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.handovers import ACCEPTANCE_UNDONE
@@ -33,7 +33,6 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_unit_of_last_resort
 from mulin.core.notifications import retracting
-from mulin.core.notifications.deadlines import compute_response_deadline
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import is_community_alone
 from mulin.core.records import undo_window
@@ -228,8 +227,7 @@ def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Vi
     clean_reason = _require_non_blank_text(text, _("请用通俗的语言说明无法办理的原因。"))
     clean_ground = _require_non_blank_text(ground, _("请填写依据（相关规定或实际情况）。"))
     with _lock_matter_for_unit(number, by, now) as locked:
-        # With `rung`, the allowance's minimum of working days applies too.
-        window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
+        window_ends = compute_evaluation_window_end(now)
         locked.apply_entry(
             "explained", {"text": clean_reason, "ground": clean_ground, "window_ends": window_ends.isoformat()}
         )
@@ -243,7 +241,7 @@ def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, ke
     """Publish a unit's reply to the evaluations; a unit that held the matter before escalation may reply too."""
     clean_text = _require_non_blank_text(text, _("请填写答复内容。"))
     with matter_transaction(number, permission=None, by=by, now=now, key=key) as locked:
-        involved_units = by.groups & locked.state.owners  # the actor's units that ever accepted or promised
+        involved_units = by.groups & locked.state.involved_units  # the actor's units that ever accepted or promised
         if involved_units:
             unit = Group.objects.get(uuid=min(involved_units))
         else:

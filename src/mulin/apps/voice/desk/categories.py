@@ -14,7 +14,12 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions.categories import EDIT, GO_BACK, activate_classifier_version, create_or_reword_category
+from mulin.apps.voice.actions.categories import (
+    ACTIVATE_CLASSIFIER_PERMISSION,
+    EDIT_CATEGORIES_PERMISSION,
+    activate_classifier_version,
+    create_or_reword_category,
+)
 from mulin.apps.voice.actions.classifier_training import VERSIONS_KEPT, parse_confusion_matrix
 from mulin.apps.voice.forms.rules import CategoryForm, NewCategoryForm
 from mulin.apps.voice.models import Category, Decision, Learnt
@@ -44,12 +49,12 @@ _DEFAULT_ORDER = 50  # of a new category
 
 @dataclass(frozen=True)
 class CategoryAccuracyRow:
-    """A category (`row`) with its test result: the classifier got `right` out `of` its held-out matters."""
+    """A category (`row`) with its test result: how many of its held-out matters the classifier got right."""
 
     row: Category
     name: str
-    right: int
-    of: int
+    correct_count: int
+    tested_count: int
 
 
 def _build_classifier_accuracy_rows(
@@ -60,8 +65,8 @@ def _build_classifier_accuracy_rows(
         CategoryAccuracyRow(
             row=category,
             name=categories.get_category_name(category.code),
-            right=confusion.get((category.code, category.code), 0),
-            of=sum(count for (actual, _predicted), count in confusion.items() if actual == category.code),
+            correct_count=confusion.get((category.code, category.code), 0),
+            tested_count=sum(count for (actual, _predicted), count in confusion.items() if actual == category.code),
         )
         for category in current_categories
     ]
@@ -92,7 +97,7 @@ def list_matter_categories(request: Request) -> HttpResponse:
         kind: Decision.objects.filter(kind=kind).count() for kind in (Decision.Kind.ACCEPTED, Decision.Kind.CHOSEN)
     }
 
-    may_edit = viewer.can_somewhere(EDIT)
+    may_edit = viewer.can_somewhere(EDIT_CATEGORIES_PERMISSION)
 
     def build_name_cell(accuracy: CategoryAccuracyRow) -> Cell:
         href = reverse("voice:category", args=[accuracy.row.code]) if may_edit else ""
@@ -106,7 +111,9 @@ def list_matter_categories(request: Request) -> HttpResponse:
             Column(gettext_lazy("类别"), build_name_cell, sort="name"),
             Column(
                 gettext_lazy("准确率"),
-                lambda accuracy: f"{accuracy.right} / {accuracy.of}" if accuracy.of else _("未测试"),
+                lambda accuracy: (
+                    f"{accuracy.correct_count} / {accuracy.tested_count}" if accuracy.tested_count else _("未测试")
+                ),
                 numeric=True,
             ),
             Column(
@@ -128,12 +135,12 @@ def list_matter_categories(request: Request) -> HttpResponse:
             for decision in corrected.order_by("-at", "-pk")[:CORRECTIONS]
         ],
         "made": decision_counts,
-        "may_go_back": viewer.can_somewhere(GO_BACK),
+        "may_go_back": viewer.can_somewhere(ACTIVATE_CLASSIFIER_PERMISSION),
     }
     return serve_list(request, listing, "voice/categories.html", context)
 
 
-@declare_page_access(verb=GO_BACK, get=False, post=True)
+@declare_page_access(verb=ACTIVATE_CLASSIFIER_PERMISSION, get=False, post=True)
 def switch_classifier_version(request: Request, version: int) -> HttpResponse:
     """Activate another trained version of the category classifier."""
     with refusal_as_message(request):
@@ -142,7 +149,7 @@ def switch_classifier_version(request: Request, version: int) -> HttpResponse:
     return redirect("voice:categories")
 
 
-@declare_page_access(verb=EDIT, post=True)
+@declare_page_access(verb=EDIT_CATEGORIES_PERMISSION, post=True)
 def edit_category(request: Request, code: str = "") -> HttpResponse:
     """Show and save the form that creates a category or rewords one from today on."""
     now = timezone.now()

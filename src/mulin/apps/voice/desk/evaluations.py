@@ -34,7 +34,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
-IN_TURN = "next"  # as `back`: the worker rings one speaker after the other
+BACK_TO_NEXT = "next"  # as `back`: the worker rings one speaker after the other
 
 
 def _find_reason_not_to_call(voice: Voice) -> str:
@@ -56,7 +56,7 @@ def _redirect_to_next_call(request: Request) -> HttpResponse:
 
     A number is shown only to a POST, so the redirect preserves the request.
     """
-    if request.POST.get("back") == IN_TURN:
+    if request.POST.get("back") == BACK_TO_NEXT:
         for voice in list_speakers_callable_now(request.viewer, now=timezone.now())[:ROWS]:
             if not _find_reason_not_to_call(voice):
                 return redirect("voice:phone", voice.thread.number, preserve_request=True)
@@ -150,8 +150,8 @@ def _build_follow_up_context(
         is_barred = not list_voices_for_follow_up(request.viewer, matter, [voice])
         # A speaker who was told late still has time after the matter's window has closed.
         can_be_evaluated = matter.phase in JUDGING or speaker_page.told_late
-        works_for_responsible_unit = speaker_page.staff
-        asks_for_evaluation = can_be_evaluated and not speaker_page.judged and not works_for_responsible_unit
+        works_for_responsible_unit = speaker_page.is_unit_staff
+        asks_for_evaluation = can_be_evaluated and not speaker_page.evaluation and not works_for_responsible_unit
 
     return {
         "own": speaker_page,
@@ -161,8 +161,8 @@ def _build_follow_up_context(
         "rings": bool(voice.telephone),
         "form": form,
         "rung": attempt_form,
-        "in_turn": request.POST.get("back") == IN_TURN,
-        "wrongly": is_evaluation_removable(speaker_page.judged, voice, STAFF_RECORDED_METHODS),
+        "in_turn": request.POST.get("back") == BACK_TO_NEXT,
+        "wrongly": is_evaluation_removable(speaker_page.evaluation, voice, STAFF_RECORDED_METHODS),
     }
 
 
@@ -197,7 +197,7 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
         response = render(request, "voice/phone.html", context)
     elif voices.find_voice_ids_awaiting_evaluation([voice]):  # the number stands above the evaluation form
         form = StaffEvaluationForm(initial={"how": Evaluation.How.PHONE})
-        form.fields["solved"].widget.attrs["autofocus"] = request.POST.get("back") == IN_TURN
+        form.fields["solved"].widget.attrs["autofocus"] = request.POST.get("back") == BACK_TO_NEXT
         follow_up_context = _build_follow_up_context(request, voice, form, CallAttemptForm(prefix="rung"))
         response = render(request, "voice/judge_desk.html", {**follow_up_context, "digits": digits})
     else:

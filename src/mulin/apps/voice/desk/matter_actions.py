@@ -58,7 +58,7 @@ class MatterActions:
         # "answer" is the permission of the responsible unit and of workers who act for it. "owe" adds the units with an
         # open commitment; "reply" and "finish" add units of earlier rounds. "take" is for answering a handover.
         groups: tuple[tuple[str, Callable[[], Actions]], ...] = (
-            (reminders.STEER, self._build_supervision_actions),
+            (reminders.STEER_PERMISSION, self._build_supervision_actions),
             ("reply", self._build_reply_actions),
             ("matter.open", self._build_matter_dispatch_actions),
             ("answer", self._build_acceptance_actions),
@@ -171,7 +171,9 @@ class MatterActions:
     def _build_matter_dispatch_actions(self) -> Actions:
         matter = self.matter
         follow_up = partial(Action, group=_("跟进"))
-        may_reassign = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
+        may_reassign = matter.phase == Phase.RETURNED and gate.has_permission(
+            self.viewer, reminders.STEER_PERMISSION, matter
+        )
 
         def review_extension(form: Any) -> None:
             fields = {**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"}

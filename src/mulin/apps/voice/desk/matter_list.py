@@ -123,7 +123,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
     permissions_and_actions = {
         "ask": ("matter.open", BulkAction(_("派单"), build_assign_action, icon="send")),
-        "urge": (reminders.STEER, BulkAction(_("催办"), build_reminder_action, icon="megaphone")),
+        "urge": (reminders.STEER_PERMISSION, BulkAction(_("催办"), build_reminder_action, icon="megaphone")),
         "join": ("matter.open", BulkAction(_("合并"), build_merge_action, icon="merge")),
         "answer": ("matter.open", BulkAction(_("批量答复"), build_reply_action, icon="pencil-line")),
         "print": ("voice.read", BulkAction(_("打印清单"), icon="printer")),  # served by the list's view itself

@@ -34,7 +34,7 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
     gate.require_permission(viewer, "voice.record", voice)
 
     loses_evaluation = speaker_corrections.is_evaluation_removable(
-        build_speaker_page(voice, now=now).judged, voice, speaker_corrections.IN_PERSON_METHODS
+        build_speaker_page(voice, now=now).evaluation, voice, speaker_corrections.IN_PERSON_METHODS
     )
     recorded_name = voice.speaker_group.name if voice.speaker_group else voice.listed_name
     name = recorded_name or _("匿名")

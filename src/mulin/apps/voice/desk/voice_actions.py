@@ -27,7 +27,7 @@ from mulin.apps.voice.queries import categories, response_classes, routes, urgen
 from mulin.apps.voice.queries.categories import CategorySuggestion
 from mulin.apps.voice.queries.proposals import propose_category, propose_title
 from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
-from mulin.apps.voice.queries.similarity_index import OPEN
+from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES
 from mulin.apps.voice.queries.speaker_input import get_public_place_name
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -41,7 +41,7 @@ from mulin.core.workbench import Action
 
 MAX_LISTED_MATTERS = 100
 EXCERPT_LENGTH = 40
-IN_TURN = "next"  # as `back`: the worker goes through the list one voice after the other
+BACK_TO_NEXT = "next"  # as `back`: the worker goes through the list one voice after the other
 
 
 def _format_voice_choice(voice: Voice) -> tuple[str, str]:
@@ -64,13 +64,13 @@ class VoiceActions:
         self.viewer = request.viewer
         self.number = voice.thread.number
         self.back_url = request.POST.get("back") or request.GET.get("back", "")
-        self.waits = voice.state == Voice.State.WAITING
+        self.is_waiting = voice.state == Voice.State.WAITING
         self.may_open = gate.has_permission(self.viewer, "matter.open", voice)
         self.may_set_up = self.viewer.can_somewhere("access.manage")
-        self.offers_suggestions = self.waits and self.may_open and voice.words.shredded_at is None
+        self.offers_suggestions = self.is_waiting and self.may_open and voice.words.shredded_at is None
 
     @cached_property
-    def together(self) -> list[Voice]:
+    def ticked_voices(self) -> list[Voice]:
         """Return the other voices that were ticked to become one matter with this voice."""
         if not self.offers_suggestions or "together" not in self.request.GET:
             return []
@@ -84,7 +84,7 @@ class VoiceActions:
     @cached_property
     def similar(self) -> Sequence[SimilarItem]:
         """Return the matters and voices similar to this voice, except voices with identical text."""
-        if not self.offers_suggestions or self.together:
+        if not self.offers_suggestions or self.ticked_voices:
             return []
 
         text = self.voice.words.text
@@ -94,32 +94,32 @@ class VoiceActions:
         return [match for match in matches if not (isinstance(match.row, Voice) and match.row.words.text == text)]
 
     @cached_property
-    def same(self) -> int:
+    def identical_count(self) -> int:
         """Return the number of other waiting voices with identical text."""
         return voices.list_identical_voices(self.voice, self.viewer).count() if self.offers_suggestions else 0
 
     @cached_property
-    def suggested(self) -> Sequence[CategorySuggestion]:
+    def category_suggestions(self) -> Sequence[CategorySuggestion]:
         """Return the categories suggested by the voice's words."""
         if not self.offers_suggestions or self.voice.only_aloud:
             return []
         return categories.suggest_categories(self.voice.words.text)
 
     @cached_property
-    def following(self) -> str:
+    def next_voice_number(self) -> str:
         """Return the next report's number if the worker is going through the waiting list one by one."""
-        return voices.find_next_waiting_voice_number(self.voice, self.viewer) if self.back_url == IN_TURN else ""
+        return voices.find_next_waiting_voice_number(self.voice, self.viewer) if self.back_url == BACK_TO_NEXT else ""
 
     def _find_next_url(self, default_url: str) -> str:
         """Return the URL of the next voice, or of the intake page or batch from which the worker came.
 
-        `back_url` holds `IN_TURN`, "line" for the intake page, or the UUID of a batch.
+        `back_url` holds `BACK_TO_NEXT`, "line" for the intake page, or the UUID of a batch.
         """
-        if self.back_url == IN_TURN:
+        if self.back_url == BACK_TO_NEXT:
             next_number = voices.find_next_waiting_voice_number(self.voice, self.viewer)
             if not next_number:
                 return reverse("voice:pile")
-            return reverse("voice:voice_desk", args=[next_number], query={"back": IN_TURN})
+            return reverse("voice:voice_desk", args=[next_number], query={"back": BACK_TO_NEXT})
         if self.back_url == "line":
             return reverse("voice:intake")
         try:
@@ -139,7 +139,7 @@ class VoiceActions:
             except Http404 as missing:
                 raise Refusal(_("未找到该事项，请核对编号。")) from missing
             except Refusal as refusal:
-                if self.waits:
+                if self.is_waiting:
                     raise
                 # The voice had already stopped waiting when this request came in.
                 raise Refusal(_("该诉求刚被同事处理，您填写的内容未保存。")) from refusal
@@ -161,18 +161,18 @@ class VoiceActions:
             units = list(dict.fromkeys([*list_units_for_place(location_path), *units]))
 
         classes = response_classes.list_response_class_choices(today)
-        category, category_note = propose_category(voice, self.suggested)
+        category, category_note = propose_category(voice, self.category_suggestions)
         initial: dict[str, Any] = {
-            "title": propose_title(voice, category, self.suggested),
+            "title": propose_title(voice, category, self.category_suggestions),
             "category": category,
             "klass": urgency.propose_response_class(voice, [code for code, _name in classes]),
             "ask": OpenMatterForm.ROUTED,  # the unit that is asked to handle the matter
             "where": get_public_place_name(voice),
-            "together": [other.thread.number for other in self.together],
+            "together": [other.thread.number for other in self.ticked_voices],
         }
 
         # Voices that may join the new matter: those ticked in the list, or else the similar ones.
-        candidates = self.together or [match.row for match in self.similar if isinstance(match.row, Voice)]
+        candidates = self.ticked_voices or [match.row for match in self.similar if isinstance(match.row, Voice)]
         form = OpenMatterForm(
             *form_args,
             units=units,
@@ -181,8 +181,8 @@ class VoiceActions:
                 location_path, categories.get_current_category_names(), units=units, day=today, words=voice.words.text
             ),
             near=[_format_voice_choice(candidate) for candidate in candidates],
-            same=self.same,
-            suggested=self.suggested,
+            same=self.identical_count,
+            suggested=self.category_suggestions,
             category_note=category_note,
             initial=initial,
         )
@@ -193,7 +193,9 @@ class VoiceActions:
     def _build_link_form(self, *form_args: Any) -> ChooseMatterForm:
         """Build the form for linking, which lists the similar matters and the community's latest open ones."""
         similar = [match.row for match in self.similar if isinstance(match.row, Matter)]
-        nearby = Matter.objects.filter(place_path__below=get_community_path(self.voice.place_path), phase__in=OPEN)
+        nearby = Matter.objects.filter(
+            place_path__below=get_community_path(self.voice.place_path), phase__in=UNCLOSED_PHASES
+        )
         nearby = gate.filter_visible(nearby.exclude(pk__in=[matter.pk for matter in similar]), self.viewer, "list")
         latest = list(nearby.select_related("thread").order_by("-opened_at", "-pk")[:MAX_LISTED_MATTERS])
 
@@ -201,12 +203,12 @@ class VoiceActions:
         for heading, section_matters in ((_("疑似同一事项"), similar), (_("本社区在办事项"), latest)):
             if section_matters:
                 choices.append((heading, [_format_matter_choice(matter) for matter in section_matters]))
-        return ChooseMatterForm(*form_args, matters=choices, same=self.same)
+        return ChooseMatterForm(*form_args, matters=choices, same=self.identical_count)
 
     @cached_property
     def lacks_committee(self) -> bool:
         """Return whether the voice's community has no committee yet, which every new matter needs."""
-        if not self.waits or self.voice.place.kind == PlaceKind.STREET:
+        if not self.is_waiting or self.voice.place.kind == PlaceKind.STREET:
             return False
         try:
             get_community_committee(self.voice.place_path)
@@ -215,7 +217,7 @@ class VoiceActions:
         return False
 
     def _open_matter(self, data: dict[str, Any]) -> tuple[str, str]:
-        best_category = self.suggested[0].code if self.suggested else ""
+        best_category = self.category_suggestions[0].code if self.category_suggestions else ""
         matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best_category, **data)
         message = _("已受理，编号仍为 %(number)s。") % {"number": self.number}
         assigned_unit = data["ask"]
@@ -250,7 +252,7 @@ class VoiceActions:
 
     def _build_triage_actions(self) -> dict[str, Action]:
         triage_action = partial(
-            Action, offered=self.waits, success="", group=_("其他处理方式"), intro="voice/seen_additions.html"
+            Action, offered=self.is_waiting, success="", group=_("其他处理方式"), intro="voice/seen_additions.html"
         )
         referral_help = _("反映人可凭回执查看。内容将记入公开台账，请勿填写反映人的姓名和门牌。")
         answer = triage_action(
@@ -275,7 +277,7 @@ class VoiceActions:
                 self._wrap_triage_action_with_redirect(self._open_matter),
                 self._build_new_matter_form,
                 note=_("标题、说明和位置公开，原话和反映人不公开。选择承办单位即同时派单。"),
-                button=_("受理，下一条") if self.following else "",
+                button=_("受理，下一条") if self.next_voice_number else "",
                 intro="voice/accept_intro.html",
                 icon="inbox",
                 draft=f"open-{self.number}",
@@ -294,7 +296,7 @@ class VoiceActions:
                 self._wrap_triage_action_with_redirect(self._transfer_to_community),
                 partial(TransferVoiceForm, communities=list_communities()),
                 note=_("编号和时限不变，由接收社区继续办理。"),
-                offered=self.waits and not is_community_alone(),
+                offered=self.is_waiting and not is_community_alone(),
                 icon="send",
             ),
             "refer": with_saved_replies(self.request, refer),

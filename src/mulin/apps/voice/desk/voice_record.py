@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.desk.corrections import build_voice_correction_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.legacy_urls import set_requested_action
-from mulin.apps.voice.desk.voice_actions import IN_TURN, VoiceActions
+from mulin.apps.voice.desk.voice_actions import BACK_TO_NEXT, VoiceActions
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import history
 from mulin.apps.voice.queries.service_requests import describe_open311_data
@@ -144,15 +144,15 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)
 
-    is_sent_to_accept = voice_actions.back_url == IN_TURN or "together" in request.GET
-    opens_at_once = voice_actions.waits and voice_actions.may_open and is_sent_to_accept
+    is_sent_to_accept = voice_actions.back_url == BACK_TO_NEXT or "together" in request.GET
+    opens_at_once = voice_actions.is_waiting and voice_actions.may_open and is_sent_to_accept
     action_name = get_requested_action(request)
     if not action_name:
         action_name = "open" if opens_at_once else ""
 
     in_turn_context: dict[str, object] = {}
-    if voice_actions.back_url == IN_TURN:
-        in_turn_context = {"in_turn": True, "back": IN_TURN, "following": voice_actions.following}
+    if voice_actions.back_url == BACK_TO_NEXT:
+        in_turn_context = {"in_turn": True, "back": BACK_TO_NEXT, "following": voice_actions.next_voice_number}
     other_actions = _list_other_triage_actions(actions, shown=action_name)
     record = build_voice_detail_page(
         viewer, voice, now, ways=voice_actions, other_ways=other_actions, **in_turn_context

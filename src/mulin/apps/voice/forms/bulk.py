@@ -43,13 +43,13 @@ class BulkMergeForm(TokenForm):
         earliest = min(dated_matters, key=attrgetter("due_at"), default=rows[0])
         super().__init__(*args)
         self.initial["into"] = earliest.thread.number
-        self.alone = len(rows) == 1
+        self.has_one_matter = len(rows) == 1
         choices = [(matter.thread.number, f"{matter.thread.number} · {matter.title}") for matter in rows]
         self.fields["into"].choices = choices  # type: ignore[attr-defined]
 
     def clean(self) -> dict[str, Any] | None:
         """Reject a merge of fewer than two matters."""
-        if self.alone:
+        if self.has_one_matter:
             raise forms.ValidationError(_("请至少勾选两个事项。"), code="alone")
         return super().clean()
 

@@ -7,7 +7,12 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, UNIT_READS, WordsField, build_resident_photos_field
+from mulin.apps.voice.forms.fields import (
+    TELL_SPEAKER_FIRST,
+    UNIT_CAN_READ_NOTICE,
+    WordsField,
+    build_resident_photos_field,
+)
 from mulin.apps.voice.models import Evaluation, Matter
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core.forms.fields import MomentField, TokenForm
@@ -50,7 +55,7 @@ class EvaluationForm(TokenForm):
         label=_("如果没解决，请说明原因；也可以写下其他意见"),
         required=False,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=UNIT_READS,
+        help_text=UNIT_CAN_READ_NOTICE,
     )
     recording = RecordingField()
     photos = build_resident_photos_field()
@@ -66,7 +71,7 @@ class EvaluationForm(TokenForm):
 class AfterEvaluationForm(TokenForm):
     """A form for what a resident may add after rating: words, and the questions not yet answered."""
 
-    text = WordsField(required=False, widget=forms.Textarea(attrs={"rows": 2}), help_text=UNIT_READS)
+    text = WordsField(required=False, widget=forms.Textarea(attrs={"rows": 2}), help_text=UNIT_CAN_READ_NOTICE)
     recording = RecordingField()
     photos = build_resident_photos_field()
     heard = _build_heard_field()

@@ -17,7 +17,8 @@ from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.places.normalization import collapse_whitespace
 
-UNIT_READS = _("承办单位能看到这些内容，看不到您的姓名。")  # a text typed under this notice is stored as `for_unit`
+# A text typed under this notice is stored as `for_unit`.
+UNIT_CAN_READ_NOTICE = _("承办单位能看到这些内容，看不到您的姓名。")
 TELL_SPEAKER_FIRST = _("请先告知本人：承办单位能看到这些内容，但看不到姓名。")
 AnyForm = TypeVar("AnyForm", bound=forms.Form)
 

@@ -9,7 +9,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.forms.fields import (
-    UNIT_READS,
+    UNIT_CAN_READ_NOTICE,
     LocationField,
     NameField,
     WordsField,
@@ -149,7 +149,7 @@ class SupplementForm(WordsForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["text"].help_text = UNIT_READS
+        self.fields["text"].help_text = UNIT_CAN_READ_NOTICE
         make_text_optional_with_audio(self, "text")
 
 

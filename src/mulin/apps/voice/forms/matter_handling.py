@@ -128,7 +128,7 @@ class OpenMatterForm(TokenForm):
 
     def list_route_sentences(self) -> list[str]:
         """Return the routing rules that apply, each once: a rule for everything serves many categories."""
-        return list(dict.fromkeys(suggestion.said for suggestion in self.routes.values()))
+        return list(dict.fromkeys(suggestion.explanation for suggestion in self.routes.values()))
 
     def clean(self) -> dict[str, Any]:
         """Fill in the routed unit and its reason if routing was chosen."""
@@ -177,7 +177,7 @@ class AssignUnitForm(TokenForm):
         field.set_unit_choices(units)  # type: ignore[attr-defined]
         if suggested:
             field.initial = str(suggested.unit.uuid)
-            field.help_text = suggested.said
+            field.help_text = suggested.explanation
 
     def clean(self) -> dict[str, Any]:
         """Add the routing reason only if the suggested unit was chosen."""

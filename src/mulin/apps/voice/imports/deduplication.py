@@ -85,40 +85,40 @@ def normalize_for_comparison(text: str) -> str:
 class ImportedMessage:
     """One imported message, as it will be recorded.
 
-    `nth` distinguishes otherwise identical messages. `where` is the location text; with `spotted` it is the
-    problem's location, otherwise the caller's address (`home`). `closed` is the state of a message that is
-    withdrawn, or answered with `reply`. `secret` means that the caller must not be recorded, `confidential`
-    that the caller asked for confidentiality. `handed` and `due` are the hotline's hand-over and deadline.
+    `nth` distinguishes otherwise identical messages. `where` is the location text: the problem's location, or else
+    the caller's address (`home`). `closed` is the state of a message that is withdrawn, or answered with `reply`.
+    `omits_caller` means that the caller must not be recorded, `confidential` that the caller asked for
+    confidentiality. `handed_at` and `due` are the hotline's hand-over and deadline.
     """
 
     line: int
     words: str
     place: Place
     where: str = ""
-    heard: datetime | None = None
+    heard_at: datetime | None = None
     name: str = ""
     phone: str = ""
     number: str = ""
     nth: int = 1
-    spotted: bool = False
+    is_problem_location: bool = False
     home: str = ""
     category: str = ""
     closed: str = ""
     reply: str = ""
-    secret: bool = False
+    omits_caller: bool = False
     confidential: bool = False
-    handed: datetime | None = None
+    handed_at: datetime | None = None
     due: datetime | None = None
 
     @cached_property
     def minute(self) -> datetime | None:
         """Return the message's time without seconds, which a spreadsheet drops when it saves a file again."""
-        if self.heard is None:
+        if self.heard_at is None:
             return None
-        return self.heard.replace(second=0, microsecond=0)
+        return self.heard_at.replace(second=0, microsecond=0)
 
     @cached_property
-    def said(self) -> str:
+    def normalized_text(self) -> str:
         """Return the message's text, normalised for comparison."""
         return normalize_for_comparison(self.words)
 
@@ -128,17 +128,17 @@ class ImportedMessage:
         return redact_caller_details(self.words, self.name, self.phone)
 
     @property
-    def sure(self) -> bool:
+    def has_caller_and_time(self) -> bool:
         """Return whether both the caller and the time of day are known."""
-        has_time_of_day = self.heard is not None and self.heard.astimezone(ZONE).time() != time()
+        has_time_of_day = self.heard_at is not None and self.heard_at.astimezone(ZONE).time() != time()
         if not has_time_of_day:
             return False
         return bool(self.phone) or not _ANYBODY.fullmatch(normalize_for_comparison(self.name))
 
     @property
-    def numbered(self) -> bool:
+    def has_only_row_number(self) -> bool:
         """Return whether only the row number distinguishes this message from others."""
-        return self.heard is None and bool(self.number)
+        return self.heard_at is None and bool(self.number)
 
     @cached_property
     def key(self) -> str:
@@ -147,11 +147,11 @@ class ImportedMessage:
             self.minute.isoformat() if self.minute else "",
             normalize_for_comparison(self.name),
             extract_phone_digits(self.phone),
-            self.said,
+            self.normalized_text,
         ]
-        if not self.sure:  # the caller or the time of day is unknown
+        if not self.has_caller_and_time:
             parts += [get_community_path(self.place.path), normalize_for_comparison(self.where)]
-        if self.numbered:
+        if self.has_only_row_number:
             parts += [normalize_for_comparison(self.number)]
 
         digest = hashlib.sha256("\n".join(parts).encode()).hexdigest()[:_KEY_HASH_LENGTH]
@@ -177,13 +177,13 @@ class MatchResult(Enum):
 class KnownMessage(NamedTuple):
     """A stored or earlier message to check imports against for duplicates; its text is None once erased.
 
-    `called` is how it is named to the user: for a stored report, its register number.
+    `display_name` is how it is named to the user: for a stored report, its register number.
     """
 
-    called: str
+    display_name: str
     ticket: str
     key: str
-    heard: datetime | None
+    heard_at: datetime | None
     words: str | None
     waiting: bool = False
     due: datetime | None = None
@@ -193,11 +193,11 @@ class KnownMessage(NamedTuple):
     def from_import_row(cls, message: ImportedMessage, called: str) -> KnownMessage:
         """Build a known message from an earlier row of the same import."""
         return cls(
-            called=called,
+            display_name=called,
             ticket=normalize_ticket_number(message.number),
             key=message.key,
-            heard=message.minute,
-            words=message.said,
+            heard_at=message.minute,
+            words=message.normalized_text,
             due=message.due,
             confidential=message.confidential,
         )
@@ -215,10 +215,10 @@ class KnownMessage(NamedTuple):
         words = None if voice.words.shredded_at else normalize_for_comparison(voice.words.text)
 
         return cls(
-            called=voice.thread.number,
+            display_name=voice.thread.number,
             ticket=ticket,
             key=voice.source_key,
-            heard=heard,
+            heard_at=heard,
             words=words,
             waiting=voice.state == Voice.State.WAITING,
             due=voice.ticket_due_at,
@@ -228,12 +228,13 @@ class KnownMessage(NamedTuple):
     def compare_message(self, message: ImportedMessage) -> MatchResult:
         """Return whether an imported message is this one, this one with changed text, or a different one."""
         # Erased words cannot be compared, and a confidential caller's are stored without name and phone.
-        has_same_words = self.words in {None, message.said, normalize_for_comparison(message.nameless_words)}
+        has_same_words = self.words in {None, message.normalized_text, normalize_for_comparison(message.nameless_words)}
         ticket = normalize_ticket_number(message.number)
-        is_undated = self.heard is None or message.minute is None
+        is_undated = self.heard_at is None or message.minute is None
 
         if ticket and self.ticket:
-            may_be_same_day = is_undated or to_optional_local_date(self.heard) == to_optional_local_date(message.minute)
+            heard_on = to_optional_local_date(self.heard_at)
+            may_be_same_day = is_undated or heard_on == to_optional_local_date(message.minute)
             if self.ticket != ticket or not may_be_same_day:
                 return MatchResult.OTHER
             return MatchResult.SAME if has_same_words else MatchResult.CHANGED
@@ -242,7 +243,7 @@ class KnownMessage(NamedTuple):
             return MatchResult.SAME
 
         matches_legacy_import = self.key.startswith(LEGACY_KEY_PREFIX) and message.nth == 1 and has_same_words
-        may_be_same_minute = is_undated or self.heard == message.minute
+        may_be_same_minute = is_undated or self.heard_at == message.minute
         if matches_legacy_import and may_be_same_minute:
             return MatchResult.SAME
         return MatchResult.OTHER

@@ -232,10 +232,12 @@ class VoicesImport:
         handed_at = parse_handover_time(self._handover_texts.get(row.line, ""))
         # The answer to `ask_about_confidential_callers`: SECRET records no caller at all, KEEP a confidential one.
         secrecy = row.text(SECRET)
-        due = parse_ticket_deadline(row.text("due"), handed_at or message.heard)
+        due = parse_ticket_deadline(row.text("due"), handed_at or message.heard_at)
         if row.text("due") and due is None and not message.closed:
             self._bad_deadline_lines.append(row.line)
-        return replace(message, handed=handed_at, due=due, secret=secrecy == SECRET, confidential=bool(secrecy))
+        return replace(
+            message, handed_at=handed_at, due=due, omits_caller=secrecy == SECRET, confidential=bool(secrecy)
+        )
 
     def _parse_report_time(self, day: str, time: str) -> datetime | None:
         heard = parse_message_time(day, time, twenty_four=self._is_24_hour_clock)
@@ -268,7 +270,7 @@ class VoicesImport:
                 raise Wrong(
                     "words",
                     _("内容与 %(number)s 的原话不一致。原话不能修改，如需补充请打开该诉求。")
-                    % {"number": earlier.called},
+                    % {"number": earlier.display_name},
                 )
             return "same"
 
@@ -315,16 +317,16 @@ class VoicesImport:
             words=text,
             place=place,
             where=where,
-            heard=heard,
+            heard_at=heard,
             name=name,
             phone=phone,
             number=row.text("id") or row.text("number"),
-            spotted=bool(row.text("where")),  # the location is the problem's, not the caller's address
+            is_problem_location=bool(row.text("where")),
             home=row.text("door"),
             category=match_hotline_category(row.text("category")),
         )
-        # Only a message that neither caller and time (`sure`) nor a row number identify needs its ordinal.
-        if not (message.sure or message.numbered):
+        # Only a message that neither caller and time nor a row number identify needs its ordinal.
+        if not (message.has_caller_and_time or message.has_only_row_number):
             message = replace(message, nth=nth)
         reply = row.text(REPLY) or row.text(ENDED_WORDS)
         return self._add_ticket_details(replace(message, closed=row.text(ENDED), reply=reply), row)
@@ -355,7 +357,7 @@ class VoicesImport:
                 self._note_differences_from_earlier(message, earlier)
                 return True
             if outcome == MatchResult.CHANGED and not conflicting_name:
-                conflicting_name = earlier.called
+                conflicting_name = earlier.display_name
 
         if conflicting_name:
             problem = _(
@@ -373,7 +375,7 @@ class VoicesImport:
     def _record_voice(self, message: ImportedMessage) -> Voice:
         is_below_community = message.place.path != get_community_path(message.place.path)
         spot = message.place if is_below_community else None
-        if message.spotted:  # the row gives the problem's location
+        if message.is_problem_location:
             place = coarsen_place_to_building(message.place)
             # A hotline asks for the location on behalf of whoever goes there, so the unit may read it.
             location = ProblemLocation(message.where, spot, for_unit=True)
@@ -392,12 +394,12 @@ class VoicesImport:
             words=message.nameless_words if message.confidential else message.words,
             channel=Channel.IMPORT,
             place=place,
-            speaker=intake.ANONYMOUS if message.secret else speaker,
-            heard_at=message.heard,
+            speaker=intake.ANONYMOUS if message.omits_caller else speaker,
+            heard_at=message.heard_at,
             where=location,
             ticket=normalize_ticket_number(message.number),
             ticket_due_at=message.due,
-            handed_at=message.handed,
+            handed_at=message.handed_at,
             confidential=message.confidential,
             category=message.category,
             with_slip=False,

@@ -35,6 +35,11 @@ class OwnDeadline:
     is_notified: bool
 
 
+def compute_evaluation_window_end(reported_at: datetime) -> datetime:
+    """Return when the time to evaluate a result ends, with enough working days for a worker to ring the speakers."""
+    return compute_response_deadline(EVALUATION_WINDOW, reported_at, rung=True)
+
+
 def is_evaluation_window_over(matter: Matter, *, now: datetime) -> bool:
     """Return whether a matter has closed, or is about to because its evaluation period has ended."""
     if matter.phase in JUDGING:

@@ -18,7 +18,7 @@ from mulin.core.i18n.language import choose_localized_name
 from mulin.engines.text import Model, categorise
 
 KEY = "mulin.categories"
-IN_USE = "mulin.categories.in-use"
+ACTIVE_CLASSIFIER_CACHE_KEY = "mulin.categories.in-use"
 _CACHE_SECONDS = 60
 _MAX_SUGGESTIONS = 3
 _MAX_EVIDENCE_TERMS = 4
@@ -121,10 +121,10 @@ class CategorySuggestion:
 
 def _get_active_classifier_key() -> tuple[str, int]:
     """Return the hash and primary key of the active classifier version, or ("", 0) if none; cached for a minute."""
-    active: tuple[str, int] | None = cache.get(IN_USE)
+    active: tuple[str, int] | None = cache.get(ACTIVE_CLASSIFIER_CACHE_KEY)
     if active is None:
         active = Learnt.objects.filter(in_use=True).values_list("sha256", "pk").first() or ("", 0)
-        cache.set(IN_USE, active, _CACHE_SECONDS)
+        cache.set(ACTIVE_CLASSIFIER_CACHE_KEY, active, _CACHE_SECONDS)
     return active
 
 

@@ -50,10 +50,10 @@ def _has_conflict_of_interest(
     if state is None:
         return False
 
-    responsible_units = {*state.owners, state.holder}
+    responsible_units = {*state.involved_units, state.holder}
     if groups & responsible_units:
         return True
-    return bool(state.writers & list_login_actor_references(people))
+    return bool(state.answer_authors & list_login_actor_references(people))
 
 
 def is_speaker_in_responsible_unit(voice: Voice, matter: Matter, state: rules.MatterState | None = None) -> bool:
@@ -74,8 +74,8 @@ def is_person_in_responsible_unit(person: str, matter: Matter, state: rules.Matt
 def is_viewer_in_responsible_unit(by: Viewer, matter: Matter, state: rules.MatterState) -> bool:
     """Return whether an evaluation of this matter concerns the viewer's own work, however the viewer signed in."""
     return (
-        bool(by.groups & state.owners)
-        or by.ref in state.writers
+        bool(by.groups & state.involved_units)
+        or by.ref in state.answer_authors
         or is_person_in_responsible_unit(by.person, matter, state)
     )
 

@@ -170,7 +170,7 @@ def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> I
             quote=supplement.text,
             href=reverse("voice:voice_desk", args=[supplement.number]) if linked else "",
             icon="message-circle-heart",
-            tone="warm" if supplement.first else "",
+            tone="warm" if supplement.is_unsolved_reason else "",
             photos=tuple((url, _("反映人提供的照片")) for url in photo_urls),
             recording=reverse("voice:recording", args=[supplement.recording]) if supplement.recording else "",
         )

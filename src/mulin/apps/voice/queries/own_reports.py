@@ -62,9 +62,9 @@ class OwnReport:
     evaluation: Evaluation | None
     news: str
     recent_evaluation: FreshEvaluation | None = None
-    work: HistoryLine | None = None
-    before: Attachment | None = None
-    after: Attachment | None = None
+    result_line: HistoryLine | None = None
+    before_photo: Attachment | None = None
+    after_photo: Attachment | None = None
 
     @property
     def number(self) -> str:
@@ -171,12 +171,12 @@ def _add_question(report: OwnReport, now: datetime) -> None:
     if page.matter is None or not page.may_judge:
         return
     matter_page = build_matter_page(page.matter, now=now)
-    report.work = next((line for line in reversed(matter_page.to_judge) if line.verb != "promised"), None)
+    report.result_line = next((line for line in reversed(matter_page.to_judge) if line.verb != "promised"), None)
 
     photos = [photo for line in matter_page.story for photo in line.photos if photo.content_type == "image/jpeg"]
-    latest_photos = report.work.photos if report.work else ()
-    report.before = next((photo for photo in photos if photo.role == "before"), None)
-    report.after = next((photo for photo in photos if photo in latest_photos and photo.role != "before"), None)
+    latest_photos = report.result_line.photos if report.result_line else ()
+    report.before_photo = next((photo for photo in photos if photo.role == "before"), None)
+    report.after_photo = next((photo for photo in photos if photo in latest_photos and photo.role != "before"), None)
 
 
 def list_own_voices(viewer: Viewer) -> list[Voice]:
@@ -226,6 +226,6 @@ def build_own_reports(voices: Sequence[Voice], *, now: datetime) -> list[OwnRepo
         _add_question(report, now)
 
     def is_quiet(report: OwnReport) -> bool:
-        return not (report.work or report.recent_evaluation)
+        return not (report.result_line or report.recent_evaluation)
 
     return sorted(reports, key=is_quiet)

@@ -80,7 +80,7 @@ class UnitSuggestion(NamedTuple):
     why: AssignmentReason
 
     @property
-    def said(self) -> str:
+    def explanation(self) -> str:
         """Return the reason for the suggestion as a sentence."""
         return describe_assignment_reason(self.why)
 

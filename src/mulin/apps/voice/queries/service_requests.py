@@ -36,7 +36,7 @@ from mulin.core.places.queries import get_community_path
 
 OPEN = "open"
 CLOSED = "closed"
-ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.MISTAKE)
+ENDED_VOICE_STATES = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.MISTAKE)
 MAX_DESCRIPTION_LENGTH = 4000  # characters of a description, by the specification
 
 
@@ -106,7 +106,7 @@ def _match_service_codes(codes: Sequence[str]) -> Q:
 
 def _match_closed_requests() -> Q:
     withdrawn = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")  # before its thread became a matter's
-    return Q(state__in=ENDED) | withdrawn | Q(_match_voices_by_linked_matter(matter__phase=Phase.CLOSED))
+    return Q(state__in=ENDED_VOICE_STATES) | withdrawn | Q(_match_voices_by_linked_matter(matter__phase=Phase.CLOSED))
 
 
 def e7_to_degrees(e7: int | None) -> float | None:
@@ -178,7 +178,7 @@ def _compute_open311_status_and_notes(voice: Voice, matter: Matter | None) -> tu
     if voice.state == Voice.State.WITHDRAWN and voice.thread.kind == "voice":
         return CLOSED, _("反映人已撤回")
     if matter is None:
-        status = CLOSED if voice.state in ENDED else OPEN
+        status = CLOSED if voice.state in ENDED_VOICE_STATES else OPEN
         return status, str(voice.get_state_display())
 
     steps = build_public_progress_steps(matter)

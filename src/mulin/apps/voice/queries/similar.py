@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries.similarity_index import OPEN, SimilarityHit, keeper
+from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES, SimilarityHit, keeper
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -63,7 +63,7 @@ class SimilarItem:
         return " · ".join(part for part in (get_community_title(self.row.place_path), self.row.where) if part)
 
     @property
-    def same(self) -> bool:
+    def is_same_issue(self) -> bool:
         """Return whether the item is similar enough to be most probably the same issue."""
         return self.score >= SAME_ISSUE_SIMILARITY
 
@@ -177,7 +177,7 @@ def _pick_best_items(items: Sequence[SimilarItem], most: int) -> list[SimilarIte
 def _load_open_matters(viewer: Viewer, threads: Collection[int]) -> dict[int, Matter]:
     if not threads:
         return {}
-    matters = Matter.objects.filter(thread__in=threads, thread__public=True, phase__in=OPEN)
+    matters = Matter.objects.filter(thread__in=threads, thread__public=True, phase__in=UNCLOSED_PHASES)
     return {
         matter.thread_id: matter
         for matter in gate.filter_visible(matters, viewer, "search").select_related("thread", "holder")

@@ -32,7 +32,7 @@ from mulin.engines.text.repeats import RepeatIndex
 
 MAX_INLINE_TEXTS = 100  # texts that a page takes in by itself
 MAX_VOICES_OF_MATTER = 8  # more say little that is new, and each is another chance of a false hint
-OPEN = [*LIVE, *JUDGING]
+UNCLOSED_PHASES = [*LIVE, *JUDGING]
 _CHUNK = 500
 logger = logging.getLogger(__name__)
 
@@ -140,7 +140,7 @@ def _load_linked_words(matters: Sequence[int]) -> dict[int, dict[int, str]]:
 
 def iter_open_items(condition: Q) -> Iterator[OpenItem]:
     """Yield the open matters and waiting voices that match a condition on their thread."""
-    open_matters = Matter.objects.filter(condition, phase__in=OPEN).order_by("pk")
+    open_matters = Matter.objects.filter(condition, phase__in=UNCLOSED_PHASES).order_by("pk")
     matters = list(open_matters.values_list("pk", "thread", "place_path", "title", "description", "where"))
     for start in range(0, len(matters), _CHUNK):
         chunk = matters[start : start + _CHUNK]

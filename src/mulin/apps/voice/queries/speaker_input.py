@@ -46,7 +46,7 @@ class ReportedLocation:
     place: str = ""
     at_home: bool = False
     point: str = ""
-    beside: str = ""
+    nearby_place: str = ""
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ class Supplement:
     text: str
     number: str
     photos: Sequence[_SupplementRow] = ()
-    first: bool = False  # why it is not solved is read before everything else
+    is_unsolved_reason: bool = False  # why it is not solved is read before everything else
     recording: UUID | None = None
 
 
@@ -68,12 +68,12 @@ class SpeakerInput:
 
     spots: Sequence[ReportedLocation]
     added: Sequence[Supplement]
-    located: Sequence[str] = ()  # the numbers of the voices that the spots come from
+    spot_voice_numbers: Sequence[str] = ()
 
     @property
-    def pressing(self) -> bool:
+    def has_unsolved_reason(self) -> bool:
         """Return whether the first supplement says why the matter is not solved."""
-        return bool(self.added) and self.added[0].first
+        return bool(self.added) and self.added[0].is_unsolved_reason
 
 
 def _load_located_voices(matter: int) -> QuerySet[Voice]:
@@ -97,7 +97,7 @@ def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocat
             at_home = voice.spot.kind == Kind.DOOR and voice.spot_id == voice.place_id
 
         if voice.where or voice.spot or point:
-            yield ReportedLocation(words=voice.where, place=name, at_home=at_home, point=point, beside=beside)
+            yield ReportedLocation(words=voice.where, place=name, at_home=at_home, point=point, nearby_place=beside)
 
 
 class _SupplementRow(NamedTuple):
@@ -226,7 +226,7 @@ def _build_voice_supplements(
                 text=text or "",
                 number=number,
                 photos=sent_photos,
-                first=is_pressing,
+                is_unsolved_reason=is_pressing,
                 recording=recording,
             )
 
@@ -254,7 +254,7 @@ def load_locations_and_supplements(
     active_voices = [voice for voice in linked_voices if voice.state not in Voice.GONE]
     supplements = sorted(
         _build_voice_supplements({voice.pk: voice for voice in active_voices}, matter, staff=staff),
-        key=lambda supplement: (supplement.first, supplement.at),
+        key=lambda supplement: (supplement.is_unsolved_reason, supplement.at),
         reverse=True,
     )
 
@@ -263,7 +263,7 @@ def load_locations_and_supplements(
     return SpeakerInput(
         spots=tuple(dict.fromkeys(_build_reported_locations(located))),
         added=supplements,
-        located=[voice.thread.number for voice in located],
+        spot_voice_numbers=[voice.thread.number for voice in located],
     )
 
 

@@ -18,7 +18,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.records.models import Entry
 
-STEER = "matter.steer"
+STEER_PERMISSION = "matter.steer"
 
 
 def match_matters_escalated_to_office(prefix: str = "") -> Q:
@@ -28,7 +28,9 @@ def match_matters_escalated_to_office(prefix: str = "") -> Q:
 
 def match_matters_not_left_to_office(viewer: Viewer, prefix: str = "") -> Q:
     """Return the condition that leaves matters escalated to the office out of a community worker's tasks."""
-    return ~match_matters_escalated_to_office(prefix) | viewer.build_scope_filter(STEER, f"{prefix}place_path")
+    return ~match_matters_escalated_to_office(prefix) | viewer.build_scope_filter(
+        STEER_PERMISSION, f"{prefix}place_path"
+    )
 
 
 def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:

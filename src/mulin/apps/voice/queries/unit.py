@@ -16,7 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 
 STATES = ("asked", "running", "late")
-NAMED = ("title", "thread__number", "holder__name", "holder__name_en")
+TITLE_COLUMNS = ("title", "thread__number", "holder__name", "holder__name_en")
 _ESCALATED_SHOWN = 10
 
 
@@ -86,7 +86,7 @@ def list_offered_and_escalated_matters(
     latest_escalated = escalated.order_by("-pk")[:_ESCALATED_SHOWN]
 
     both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=latest_escalated))
-    matters = list(both.select_related("thread", "holder").only(*NAMED, "handover").order_by("pk"))
+    matters = list(both.select_related("thread", "holder").only(*TITLE_COLUMNS, "handover").order_by("pk"))
     offered_matters = [matter for matter in matters if matter.handover in uuids]
     escalated_matters = [matter for matter in reversed(matters) if matter.handover not in uuids]
     return offered_matters, escalated_matters

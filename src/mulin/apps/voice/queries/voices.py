@@ -41,7 +41,7 @@ MAX_NUMBERS_IN_URL = 80  # voices whose numbers fit into one address
 _MAX_SPLITTABLE_VOICES = 100
 _MAX_REPLIES_SHOWN = 3
 _MAX_RECENT_VOICES = 5
-NAMED = ("thread__number", "thread__title")
+TITLE_COLUMNS = ("thread__number", "thread__title")
 SPLIT_FORM_COLUMNS = ("thread__number", "words__text", "place__kind", "place__name", "place__name_en")
 PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
 
@@ -174,7 +174,7 @@ class UnprintedBatch:
     """An intake batch that was interrupted before its receipts were printed."""
 
     stack: uuid.UUID
-    typed: int
+    voice_count: int
 
 
 def list_batches_with_unprinted_receipts(viewer: Viewer) -> list[UnprintedBatch]:
@@ -213,14 +213,14 @@ class SpeakerPage:
     matter: Matter | None
     window_ends: datetime | None  # the last moment to judge
     told_late: bool  # the window is over, but the speaker's own time is not
-    judged: Evaluation | None  # the speaker's evaluation, given with any of their receipts
-    follows: bool  # the speaker joined from an unverified telephone and may not evaluate yet
-    staff: bool  # the speaker works for a responsible unit and never evaluates
-    known_better: bool  # the speaker has to use their card or another voice's receipt
-    live: bool  # neither taken back nor entered by mistake
+    evaluation: Evaluation | None  # the speaker's evaluation, given with any of their receipts
+    only_follows: bool  # the speaker joined from an unverified telephone and may not evaluate yet
+    is_unit_staff: bool  # the speaker works for a responsible unit and never evaluates
+    needs_other_credential: bool  # the speaker has to use their card or another voice's receipt
+    is_active: bool  # neither taken back nor entered by mistake
     may_judge: bool
     may_say_again: bool
-    rung: VoiceLink | None  # what came of ringing the speaker in this round
+    called_link: VoiceLink | None  # what came of ringing the speaker in this round
     head: str  # of the register when the matter was read
 
     @property
@@ -304,7 +304,7 @@ class _EvaluationChance(NamedTuple):
 
     late_deadline: datetime | None = None  # the speaker's own last moment, after the matter's window is over
     is_staff: bool = False  # the speaker works for a responsible unit
-    known_better: bool = False  # an unverified voice claims to be a registered speaker of the matter
+    needs_other_credential: bool = False  # an unverified voice claims to be a registered speaker of the matter
     may_judge: bool = False
 
 
@@ -315,9 +315,9 @@ def _find_evaluation_chance(voice: Voice, matter: Matter, *, follows: bool, now:
         return _EvaluationChance()
 
     is_staff = is_speaker_in_responsible_unit(voice, matter)
-    known_better = not is_staff and claims_registered_speaker_identity(voice, matter)
-    may_judge = not (follows or is_staff or known_better)
-    return _EvaluationChance(late_deadline, is_staff, known_better, may_judge)
+    needs_other_credential = not is_staff and claims_registered_speaker_identity(voice, matter)
+    may_judge = not (follows or is_staff or needs_other_credential)
+    return _EvaluationChance(late_deadline, is_staff, needs_other_credential, may_judge)
 
 
 def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
@@ -360,14 +360,14 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
         matter=matter,
         window_ends=window_ends,
         told_late=chance.late_deadline is not None,
-        judged=evaluation,
-        follows=follows,
-        staff=chance.is_staff,
-        known_better=chance.known_better,
-        live=live,
+        evaluation=evaluation,
+        only_follows=follows,
+        is_unit_staff=chance.is_staff,
+        needs_other_credential=chance.needs_other_credential,
+        is_active=live,
         may_judge=chance.may_judge,
         may_say_again=may_say_again,
-        rung=link if was_rung_this_round else None,
+        called_link=link if was_rung_this_round else None,
         head=getattr(link, "head", ""),
     )
 
@@ -430,7 +430,7 @@ def list_open_call_requests(viewer: Viewer) -> QuerySet[CallRequest]:
 def _get_recent_voices_queryset() -> QuerySet[Voice]:
     """Return the base queryset of recent voices, built once because of its subqueries; only copies are run."""
     voices = Voice.objects.exclude(state__in=Voice.GONE)
-    voices = voices.select_related("thread", "petition").only("recorded_at", "state", "petition__stage", *NAMED)
+    voices = voices.select_related("thread", "petition").only("recorded_at", "state", "petition__stage", *TITLE_COLUMNS)
     return voices.annotate(
         to_judge=Exists(_list_voice_links_awaiting_evaluation().filter(voice=OuterRef("pk")))
     ).order_by("-recorded_at", "-pk")

@@ -1,7 +1,7 @@
 """State transitions for the units that assist on a matter (协办).
 
 Assistance is no commitment: it neither answers for the responsible unit nor moves the deadline, and finishing it
-does not finish the matter. `state.owners` are the units whose staff may not evaluate it.
+does not finish the matter. `state.involved_units` are the units whose staff may not evaluate it.
 """
 
 from __future__ import annotations
@@ -27,12 +27,12 @@ def apply_assistance_asked(state: MatterState, entry: EntryData) -> MatterState:
     require(unit != state.holder, _("该单位已是本事项的承办单位。"))
     require(earlier is None or earlier.done, _("该单位已在协办。"))
 
-    assistance = AssistanceState(involved=unit in state.owners)
-    acceptance = state.acceptance  # undoing an acceptance restores its `owners`, so the unit goes there too
+    assistance = AssistanceState(involved=unit in state.involved_units)
+    acceptance = state.acceptance  # undoing an acceptance restores its `involved_units`, so the unit goes there too
     if acceptance is not None:
-        acceptance = replace(acceptance, owners=acceptance.owners | {unit})
+        acceptance = replace(acceptance, involved_units=acceptance.involved_units | {unit})
     assistants = {**state.assistants, unit: assistance}
-    return replace(state, assistants=assistants, owners=state.owners | {unit}, acceptance=acceptance)
+    return replace(state, assistants=assistants, involved_units=state.involved_units | {unit}, acceptance=acceptance)
 
 
 def apply_assistance_reported(state: MatterState, entry: EntryData) -> MatterState:
@@ -42,7 +42,9 @@ def apply_assistance_reported(state: MatterState, entry: EntryData) -> MatterSta
     require(state.phase in LIVE | JUDGING, _("该事项不在办理中，不能反馈进展。"))
 
     assistance = replace(state.assistants[unit], done=entry.payload["done"], involved=True)
-    return replace(state, assistants={**state.assistants, unit: assistance}, writers=state.writers | {entry.actor})
+    return replace(
+        state, assistants={**state.assistants, unit: assistance}, answer_authors=state.answer_authors | {entry.actor}
+    )
 
 
 def apply_assistance_ended(state: MatterState, entry: EntryData) -> MatterState:
@@ -51,8 +53,12 @@ def apply_assistance_ended(state: MatterState, entry: EntryData) -> MatterState:
     require(unit in state.assistants, _("该单位不是协办单位。"))
     require(state.phase in LIVE | JUDGING, _("该事项已结案，不能修改协办单位。"))
 
-    responsible = {state.holder, *(promise.owner for promise in state.promises), *(past.unit for past in state.rounds)}
+    responsible = {
+        state.holder,
+        *(commitment.owner for commitment in state.commitments),
+        *(past.unit for past in state.rounds),
+    }
     stays_barred = state.assistants[unit].involved or unit in responsible
     assistants = {other: part for other, part in state.assistants.items() if other != unit}
-    owners = state.owners if stays_barred else state.owners - {unit}
-    return replace(state, assistants=assistants, owners=owners)
+    owners = state.involved_units if stays_barred else state.involved_units - {unit}
+    return replace(state, assistants=assistants, involved_units=owners)

@@ -1,11 +1,11 @@
 """State transitions for commitments and changes to their due dates.
 
 Each commitment has its own date, and the nearest undelivered one is the matter's deadline; entries mark
-this with `NEAREST`. In entries of earlier versions the farthest date was the deadline, and a new date
+this with `NEAREST_DEADLINE_MARKER`. In entries of earlier versions the farthest date was the deadline, and a new date
 applied to all commitments.
 
-A later date that awaits approval is `wanted` on its commitment. For a plan's milestone, and in entries of earlier
-versions, it is the matter's `proposal`. `asked_day` is set if there is either.
+A later date that awaits approval is its commitment's `requested_due`. For a plan's milestone, and in entries of
+earlier versions, it is the matter's `proposed_day`. `latest_requested_day` is set if there is either.
 """
 
 from __future__ import annotations
@@ -29,26 +29,26 @@ from mulin.core.dates import end_of_day
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
-NEAREST = {"clock": "nearest"}
+NEAREST_DEADLINE_MARKER = {"clock": "nearest"}
 
 
 def _compute_commitment_deadline(state: MatterState, entry: EntryData) -> datetime | None:
-    if entry.payload.get("clock") == NEAREST["clock"]:
-        return state.nearest
+    if entry.payload.get("clock") == NEAREST_DEADLINE_MARKER["clock"]:
+        return state.nearest_due
     # An entry of an earlier version: the farthest date counts.
-    due_days = [promise.due for promise in state.open_promises]
+    due_days = [commitment.due for commitment in state.open_commitments]
     return end_of_day(max(due_days)) if due_days else state.due
 
 
 def _replace_commitment(state: MatterState, changed: CommitmentState) -> MatterState:
-    promises = tuple(changed if promise.id == changed.id else promise for promise in state.promises)
-    return replace(state, promises=promises)
+    commitments = tuple(changed if commitment.id == changed.id else commitment for commitment in state.commitments)
+    return replace(state, commitments=commitments)
 
 
 def _get_open_commitment(state: MatterState, entry: EntryData) -> CommitmentState:
-    for promise in state.open_promises:
-        if promise.id == entry.payload["id"]:
-            return promise
+    for commitment in state.open_commitments:
+        if commitment.id == entry.payload["id"]:
+            return commitment
     raise Refusal(_("该承诺不存在或已办结。"))
 
 
@@ -57,12 +57,12 @@ def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("该事项不在办理中，不能承诺。"))
 
     payload = entry.payload
-    promise = CommitmentState(payload["id"], payload["owner"], payload["what"], parse_entry_date(payload["due"]))
+    commitment = CommitmentState(payload["id"], payload["owner"], payload["what"], parse_entry_date(payload["due"]))
     after = replace(
         state,
         phase=Phase.PROMISED,
-        promises=(*state.promises, promise),
-        owners=state.owners | {payload["owner"]},
+        commitments=(*state.commitments, commitment),
+        involved_units=state.involved_units | {payload["owner"]},
         milestone="",
     )
     return replace(after, due=_compute_commitment_deadline(after, entry))
@@ -70,59 +70,59 @@ def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
 
 def apply_date_brought_forward(state: MatterState, entry: EntryData) -> MatterState:
     """Move a commitment to an earlier date, which needs no approval."""
-    promise = _get_open_commitment(state, entry)
+    commitment = _get_open_commitment(state, entry)
     day = parse_entry_date(entry.payload["due"])
-    require(day < promise.due, _("新日期须早于原承诺日期。"))
-    after = _replace_commitment(state, replace(promise, wanted=None).with_due_date(day))
+    require(day < commitment.due, _("新日期须早于原承诺日期。"))
+    after = _replace_commitment(state, replace(commitment, requested_due=None).with_due_date(day))
     return replace(after, due=_compute_commitment_deadline(after, entry))
 
 
 def apply_extension_requested(state: MatterState, entry: EntryData) -> MatterState:
     """Record a request for a later date; the deadline is unchanged until somebody else approves it."""
-    require(state.phase is Phase.PROMISED and state.open_promises, _("该事项尚无承诺，无法修改日期。"))
+    require(state.phase is Phase.PROMISED and state.open_commitments, _("该事项尚无承诺，无法修改日期。"))
 
     due = parse_entry_date(entry.payload["due"])
     if "id" not in entry.payload:  # an entry of an earlier version: one date for all commitments
-        require(due > max(promise.due for promise in state.open_promises), _("新日期须晚于原承诺日期。"))
-        return replace(state, proposal=due)
+        require(due > max(commitment.due for commitment in state.open_commitments), _("新日期须晚于原承诺日期。"))
+        return replace(state, proposed_day=due)
 
-    promise = _get_open_commitment(state, entry)
-    require(due > promise.due, _("新日期须晚于原承诺日期。"))
-    after = _replace_commitment(state, replace(promise, wanted=due))
-    return replace(after, proposal=None)
+    commitment = _get_open_commitment(state, entry)
+    require(due > commitment.due, _("新日期须晚于原承诺日期。"))
+    after = _replace_commitment(state, replace(commitment, requested_due=due))
+    return replace(after, proposed_day=None)
 
 
 def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterState:
     """Make the requested later date the due date of a commitment or plan."""
-    require(state.asked_day, _("没有待审核的延期申请。"))
-    if state.phase is Phase.PLANNED and state.proposal:
-        return replace(state, due=end_of_day(state.proposal), proposal=None)
+    require(state.latest_requested_day, _("没有待审核的延期申请。"))
+    if state.phase is Phase.PLANNED and state.proposed_day:
+        return replace(state, due=end_of_day(state.proposed_day), proposed_day=None)
 
     if "id" in entry.payload:
-        promise = _get_open_commitment(state, entry)
-        day = promise.wanted or state.proposal
+        commitment = _get_open_commitment(state, entry)
+        day = commitment.requested_due or state.proposed_day
         if day is None:
             raise Refusal(_("没有待审核的延期申请。"))
-        after = _replace_commitment(state, promise.with_due_date(day))
+        after = _replace_commitment(state, commitment.with_due_date(day))
     else:
         # An entry that names no commitment, as in earlier versions, moves all that are still open.
-        promises = tuple(
-            promise if promise.delivered else replace(promise, due=state.proposal or promise.due)
-            for promise in state.promises
+        commitments = tuple(
+            commitment if commitment.delivered else replace(commitment, due=state.proposed_day or commitment.due)
+            for commitment in state.commitments
         )
-        after = replace(state, promises=promises)
+        after = replace(state, commitments=commitments)
 
-    after = replace(after, proposal=None)
+    after = replace(after, proposed_day=None)
     return replace(after, due=_compute_commitment_deadline(after, entry))
 
 
 def apply_extension_refused(state: MatterState, entry: EntryData) -> MatterState:
     """Drop the requested later date, keeping the promised one."""
-    require(state.asked_day, _("没有待审核的延期申请。"))
+    require(state.latest_requested_day, _("没有待审核的延期申请。"))
     if entry.payload.get("id"):
-        promise = _get_open_commitment(state, entry)
-        state = _replace_commitment(state, replace(promise, wanted=None))
-    return replace(state, proposal=None)
+        commitment = _get_open_commitment(state, entry)
+        state = _replace_commitment(state, replace(commitment, requested_due=None))
+    return replace(state, proposed_day=None)
 
 
 def apply_commitment_missed(state: MatterState, entry: EntryData) -> MatterState:
@@ -135,24 +135,27 @@ def _add_unpromised_work(state: MatterState, entry: EntryData) -> MatterState:
     """Add work that a unit finished without promising it; from now on the unit cannot evaluate the matter."""
     require(state.phase in LIVE, _("该事项已不在办理中，无需办结。"))
     owner = entry.payload["unpromised"]["owner"]
-    has_part = any(promise.owner == owner for promise in state.promises)
-    require(not (has_part and state.open_promises), _("本单位的部分已办结，正在等待其他单位。"))
+    has_part = any(commitment.owner == owner for commitment in state.commitments)
+    require(not (has_part and state.open_commitments), _("本单位的部分已办结，正在等待其他单位。"))
 
     due = parse_entry_date(entry.payload["unpromised"]["due"])
     work = CommitmentState(id=entry.payload["id"], owner=owner, what="", due=due, delivered=True, promised=False)
-    return replace(state, promises=(*state.promises, work), owners=state.owners | {owner}, milestone="")
+    return replace(
+        state, commitments=(*state.commitments, work), involved_units=state.involved_units | {owner}, milestone=""
+    )
 
 
 def _mark_commitments_delivered(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase is Phase.PROMISED, _("该承诺不存在或已办结。"))
     delivered_ids = {entry.payload["id"], *entry.payload.get("also", ())}
-    open_ids = {promise.id for promise in state.open_promises}
+    open_ids = {commitment.id for commitment in state.open_commitments}
     require(delivered_ids <= open_ids, _("该承诺不存在或已办结。"))
 
-    promises = (
-        replace(promise, delivered=True) if promise.id in delivered_ids else promise for promise in state.promises
+    commitments = (
+        replace(commitment, delivered=True) if commitment.id in delivered_ids else commitment
+        for commitment in state.commitments
     )
-    return replace(state, promises=tuple(promises))
+    return replace(state, commitments=tuple(commitments))
 
 
 def apply_commitment_delivered(state: MatterState, entry: EntryData) -> MatterState:
@@ -162,15 +165,15 @@ def apply_commitment_delivered(state: MatterState, entry: EntryData) -> MatterSt
     else:
         after = _mark_commitments_delivered(state, entry)
 
-    if after.open_promises:
+    if after.open_commitments:
         return replace(after, due=_compute_commitment_deadline(after, entry))
     return replace(
         after,
         phase=Phase.DONE,
         due=None,
-        proposal=None,
+        proposed_day=None,
         **NO_PAUSE,
-        judged={},
+        evaluations_by_voice={},
         window_ends=parse_entry_datetime(entry.payload["window_ends"]),
     )
 
@@ -180,11 +183,13 @@ def apply_commitment_released(state: MatterState, entry: EntryData) -> MatterSta
     require(state.phase is Phase.PROMISED, _("该承诺不存在或已办结。"))
 
     released = _get_open_commitment(state, entry)
-    remaining_promises = tuple(promise for promise in state.promises if promise is not released)
-    after = replace(state, promises=remaining_promises, released=state.released | {released.id})
+    remaining_commitments = tuple(commitment for commitment in state.commitments if commitment is not released)
+    after = replace(
+        state, commitments=remaining_commitments, released_commitment_ids=state.released_commitment_ids | {released.id}
+    )
 
-    if after.open_promises:
-        return replace(after, due=after.nearest)
+    if after.open_commitments:
+        return replace(after, due=after.nearest_due)
     return replace(
-        after, phase=Phase.ACCEPTED, due=parse_entry_datetime(entry.payload["due"]), proposal=None, **NO_PAUSE
+        after, phase=Phase.ACCEPTED, due=parse_entry_datetime(entry.payload["due"]), proposed_day=None, **NO_PAUSE
     )

@@ -120,7 +120,9 @@ def list_current_reports(entries: Sequence[EntryData]) -> list[Step]:
 def _remember_result(before: MatterState, after: MatterState, verb: str) -> MatterState:
     """Add a reported result to the state, with all that is needed to take it back."""
     newly_delivered_ids = frozenset(
-        promise.id for promise in after.promises if promise.delivered and promise not in before.promises
+        commitment.id
+        for commitment in after.commitments
+        if commitment.delivered and commitment not in before.commitments
     )
     nth = before.result_counts.get(verb, 0)
     result = ReportedResult(verb, nth, commitments=newly_delivered_ids, before=replace(before, results=()))
@@ -159,9 +161,9 @@ def _resume_handling(state: MatterState, before: MatterState) -> MatterState:
         state,
         phase=before.phase,
         due=before.own_due,  # without a hotline's deadline, which the caller applies again
-        unlimited=None,
-        told=before.told,  # how many levels up were told that the deadline was missed
-        proposal=before.proposal,
+        uncapped_due=None,
+        escalation_steps=before.escalation_steps,
+        proposed_day=before.proposed_day,
         milestone=before.milestone,
         handover=before.handover,
         paused_at=before.paused_at,
@@ -175,18 +177,18 @@ def _resume_handling(state: MatterState, before: MatterState) -> MatterState:
     )
 
 
-def _reopen_commitments(promises: Sequence[CommitmentState], result: ReportedResult) -> tuple[CommitmentState, ...]:
+def _reopen_commitments(commitments: Sequence[CommitmentState], result: ReportedResult) -> tuple[CommitmentState, ...]:
     """Return the commitments with those that a result delivered open again.
 
     Work that was finished without a commitment leaves nothing behind.
     """
-    ids_promised_before = {promise.id for promise in result.before.promises}
+    ids_promised_before = {commitment.id for commitment in result.before.commitments}
     reopened = []
-    for promise in promises:
-        if promise.id not in result.commitments:
-            reopened.append(promise)
-        elif promise.id in ids_promised_before:
-            reopened.append(replace(promise, delivered=False))
+    for commitment in commitments:
+        if commitment.id not in result.commitments:
+            reopened.append(commitment)
+        elif commitment.id in ids_promised_before:
+            reopened.append(replace(commitment, delivered=False))
     return tuple(reopened)
 
 
@@ -203,14 +205,14 @@ def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterStat
         state = _resume_handling(state, last_result.before)
 
     remaining_results = tuple(other for other in state.results if other is not result)
-    state = replace(state, promises=_reopen_commitments(state.promises, result), results=remaining_results)
+    state = replace(state, commitments=_reopen_commitments(state.commitments, result), results=remaining_results)
 
     # Make the phase and the deadline fit the commitments that are open now.
-    if not state.open_promises:
+    if not state.open_commitments:
         return replace(state, phase=Phase.ACCEPTED) if state.phase is Phase.PROMISED else state
     if was_finished and result is last_result:  # they have just been restored as they were before this result
         return state
-    return replace(state, phase=Phase.PROMISED, due=state.nearest, milestone="")  # `nearest`: the first commitment due
+    return replace(state, phase=Phase.PROMISED, due=state.nearest_due, milestone="")
 
 
 def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterState:
@@ -219,13 +221,13 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
     require(payload["class"] != state.klass, _("紧急程度没有变化。"))
 
     new_day_by_id = {promise_id: parse_entry_date(day) for promise_id, day in payload["days"].items()}
-    promises = tuple(
-        promise.with_due_date(new_day_by_id[promise.id]) if promise.id in new_day_by_id else promise
-        for promise in state.promises
+    commitments = tuple(
+        commitment.with_due_date(new_day_by_id[commitment.id]) if commitment.id in new_day_by_id else commitment
+        for commitment in state.commitments
     )
     due = parse_entry_datetime(payload["due"])
     shift = due - state.due if state.due else timedelta()
-    capped_due = min(due, state.limit) if state.limit else due  # `limit` is a hotline's deadline
+    capped_due = min(due, state.hotline_due) if state.hotline_due else due
 
     # An unanswered round gets the new deadline, unless it has already missed its old one.
     *earlier, current = state.rounds
@@ -242,10 +244,10 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
         klass=payload["class"],
         klass_from=parse_entry_date(payload["class_from"]),
         pause_limit=payload["pause_days"],
-        promises=promises,
+        commitments=commitments,
         due=due,
         unpaused_due=state.unpaused_due + shift if state.unpaused_due else None,
-        told=state.told if is_still_overdue else 0,  # otherwise the escalation starts again
+        escalation_steps=state.escalation_steps if is_still_overdue else 0,  # otherwise the escalation starts again
         rounds=(*earlier, current),
     )
 
@@ -258,12 +260,12 @@ def apply_matter_corrected(state: MatterState, entry: EntryData) -> MatterState:
         corrected = _apply_urgency_corrected(uncapped, entry)
         return tickets.cap_with_hotline_deadline(before=None, after=corrected)
 
-    obstacle = find_obstacle_to_correcting_report(state.phase, state.outcome, judged=bool(state.counted))
+    obstacle = find_obstacle_to_correcting_report(state.phase, state.outcome, judged=bool(state.evaluations_by_speaker))
     require(not obstacle, obstacle)
     if "undone" not in entry.payload:  # only a report's text or photos change
         return state
 
-    # Stricter than above: `judged` also has the evaluations that no longer count, such as those of withdrawn voices.
-    require(not state.judged, _("反映人已评价，不能再更正。如需说明，请使用“答复反映人”。"))
+    # Stricter than above: this includes the evaluations that no longer count, such as those of withdrawn voices.
+    require(not state.evaluations_by_voice, _("反映人已评价，不能再更正。如需说明，请使用“答复反映人”。"))
     corrected = _apply_result_taken_back(uncapped, entry)
     return tickets.cap_with_hotline_deadline(before=None, after=corrected)

@@ -27,7 +27,7 @@ def track_undoable_acceptance(
             phase=before.phase,
             holder=before.holder,
             level=before.level,
-            owners=before.owners,
+            involved_units=before.involved_units,
             handover=before.handover,
         )
     if after.phase is Phase.ACCEPTED and entry.verb not in UNDO_BLOCKING_EVENT_TYPES:
@@ -46,7 +46,7 @@ def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterStat
         phase=acceptance.phase,
         holder=acceptance.holder,
         level=acceptance.level,
-        owners=acceptance.owners,
+        involved_units=acceptance.involved_units,
         handover=acceptance.handover,
         acceptance=None,
     )
@@ -65,8 +65,8 @@ def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState
     payload = entry.payload
     require(state.handover and payload["to"] == state.handover, _("该事项没有待处理的转派申请。"))
     level = max(state.level, payload["level"])
-    owners = state.owners | {state.holder, payload["to"]}
-    return replace(state, phase=Phase.ACCEPTED, holder=payload["to"], level=level, owners=owners, handover="")
+    owners = state.involved_units | {state.holder, payload["to"]}
+    return replace(state, phase=Phase.ACCEPTED, holder=payload["to"], level=level, involved_units=owners, handover="")
 
 
 def apply_handover_refused(state: MatterState, entry: EntryData) -> MatterState:

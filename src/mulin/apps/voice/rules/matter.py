@@ -79,13 +79,13 @@ def _apply_matter_opened(_state: None, entry: EntryData) -> MatterState:
         due=parse_entry_datetime(payload["due"]),
         clock_start=parse_entry_datetime(payload["clock_start"]),
         voices=tuple(payload["voices"]),
-        same=payload.get("same", {}),  # from a speaker's later voices to their first
-        gone=frozenset(payload.get("gone", ())),  # withdrawn voices
-        following=frozenset(payload.get("follow", ())),  # voices that may not evaluate yet
+        first_voice_by_repeat=payload.get("same", {}),
+        withdrawn_voices=frozenset(payload.get("gone", ())),
+        follower_voices=frozenset(payload.get("follow", ())),  # voices that may not evaluate yet
         category=payload["category"],
         klass_from=parse_entry_date(payload["class_from"]) if "class_from" in payload else FIRST_RULES,
         pause_limit=payload.get("pause_days"),
-        limits={voice: parse_entry_datetime(due) for voice, due in payload.get("limits", {}).items()},  # a hotline's
+        hotline_deadlines={voice: parse_entry_datetime(due) for voice, due in payload.get("limits", {}).items()},
     )
 
 
@@ -123,7 +123,10 @@ def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
     require(len(state.voices) > 1, _("事项须至少保留一条诉求。如不再需要，请合并到其他事项。"))
     # A voice that has evaluated stays, or unlinking could be used to remove a negative evaluation.
     is_undoing_merge = "back_to" in entry.payload
-    require(voice not in state.judged or is_undoing_merge, _("该反映人已评价，不能单独移出。如合并有误，请取消合并。"))
+    require(
+        voice not in state.evaluations_by_voice or is_undoing_merge,
+        _("该反映人已评价，不能单独移出。如合并有误，请取消合并。"),
+    )
 
     # The clock now runs from the oldest remaining voice.
     start = state.clock_start
@@ -160,7 +163,7 @@ def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
 
 def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("该事项不是待签收状态。"))
-    return replace(state, phase=Phase.ACCEPTED, owners=state.owners | {state.holder})
+    return replace(state, phase=Phase.ACCEPTED, involved_units=state.involved_units | {state.holder})
 
 
 def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
@@ -177,15 +180,20 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
         milestone = f"{IN_THE_PLAN}{day.year}年{day.month}月{day.day}日前，{payload['text']}"
         return replace(state, milestone=milestone[:_MAX_MILESTONE_LENGTH])
 
-    require(not state.open_promises, _("已有承诺在办，不能改为列入计划；如有需要请申请延期。"))
-    owners = state.owners | {state.holder}
+    require(not state.open_commitments, _("已有承诺在办，不能改为列入计划；如有需要请申请延期。"))
+    owners = state.involved_units | {state.holder}
     due = parse_entry_date(payload["due"])
-    proposal = state.proposal
+    proposal = state.proposed_day
     if "until" in payload:  # the day is later than the unit may set by itself: `until` holds while it awaits approval
         proposal = due
         due = parse_entry_date(payload["until"])
     return replace(
-        state, phase=Phase.PLANNED, milestone=payload["text"], due=end_of_day(due), owners=owners, proposal=proposal
+        state,
+        phase=Phase.PLANNED,
+        milestone=payload["text"],
+        due=end_of_day(due),
+        involved_units=owners,
+        proposed_day=proposal,
     )
 
 
@@ -200,10 +208,10 @@ def _apply_matter_declared_unsolvable(state: MatterState, entry: EntryData) -> M
         state,
         phase=Phase.EXPLAINED,
         due=None,
-        proposal=None,
+        proposed_day=None,
         **NO_PAUSE,
-        judged={},
-        owners=state.owners | {state.holder},
+        evaluations_by_voice={},
+        involved_units=state.involved_units | {state.holder},
         window_ends=parse_entry_datetime(entry.payload["window_ends"]),
     )
 
@@ -215,14 +223,17 @@ def _apply_evaluation(state: MatterState, entry: EntryData) -> MatterState:
     takes_evaluations = state.phase in JUDGING or (is_late and state.phase is Phase.CLOSED)
     require(takes_evaluations, _("现在还不能评价，请在办好后再评价。"))
     require(payload["voice"] in state.voices, _("只有反映人可以评价。"))
-    require(payload["voice"] not in state.following, _("反映人身份尚未核实，目前只能关注进展，不能评价。"))
-    require(payload["voice"] not in state.judged, _("本轮已评价，无需重复评价。"))
-    require(state.get_speaker_key(payload["voice"]) not in state.counted, _("该反映人本轮已评价，每人只能评价一次。"))
+    require(payload["voice"] not in state.follower_voices, _("反映人身份尚未核实，目前只能关注进展，不能评价。"))
+    require(payload["voice"] not in state.evaluations_by_voice, _("本轮已评价，无需重复评价。"))
+    require(
+        state.get_speaker_key(payload["voice"]) not in state.evaluations_by_speaker,
+        _("该反映人本轮已评价，每人只能评价一次。"),
+    )
     is_in_window = state.window_ends is not None and entry.at < state.window_ends
     require(is_late or is_in_window, _("本轮评价已结束。"))
 
     evaluation = EvaluationAnswers(payload["heard"], payload["solved"], payload["satisfied"])
-    return replace(state, judged={**state.judged, payload["voice"]: evaluation})
+    return replace(state, evaluations_by_voice={**state.evaluations_by_voice, payload["voice"]: evaluation})
 
 
 def _apply_matter_closed(state: MatterState, entry: EntryData) -> MatterState:
@@ -257,15 +268,16 @@ def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
         holder=payload["holder"],
         due=parse_entry_datetime(payload["due"]),
         clock_start=entry.at,
-        promises=(),
-        judged={},
+        commitments=(),
+        evaluations_by_voice={},
         window_ends=None,
         outcome=Outcome.NONE,
         closed_at=None,
         milestone="",
         **NO_PAUSE,
         paused_days=0,
-        limits={voice: end for voice, end in state.limits.items() if end > entry.at},  # expired ones are dropped
+        # Expired deadlines are dropped.
+        hotline_deadlines={voice: end for voice, end in state.hotline_deadlines.items() if end > entry.at},
     )
 
 
@@ -278,9 +290,13 @@ def _apply_matter_merged(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in LIVE, _("已办结的事项不能合并。"))
     require(not state.watched, _("该事项正由街道督办。请将另一事项合并到本事项，或先请街道结束督办。"))
     due = state.unpaused_due or state.due
-    # `stood` and `stood_due` keep the phase and the deadline, for undoing the merge.
     return replace(
-        state, phase=Phase.MERGED, merged_into=entry.payload["into"], stood=state.phase, stood_due=due, due=None
+        state,
+        phase=Phase.MERGED,
+        merged_into=entry.payload["into"],
+        phase_before_merge=state.phase,
+        due_before_merge=due,
+        due=None,
     )
 
 
@@ -289,7 +305,9 @@ def _apply_matter_unmerged(state: MatterState, entry: EntryData) -> MatterState:
     payload = entry.payload
     phase = Phase(payload.get("phase", Phase.OPEN))  # older entries store no phase
     due = parse_entry_datetime(payload["due"]) if payload["due"] else None
-    return replace(state, phase=phase, merged_into="", stood=None, stood_due=None, due=due, **NO_PAUSE)
+    return replace(
+        state, phase=phase, merged_into="", phase_before_merge=None, due_before_merge=None, due=due, **NO_PAUSE
+    )
 
 
 def _apply_responsible_unit_reminded(state: MatterState, entry: EntryData) -> MatterState:
@@ -371,11 +389,11 @@ def _apply_entry_with_hotline_deadline(state: MatterState | None, entry: EntryDa
     after = _TRANSITIONS[entry.verb](uncapped, entry)
     if uncapped is not None and after.due != uncapped.due and entry.verb not in {"paused", "resumed"}:
         is_postponed = after.due is None or uncapped.due is None or after.due > uncapped.due
-        # A later deadline restarts the escalation of an overdue matter; `told` counts the levels notified so far.
-        after = replace(after, unpaused_due=None, told=0 if is_postponed else after.told)
+        # A later deadline restarts the escalation of an overdue matter.
+        after = replace(after, unpaused_due=None, escalation_steps=0 if is_postponed else after.escalation_steps)
 
     was_capped = uncapped is not state
-    if after.limits or was_capped:
+    if after.hotline_deadlines or was_capped:
         return tickets.cap_with_hotline_deadline(state, after)
     return after
 
@@ -418,7 +436,7 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
     is_answer_by_staff = entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:")
     if is_answer_by_staff and "resolution" not in entry.payload:
         # Whoever records a unit's answer is barred from recording its evaluation.
-        after = replace(after, writers=after.writers | {entry.actor})
+        after = replace(after, answer_authors=after.answer_authors | {entry.actor})
 
     # Keep the rounds up to date, and what is needed to undo an evaluation, an acceptance or a result.
     verdict = second_thoughts.track_undoable_verdict(state, entry)

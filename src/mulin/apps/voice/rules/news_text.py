@@ -304,7 +304,7 @@ def _describe_next_commitment(entries: Sequence[EntryData], today: date) -> tupl
         return None
 
     owners = {entry.payload["id"]: entry.payload["owner_name"] for entry in entries if entry.verb == "promised"}
-    waiting = [(promise.due, owners[promise.id]) for promise in state.promises if not promise.delivered]
+    waiting = [(commitment.due, owners[commitment.id]) for commitment in state.commitments if not commitment.delivered]
     if not waiting:
         return None
 

@@ -61,7 +61,7 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
 
     shifted = _shift_commitment_dates(state, entry)
     if "days" in entry.payload:  # the commitments have new dates, and the nearest is the deadline
-        new_due = shifted.nearest
+        new_due = shifted.nearest_due
 
     return replace(
         shifted,
@@ -70,7 +70,7 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
         paused_days=state.paused_days + pause_days,
         unpaused_due=due,
         due=new_due,
-        told=0,  # no level above has been told that the new deadline was missed
+        escalation_steps=0,  # no level above has been told that the new deadline was missed
     )
 
 
@@ -79,14 +79,14 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
     new_dates = {promise_id: parse_entry_date(day) for promise_id, day in entry.payload.get("days", {}).items()}
     is_pausing = entry.verb == "paused"
 
-    promises = []
-    for promise in state.promises:
-        if promise.id in new_dates:
-            unpaused = promise.due if is_pausing else None
-            promises.append(promise.with_due_date(new_dates[promise.id], unpaused=unpaused))
+    commitments = []
+    for commitment in state.commitments:
+        if commitment.id in new_dates:
+            unpaused = commitment.due if is_pausing else None
+            commitments.append(commitment.with_due_date(new_dates[commitment.id], unpaused_due=unpaused))
         else:
-            promises.append(replace(promise, unpaused=None))
-    return replace(state, promises=tuple(promises))
+            commitments.append(replace(commitment, unpaused_due=None))
+    return replace(state, commitments=tuple(commitments))
 
 
 def _compute_deadline_after_early_resume(
@@ -119,12 +119,12 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
 
     shifted = _shift_commitment_dates(state, entry)
     if "days" in entry.payload:  # the commitments have new dates, and the nearest is the deadline
-        due = shifted.nearest
+        due = shifted.nearest_due
     return replace(shifted, paused_until=None, paused_at=None, unpaused_due=None, paused_days=paused_days, due=due)
 
 
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:
-    """Record that an overdue matter was reported to the next level up; `told` counts the levels so far."""
+    """Record that an overdue matter was reported to the next level up."""
     require(state.phase in LIVE and state.due and state.due <= entry.at, _("该事项未逾期。"))
-    require(entry.payload["step"] == state.told + 1, _("逾期须逐级上报，不能重复或越级。"))
-    return replace(state, told=state.told + 1)
+    require(entry.payload["step"] == state.escalation_steps + 1, _("逾期须逐级上报，不能重复或越级。"))
+    return replace(state, escalation_steps=state.escalation_steps + 1)

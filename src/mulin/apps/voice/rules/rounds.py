@@ -28,7 +28,7 @@ def _start_matter_round(state: MatterState) -> RoundState:
 
 def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, result: RoundResult) -> RoundState:
     """Return the round `last` as ended, with the counts of the evaluations in `before`, the state before the entry."""
-    evaluations = before.counted.values()
+    evaluations = before.evaluations_by_speaker.values()
     ratings = [evaluation.satisfied for evaluation in evaluations if evaluation.satisfied is not None]
     return replace(
         last,
@@ -44,7 +44,7 @@ def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, r
 
 def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryData) -> RoundState:
     # The round had ended and no late evaluation has arrived since, so the problem has recurred.
-    if last.ended_at and len(before.counted) <= last.judged:
+    if last.ended_at and len(before.evaluations_by_speaker) <= last.judged:
         return replace(last, result=RoundResult.AGAIN)
 
     ended = _end_matter_round(last, before, entry, RoundResult.NOT_SOLVED)

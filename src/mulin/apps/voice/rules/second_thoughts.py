@@ -27,9 +27,9 @@ def track_undoable_verdict(before: MatterState | None, entry: EntryData) -> Undo
         return None
 
     if before.phase in JUDGING:
-        voices = frozenset(before.judged)
-    elif len(before.counted) > before.rounds[-1].judged:  # a late evaluation has changed a closed matter
-        latest_voice = list(before.judged)[-1]
+        voices = frozenset(before.evaluations_by_voice)
+    elif len(before.evaluations_by_speaker) > before.rounds[-1].judged:  # a late evaluation has changed a closed matter
+        latest_voice = list(before.evaluations_by_voice)[-1]
         voices = frozenset({latest_voice})
     else:
         return None  # the problem came back, or a report left: no evaluation caused this
@@ -39,7 +39,7 @@ def track_undoable_verdict(before: MatterState | None, entry: EntryData) -> Undo
 def can_undo_evaluation(state: MatterState, voice: str) -> bool:
     """Return whether a report's evaluation has decided nothing yet, or nothing has happened since it did."""
     if state.phase in JUDGING:
-        return voice in state.judged
+        return voice in state.evaluations_by_voice
     return state.verdict is not None and voice in state.verdict.voices
 
 
@@ -49,8 +49,8 @@ def apply_evaluation_undone(state: MatterState, entry: EntryData) -> MatterState
     require(can_undo_evaluation(state, voice), _("这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。"))
 
     earlier_state = state.verdict.before if state.verdict else state
-    remaining = {other: answers for other, answers in earlier_state.judged.items() if other != voice}
-    restored = replace(earlier_state, judged=remaining)
+    remaining = {other: answers for other, answers in earlier_state.evaluations_by_voice.items() if other != voice}
+    restored = replace(earlier_state, evaluations_by_voice=remaining)
     if restored.window_ends is None:
         return restored
 
@@ -67,8 +67,8 @@ def _count_satisfaction(round_state: RoundState, satisfied: int) -> RoundState:
 
 
 def _add_answers_to_evaluation(state: MatterState, voice: str, answers: dict[str, Any]) -> MatterState:
-    completed = replace(state.judged[voice], **answers)
-    return replace(state, judged={**state.judged, voice: completed})
+    completed = replace(state.evaluations_by_voice[voice], **answers)
+    return replace(state, evaluations_by_voice={**state.evaluations_by_voice, voice: completed})
 
 
 def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterState:
@@ -77,7 +77,7 @@ def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterSt
     voice = payload["voice"]
     answers = {name: payload[name] for name in ("heard", "satisfied") if name in payload}
 
-    if payload["round"] == state.round and voice in state.judged:
+    if payload["round"] == state.round and voice in state.evaluations_by_voice:
         state = _add_answers_to_evaluation(state, voice, answers)
 
     if "satisfied" in answers:
@@ -89,7 +89,7 @@ def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterSt
     if state.verdict:
         # The answers must survive if a neighbour takes back the press that decided the matter.
         before = state.verdict.before
-        if voice in before.judged:
+        if voice in before.evaluations_by_voice:
             before = _add_answers_to_evaluation(before, voice, answers)
         state = replace(state, verdict=replace(state.verdict, before=before))
     return state

@@ -99,10 +99,10 @@ class SpeakerMark(NamedTuple):
 
 def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
     """Return the evaluator flags of the reports that only follow a matter or share another report's author."""
-    flags = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.following}
-    for group in group_voices_by_speaker(state.heard, state.same):  # `heard` includes evaluators who have moved away
-        # The speaker is asked through their first voice that is still in the matter and not withdrawn (`gone`).
-        remaining = [voice for voice in group if voice in state.voices and voice not in state.gone]
+    flags = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.follower_voices}
+    for group in group_voices_by_speaker(state.voices_and_moved_evaluators, state.first_voice_by_repeat):
+        # The speaker is asked through their first voice that is still in the matter and not withdrawn.
+        remaining = [voice for voice in group if voice in state.voices and voice not in state.withdrawn_voices]
         first = remaining[0] if remaining else group[0]
         flags |= {voice: SpeakerMark(first) for voice in group if voice != first}
     return flags
@@ -110,20 +110,23 @@ def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
 
 def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
     """Record in a matter's state whether a newly linked report is a repeat, only follows it, or is withdrawn."""
-    may_be_marked_already = state.same or voice in state.gone or voice in state.following  # from an earlier link
+    # An earlier link may have left marks.
+    may_be_marked_already = (
+        state.first_voice_by_repeat or voice in state.withdrawn_voices or voice in state.follower_voices
+    )
     is_marked_now = payload.keys() & {"same_as", "follows", "gone"}
     if not may_be_marked_already and not is_marked_now:
         return state
 
-    same = _detach_voice_from_same_speaker_map(state.same, voice)
+    same = _detach_voice_from_same_speaker_map(state.first_voice_by_repeat, voice)
     if "same_as" in payload:
         earlier_voice = payload["same_as"]
         same[voice] = same.get(earlier_voice, earlier_voice)  # that one may itself point to the speaker's first
     return replace(
         state,
-        same=same,
-        gone=state.gone | {voice} if payload.get("gone") else state.gone - {voice},
-        following=state.following | {voice} if payload.get("follows") else state.following - {voice},
+        first_voice_by_repeat=same,
+        withdrawn_voices=state.withdrawn_voices | {voice} if payload.get("gone") else state.withdrawn_voices - {voice},
+        follower_voices=state.follower_voices | {voice} if payload.get("follows") else state.follower_voices - {voice},
     )
 
 
@@ -141,16 +144,16 @@ def _detach_voice_from_same_speaker_map(same: Mapping[str, str], voice: str) -> 
 def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
     """Update a matter's state with reports' shared authors, withdrawals, new evaluators and void evaluations."""
     voided_voices = payload.get("unjudged", ())
-    judged = state.judged
+    judged = state.evaluations_by_voice
     if voided_voices:
         judged = {voice: evaluation for voice, evaluation in judged.items() if voice not in voided_voices}
 
     return replace(
         state,
-        same=payload.get("same", state.same),
-        gone=state.gone | {*payload.get("gone", ())},
-        following=state.following - {*payload.get("judge", ())},
-        judged=judged,
+        first_voice_by_repeat=payload.get("same", state.first_voice_by_repeat),
+        withdrawn_voices=state.withdrawn_voices | {*payload.get("gone", ())},
+        follower_voices=state.follower_voices - {*payload.get("judge", ())},
+        evaluations_by_voice=judged,
     )
 
 
@@ -161,17 +164,17 @@ def build_evaluator_flags_payload(
 
     `departed_numbers` are the withdrawn reports, and `judge` those that only followed and may evaluate from now on.
     """
-    following = state.following - {*judge}
+    following = state.follower_voices - {*judge}
     same = map_repeat_voices_to_first(speaker for speaker in known if speaker.voice not in following)
-    heard = [voice for voice in state.heard if voice not in following]
+    heard = [voice for voice in state.voices_and_moved_evaluators if voice not in following]
     new_groups = {frozenset(group) for group in group_voices_by_speaker(heard, same)}
-    old_groups = {frozenset(group) for group in group_voices_by_speaker(heard, state.same)}
+    old_groups = {frozenset(group) for group in group_voices_by_speaker(heard, state.first_voice_by_repeat)}
 
     payload: dict[str, Any] = {}
     if new_groups != old_groups:
         payload["same"] = same
-    if newly_gone := sorted({*departed_numbers} - state.gone):
+    if newly_gone := sorted({*departed_numbers} - state.withdrawn_voices):
         payload["gone"] = newly_gone
-    if new_evaluators := sorted({*judge} & state.following):
+    if new_evaluators := sorted({*judge} & state.follower_voices):
         payload["judge"] = new_evaluators
     return payload

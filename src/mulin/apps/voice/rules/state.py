@@ -81,9 +81,9 @@ ANSWERING = frozenset({Phase.ASKED, Phase.ACCEPTED, Phase.PROMISED, Phase.PLANNE
 class CommitmentState:
     """The state of one commitment: its owner, content and dates.
 
-    `due` is the date in force, `first` the original date if it has changed, `wanted` a later date that the
-    unit has requested, and `unpaused` the date without the current pause. Work that was finished without
-    a commitment is listed as delivered and not `promised`.
+    `due` is the date in force. `original_due` is set only if it has changed, `requested_due` while the unit asks for
+    a later one, and `unpaused_due` during a pause. Work that was finished without a commitment is listed as
+    delivered and not `promised`.
     """
 
     id: str
@@ -91,18 +91,18 @@ class CommitmentState:
     what: str
     due: date
     delivered: bool = False
-    first: date | None = None
-    wanted: date | None = None
-    unpaused: date | None = None
+    original_due: date | None = None
+    requested_due: date | None = None
+    unpaused_due: date | None = None
     promised: bool = True
 
-    def with_due_date(self, day: date, *, unpaused: date | None = None) -> CommitmentState:
+    def with_due_date(self, day: date, *, unpaused_due: date | None = None) -> CommitmentState:
         """Return a copy of the commitment with another due date, remembering the original one."""
-        original_day = self.first or self.due
+        original_day = self.original_due or self.due
         first = None if original_day == day else original_day
-        is_still_wanted = self.wanted is not None and self.wanted > day
-        wanted = self.wanted if is_still_wanted else None
-        return replace(self, due=day, first=first, wanted=wanted, unpaused=unpaused)
+        is_still_wanted = self.requested_due is not None and self.requested_due > day
+        wanted = self.requested_due if is_still_wanted else None
+        return replace(self, due=day, original_due=first, requested_due=wanted, unpaused_due=unpaused_due)
 
 
 @dataclass(frozen=True)
@@ -132,7 +132,7 @@ class UndoableAcceptance:
     phase: Phase
     holder: str
     level: int
-    owners: frozenset[str]
+    involved_units: frozenset[str]
     handover: str
 
 
@@ -167,16 +167,17 @@ class MatterState:
     clock_start: datetime
     round: int = 1
     voices: tuple[str, ...] = ()
-    same: Mapping[str, str] = field(default_factory=dict)  # a repeat speaker's later voices, to the first one
-    gone: frozenset[str] = frozenset()  # withdrawn voices
-    following: frozenset[str] = frozenset()  # voices whose speakers follow the matter but may not evaluate
-    promises: tuple[CommitmentState, ...] = ()  # of this round
-    released: frozenset[str] = frozenset()  # promises that ended with a revoked resolution
-    writers: frozenset[str] = frozenset()  # logins that wrote a unit's answer, in any round
-    owners: frozenset[str] = frozenset()  # every group that ever accepted or promised; none may evaluate
+    # From a repeat speaker's later voices to the first one.
+    first_voice_by_repeat: Mapping[str, str] = field(default_factory=dict)
+    withdrawn_voices: frozenset[str] = frozenset()
+    follower_voices: frozenset[str] = frozenset()  # voices whose speakers follow the matter but may not evaluate
+    commitments: tuple[CommitmentState, ...] = ()  # of this round
+    released_commitment_ids: frozenset[str] = frozenset()  # ended with a revoked resolution
+    answer_authors: frozenset[str] = frozenset()  # logins that wrote a unit's answer, in any round
+    involved_units: frozenset[str] = frozenset()  # every group that ever accepted or promised; none may evaluate
     # This round's evaluations by voice number, including voices that have since left the matter.
-    judged: dict[str, EvaluationAnswers] = field(default_factory=dict)
-    proposal: date | None = None  # a requested later date for a milestone, or in old entries for all commitments
+    evaluations_by_voice: dict[str, EvaluationAnswers] = field(default_factory=dict)
+    proposed_day: date | None = None  # a requested later date for a milestone, or in old entries for all commitments
     klass_from: date = FIRST_RULES  # the version of the class it was opened under
     pause_limit: int | None = None  # the most days it may be paused in total; None in old entries
     paused_at: datetime | None = None
@@ -184,14 +185,14 @@ class MatterState:
     unpaused_due: datetime | None = None  # when the clock would have run out without the running pause
     paused_until: date | None = None
     handover: str = ""  # the unit that is asked to take over; the holder stays responsible until it says yes
-    told: int = 0  # how many levels up have been notified that the current deadline was missed
+    escalation_steps: int = 0  # how many levels up have been notified that the current deadline was missed
     milestone: str = ""
     window_ends: datetime | None = None
     outcome: Outcome = Outcome.NONE
     closed_at: datetime | None = None
     merged_into: str = ""
-    stood: Phase | None = None  # the phase and deadline at the time of merging, for undoing the merge
-    stood_due: datetime | None = None
+    phase_before_merge: Phase | None = None  # the phase and deadline at the time of merging, for undoing the merge
+    due_before_merge: datetime | None = None
     rounds: tuple[RoundState, ...] = ()
     category: str = ""
     acceptance: UndoableAcceptance | None = None
@@ -200,68 +201,75 @@ class MatterState:
     result_counts: Mapping[str, int] = field(default_factory=dict)  # by entry type, over all rounds
     assistants: Mapping[str, AssistanceState] = field(default_factory=dict)  # by the unit's uuid
     watched: bool = False  # supervised by the sub-district office (督办)
-    limits: Mapping[str, datetime] = field(default_factory=dict)  # a hotline's deadlines, by voice
-    unlimited: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier
+    hotline_deadlines: Mapping[str, datetime] = field(default_factory=dict)  # by voice
+    uncapped_due: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier
 
     @property
-    def limit(self) -> datetime | None:
+    def hotline_due(self) -> datetime | None:
         """Return the earliest hotline deadline among the matter's active voices."""
-        ends = (end for voice, end in self.limits.items() if voice in self.voices and voice not in self.gone)
+        ends = (
+            end
+            for voice, end in self.hotline_deadlines.items()
+            if voice in self.voices and voice not in self.withdrawn_voices
+        )
         return min(ends, default=None)
 
     @property
     def own_due(self) -> datetime | None:
         """Return the matter's own deadline, ignoring any hotline's."""
-        return self.unlimited or self.due
+        return self.uncapped_due or self.due
 
     def get_speaker_key(self, voice: str) -> str:
         """Return the number of the one report that stands for all reports by this report's author."""
-        return self.same.get(voice, voice)
+        return self.first_voice_by_repeat.get(voice, voice)
 
     @property
     def speakers(self) -> tuple[str, ...]:
         """Return each resident entitled to evaluate the matter once, leaving out withdrawn reports and followers."""
-        if not (self.same or self.gone or self.following):  # nobody repeated, withdrew or only follows
+        if not (self.first_voice_by_repeat or self.withdrawn_voices or self.follower_voices):
             return self.voices
-        excluded = self.gone | self.following
+        excluded = self.withdrawn_voices | self.follower_voices
         return tuple(dict.fromkeys(self.get_speaker_key(voice) for voice in self.voices if voice not in excluded))
 
     @property
-    def followers(self) -> int:
+    def follower_count(self) -> int:
         """Return the number of voices that follow the matter without evaluating it."""
-        return len(self.following.difference(self.gone).intersection(self.voices))
+        return len(self.follower_voices.difference(self.withdrawn_voices).intersection(self.voices))
 
     @property
-    def heard(self) -> tuple[str, ...]:
+    def voices_and_moved_evaluators(self) -> tuple[str, ...]:
         """Return the matter's voices, plus those that evaluated this round and have since moved to another matter."""
-        return (*self.voices, *(voice for voice in self.judged if voice not in self.voices))
+        return (*self.voices, *(voice for voice in self.evaluations_by_voice if voice not in self.voices))
 
     @property
-    def counted(self) -> dict[str, EvaluationAnswers]:
+    def evaluations_by_speaker(self) -> dict[str, EvaluationAnswers]:
         """Return each speaker's evaluation of this round; if two voices share a speaker, the last one counts."""
-        if not self.judged:
+        if not self.evaluations_by_voice:
             return {}
 
         speakers = set(self.speakers)
-        by_speaker = ((self.get_speaker_key(voice), evaluation) for voice, evaluation in self.judged.items())
+        by_speaker = (
+            (self.get_speaker_key(voice), evaluation) for voice, evaluation in self.evaluations_by_voice.items()
+        )
         return {speaker: evaluation for speaker, evaluation in by_speaker if speaker in speakers}
 
     @property
-    def open_promises(self) -> tuple[CommitmentState, ...]:
+    def open_commitments(self) -> tuple[CommitmentState, ...]:
         """Return the undelivered commitments."""
-        return tuple(promise for promise in self.promises if not promise.delivered)
+        return tuple(commitment for commitment in self.commitments if not commitment.delivered)
 
     @property
-    def nearest(self) -> datetime | None:
+    def nearest_due(self) -> datetime | None:
         """Return the deadline of the open commitment that is due first, or else the matter's deadline."""
-        if not self.open_promises:
+        if not self.open_commitments:
             return self.due
-        return end_of_day(min(promise.due for promise in self.open_promises))
+        return end_of_day(min(commitment.due for commitment in self.open_commitments))
 
     @property
-    def asked_day(self) -> date | None:
+    def latest_requested_day(self) -> date | None:
         """Return the latest requested date that awaits the community's approval."""
-        return max((promise.wanted for promise in self.open_promises if promise.wanted), default=self.proposal)
+        requested_days = [commitment.requested_due for commitment in self.open_commitments if commitment.requested_due]
+        return max(requested_days, default=self.proposed_day)
 
 
 def parse_entry_date(text: str) -> date:

@@ -56,13 +56,13 @@ def mask_caller_identity(text: str, name: str) -> str:
 
 def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterState:
     """Return the state with one voice's hotline deadline set; an empty value removes it."""
-    if not due and voice not in state.limits:
+    if not due and voice not in state.hotline_deadlines:
         return state
 
-    limits = {number: end for number, end in state.limits.items() if number != voice}
+    limits = {number: end for number, end in state.hotline_deadlines.items() if number != voice}
     if due:
         limits[voice] = parse_entry_datetime(due)
-    return replace(state, limits=limits)
+    return replace(state, hotline_deadlines=limits)
 
 
 def apply_hotline_deadline_changed(state: MatterState, entry: EntryData) -> MatterState:
@@ -73,27 +73,27 @@ def apply_hotline_deadline_changed(state: MatterState, entry: EntryData) -> Matt
 
 def restore_matter_own_deadline(state: MatterState | None) -> MatterState | None:
     """Return the state with the matter's own deadline in place of the hotline's."""
-    if state and state.unlimited:
-        return replace(state, due=state.unlimited, unlimited=None)
+    if state and state.uncapped_due:
+        return replace(state, due=state.uncapped_due, uncapped_due=None)
     return state
 
 
 def cap_with_hotline_deadline(before: MatterState | None, after: MatterState) -> MatterState:
     """Cap a new state's deadline at the hotline's, keeping escalation steps so that nobody is notified twice.
 
-    While a deadline is capped, `unlimited` holds the matter's own. `told` counts the escalation steps taken.
+    While a deadline is capped, `uncapped_due` holds the matter's own.
     """
     own_due = after.due
-    hotline_due = after.limit
+    hotline_due = after.hotline_due
     if own_due is not None and hotline_due is not None and hotline_due < own_due:
-        after = replace(after, due=hotline_due, unlimited=own_due)
+        after = replace(after, due=hotline_due, uncapped_due=own_due)
 
     if before is None:
         return after
-    is_or_was_capped = before.unlimited or after.unlimited
+    is_or_was_capped = before.uncapped_due or after.uncapped_due
     if not is_or_was_capped:
         return after
 
     is_not_postponed = after.due is not None and before.due is not None and after.due <= before.due
-    steps_taken = before.told if is_not_postponed else 0
-    return replace(after, told=steps_taken)
+    steps_taken = before.escalation_steps if is_not_postponed else 0
+    return replace(after, escalation_steps=steps_taken)

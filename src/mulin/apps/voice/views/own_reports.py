@@ -31,9 +31,9 @@ from mulin.core.web.pages import Request, declare_page_access
 class VerdictForms:
     """The forms under a report: the token of its two rating buttons and, just after rating, the form for additions."""
 
-    press: TokenForm
+    token_form: TokenForm
     recent_evaluation: FreshEvaluation | None
-    after: AfterEvaluationForm | None
+    addition_form: AfterEvaluationForm | None
 
 
 def build_verdict_forms(
@@ -42,7 +42,7 @@ def build_verdict_forms(
     """Build a report's verdict forms with ids of their own, as a list shows several."""
     press = prefix_form_ids(TokenForm(), f"press_{number}")
     if recent_evaluation is None:
-        return VerdictForms(press, recent_evaluation=None, after=None)
+        return VerdictForms(press, recent_evaluation=None, addition_form=None)
     after = prefix_form_ids(submitted or AfterEvaluationForm(), f"after_{number}")
     after.fit_to_evaluation(recent_evaluation.evaluation)
     return VerdictForms(press, recent_evaluation, after)

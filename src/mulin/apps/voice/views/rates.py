@@ -43,7 +43,7 @@ class RateTableRow(NamedTuple):
     """A row of the rates table: its name, its three rates, and the query string that filters to it."""
 
     name: str
-    three: RateSet
+    rates: RateSet
     link: str
 
 

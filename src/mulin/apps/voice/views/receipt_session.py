@@ -27,7 +27,7 @@ from mulin.core.web.pages import Request
 
 # Form tokens by receipt number. A new receipt's secret is derived from its token, so it can be shown again.
 FORM_TOKENS_SESSION_KEY = "slip-keys"
-OPENED = "slips-opened"  # session key: when each secret was made or typed
+OPENED_AT_SESSION_KEY = "slips-opened"  # when each secret was made or typed
 TAGS = "slip-tags"  # session key: which issue of each receipt that was
 FULL_ACCESS_TIME = timedelta(days=7)  # long enough to read an answer, which is as private as the speaker's words
 
@@ -83,7 +83,7 @@ def remember_receipt_in_session(request: Request, number: str, *, key: str = "")
     tag = compute_receipt_tag(receipt_mac)
 
     session[RECEIPTS_SESSION_KEY] = sorted({*session.get(RECEIPTS_SESSION_KEY, ()), number})
-    session[OPENED] = {**session.get(OPENED, {}), number: timezone.now().isoformat()}
+    session[OPENED_AT_SESSION_KEY] = {**session.get(OPENED_AT_SESSION_KEY, {}), number: timezone.now().isoformat()}
     session[TAGS] = {**session.get(TAGS, {}), number: tag}
     if key:
         session[FORM_TOKENS_SESSION_KEY] = {**session.get(FORM_TOKENS_SESSION_KEY, {}), number: key}
@@ -109,7 +109,7 @@ def build_phone_viewer(request: Request) -> Viewer:
 def _drop_receipts_from_session(request: Request, numbers: frozenset[str]) -> None:
     session = request.session
     session[RECEIPTS_SESSION_KEY] = sorted(set(session.get(RECEIPTS_SESSION_KEY, ())) - numbers)
-    for name in (OPENED, TAGS, FORM_TOKENS_SESSION_KEY):
+    for name in (OPENED_AT_SESSION_KEY, TAGS, FORM_TOKENS_SESSION_KEY):
         session[name] = {number: value for number, value in session.get(name, {}).items() if number not in numbers}
 
 
@@ -123,7 +123,7 @@ def forget_reports_on_phone(request: Request) -> None:
 def _find_lapsed_receipts(request: Request) -> frozenset[str]:
     """Return the session's receipts that were opened too long ago, or have been replaced or voided since."""
     oldest = timezone.now() - FULL_ACCESS_TIME
-    opened = request.session.get(OPENED, {})
+    opened = request.session.get(OPENED_AT_SESSION_KEY, {})
     lapsed = {number for number, moment in opened.items() if datetime.fromisoformat(moment) <= oldest}
 
     if tags := request.session.get(TAGS):

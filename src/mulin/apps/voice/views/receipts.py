@@ -213,11 +213,11 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
             matter_html = get_cached_matter_body(speaker_page.matter)
 
     fresh_evaluation = None
-    if speaker_page.matter and speaker_page.live:
+    if speaker_page.matter and speaker_page.is_active:
         fresh_evaluation = find_fresh_evaluation(voice, now=now)
 
     card_sign_in_url = ""
-    if speaker_page.follows and not request.viewer.person:
+    if speaker_page.only_follows and not request.viewer.person:
         card_sign_in_url = build_card_sign_in_url(voice.thread.number)
 
     report_and_matter_numbers = {voice.thread.number}

@@ -25,7 +25,7 @@ MAX_ATTEMPTS = 5  # over 36 minutes; WeChat keeps a file for three days
 PHOTO = "（照片）"
 MEDIA_LOST_NOTE = "（系统提示：从公众号发来的{what}没有收到，需要反映人重发或另行说明。{why}）"
 MEDIA_TYPE_NAMES = {"image": "照片", "voice": "语音"}
-GONE = "微信没有给出这个文件。"
+FILE_GONE_MESSAGE = "微信没有给出这个文件。"
 UNREACHABLE = "几次都没能从微信取回。"
 
 
@@ -42,7 +42,7 @@ def _download_media(work: JobRun, message: WeChatMessage) -> Photo | ValidatedRe
     except BadSound as refusal:
         return str(refusal)
     except UndeliverableError:
-        return GONE
+        return FILE_GONE_MESSAGE
     except OSError:
         if work.job.failures + 1 < MAX_ATTEMPTS:
             raise

@@ -17,7 +17,7 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.voice.models import Voice, WeChatLink
-from mulin.apps.voice.views.receipt_session import OPENED
+from mulin.apps.voice.views.receipt_session import OPENED_AT_SESSION_KEY
 from mulin.apps.voice.wechat import links
 from mulin.core.access import pending_sign_in, sessions
 from mulin.core.access.models import Card
@@ -26,7 +26,7 @@ from mulin.core.notifications.official_account import get_sign_in_account_or_404
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, get_posted_action, serve_button
 
-ASKED = "wechat.asked"  # session key: the authorisation under way
+AUTHORISATION_SESSION_KEY = "wechat.asked"  # the authorisation under way
 SENDER = "wechat.sender"  # session key: the WeChat user whom it identified
 AUTHORISATION_TIMEOUT = timedelta(minutes=10)  # to come back from WeChat
 SESSION_LENGTH = timedelta(hours=2)  # signing in again takes one press, so a visit need not outlast its link for long
@@ -59,7 +59,7 @@ def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
 def _start_authorisation(request: Request, now: datetime) -> str:
     """Remember in the session what the visitor asked for; return the `state` that WeChat must send back."""
     state = secrets.token_hex(16)
-    request.session[ASKED] = {
+    request.session[AUTHORISATION_SESSION_KEY] = {
         "state": state,
         "until": int((now + AUTHORISATION_TIMEOUT).timestamp()),
         "link": "link" in request.GET,
@@ -79,7 +79,7 @@ def sign_in_with_wechat(request: Request) -> HttpResponse:
         state = _start_authorisation(request, now)
         return redirect(account.authorize_url(request.build_absolute_uri(request.path), state))
 
-    authorisation = request.session.pop(ASKED, None)
+    authorisation = request.session.pop(AUTHORISATION_SESSION_KEY, None)
     is_valid = (
         authorisation
         and now.timestamp() < authorisation["until"]
@@ -115,7 +115,7 @@ def _find_session_card(request: Request) -> Card | None:
 
 def _list_session_receipts(request: Request) -> list[Voice]:
     """Return the voices whose receipts were issued or entered in this session and not replaced since."""
-    opened_at_by_number = request.session.get(OPENED, {})
+    opened_at_by_number = request.session.get(OPENED_AT_SESSION_KEY, {})
     numbers = request.viewer.slips & opened_at_by_number.keys()  # a `slip` is a receipt
     voices = Voice.objects.filter(thread__number__in=numbers).exclude(slip_mac="").filter(speaker__left_on=None)
 

@@ -44,7 +44,7 @@ from mulin.core.web.pages import Request, declare_page_access
 SPECIFICATION = "http://wiki.open311.org/GeoReport_v2"
 SERVICES_CHANGED_AT = "2026-11-24T08:00:00+08:00"  # when the services or their questions last changed
 POSTS_PER_MINUTE = 60  # posts of one key
-TESTED = "TEST"
+TEST_NUMBER_PREFIX = "TEST"
 _FORM_CONTENT_TYPES = ("application/x-www-form-urlencoded", "multipart/form-data")
 _UNREADABLE_FORM_ERRORS = (BadRequest, SuspiciousOperation, MultiPartParserError)
 
@@ -286,7 +286,7 @@ def _create_service_request(
     try:
         if testing:
             open311_intake.validate_open311_request(service_request=submission, now=now)
-            number = f"{TESTED}-{submission.print[:12]}"  # `print` is the request's fingerprint
+            number = f"{TEST_NUMBER_PREFIX}-{submission.print[:12]}"  # `print` is the request's fingerprint
             is_new = True
             notice = location_notice + _("测试通过，未保存任何数据。")
         else:
