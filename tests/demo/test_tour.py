@@ -70,12 +70,12 @@ def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo
     )
 
     assert tampering is not None
-    assert tampering.original.whole
+    assert tampering.original.is_intact
     assert tampering.original.code == tampering.day.code
-    assert tampering.clumsy.broken_at == tampering.seq
-    assert tampering.clever.broken_at is None
-    assert tampering.clever.code != tampering.day.code
-    assert not tampering.clever.whole
+    assert tampering.plain_forgery.broken_at == tampering.seq
+    assert tampering.rehashed_forgery.broken_at is None
+    assert tampering.rehashed_forgery.code != tampering.day.code
+    assert not tampering.rehashed_forgery.is_intact
     assert "绑好" in tampering.after
     assert tampering.entries <= Chain.objects.get(name="register").seq
 
@@ -86,8 +86,8 @@ def test_a_change_that_changes_nothing_is_not_caught(demo: build.DemoInfo) -> No
     )
 
     assert tampering is not None
-    assert tampering.clumsy.whole
-    assert tampering.clever.whole
+    assert tampering.plain_forgery.is_intact
+    assert tampering.rehashed_forgery.is_intact
 
 
 def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> None:

@@ -56,8 +56,8 @@ class ActivitySeeder:
 
     def __init__(self, stage: DemoContext, code: str = HOME) -> None:
         self.stage = stage
-        self.place = stage.ground.communities[code]
-        self.worker = stage.cast.get_worker(code, turn=0)
+        self.place = stage.places.communities[code]
+        self.worker = stage.staff.get_worker(code, turn=0)
         self.chance = random.Random("activities")
 
         residents = [
@@ -84,7 +84,7 @@ class ActivitySeeder:
 
     def build_action_kwargs(self, activity: Activity, now: datetime) -> dict[str, Any]:
         """Return the keyword arguments common to all activity actions, and add one to the demo's action count."""
-        self.stage.done += 1
+        self.stage.action_count += 1
         return {"number": activity.number, "by": self.worker, "now": now}
 
     def build_session(
@@ -104,7 +104,7 @@ class ActivitySeeder:
         self, kind: str, words: ActivityDescription, when: Sequence[OccasionPlan], now: datetime, **extra: Any
     ) -> Activity:
         """Announce an activity as the community's worker."""
-        self.stage.done += 1
+        self.stage.action_count += 1
         return planning.announce_activity(
             kind=kind, words=words, place=self.place, when=when, by=self.worker, now=now, **extra
         )
@@ -136,7 +136,7 @@ class ActivitySeeder:
         return helpers
 
     def _confirm_shifts_as_second_worker(self, activity: Activity, now: datetime) -> None:
-        second_worker = self.stage.cast.get_worker(HOME, turn=1)
+        second_worker = self.stage.staff.get_worker(HOME, turn=1)
         second_worker_kwargs = self.build_action_kwargs(activity, now) | {"by": second_worker}
         attendance.confirm_helper_shifts(order=1, **second_worker_kwargs)
 

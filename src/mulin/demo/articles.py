@@ -93,13 +93,13 @@ class ArticleSeeder:
         self.day = get_demo_date(stage.today, raw["day"])
         code = raw["community"]
         if code:
-            self.place = stage.ground.communities[code]
-            self.writer = stage.cast.get_worker(code, turn)
-            self.reviewer = stage.cast.viewers[f"{code.lower()}-secretary"]
+            self.place = stage.places.communities[code]
+            self.writer = stage.staff.get_worker(code, turn)
+            self.reviewer = stage.staff.viewers[f"{code.lower()}-secretary"]
         else:
-            self.place = stage.ground.street
-            self.writer = stage.cast.get_office_member(1)
-            self.reviewer = stage.cast.get_office_member(0)
+            self.place = stage.places.street
+            self.writer = stage.staff.get_office_member(1)
+            self.reviewer = stage.staff.get_office_member(0)
 
     def build_content(self, **overrides: str) -> ArticleContent:
         """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
@@ -157,13 +157,13 @@ class ArticleSeeder:
         article = articles.create_article(said=first_draft, place=self.place, by=self.writer, now=now)
         self._add_photos(article, now)
         article_review.submit_article_for_review(uuid=article.uuid, by=self.writer, now=now)
-        self.stage.done += 2
+        self.stage.action_count += 2
         if step == "review":
             return
 
         now = start_of_day(self.day) + REVIEWED_AT
         yield now
-        self.stage.done += 1
+        self.stage.action_count += 1
         if step == "draft":
             article_review.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reviewer, now=now)
             return
@@ -181,7 +181,7 @@ class ArticleSeeder:
                 uuid=article.uuid, said=self.build_content(), correction=raw["correction"], based_on=1, by=by, now=now
             )
             article_review.confirm_published_article(
-                uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now
+                uuid=article.uuid, by=self.stage.staff.get_office_member(2), now=now
             )
 
         if "withdraw" in raw:

@@ -91,7 +91,7 @@ def _draw_members(stage: DemoContext, name: str, code: str, adults: list[Person]
 
 def _create_associations(stage: DemoContext, communities: set[str], now: datetime) -> None:
     adults = _group_adults_by_community(stage)
-    office = stage.cast.get_office_member(turn=2)
+    office = stage.staff.get_office_member(turn=2)
     for kind in Association.Kind.values:
         # An empty code stands for the whole sub-district; a row may end with a field other than its kind's default.
         for code, name, purpose, meets, *own_field in _load_association_data()[kind]:
@@ -106,10 +106,10 @@ def _create_associations(stage: DemoContext, communities: set[str], now: datetim
                 about=AssociationProfile(
                     name=name, kind=kind, field=field, purpose=purpose, meets=meets, open_to="住在附近的都可以，不收钱"
                 ),
-                place=stage.ground.communities[code] if code else stage.ground.street,
+                place=stage.places.communities[code] if code else stage.places.street,
                 leader=members[0],
                 members=members,
-                by=stage.cast.get_worker(code, turn=0) if code else office,
+                by=stage.staff.get_worker(code, turn=0) if code else office,
                 now=now,
             )
 
@@ -128,12 +128,12 @@ def _create_associations(stage: DemoContext, communities: set[str], now: datetim
                     now=now,
                 )
 
-            stage.done += 2  # the demo's count of actions
+            stage.action_count += 2  # the demo's count of actions
 
 
 def _seed_association_events(stage: DemoContext) -> Timeline:
     """Seed grants and purchases, one suspended association, one filing request and this year's accounts."""
-    office = stage.cast.get_office_member(turn=2)
+    office = stage.staff.get_office_member(turn=2)
     associations_by_name = {
         association.group.name: association
         for association in queries.get_association_queryset().filter(
@@ -178,10 +178,10 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
         member_count = queries.list_current_memberships(associations_by_name[name]).count()
         if member_count >= associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED].members:
             associations.request_association_filing(
-                number=associations_by_name[name].number, by=stage.cast.get_worker("HB", turn=0), now=now
+                number=associations_by_name[name].number, by=stage.staff.get_worker("HB", turn=0), now=now
             )
 
-    stage.done += len(purchases) + 3
+    stage.action_count += len(purchases) + 3
 
 
 def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
@@ -193,7 +193,7 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     days_since_tuesday = (stage.today.weekday() - _TUESDAY) % 7 or 7  # on a Tuesday, last week's
     first_tuesday = stage.today - timedelta(days=days_since_tuesday, weeks=7)
     mornings = [start_of_day(first_tuesday + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
-    worker = stage.cast.get_worker("GH", turn=1)
+    worker = stage.staff.get_worker("GH", turn=1)
     rng = random.Random(CHOIR)
 
     yield (now := mornings[0] - timedelta(days=5))
@@ -219,7 +219,7 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
         attendees = [singer for singer in singers if rng.random() < 0.8]
         attendance.record_attendance(number=rehearsals.number, order=order, came=attendees, by=worker, now=now)
 
-    stage.done += 9
+    stage.action_count += 9
 
 
 def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
@@ -228,12 +228,14 @@ def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
     yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
     due_associations = Association.objects.filter(queries.build_annual_account_due_filter(year - 1)).order_by("pk")
     for number in due_associations.values_list("thread__number", flat=True):
-        associations.post_annual_account(number=number, year=year - 1, by=stage.cast.get_office_member(turn=2), now=now)
-        stage.done += 1
+        associations.post_annual_account(
+            number=number, year=year - 1, by=stage.staff.get_office_member(turn=2), now=now
+        )
+        stage.action_count += 1
 
 
 def _seed_published_lessons(stage: DemoContext) -> Timeline:
-    writer = stage.cast.get_office_member(turn=1)
+    writer = stage.staff.get_office_member(turn=1)
     for raw in sorted(_load_association_data()["lesson"], key=lambda lesson: lesson["day"]):
         yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
         course: Activity | None = None
@@ -241,16 +243,16 @@ def _seed_published_lessons(stage: DemoContext) -> Timeline:
             course = Activity.objects.filter(title__startswith=raw["course"]).order_by("pk").last()
         words = lessons.LessonContent(raw["title"], raw["text"], raw["teacher"], course)
         with write_to_register(by=writer, now=now):
-            number = lessons.create_lesson(words=words, place=stage.ground.street, by=writer, now=now).number
+            number = lessons.create_lesson(words=words, place=stage.places.street, by=writer, now=now).number
             lessons.submit_lesson_for_review(number=number, by=writer, now=now)
-            lessons.publish_lesson(number=number, by=stage.cast.get_office_member(turn=0), now=now)
+            lessons.publish_lesson(number=number, by=stage.staff.get_office_member(turn=0), now=now)
 
-        stage.done += 3
+        stage.action_count += 3
 
 
 def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     code = raw["community"]
-    worker = stage.cast.get_worker(code, turn=0)
+    worker = stage.staff.get_worker(code, turn=0)
     speaker, *_others, praised_person = _group_adults_by_community(stage)[code]
 
     yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
@@ -265,9 +267,9 @@ def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     article = praise.create_praise_article(voice=number, person=praised_person, said=content, by=worker, now=now)
     praise.record_praise_consent(uuid=article.uuid, by=worker, now=now)
     article_review.submit_article_for_review(uuid=article.uuid, by=worker, now=now)
-    article_review.approve_article(uuid=article.uuid, by=stage.cast.viewers[f"{code.lower()}-secretary"], now=now)
+    article_review.approve_article(uuid=article.uuid, by=stage.staff.viewers[f"{code.lower()}-secretary"], now=now)
     intake.answer_voice_directly(number=number, text="问过本人，登在好人好事里了。", by=worker, now=now)
-    stage.done += 6
+    stage.action_count += 6
 
 
 def seed_year_of_association_events(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:

@@ -87,13 +87,13 @@ class LendingSeeder:
 
     def get_station_worker(self, station: Station) -> Viewer:
         """Return a worker of the station's community."""
-        return self.stage.cast.get_worker(_get_community_code(station.place_path), 0)
+        return self.stage.staff.get_worker(_get_community_code(station.place_path), 0)
 
     def open_stations(self, now: datetime) -> None:
         """Open the lending stations, adding the villages' reading rooms to the map first."""
         for code, name, hours, _share in self.data["stations"]:
-            by = self.stage.cast.get_worker(code, 0)
-            place = self.stage.ground.communities[code]
+            by = self.stage.staff.get_worker(code, 0)
+            place = self.stage.places.communities[code]
             if hours:  # only a reading room that is not on the map yet has hours here
                 service_point = Facility.objects.filter(need="service", place_path=place.path).earliest("pk")
                 lat_e7 = service_point.lat_e7
@@ -110,13 +110,13 @@ class LendingSeeder:
                 )
                 facilities.add_facility(said=details, by=by, now=now)
 
-            group = self._create_keeper_team(now) if code == "ZW" else self.stage.cast.groups[f"{code}:committee"]
+            group = self._create_keeper_team(now) if code == "ZW" else self.stage.staff.groups[f"{code}:committee"]
             facility = Facility.objects.get(name=name)
             self.stations[code] = stations.open_lending_station(facility=facility, group=group, by=by, now=now)
 
     def _create_keeper_team(self, now: datetime) -> Group:
         """Create the team that runs the 竹湾 reading room, led by a retired resident with a login."""
-        place = self.stage.ground.communities["ZW"]
+        place = self.stage.places.communities["ZW"]
         male_given_names = MEN[1950].split()
         group = create_group(key=KEEPERS, kind="team", name="竹湾书屋管理小组", place=place, by=SYSTEM, now=now)
 
@@ -294,7 +294,7 @@ class LendingSeeder:
                 person=person, called=called, service=service, words=words, agreed=True, by=SYSTEM, now=now
             )
 
-        self.stage.done += OUT + len(self.data["skills"]) + 10  # the demo's count of actions run
+        self.stage.action_count += OUT + len(self.data["skills"]) + 10  # the demo's count of actions run
 
 
 def seed_lending(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:

@@ -38,10 +38,10 @@ def _publish_demo_briefing(stage: DemoContext, brief_text: BriefText, by: Viewer
     if not matters:
         return ""
 
-    number = brief.create_brief(asking=brief_text, place=stage.ground.street, by=by, now=now).thread.number
+    number = brief.create_brief(asking=brief_text, place=stage.places.street, by=by, now=now).thread.number
     brief.add_matters_to_brief(number=number, matters=matters, by=by)
     brief.publish_brief(number=number, by=by, now=now)
-    stage.done += 3  # the count of actions run
+    stage.action_count += 3  # the count of actions run
     return number
 
 
@@ -50,7 +50,7 @@ def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
 
     As a timeline, it yields the moment of its next step and is resumed when the demo's clock gets there.
     """
-    deputy = stage.cast.viewers[DEPUTY]
+    deputy = stage.staff.viewers[DEPUTY]
     now = get_demo_datetime(stage.today, day=290, hour=10)
     yield now
     number = _publish_demo_briefing(stage, LIGHTS, deputy, now)
@@ -58,8 +58,8 @@ def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
         now = get_demo_datetime(stage.today, day=318, hour=10, minute=40)
         yield now
         brief.record_brief_answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
-        stage.done += 1
+        stage.action_count += 1
 
     now = get_demo_datetime(stage.today, day=355, hour=10, minute=30)
     yield now
-    _publish_demo_briefing(stage, STREETS, stage.cast.get_office_member(turn=0), now)
+    _publish_demo_briefing(stage, STREETS, stage.staff.get_office_member(turn=0), now)

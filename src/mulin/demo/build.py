@@ -178,8 +178,10 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         progress("单位和账号 · units and accounts", 8)
         groups = units.create_demo_units(ground, start)
         stage = DemoContext(ground, residents, staff.create_demo_staff(ground, groups, now=start), options.today)
-        stage.done += 2 * len(stage.cast.viewers)  # `done` counts the actions run
-        stage.done += units.seed_report_routing_rules(ground, groups, by=stage.cast.get_office_member(0), now=start)
+        stage.action_count += 2 * len(stage.staff.viewers)
+        stage.action_count += units.seed_report_routing_rules(
+            ground, groups, by=stage.staff.get_office_member(0), now=start
+        )
         year_length = timedelta(days=366)
 
         def report_month_progress(night: datetime) -> None:
@@ -190,7 +192,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
 
         year.seed_demo_year(stage, selected_stories, showcase=options.showcase, progress=report_month_progress)
 
-        info = DemoInfo(options.today, options.seed, Person.objects.count(), stage.done)
+        info = DemoInfo(options.today, options.seed, Person.objects.count(), stage.action_count)
         now = start_of_day(options.today) + year.MORNING
         progress("档案和台账 · records and work log", 90)
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)

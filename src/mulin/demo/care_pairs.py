@@ -111,12 +111,12 @@ def accept_proposed_pairs(scheduler: VisitScheduler, pairs: Sequence[Pair], now:
     private_notices.mark_notifications_told_in_person(
         [notices.build_notice_reference(pair) for pair in pairs], by=scheduler.worker, now=now
     )
-    scheduler.stage.done += 2
+    scheduler.stage.action_count += 2
 
 
 def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
     """Return the office's demo care work: arranging party members' visits, recording pairs' last agreements."""
-    office = VisitScheduler(stage, stage.ground.street.path, stage.cast.get_office_member(0))
+    office = VisitScheduler(stage, stage.places.street.path, stage.staff.get_office_member(0))
     for day in range(FIRST_ROUND + ROUND_INTERVAL_DAYS, LAST_ROUND, ROUND_INTERVAL_DAYS):
         office.schedule_on_day(day, time(9), partial(office.arrange_visit_round, PARTY_PAIRS))
     office.schedule_on_day(YEAR - 1, time(16), partial(_start_remaining_pairs, office))
@@ -130,9 +130,9 @@ def _start_remaining_pairs(office: VisitScheduler, now: datetime) -> None:
 
     stage = office.stage
     new_pairs = Q(pk__in=[pair.pk for pair in proposed_pairs])
-    for code, community in stage.ground.communities.items():
+    for code, community in stage.places.communities.items():
         # The receipts are due after today, so this scheduler's queue is never run.
-        scheduler = VisitScheduler(stage, community.path, stage.cast.get_worker(code, 0))
+        scheduler = VisitScheduler(stage, community.path, stage.staff.get_worker(code, 0))
         scheduler.arrange_visit_round(new_pairs, now)
 
 
@@ -143,10 +143,10 @@ class PairingSeeder(VisitScheduler):
         self, stage: DemoContext, community: str, turn: int, people: list[Person], helper_counts: dict[str, int]
     ) -> None:
         """Schedule the community's year; `turn` is its number, which staggers its times against the others'."""
-        super().__init__(stage, stage.ground.communities[community].path, stage.cast.get_worker(community, 0))
+        super().__init__(stage, stage.places.communities[community].path, stage.staff.get_worker(community, 0))
         self.community = community
         self.helper_counts = helper_counts  # by kind of helper
-        self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
+        self.colleague = stage.staff.get_other_colleague(community, self.worker.ref)
         self.unassigned = self.chance.sample(people, len(people))  # those who neither help nor are helped yet, shuffled
 
         self.schedule_on_day(CONTACTS_APPOINTED_DAY, time(9, turn), self._appoint_resident_contact_staff)
@@ -168,7 +168,7 @@ class PairingSeeder(VisitScheduler):
 
     def _appoint_resident_contact_staff(self, now: datetime) -> None:
         """Appoint the community worker and grid worker whom residents can contact; some of the latter get no photo."""
-        place = self.stage.ground.communities[self.community]
+        place = self.stage.places.communities[self.community]
         names = WORKERS[self.community]
         for role, name in ((Contact.Role.WORKER, names[0]), (Contact.Role.GRID, names[-1])):
             hours = "周一到周五 8:30-17:00"
@@ -184,7 +184,7 @@ class PairingSeeder(VisitScheduler):
                 by=self.worker,
                 now=now,
             )
-            self.stage.done += 1
+            self.stage.action_count += 1
 
     def _seed_contact_request(self, now: datetime) -> None:
         """Seed a resident's request for a call, answered after five hours or, in slow communities, three days."""
@@ -196,7 +196,7 @@ class PairingSeeder(VisitScheduler):
         contact = contacts_queries.list_nearest_contacts(person.place_path)[person.pk % 2]  # either of the two
         contact_request = contacts.create_contact_request(contact=contact, person=person, by=self.worker, now=now)
         wait = timedelta(days=3) if self.community in SLOW_COMMUNITIES else timedelta(hours=5)
-        self.stage.done += 2
+        self.stage.action_count += 2
         self.schedule_at(
             now + wait,
             lambda answered_at: contacts.mark_contact_request_answered(
@@ -262,7 +262,7 @@ class PairingSeeder(VisitScheduler):
             self._create_party_branch(enlisted_helpers, now)
 
         assessments.record_assessments(listed=needs, wording=CONSENT_WORDING, by=self.worker, now=now)
-        self.stage.done += 2
+        self.stage.action_count += 2
         self.schedule_at(now + timedelta(hours=1), self._propose_care_pairs)
 
     def _build_helper_offer(self, kind: str, today: date) -> HelperOffer:
@@ -276,7 +276,7 @@ class PairingSeeder(VisitScheduler):
 
     def _create_party_branch(self, helpers: Sequence[Helper], now: datetime) -> None:
         """Create the community's party branch with the given helpers as members."""
-        place = self.stage.ground.communities[self.community]
+        place = self.stage.places.communities[self.community]
         name = f"{place.name}党支部"
         name_en = f"{place.name_en} Party Branch"
         branch = create_group(
@@ -291,7 +291,7 @@ class PairingSeeder(VisitScheduler):
         for helper in helpers:
             add_group_member(group=branch, person=helper.person, by=SYSTEM, now=now)
 
-        self.stage.done += 1 + len(helpers)
+        self.stage.action_count += 1 + len(helpers)
 
     def _propose_care_pairs(self, now: datetime) -> None:
         """Propose the best pairs among everybody enrolled, and schedule the review."""
@@ -322,7 +322,7 @@ class PairingSeeder(VisitScheduler):
     def _adopt_proposed_care_pairs(self, run: Run, now: datetime) -> None:
         """Adopt a run's proposed care pairs; schedule the answers of all, or a first batch, three days later."""
         pairs = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
-        self.stage.done += 2
+        self.stage.action_count += 2
 
         # Outside the first pilot, only the urgent few of the recent pairs begin now; the office starts the rest.
         is_recent = to_local_date(now) >= get_demo_date(self.stage.today, PILOT_VOLUNTEER_ENROLMENT_DAY)
@@ -352,7 +352,7 @@ class PairingSeeder(VisitScheduler):
                     by=self.worker,
                     now=now,
                 )
-                self.stage.done += 1
+                self.stage.action_count += 1
 
     def _seed_helper_leaving(self, now: datetime) -> None:
         """Make one active helper leave, and schedule the review of the proposed replacement."""
@@ -364,7 +364,7 @@ class PairingSeeder(VisitScheduler):
             if str(candidate.person.uuid) not in card_holder_uuids
         )
         run = pair_ending.retire_helper(helper=helper, by=self.worker, now=now)
-        self.stage.done += 1
+        self.stage.action_count += 1
         self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)
         if run is not None:
             self._schedule_pairing_review(run, now)

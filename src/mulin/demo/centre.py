@@ -5,7 +5,7 @@ remark is passed up the next day. The whole leadership attends a second meeting,
 centre of five thousand square metres; it enters the plan, with milestones.
 
 The functions are timelines: each yields the time of its next step, and acts when the demo year reaches that time.
-`stage.done` counts the actions run.
+`stage.action_count` counts the actions run.
 """
 
 from __future__ import annotations
@@ -94,7 +94,7 @@ def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
 
     yield (now := talk.begins + NEXT_MORNING)
     talk.post_drafted_minutes(now, signed=talk.seats)
-    stage.done += 1
+    stage.action_count += 1
 
 
 def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterator[datetime]:
@@ -107,7 +107,7 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
     with council.batch_writes(now):
         council.add_agenda_items([get_story_reference_number(STORY)], "decide", now)
         council.add_to_roll(members, "party", now)
-        leaders = list(list_office_holders(stage.cast.groups[OFFICE], to_local_date(now)))
+        leaders = list(list_office_holders(stage.staff.groups[OFFICE], to_local_date(now)))
         invitations = [meetings.invite_to_meeting(number=number, office=office, by=by, now=now) for office in leaders]
         council.announce_meeting(
             "香樟家园党员活动室", "能定这件事的人都请到了，一个一个写着名字。今晚要有一个结果。", now
@@ -147,7 +147,7 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))
 
-    stage.done += 2 * len(leaders) + 5
+    stage.action_count += 2 * len(leaders) + 5
     yield from _seed_resolution(stage, council, motion)
 
 
@@ -159,7 +159,7 @@ def _seed_resolution(stage: DemoContext, council: MeetingSeeder, motion: UUID) -
     resolution_number = resolution.thread.number
     due = get_demo_date(stage.today, IN_FORCE_DAY + DAYS)
     deliberation.add_resolution_duty(
-        number=resolution_number, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now
+        number=resolution_number, owner=stage.staff.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now
     )
     deliberation.post_resolution(number=resolution_number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now, signed=council.seats)
@@ -170,4 +170,4 @@ def _seed_resolution(stage: DemoContext, council: MeetingSeeder, motion: UUID) -
     duty = resolution.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
     deliberation.record_duty_done(number=resolution_number, duty=duty, text=text, by=by, now=now)
-    stage.done += 5
+    stage.action_count += 5

@@ -38,7 +38,7 @@ class FacilitySchedule:
 
     def __init__(self, stage: DemoContext, communities: set[str]) -> None:
         self.stage = stage
-        self.town = stage.ground.town
+        self.town = stage.places.town
         self.communities = communities
         self.days: list[tuple[int, Act]] = []
 
@@ -62,8 +62,8 @@ class FacilitySchedule:
             self._schedule_action(raw["day"], raw["community"], partial(self._close_facility, raw))
 
         for raw in events["coming"]:  # services that come to the home
-            office = self.stage.cast.get_office_member(0)
-            street = self.stage.ground.street
+            office = self.stage.staff.get_office_member(0)
+            street = self.stage.places.street
             self.days.append((FIRST_WEEK, partial(_add_home_service, raw, by=office, place=street)))
 
         self.days.append((ASKED, self._seed_canteen_location_analysis))
@@ -75,14 +75,14 @@ class FacilitySchedule:
             self.days.append((day, act))
 
     def _get_worker(self, raw: dict[str, Any]) -> Any:
-        return self.stage.cast.get_worker(raw["community"], 0)
+        return self.stage.staff.get_worker(raw["community"], 0)
 
     def _get_facility(self, raw: dict[str, Any]) -> Facility:
         return Facility.objects.get(name=raw["name"])
 
     def _schedule_night_gate_map_edits(self, code: str) -> None:
-        by = self.stage.cast.get_worker(code, 0)
-        path = self.stage.ground.communities[code].path
+        by = self.stage.staff.get_worker(code, 0)
+        path = self.stage.places.communities[code].path
         for name, spot in list_compound_gates_closed_at_night(self.town.get_community_layout(code)):
             gate = partial(
                 map_corrections.add_map_correction,
@@ -97,8 +97,8 @@ class FacilitySchedule:
             self.days.append((FIRST_WEEK, gate))
 
     def _schedule_adding_station_services(self, code: str, raw_errands: list[dict[str, Any]]) -> None:
-        by = self.stage.cast.get_worker(code, 0)
-        path = self.stage.ground.communities[code].path
+        by = self.stage.staff.get_worker(code, 0)
+        path = self.stage.places.communities[code].path
 
         def add_services_to_stations(now: datetime) -> None:
             for station in Facility.objects.filter(need="service", place_path=path):
@@ -113,8 +113,8 @@ class FacilitySchedule:
 
     def _seed_canteen_location_analysis(self, now: datetime) -> None:
         """Request, compute and publish an analysis of where to put one more canteen for residents over sixty."""
-        office = self.stage.cast.get_office_member(0)
-        street = self.stage.ground.street
+        office = self.stage.staff.get_office_member(0)
+        street = self.stage.places.street
         question = SitingQuestion("canteen", who="old")
         number = siting.request_siting_study(asked=question, place=street, by=office, now=now).thread.number
         siting.compute_siting_study(number=number, now=now)
@@ -122,8 +122,8 @@ class FacilitySchedule:
 
     def _seed_community_centre_room_plan(self, now: datetime) -> None:
         """Request, compute and publish the new centre's room plan from residents' wishes."""
-        office = self.stage.cast.get_office_member(0)
-        estate = self.stage.ground.communities[ESTATE]
+        office = self.stage.staff.get_office_member(0)
+        estate = self.stage.places.communities[ESTATE]
         wishes = []
         for index, code in enumerate(ROOMS):
             if code in MOST_WANTED_ROOMS:
@@ -153,7 +153,7 @@ class FacilitySchedule:
         details = FacilityDetails(
             need=raw["need"],
             name=raw["name"],
-            place_path=self.stage.ground.communities[raw["community"]].path,
+            place_path=self.stage.places.communities[raw["community"]].path,
             lat_e7=compute_latitude_e7(spot),
             lon_e7=compute_longitude_e7(spot),
             source="开张那天去看过",
@@ -192,4 +192,4 @@ def seed_facility_events(stage: DemoContext, communities: set[str]) -> Iterator[
         now = start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=10, minutes=minute)
         yield now
         action(now=now)
-        stage.done += 1
+        stage.action_count += 1

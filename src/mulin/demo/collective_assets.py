@@ -10,7 +10,7 @@ import io
 from collections.abc import Iterator
 from datetime import date, datetime, timedelta
 from functools import cache
-from typing import Any
+from typing import Any, NamedTuple
 
 from PIL import Image
 
@@ -35,29 +35,44 @@ from mulin.demo.meeting_seeder import MeetingSeeder, sample_adult_residents
 from mulin.demo.pictures import get_demo_photo
 
 Timeline = Iterator[datetime]
-OPENED = 130  # days ago that the books were opened
+OPENED_DAYS_AGO = 130
+SPENDING_DAYS_AGO = OPENED_DAYS_AGO - 12
 DELEGATES = 21
 WALL = "村务公开栏"
-# Name, kind, square metres, yuan per square metre and year, tenant. The estate has no areas, so its price is per year.
+
+
+class AssetSpec(NamedTuple):
+    """A demo asset; `yuan_per_year` is the rent of one square metre, or of the whole if it has no area."""
+
+    name: str
+    kind: str
+    square_metres: int = 0
+    yuan_per_year: int = 0
+    tenant: str = ""  # "{}" stands for the village's name
+
+
 VILLAGE_ASSETS = (
-    ("老厂房", "building", 1200, 110, "{}家具厂"),
-    ("村口 1 号店面", "shop", 48, 420, "{}便利店"),
-    ("村口 2 号店面", "shop", 52, 400, "{}农资店"),
-    ("村口 3 号店面", "shop", 45, 430, "{}快递驿站"),
-    ("粮食仓库", "building", 380, 120, "{}米业"),
-    ("东鱼塘", "pond", 12_000, 2, "{}水产合作社"),
-    ("机动地", "land", 20_000, 1, "{}果蔬农场"),
-    ("一组承包田", "land", 60_000, 0, "一组农户"),
-    ("西鱼塘", "pond", 8000, 2, None),
-    ("老小学", "building", 640, 0, None),
-    ("插秧机", "machine", 0, 0, None),
-    ("街道强村公司股份", "investment", 0, 0, None),
+    AssetSpec("老厂房", "building", square_metres=1200, yuan_per_year=110, tenant="{}家具厂"),
+    AssetSpec("村口 1 号店面", "shop", square_metres=48, yuan_per_year=420, tenant="{}便利店"),
+    AssetSpec("村口 2 号店面", "shop", square_metres=52, yuan_per_year=400, tenant="{}农资店"),
+    AssetSpec("村口 3 号店面", "shop", square_metres=45, yuan_per_year=430, tenant="{}快递驿站"),
+    AssetSpec("粮食仓库", "building", square_metres=380, yuan_per_year=120, tenant="{}米业"),
+    AssetSpec("东鱼塘", "pond", square_metres=12_000, yuan_per_year=2, tenant="{}水产合作社"),
+    AssetSpec("机动地", "land", square_metres=20_000, yuan_per_year=1, tenant="{}果蔬农场"),
+    AssetSpec("一组承包田", "land", square_metres=60_000, tenant="一组农户"),
+    AssetSpec("西鱼塘", "pond", square_metres=8000, yuan_per_year=2),
+    AssetSpec("老小学", "building", square_metres=640),
+    AssetSpec("插秧机", "machine"),
+    AssetSpec("街道强村公司股份", "investment"),
 )
 ESTATE_ASSETS = (
-    *((f"{number} 号地面车位", "parking", 0, 2400, f"{number} 号车位的租户") for number in range(1, 8)),
-    *((f"{number} 幢电梯广告位", "advert", 0, 3600, "百果传媒") for number in range(1, 4)),
-    ("门卫室", "building", 0, 0, None),
-    ("快递柜场地", "other", 0, 0, None),
+    *(
+        AssetSpec(f"{number} 号地面车位", "parking", yuan_per_year=2400, tenant=f"{number} 号车位的租户")
+        for number in range(1, 8)
+    ),
+    *(AssetSpec(f"{number} 幢电梯广告位", "advert", yuan_per_year=3600, tenant="百果传媒") for number in range(1, 4)),
+    AssetSpec("门卫室", "building"),
+    AssetSpec("快递柜场地", "other"),
 )
 VALUES = {"building": 360_000, "shop": 90_000, "machine": 68_000, "investment": 200_000}
 OVERDUE_RENT_DAYS = {("LJ", 5): 18, ("HT", 4): 5}  # days since their rent fell due, by community and asset's position
@@ -82,13 +97,16 @@ def _get_datetime_days_ago(stage: DemoContext, days_ago: int, hour: int = 10) ->
 
 def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dict[str, Any]:
     """Return the actor and time arguments for a demo action by the community's secretary; count the action."""
-    stage.done += 1
-    return {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
+    stage.action_count += 1
+    return {"by": stage.staff.viewers[f"{code.lower()}-secretary"], "now": now}
 
 
-def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[Any, ...], village_name: str) -> Contract:
+def _round_down(fen: int, *, step: int) -> int:
+    return fen - fen % step
+
+
+def _build_lease(stage: DemoContext, code: str, order: int, spec: AssetSpec, village_name: str) -> Contract:
     """Build the lease of one line of an asset table; `order` is the line's position in it."""
-    _name, _kind, metres, price, tenant = asset_line
     # The letters of the community's code make the figures differ between communities, the same way in every build.
     usual_days_since_due = 20 + (order * 37 + ord(code[0])) % 100
     price_percent = 96 + ord(code[1]) % 9
@@ -96,8 +114,8 @@ def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[An
     days_since_due = OVERDUE_RENT_DAYS.get((code, order), usual_days_since_due)
     due_on = stage.today - timedelta(days=days_since_due)
     starts_on = add_months(due_on, -24)
-    exact_yearly_fen = (metres or 1) * price * price_percent  # yuan times per cent is fen
-    yearly_fen = exact_yearly_fen // 100_00 * 100_00  # in whole hundreds of yuan
+    exact_yearly_fen = (spec.square_metres or 1) * spec.yuan_per_year * price_percent  # yuan times per cent is fen
+    yearly_fen = _round_down(exact_yearly_fen, step=100_00)
     ends_on = rent.compute_term_end(starts_on, 5)
 
     if (code, order) == ("HT", 0):  # let for twenty years for next to nothing
@@ -107,39 +125,36 @@ def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[An
     elif (code, order) == ("HT", 3):  # let for eighteen years at 45 per cent of the usual rent
         starts_on = add_months(due_on, -96)
         ends_on = rent.compute_term_end(starts_on, 18)
-        yearly_fen = yearly_fen // 200_00 * 90_00
+        yearly_fen = _round_down(yearly_fen, step=200_00) * 45 // 100
     elif (code, order) == ("ZW", 1):  # ends in two months
         starts_on = add_months(stage.today + timedelta(days=60), -36)
         ends_on = rent.compute_term_end(starts_on, 3)
 
     return Contract(
-        ground=Contract.Ground.BEFORE if price else Contract.Ground.HOUSEHOLDS,
-        tenant=tenant.format(village_name),
-        found=Contract.Found.AGREED if price else "",
+        ground=Contract.Ground.BEFORE if spec.yuan_per_year else Contract.Ground.HOUSEHOLDS,
+        tenant=spec.tenant.format(village_name),
+        found=Contract.Found.AGREED if spec.yuan_per_year else "",
         starts_on=starts_on,
         ends_on=ends_on,
         yearly=yearly_fen,
-        counts_from=stage.today - timedelta(days=OPENED),
+        counts_from=stage.today - timedelta(days=OPENED_DAYS_AGO),
     )
 
 
-def _build_asset(
-    code: str, order: int, asset_line: tuple[Any, ...], *, is_village: bool, where: str, keeper: str
-) -> Asset:
-    name, kind, metres, _price, tenant = asset_line
-    if tenant:
+def _build_asset(code: str, order: int, spec: AssetSpec, *, is_village: bool, where: str, keeper: str) -> Asset:
+    if spec.tenant:
         state = Asset.State.LET
-    elif metres:
+    elif spec.square_metres:
         state = Asset.State.IDLE
     else:
         state = Asset.State.USED
 
     return Asset(
         code=f"{code}{order + 1:03}",
-        name=name,
-        kind=kind,
-        area=metres * 100,
-        fen=VALUES.get(kind, 0) * 100 if is_village else 0,
+        name=spec.name,
+        kind=spec.kind,
+        area=spec.square_metres * 100,
+        fen=VALUES.get(spec.kind, 0) * 100 if is_village else 0,
         where=where,
         state=state,
         keeper=keeper,
@@ -148,7 +163,7 @@ def _build_asset(
 
 def _open_collective_account_books(stage: DemoContext, code: str, now: datetime) -> Books:
     """Open a village's or an estate's books with their assets, leases and balance, and a village's members."""
-    home = stage.ground.communities[code]
+    home = stage.places.communities[code]
     action_kwargs = _build_secretary_kwargs(stage, code, now)
     secretary_name = action_kwargs["by"].name
     is_village = home.kind == "village"
@@ -156,18 +171,17 @@ def _open_collective_account_books(stage: DemoContext, code: str, now: datetime)
     name, kind = ("股份经济合作社", "collective") if is_village else ("业主委员会", "owners")
     books = bookkeeping.open_account_books(place=place, kind=kind, name=place.name + name, **action_kwargs)
 
-    asset_lines = VILLAGE_ASSETS if is_village else ESTATE_ASSETS
+    specs = VILLAGE_ASSETS if is_village else ESTATE_ASSETS
     new_assets = [
-        _build_asset(code, order, asset_line, is_village=is_village, where=place.name, keeper=secretary_name)
-        for order, asset_line in enumerate(asset_lines)
+        _build_asset(code, order, spec, is_village=is_village, where=place.name, keeper=secretary_name)
+        for order, spec in enumerate(specs)
     ]
     let_orders = [order for order, asset in enumerate(new_assets) if asset.state == Asset.State.LET]
     assets.save_assets(books=books, rows=new_assets, **action_kwargs)
 
     village_name = home.name[:2]  # without the word for village
     leases = [
-        (_build_lease(stage, code, order, asset_lines[order], village_name), [new_assets[order]])
-        for order in let_orders
+        (_build_lease(stage, code, order, specs[order], village_name), [new_assets[order]]) for order in let_orders
     ]
     contracts.create_contracts(books=books, contracts=leases, **action_kwargs)
 
@@ -213,10 +227,20 @@ def _build_stakes(stage: DemoContext, village: Place) -> list[Stake]:
     return stakes
 
 
+class _RentPayment(NamedTuple):
+    """A row for `record_rent_payments`; without a `payer`, the tenant paid."""
+
+    contract: Contract
+    due_on: date
+    fen: int
+    paid_on: date
+    payer: str = ""
+    receipt: bytes | None = None
+
+
 def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime) -> None:
     """Record the payment of rent that has fallen due, except on the overdue leases."""
-    asset_names = [name for name, *_details in VILLAGE_ASSETS]
-    overdue_assets = [asset_names[order] for home, order in OVERDUE_RENT_DAYS if home == code]
+    overdue_assets = [VILLAGE_ASSETS[order].name for home, order in OVERDUE_RENT_DAYS if home == code]
     due_contracts = (
         books.contracts.filter(next_due__lte=to_local_date(now)).exclude(what__in=overdue_assets).order_by("pk")
     )
@@ -224,8 +248,7 @@ def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime
     payments = []
     for contract in due_contracts:
         instalment = next(rent.list_instalments(contract.terms, contract.next_due))
-        # Paid in full on the day it was due, with no other payer and no receipt.
-        payments.append((contract, instalment.day, instalment.fen, instalment.day, "", None))
+        payments.append(_RentPayment(contract, due_on=instalment.day, fen=instalment.fen, paid_on=instalment.day))
 
     if payments:
         rent_payments.record_rent_payments(books=books, payments=payments, **_build_secretary_kwargs(stage, code, now))
@@ -233,11 +256,11 @@ def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime
 
 def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     """Open a village collective's ledger and post a statement for each quarter, the current one yesterday."""
-    yield (now := _get_datetime_days_ago(stage, OPENED))
+    yield (now := _get_datetime_days_ago(stage, OPENED_DAYS_AGO))
     with write_to_register(by=SYSTEM, now=now):
         books = _open_collective_account_books(stage, code, now)
 
-    yield (now := _get_datetime_days_ago(stage, OPENED - 12))
+    yield (now := _get_datetime_days_ago(stage, SPENDING_DAYS_AGO))
     money_lines = [
         money.MoneyLineInput(
             kind,
@@ -251,15 +274,18 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     ]
     bookkeeping.record_income_and_spending(books=books, sums=money_lines, **_build_secretary_kwargs(stage, code, now))
 
+    day_after_spending = stage.today - timedelta(days=SPENDING_DAYS_AGO - 1)
     yesterday = stage.today - rent.DAY
-    opened_on = to_local_date(_get_datetime_days_ago(stage, OPENED))
+    opened_on = to_local_date(_get_datetime_days_ago(stage, OPENED_DAYS_AGO))
     first_day, last_day = rent.get_accounting_period(opened_on, months=3)
     while first_day <= yesterday:
-        # Posted three days after the quarter, but by yesterday, and only after the spending above.
-        days_since_quarter_end = (stage.today - last_day).days
-        first_day_after_spending = OPENED - 13  # as days ago
-        days_ago = min(max(days_since_quarter_end - 3, 1), first_day_after_spending)
-        yield (now := _get_datetime_days_ago(stage, days_ago, hour=15))
+        posting_day = last_day + timedelta(days=3)
+        if posting_day > yesterday:
+            posting_day = yesterday
+        elif posting_day < day_after_spending:
+            posting_day = day_after_spending
+
+        yield (now := start_of_day(posting_day) + timedelta(hours=15))
         action_kwargs = _build_secretary_kwargs(stage, code, now)
         posting_place = WALL if books.has_members else "小区大门口"
         with write_to_register(**action_kwargs):
@@ -286,7 +312,7 @@ def _draft_contract(books: Books, asset: str, action_kwargs: dict[str, Any], yea
 
 
 def _get_collective_account_books(stage: DemoContext, code: str) -> Books:
-    return Books.objects.get(place_path=stage.ground.communities[code].path)
+    return Books.objects.get(place_path=stage.places.communities[code].path)
 
 
 def seed_unapproved_lease(stage: DemoContext) -> Timeline:
@@ -298,7 +324,7 @@ def seed_unapproved_lease(stage: DemoContext) -> Timeline:
 
     thresholds: dict[str, Any] = {"small_fen": 5000_00, "source": "演示用的数字，不是哪个省的规定"}
     bookkeeping.create_local_finance_thresholds(
-        starts_on=today, by=stage.cast.get_office_member(0), now=now, **thresholds
+        starts_on=today, by=stage.staff.get_office_member(0), now=now, **thresholds
     )
 
     signing_kwargs: dict[str, Any] = {
@@ -443,7 +469,7 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
 def _post_resolutions(stage: DemoContext, duties_by_resolution: dict[str, str], *, due: date, now: datetime) -> None:
     """Give each of HT's resolutions its one duty, for the village committee, and post it."""
     action_kwargs = _build_secretary_kwargs(stage, "HT", now)
-    committee = stage.cast.groups["HT:committee"]
+    committee = stage.staff.groups["HT:committee"]
     for number, duty_text in duties_by_resolution.items():
         deliberation.add_resolution_duty(number=number, owner=committee, what=duty_text, due=due, **action_kwargs)
         deliberation.post_resolution(number=number, where=WALL, **action_kwargs)

@@ -43,25 +43,25 @@ SIGNPOSTED_NEEDS = ("service", "clinic", "market", "pharmacy", "canteen", "bus")
 
 def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
     """Seed each community's colour and motif, then its signpost, plus a map board in 桂花新村."""
-    town = stage.ground.town
+    town = stage.places.town
     codes = [code for code in HUES_AND_MOTIFS if code in communities]
     for minute, code in enumerate(codes):
         now = start_of_day(get_demo_date(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
         yield now
         plan = town.get_community_layout(code).plan
         hue, motif = HUES_AND_MOTIFS[code]
-        secretary = stage.cast.viewers[f"{code.lower()}-secretary"]
-        place = stage.ground.communities[code]
+        secretary = stage.staff.viewers[f"{code.lower()}-secretary"]
+        place = stage.places.communities[code]
         branding.choose_logo(
             place=place, name=plan.name, name_en=plan.name_en, hue=hue, motif=motif, by=secretary, now=now
         )
-        stage.done += 1
+        stage.action_count += 1
 
     for minute, code in enumerate(codes):
         now = start_of_day(get_demo_date(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
         yield now
-        place = stage.ground.communities[code]
-        by = stage.cast.get_worker(code, 0)
+        place = stage.places.communities[code]
+        by = stage.staff.get_worker(code, 0)
         area = town.get_community_layout(code)
         default_location = VILLAGE if area.plan.village else CROSSING
         name, position = ELSEWHERE.get(code, default_location)
@@ -73,4 +73,4 @@ def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterat
                 place=place, kind=kind, name=name, spot=spot, needs=SIGNPOSTED_NEEDS, by=by, now=now
             )
             street_signs.record_sign_installed(sign=sign, by=by, now=now)
-            stage.done += 2
+            stage.action_count += 2

@@ -17,14 +17,14 @@ FORM_KEY_PREFIX = "demo"
 
 @dataclass
 class DemoContext:
-    """The places, residents and staff of a demo build, with `done` counting the actions run."""
+    """The places, residents and staff of a demo build."""
 
-    ground: DemoPlaces
+    places: DemoPlaces
     people: dict[tuple[str, str], Person]
-    cast: DemoStaff
+    staff: DemoStaff
     today: date
     cards: dict[tuple[str, str], Viewer] = field(default_factory=dict)
-    done: int = 0
+    action_count: int = 0
 
     def get_speaker(self, story_voice: StoryVoice) -> Person:
         """Return the resident who makes a given report (voice) in a demo story."""

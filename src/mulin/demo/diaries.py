@@ -51,7 +51,7 @@ class DiarySeeder:
     def __init__(self, stage: DemoContext, community: str) -> None:
         self.stage = stage
         self.community = community
-        self.worker: Viewer = stage.cast.get_worker(community, 0)
+        self.worker: Viewer = stage.staff.get_worker(community, 0)
         self.agenda: list[tuple[datetime, int, Act]] = []  # a heap; an action may add later ones while it runs
         self.count = 0
 
@@ -64,7 +64,7 @@ class DiarySeeder:
             due_at, _order, action = heapq.heappop(self.agenda)
             yield due_at
             action(due_at)
-            self.stage.done += 1
+            self.stage.action_count += 1
 
     def _schedule_action(self, at: datetime, act: Act) -> None:
         self.count += 1
@@ -85,7 +85,7 @@ class DiarySeeder:
         note = DiaryInput(
             uuid=uuid.uuid5(uuid.NAMESPACE_OID, f"diary {self.community} {index}"),
             text=raw["words"],
-            community=self.stage.ground.communities[self.community],
+            community=self.stage.places.communities[self.community],
             door=raw.get("door", ""),
             heard_at=now,
             written_at=now,
@@ -129,7 +129,7 @@ class DiarySeeder:
 
         oldest = residents[0]
         diary.tag_diary_entry(uuid=entry.uuid, people=[str(oldest.uuid)], household="", by=self.worker, now=now)
-        self.stage.done += 1
+        self.stage.action_count += 1
         return oldest
 
     def _create_voice_from_diary_entry(
@@ -146,7 +146,7 @@ class DiarySeeder:
             key=build_story_form_token(f"diary-{self.community}-{index}"),
         )
         number = receipt.voice.thread.number
-        self.stage.done += 1
+        self.stage.action_count += 1
 
         def answer_voice(later: datetime) -> None:
             intake.answer_voice_directly(number=number, text=raw["answer"], by=self.worker, now=later)
@@ -157,7 +157,7 @@ class DiarySeeder:
             self._schedule_follow_up(raw, days=1, action=partial(self._open_matter_for_property_company, raw, number))
 
     def _open_matter_for_property_company(self, raw: dict[str, Any], number: str, now: datetime) -> None:
-        company = self.stage.cast.groups[f"{self.community}:property"]
+        company = self.stage.staff.groups[f"{self.community}:property"]
         matters.open_matter(
             number=number,
             title=raw["title"],
@@ -169,7 +169,7 @@ class DiarySeeder:
             ask=company,
             key=f"{build_story_form_token(number)}:open",
         )
-        by = self.stage.cast.get_unit_responder(company, 0)
+        by = self.stage.staff.get_unit_responder(company, 0)
 
         def accept_as_property_company(then: datetime) -> None:
             unit_actions.accept_matter(number=number, by=by, now=then, text="收到，先派人去看。")

@@ -101,7 +101,7 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
                 adults=rng.choice((1, 2, 2, 2, 3)),
                 values=canon.to_canonical_json(values),
                 proxy=door == Door.PHONE,
-                by="" if door == Door.WEB else stage.cast.get_worker(code, 0).ref,
+                by="" if door == Door.WEB else stage.staff.get_worker(code, 0).ref,
                 at=answered_at,
             )
         )
@@ -112,7 +112,7 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
 
 def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
     """Seed both yearly surveys, unless the demo has too few households."""
-    by = stage.cast.get_office_member(0)
+    by = stage.staff.get_office_member(0)
     for turn, day in enumerate(DAYS):
         yield (now := start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=9))
         household_count = Household.objects.count()
@@ -131,7 +131,7 @@ def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
         _bulk_create_answers(stage, survey, turn, now)
         lifecycle.close_survey(number=number, by=by, now=end)
         lifecycle.publish_survey_results(number=number, by=by, now=end)
-        stage.done += 7
+        stage.action_count += 7
 
 
 def _classify_estates(stage: DemoContext, now: datetime) -> None:
@@ -145,7 +145,7 @@ def _classify_estates(stage: DemoContext, now: datetime) -> None:
         else:
             continue
         places.rename_place(
-            place=compound, name=compound.name, estate=estate, by=stage.cast.get_office_member(0), now=now
+            place=compound, name=compound.name, estate=estate, by=stage.staff.get_office_member(0), now=now
         )
 
 
@@ -160,5 +160,5 @@ def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
         yield (now := start_of_day(month) + timedelta(minutes=30))
         # Called directly, because no job worker runs while the demo is built.
         compute.store_monthly_indicators(now=now)
-        stage.done += 1
+        stage.action_count += 1
         month = shift_month(month, 1)

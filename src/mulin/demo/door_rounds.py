@@ -42,9 +42,9 @@ def _answer_stop(stop: Stop, turn: int) -> StopInput:
 
 def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
     """Start both rounds in a community the day before, and answer most doors."""
-    worker = stage.cast.get_worker(code, 0)
+    worker = stage.staff.get_worker(code, 0)
     yesterday = now - timedelta(days=1)
-    targets = find_targets(Round.Target.PEOPLE, VERY_OLD, [stage.ground.communities[code].path], worker, yesterday)
+    targets = find_targets(Round.Target.PEOPLE, VERY_OLD, [stage.places.communities[code].path], worker, yesterday)
     if not targets.targets:
         return
 
@@ -75,11 +75,11 @@ def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
 
 def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
     """Visit every household of a community in the last four months, and close the round."""
-    worker = stage.cast.get_worker(code, 0)
+    worker = stage.staff.get_worker(code, 0)
     evenings = [start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=17) for day in HOUSEHOLD_VISIT_DAYS]
 
     yield (now := evenings[0] - timedelta(days=1))
-    targets = find_targets(Round.Target.HOUSEHOLDS, "", [stage.ground.communities[code].path], worker, now)
+    targets = find_targets(Round.Target.HOUSEHOLDS, "", [stage.places.communities[code].path], worker, now)
     if not targets.targets:
         return
 
@@ -91,8 +91,8 @@ def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
         yield now
         batch = stops[turn :: len(evenings)]  # the stops are dealt out to the evenings in turn
         if batch:
-            visitor = stage.cast.get_worker(code, turn)
+            visitor = stage.staff.get_worker(code, turn)
             record_stop_outcomes(stops=batch, outcome=Attempt.Outcome.REACHED, by=visitor, now=now)
 
     set_round_closed(round_=round_, closed=True, by=worker, now=now)
-    stage.done += 2 + len(evenings)
+    stage.action_count += 2 + len(evenings)

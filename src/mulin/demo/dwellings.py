@@ -34,11 +34,11 @@ def seed_dwellings(
         is_newcomer = first_member.hukou_kind == HukouKind.NEWCOMER
         uses[first_member.place_id] = DoorUse.LET if is_newcomer else DoorUse.OWNER_OCCUPIED
     Dwelling.objects.bulk_create(
-        Dwelling(door=door, use=uses.get(door.pk, DoorUse.EMPTY)) for door in stage.ground.doors.values()
+        Dwelling(door=door, use=uses.get(door.pk, DoorUse.EMPTY)) for door in stage.places.doors.values()
     )
 
-    path = stage.ground.communities[showcase].path
-    worker = stage.cast.get_worker(showcase, 0)
+    path = stage.places.communities[showcase].path
+    worker = stage.staff.get_worker(showcase, 0)
     let_doors = Place.objects.filter(path__startswith=path, dwelling__use=DoorUse.LET).order_by("pk")
     for index, (door, name) in enumerate(zip(let_doors, OWNERS, strict=False)):
         update_dwelling(door=door, owner=GuestDetails(name, f"0000000810{index}"), by=worker, now=now)

@@ -57,7 +57,7 @@ COMMUNITY_CANDIDATES: Sequence[CandidateSpec] = (
 def _list_one_adult_per_door(stage: DemoContext, code: str) -> list[Person]:
     """Return one adult per door, so that no election worker lives with a candidate."""
     year = stage.today.year
-    adults = list_adult_residents(stage.ground.communities[code].path, stage.today)
+    adults = list_adult_residents(stage.places.communities[code].path, stage.today)
     adults = adults.filter(birth_year__range=(year - 68, year - 28))
 
     adults_by_door = {person.place_id: person for person in adults.select_related("place").order_by("pk")}
@@ -92,7 +92,7 @@ def _nominate_candidates(
             pledges.append((pledge, due_on))
         candidates.update_candidate_profile(order=order, woman=woman, speech=speech, pledges=pledges, **action_kwargs)
 
-    stage.done += 2 * len(specs)
+    stage.action_count += 2 * len(specs)
 
 
 def _generate_post_marks(post: tally.Post, support_by_order: dict[int, int], rng: random.Random) -> str:
@@ -189,7 +189,7 @@ def _seed_election_day(
     if not load_election_with_state(election).state.open_seats:
         results.install_elected_officers(where="村务公开栏", now=now, **action_kwargs)
 
-    stage.done += 22
+    stage.action_count += 22
 
 
 def _post_village_notices(kinds: Sequence[str], action_kwargs: dict[str, Any], now: datetime) -> None:
@@ -217,11 +217,11 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     if len(people) < FEWEST_DOORS:
         return
 
-    by = stage.cast.viewers[f"{VILLAGE.lower()}-secretary"]
-    place = stage.ground.communities[VILLAGE]
+    by = stage.staff.viewers[f"{VILLAGE.lower()}-secretary"]
+    place = stage.places.communities[VILLAGE]
     yield (now := starts_at - timedelta(days=31) + timedelta(hours=2))
     election = scheduling.open_election(
-        group=stage.cast.groups[f"{VILLAGE}:committee"],
+        group=stage.staff.groups[f"{VILLAGE}:committee"],
         code="villagers",
         starts_at=starts_at,
         room="村文化礼堂",
@@ -272,7 +272,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
 
     _post_village_notices(["candidates", "proxies", "voting"], action_kwargs, now)
     ballot_boxes.record_ballots_printed(printed=len(voter_uuids) + SPARE_BALLOTS, now=now, **action_kwargs)
-    stage.done += 24
+    stage.action_count += 24
     crew = people[: _MOBILE_BOX * _KEEPERS_PER_BOX]
     yield from _seed_election_day(stage, election, crew, action_kwargs)
 
@@ -287,9 +287,9 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
     if len(people) < FEWEST_DOORS:
         return
 
-    by = stage.cast.viewers[f"{COMMUNITY.lower()}-secretary"]
+    by = stage.staff.viewers[f"{COMMUNITY.lower()}-secretary"]
     election = scheduling.open_election(
-        group=stage.cast.groups[f"{COMMUNITY}:committee"],
+        group=stage.staff.groups[f"{COMMUNITY}:committee"],
         code="representatives",
         starts_at=start_of_day(stage.today) + timedelta(hours=8),
         room="桂花新村居民议事厅",
@@ -315,4 +315,4 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
         lines = [meetings.SignInLine(listed=roll_line.uuid) for roll_line in roll[:-LATE_REPRESENTATIVES]]
         MeetingSeeder(stage, COMMUNITY, election.starts_at, meeting_number).enter_sign_in_sheet(lines, now)
 
-    stage.done += 6
+    stage.action_count += 6

@@ -89,7 +89,7 @@ def seed_event_photos(stage: DemoContext) -> Iterator[datetime]:
 
     As a timeline, it yields the moment of its next step and is resumed when the demo's clock gets there.
     """
-    office = stage.cast.get_office_member(turn=0)
+    office = stage.staff.get_office_member(turn=0)
     upload_days_from_the_last = range(YEAR - 1, 0, -UPLOAD_INTERVAL_DAYS)
     for day in reversed(upload_days_from_the_last):
         today = get_demo_date(stage.today, day)
@@ -103,11 +103,11 @@ def seed_event_photos(stage: DemoContext) -> Iterator[datetime]:
                 continue
             # Not every worker may see a meeting of the Party branch.
             _street, community, *_rest = event.place.path.split("/")
-            secretary = stage.cast.viewers[f"{community.lower()}-secretary"]
+            secretary = stage.staff.viewers[f"{community.lower()}-secretary"]
             token = f"demo-photo-{event.key}"
             # Without a title the photo is that of a meeting, whatever the talk was about.
             title = "" if event.category == Category.TALK else event.title
             hold_event_files(title, event.day, token, secretary, now)
             # Its attendance is already recorded, so no signed sheet is needed.
             update_event_files(event_key=event.key, needs_sheet=False, key=token, by=secretary, now=now)
-            stage.done += 1
+            stage.action_count += 1

@@ -27,8 +27,8 @@ def seed_self_government(stage: DemoContext, now: datetime) -> None:
     """Seed residents' governing bodies and a mandate, with a demand and a mediation left for the demo's user."""
     starts_on = stage.today - timedelta(days=300)
     for code, count in REPRESENTATIVES.items():
-        place = stage.ground.communities[code]
-        action_kwargs: dict[str, Any] = {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
+        place = stage.places.communities[code]
+        action_kwargs: dict[str, Any] = {"by": stage.staff.viewers[f"{code.lower()}-secretary"], "now": now}
 
         supervisors = create_group(
             key=f"{code}:{GroupKind.SUPERVISORS}",
@@ -47,7 +47,7 @@ def seed_self_government(stage: DemoContext, now: datetime) -> None:
             **action_kwargs,
         )
 
-        committee = stage.cast.groups[f"{code}:committee"]
+        committee = stage.staff.groups[f"{code}:committee"]
         for group, names in ((committee, COMMITTEE[code]), (supervisors, SUPERVISORS[code])):
             for name in names:
                 appoint_to_office(

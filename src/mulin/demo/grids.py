@@ -21,7 +21,7 @@ VERY_OLD = Condition("age", ("80",))
 
 def _create_management_grids(stage: DemoContext, code: str, now: datetime) -> list[Grid]:
     """Divide a community's buildings into grids of neighbouring ones, assigned to its workers in turn."""
-    community = stage.ground.communities[code]
+    community = stage.places.communities[code]
     community_buildings = Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).defer("shape")
     buildings = sorted(community_buildings, key=lambda place: build_natural_sort_key(place.path))
     count = min(GRIDS, len(buildings))
@@ -34,8 +34,8 @@ def _create_management_grids(stage: DemoContext, code: str, now: datetime) -> li
             community=community,
             name=f"第{index + 1}网格",
             places=buildings[start:end],
-            worker=stage.cast.get_worker(code, index).ref,
-            by=stage.cast.get_office_member(0),
+            worker=stage.staff.get_worker(code, index).ref,
+            by=stage.staff.get_office_member(0),
             now=now,
         )
         grids.append(grid)
@@ -48,16 +48,16 @@ def _build_management_grid_filter(grid: Grid) -> Condition:
 
 def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
     """Divide each community into management grids; seed saved lists and rounds in the first."""
-    grids_by_community = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}
+    grids_by_community = {code: _create_management_grids(stage, code, now) for code in stage.places.communities}
     last_grid = grids_by_community[HOME][-1]
 
-    worker = stage.cast.get_worker(HOME, 0)
+    worker = stage.staff.get_worker(HOME, 0)
     saved_lists = {
         f"{last_grid.name}独居": (_build_management_grid_filter(last_grid), Condition("mark", ("alone",))),
         "久未走访的高龄老人": (VERY_OLD, Condition("last_visit", ("over-90",))),
         "今年满 60 岁": (Condition("birthday", ("60-year",)),),
     }
-    for viewer in (worker, stage.cast.viewers[f"{HOME.lower()}-secretary"]):
+    for viewer in (worker, stage.staff.viewers[f"{HOME.lower()}-secretary"]):
         for name, conditions in saved_lists.items():
             query = Selection(conditions).to_query().urlencode()
             create_saved_view(name=name, path=reverse("people:list"), query=query, by=viewer)

@@ -25,8 +25,8 @@ class TicketSpec(NamedTuple):
     With a `title` it becomes a matter, with a `result` the work is finished, and if `assessed` the caller has rated it.
     """
 
-    ago: int
-    days: int
+    days_ago: int
+    days_allowed: int
     caller: str
     words: str
     where: str
@@ -39,8 +39,8 @@ class TicketSpec(NamedTuple):
 
 CALLS = (
     TicketSpec(
-        ago=9,
-        days=5,
+        days_ago=9,
+        days_allowed=5,
         caller="钟先生",
         words="市民反映小区东门外的窨井盖松动，车子压过去整夜响，要求尽快处理。",
         where="东门外",
@@ -50,8 +50,8 @@ CALLS = (
         assessed=True,
     ),
     TicketSpec(
-        ago=3,
-        days=5,
+        days_ago=3,
+        days_allowed=5,
         caller="葛女士",
         words="市民反映小区中心花园的长凳断了一根木条，老人坐着不安全。",
         where="中心花园",
@@ -60,8 +60,8 @@ CALLS = (
         result="断的木条已经换掉，其余几张长凳也检查加固了。",
     ),
     TicketSpec(
-        ago=2,
-        days=5,
+        days_ago=2,
+        days_allowed=5,
         caller="邬先生",
         words="市民反映小区西侧围墙的栏杆锈断，常有人从缺口钻进来。",
         where="西侧围墙",
@@ -69,8 +69,8 @@ CALLS = (
         promise="订做栏杆并焊接复原",
     ),
     TicketSpec(
-        ago=1,
-        days=4,
+        days_ago=1,
+        days_allowed=4,
         caller="祁女士",
         words="市民反映楼顶有人搭棚养鸽子，气味很大，怕伤邻里和气，要求保密。",
         where="6 幢楼顶",
@@ -81,13 +81,13 @@ MATTERS = sum(bool(call.title) for call in CALLS)
 
 
 def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[datetime]:
-    day = stage.today - timedelta(days=call.ago)
+    day = stage.today - timedelta(days=call.days_ago)
     now = start_of_day(day) + timedelta(hours=10, minutes=12 + 7 * index)
     yield now
 
-    worker = stage.cast.get_worker(COMMUNITY, 0)
-    unit = stage.cast.groups[UNIT]
-    due = end_of_day(day + timedelta(days=call.days))
+    worker = stage.staff.get_worker(COMMUNITY, 0)
+    unit = stage.staff.groups[UNIT]
+    due = end_of_day(day + timedelta(days=call.days_allowed))
     ticket = tickets.HotlineTicket(
         number=f"DH{day:%y%m%d}{417 + 38 * index:05}",
         due_at=due,
@@ -97,7 +97,7 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     number = tickets.record_hotline_ticket(
         ticket=ticket,
         words=call.words,
-        community=stage.ground.communities[COMMUNITY],
+        community=stage.places.communities[COMMUNITY],
         where=call.where,
         name=call.caller,
         phone=f"000-0000 12{index:02}",
@@ -105,7 +105,7 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
         by=worker,
         now=now,
     ).thread.number
-    stage.done += 1
+    stage.action_count += 1
     if not call.title:
         return
 
@@ -113,12 +113,14 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     matters.open_matter(number=number, category="shared", klass="ordinary", ask=unit, by=worker, now=now, **wording)  # type: ignore[arg-type]
 
     yield (now := now + 4 * HOUR)
-    by = stage.cast.get_unit_responder(unit, 0)
-    promised_days = 2 if call.result else call.days + 4  # unfinished work is promised past the ticket's deadline
+    by = stage.staff.get_unit_responder(unit, 0)
+    promised_days = (
+        2 if call.result else call.days_allowed + 4
+    )  # unfinished work is promised past the ticket's deadline
     promised_on = day + timedelta(days=promised_days)
     unit_actions.accept_matter(number=number, by=by, now=now)
     matter = unit_actions.make_commitment(number=number, what=call.promise, due=promised_on, by=by, now=now)
-    stage.done += 3
+    stage.action_count += 3
     if call.result:
         yield (now := now + DAY)
         photos = [Photo(get_demo_photo(call.title, "hotline"), call.title)]
@@ -126,16 +128,16 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
         unit_actions.deliver_commitment(
             number=number, commitment=commitment_uuid, text=call.result, photos=photos, by=by, now=now
         )
-        stage.done += 1
+        stage.action_count += 1
 
     if call.assessed:
         yield (now := now + DAY)
-        callback_worker = stage.cast.viewers[CALLBACK]
+        callback_worker = stage.staff.viewers[CALLBACK]
         evaluations.record_evaluation(
             voice=number, heard=True, solved=True, satisfied=5, how="phone", by=callback_worker, now=now
         )
         tickets.mark_ticket_replied(number=number, by=worker, now=now)
-        stage.done += 2
+        stage.action_count += 2
 
 
 def seed_hotline_tickets(stage: DemoContext, communities: set[str]) -> list[Iterator[datetime]]:

@@ -66,10 +66,10 @@ class MeetingSeeder:
     @property
     def by(self) -> Viewer:
         """The community's secretary, who calls its meetings and keeps their record."""
-        return self.stage.cast.viewers[f"{self.community.lower()}-secretary"]
+        return self.stage.staff.viewers[f"{self.community.lower()}-secretary"]
 
     def _count_actions(self, count: int = 1) -> None:
-        self.stage.done += count
+        self.stage.action_count += count
 
     def batch_writes(self, now: datetime) -> AbstractContextManager[MeetingTransaction]:
         """Return a context manager that records the enclosed meeting steps in one transaction."""
@@ -77,8 +77,8 @@ class MeetingSeeder:
 
     def create_meeting(self, procedure: str, title: str, now: datetime, convenor: str = "") -> None:
         """Create the meeting, convened by the named group or else by the community's committee."""
-        host = self.stage.cast.groups[convenor or f"{self.community}:committee"]
-        place = self.stage.ground.communities[self.community]
+        host = self.stage.staff.groups[convenor or f"{self.community}:committee"]
+        place = self.stage.places.communities[self.community]
         meeting = meetings.create_meeting(
             procedure=procedure, title=title, place=place, convenor=host, by=self.by, now=now
         )
@@ -108,7 +108,7 @@ class MeetingSeeder:
         guests = [(group_key, True) for group_key in come] + [(group_key, False) for group_key in away]
         for group_key, comes in guests:
             invitation = meetings.invite_to_meeting(
-                number=self.number, unit=self.stage.cast.groups[group_key], by=self.by, now=now
+                number=self.number, unit=self.stage.staff.groups[group_key], by=self.by, now=now
             )
             self.invitations.append((invitation, comes))
             self._count_actions()
@@ -151,7 +151,7 @@ class MeetingSeeder:
     def sign_in_attendees(self, people: Sequence[Person], now: datetime, at: datetime | None = None) -> list[UUID]:
         """Sign in the people, unit representatives and committee officers; return the people's seats."""
         units = [invitation.unit for invitation, comes in self.invitations if comes and invitation.unit]
-        offices = list(list_office_holders(self.stage.cast.groups[f"{self.community}:committee"], to_local_date(now)))
+        offices = list(list_office_holders(self.stage.staff.groups[f"{self.community}:committee"], to_local_date(now)))
         lines = [
             *(SignInLine(person=person, at=at) for person in people),
             *(SignInLine(unit=unit, name=get_representative_name(unit.key), another=True, at=at) for unit in units),

@@ -29,8 +29,8 @@ def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
         card = parse_working_method_card(raw)
         now = start_of_day(get_demo_date(stage.today, raw["day"])) + AT
         yield now
-        by = stage.cast.viewers[f"{code.lower()}-secretary"]
-        place = stage.ground.communities[code]
+        by = stage.staff.viewers[f"{code.lower()}-secretary"]
+        place = stage.places.communities[code]
         if "from" in raw:
             copy = working_methods.copy_working_method(number=numbers[raw["from"]], place=place, by=by, now=now)
             number = copy.thread.number
@@ -42,4 +42,4 @@ def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
 
         working_methods.publish_working_method(number=number, by=by, now=now)
         numbers[raw["key"]] = number
-        stage.done += action_count
+        stage.action_count += action_count

@@ -69,20 +69,20 @@ def _get_place_point(place: Place) -> Point | None:
 def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[str]) -> Iterator[datetime]:
     """Issue two API keys, revoke one, and submit the hotline app's reports with the other."""
     subdistrict = find_subdistrict()
-    steward = stage.cast.viewers[STEWARD]
+    steward = stage.staff.viewers[STEWARD]
     if subdistrict is None:
         return
 
     hotline = create_api_key(subdistrict, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)
     trial = create_api_key(subdistrict, name=REVOKED_KEY_NAME, scope=ApiKey.Scope.TEST, by=steward, now=start)
     revoke_api_key(trial.row, subdistrict, by=steward, now=start)
-    stage.done += 3  # two keys issued, one revoked
+    stage.action_count += 3  # two keys issued, one revoked
 
     for report in REPORTS:
         if report.community not in communities:
             continue
 
-        home = stage.ground.communities[report.community]
+        home = stage.places.communities[report.community]
         sent_at = start_of_day(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
         yield sent_at
 
@@ -101,11 +101,11 @@ def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[s
         receipt, _is_new = open311_intake.record_open311_request(
             service_request=open311_request, key=hotline.row, now=sent_at
         )
-        stage.done += 1
+        stage.action_count += 1
         if report.answer:
             answered_at = sent_at + timedelta(minutes=50)
             yield answered_at
-            worker = stage.cast.get_worker(report.community, 0)
+            worker = stage.staff.get_worker(report.community, 0)
             number = receipt.voice.thread.number
             intake.answer_voice_directly(number=number, text=report.answer, by=worker, now=answered_at)
-            stage.done += 1
+            stage.action_count += 1

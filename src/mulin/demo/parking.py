@@ -4,7 +4,7 @@ The council is called again and passes a resolution. Three units take on duties,
 residents who spoke assess the result, and the matter is reopened.
 
 Each step yields the moment at which it happens, and goes on once the demo's clock has reached that moment.
-`stage.done` counts the actions run; `MeetingSeeder` counts its own, and the others are added here.
+`stage.action_count` counts the actions run; `MeetingSeeder` counts its own, and the others are added here.
 """
 
 from __future__ import annotations
@@ -83,9 +83,9 @@ class DutySpec(NamedTuple):
     unit: str
     what: str
     days: int
-    took: int
+    days_taken: int
     text: str
-    shown: str
+    photo_caption: str
 
 
 DUTIES = (
@@ -93,34 +93,34 @@ DUTIES = (
         unit="XZ:property",
         what="从大门到最远一幢刷红线，装两处拖车提示牌",
         days=9,
-        took=5,
+        days_taken=5,
         text="红线一千一百米刷完，提示牌立好。",
-        shown="弯弯的一道红线",
+        photo_caption="弯弯的一道红线",
     ),
     DutySpec(
         unit="XZ:committee",
         what="办好头一次抽签，贴出名单和下一次的日子",
         days=12,
-        took=9,
+        days_taken=9,
         text="三百七十二个号当众抽完，名单贴满一面墙。",
-        shown="抽签箱",
+        photo_caption="抽签箱",
     ),
     DutySpec(
         unit="street:construction",
         what="外场铺石子、装灯，安排夜里值守",
         days=14,
-        took=19,  # five days late, and it says so
+        days_taken=19,  # five days late, and it says so
         text="石子铺平，灯装了两盏；变压器晚到，迟了五天。",
-        shown="石子地上停进第一排车",
+        photo_caption="石子地上停进第一排车",
     ),
 )
 DUTY_AFTER_REOPENING = DutySpec(
     unit="street:office",
     what="从外场到一期的围墙上开一道小门，路上加四盏灯",
     days=13,
-    took=10,
+    days_taken=10,
     text="小门开了，走回家五分钟；四盏灯，一路不黑。",
-    shown="围墙上新开的小门",
+    photo_caption="围墙上新开的小门",
 )
 
 
@@ -215,7 +215,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
             )
         hearing.post_drafted_minutes(now, signed=hearing.seats)
 
-    stage.done += 2 * len(opinions) + 1  # each opinion and its answer, and the published draft
+    stage.action_count += 2 * len(opinions) + 1  # each opinion and its answer, and the published draft
 
 
 def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, matter: str) -> Iterator[datetime]:
@@ -299,7 +299,7 @@ def _seed_motion_debate(
 
     yield (now := now + timedelta(minutes=4))
     deliberation.close_debate(number=number, motion=motion, by=by, now=now)
-    stage.done += 3  # moving, seconding and closing the debate
+    stage.action_count += 3  # moving, seconding and closing the debate
     return motion
 
 
@@ -320,7 +320,7 @@ def _seed_parking_resolution(
 ) -> Iterator[datetime]:
     """Record the resolution and its duties, post it for fifteen days, and put it in force."""
     by = council.by
-    groups = stage.cast.groups
+    groups = stage.staff.groups
     yield (now := get_demo_datetime(stage.today, POSTING_DAY, hour=9, minute=50))
     resolution = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
     number = resolution.thread.number
@@ -334,13 +334,13 @@ def _seed_parking_resolution(
     council.post_drafted_minutes(now, signed=council.seats)
     yield (now := get_demo_datetime(stage.today, IN_FORCE_DAY, hour=9, minute=30))
     deliberation.put_resolution_in_force(number=number, by=by, now=now)
-    stage.done += 3 + len(DUTIES)  # creating, posting and putting in force, and each duty
+    stage.action_count += 3 + len(DUTIES)  # creating, posting and putting in force, and each duty
 
 
 def _seed_fulfilled_parking_duties(stage: DemoContext, matter: str) -> Iterator[datetime]:
     """Record the parking resolution's three duties as fulfilled, two on time and one late."""
     for duty in DUTIES:
-        yield (now := get_demo_datetime(stage.today, IN_FORCE_DAY + duty.took, hour=15))
+        yield (now := get_demo_datetime(stage.today, IN_FORCE_DAY + duty.days_taken, hour=15))
         _record_commitment_fulfilled(stage, matter, duty, now)
 
 
@@ -349,11 +349,11 @@ def _record_commitment_fulfilled(stage: DemoContext, matter: str, duty: DutySpec
         number=matter,
         commitment=Commitment.objects.get(matter__thread__number=matter, what=duty.what).uuid,
         text=duty.text,
-        photos=[Photo(get_demo_photo(duty.shown, STORY), duty.shown)],
-        by=stage.cast.get_unit_responder(stage.cast.groups[duty.unit], turn=0),
+        photos=[Photo(get_demo_photo(duty.photo_caption, STORY), duty.photo_caption)],
+        by=stage.staff.get_unit_responder(stage.staff.groups[duty.unit], turn=0),
         now=now,
     )
-    stage.done += 1
+    stage.action_count += 1
 
 
 def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> Iterator[datetime]:
@@ -409,7 +409,7 @@ def _record_attendee_rating_of_duty(
         by=meeting.by,
         now=now,
     )
-    meeting.stage.done += 1
+    meeting.stage.action_count += 1
 
 
 def _seed_final_parking_solution(stage: DemoContext, matter: str, voice_count: int) -> Iterator[datetime]:
@@ -418,15 +418,15 @@ def _seed_final_parking_solution(stage: DemoContext, matter: str, voice_count: i
     yield (now := get_demo_datetime(stage.today, promised_day, hour=10, minute=20))
     due = get_demo_date(stage.today, promised_day + DUTY_AFTER_REOPENING.days)
     unit_actions.make_commitment(
-        number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(turn=0), now=now
+        number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.staff.get_office_member(turn=0), now=now
     )
 
-    fulfilled_day = promised_day + DUTY_AFTER_REOPENING.took
+    fulfilled_day = promised_day + DUTY_AFTER_REOPENING.days_taken
     yield (now := get_demo_datetime(stage.today, fulfilled_day, hour=15, minute=50))
     _record_commitment_fulfilled(stage, matter, DUTY_AFTER_REOPENING, now)
 
     now = get_demo_datetime(stage.today, fulfilled_day + 1, hour=9)
-    by = stage.cast.viewers[CALLBACK]
+    by = stage.staff.viewers[CALLBACK]
     for batch_start in range(0, voice_count, CALLS_PER_BATCH):
         yield (now := now + CALLS_PER_BATCH * timedelta(minutes=11))
         with write_to_register(by=by, now=now):
@@ -442,4 +442,4 @@ def _seed_final_parking_solution(stage: DemoContext, matter: str, voice_count: i
                     now=now,
                 )
 
-    stage.done += voice_count
+    stage.action_count += voice_count

@@ -127,15 +127,15 @@ def _generate_identity_numbers(people: Sequence[Person], now: datetime, by: str)
 def _create_empty_nester_mark_kind(stage: DemoContext, now: datetime) -> MarkKind:
     proposed_at = now - timedelta(days=340)
     kind = propose_resident_mark_kind(
-        place=stage.ground.communities[SHOWCASE_COMMUNITY],
+        place=stage.places.communities[SHOWCASE_COMMUNITY],
         name="空巢",
         purpose="子女不在身边的老两口，节日和极端天气时安排探访",
         ground="居民委员会组织法第十条",
         months=12,
-        by=stage.cast.get_worker(SHOWCASE_COMMUNITY, turn=0),
+        by=stage.staff.get_worker(SHOWCASE_COMMUNITY, turn=0),
         now=proposed_at,
     )
-    approve_resident_mark_kind(kind=kind, by=stage.cast.get_office_member(turn=0), now=proposed_at + timedelta(days=1))
+    approve_resident_mark_kind(kind=kind, by=stage.staff.get_office_member(turn=0), now=proposed_at + timedelta(days=1))
     return kind
 
 
@@ -162,7 +162,7 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
     seed_dwellings(stage, list(homes.values()), showcase=SHOWCASE_COMMUNITY, seed=seed, now=now)
 
     people_with_numbers = _choose_people_with_identity_numbers(people, marks, today.year, rng)
-    recorded_by = stage.cast.get_office_member(turn=0).ref
+    recorded_by = stage.staff.get_office_member(turn=0).ref
     IdentityNumber.objects.bulk_create(_generate_identity_numbers(people_with_numbers, now, recorded_by))
 
 
@@ -180,20 +180,20 @@ def _generate_reviewed_marks(
     for mark in marks:
         checked_on = today - timedelta(days=rng.randint(5, 300))
         mark_kind = mark_kinds.BUILTIN_KINDS.get(mark.kind, empty_nester_kind)
-        set_resident_mark_reviewed(mark, mark_kind, stage.cast.get_worker(plan.code, turn=0), checked_on)
+        set_resident_mark_reviewed(mark, mark_kind, stage.staff.get_worker(plan.code, turn=0), checked_on)
     return marks
 
 
 def _make_showcase_marks_due(stage: DemoContext, marks: Sequence[Mark]) -> None:
     """Date the review of three marks for living alone almost a year back, so that they fall due within the week."""
-    showcase_path = stage.ground.communities[SHOWCASE_COMMUNITY].path
+    showcase_path = stage.places.communities[SHOWCASE_COMMUNITY].path
     alone_kind = mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
     showcase_alone_marks = [
         mark for mark in marks if mark.kind == alone_kind.code and mark.person.place_path.startswith(showcase_path)
     ]
     checked_on = stage.today - timedelta(days=359)
     for mark in showcase_alone_marks[:3]:
-        set_resident_mark_reviewed(mark, alone_kind, stage.cast.get_worker(SHOWCASE_COMMUNITY, turn=0), checked_on)
+        set_resident_mark_reviewed(mark, alone_kind, stage.staff.get_worker(SHOWCASE_COMMUNITY, turn=0), checked_on)
 
 
 def _save_personal_details(people: Sequence[Person]) -> None:

@@ -76,7 +76,7 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
     yield (now := council.begins + NEXT_MORNING)
     resolution = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
     resolution_number = resolution.thread.number
-    owner = stage.cast.groups["YX:committee"]
+    owner = stage.staff.groups["YX:committee"]
     due = to_local_date(now) + timedelta(days=30)
     deliberation.add_resolution_duty(
         number=resolution_number, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now
@@ -92,4 +92,4 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
     deliberation.record_duty_done(
         number=resolution_number, duty=resolution.duties.get().uuid, text="都做好了，发票贴在公告栏。", by=by, now=now
     )
-    stage.done += 13
+    stage.action_count += 13

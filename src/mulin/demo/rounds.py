@@ -52,7 +52,7 @@ def list_visit_times(today: date) -> list[tuple[str, datetime]]:
 class VisitScheduler:
     """A queue of timed demo actions, including the care visits that one worker arranges under a place.
 
-    `stage.done` counts the actions performed for the whole demo.
+    `stage.action_count` counts the actions performed for the whole demo.
     """
 
     def __init__(self, stage: DemoContext, path: str, worker: Viewer) -> None:
@@ -119,7 +119,7 @@ class VisitScheduler:
             start_times = [starts_at for code, starts_at in times if code in common_slots]
             choices.append((pair, start_times, split_codes(needs)))
 
-        self.stage.done += 1
+        self.stage.action_count += 1
         for _attempt in range(MAX_PLANNING_ATTEMPTS):
             agreed_visits = [
                 AgreedVisit(pair, self.chance.choice(start_times), self.chance.choice(needs))
@@ -157,7 +157,7 @@ class VisitScheduler:
             for visit in planned_visits
         ]
         weekly_visits.record_paper_visit_reports(slips=slips, by=self.worker, now=now)
-        self.stage.done += 1
+        self.stage.action_count += 1
         if outcomes and not last:
             self.schedule_at(now + HOUR, self.finish_follow_ups)
             for slip in slips:
@@ -169,7 +169,7 @@ class VisitScheduler:
         open_follow_ups = FollowUp.objects.filter(done_at=None, pair__person__place_path__below=self.path)
         for follow_up in open_follow_ups.order_by("pk"):
             follow_ups.record_follow_up_result(row=follow_up, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
-            self.stage.done += 1
+            self.stage.action_count += 1
 
     def _reschedule_missed_visit(self, pair_id: int, now: datetime) -> None:
         active_pairs = Pair.objects.filter(pk=pair_id, state=Pair.State.ACTIVE)
@@ -184,9 +184,9 @@ class VisitScheduler:
         visits.begin_visit(visit=visit, how="phone", by=self.worker, now=now)
         ended_at = now + timedelta(minutes=self.chance.randint(30, 55))
         visits.end_visit(visit=visit, outcome="well", by=self.worker, now=ended_at)
-        self.stage.done += 2
+        self.stage.action_count += 2
         self.schedule_at(ended_at + timedelta(days=1), partial(self._confirm_visit, visit))
 
     def _confirm_visit(self, visit: Visit, now: datetime) -> None:
-        visits.confirm_or_deny_visit(visit=visit, happened=True, by=self.stage.cast.viewers[CALLBACK], now=now)
-        self.stage.done += 1
+        visits.confirm_or_deny_visit(visit=visit, happened=True, by=self.stage.staff.viewers[CALLBACK], now=now)
+        self.stage.action_count += 1

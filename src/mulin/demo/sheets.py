@@ -115,9 +115,9 @@ def build_application_form() -> bytes:
 
 def seed_form_templates(stage: DemoContext, now: datetime) -> None:
     """Save the three demo form templates, and record the allowance list as handed in three months ago."""
-    home = stage.ground.communities["GH"]
-    worker = stage.cast.viewers["gh-worker"]
-    names = [place.name for place in stage.ground.communities.values()]
+    home = stage.places.communities["GH"]
+    worker = stage.staff.viewers["gh-worker"]
+    names = [place.name for place in stage.places.communities.values()]
     forms = [
         ("高龄津贴申请审批表.docx", build_application_form(), 120),
         ("人口情况统计表.xlsx", build_blank_population_spreadsheet(names), 100),

@@ -45,7 +45,7 @@ class DemoRole:
 
     key: str
     title: str | Promise
-    does: str | Promise
+    description: str | Promise
     icon: str
     username: str = ""
     to: str = "desk"

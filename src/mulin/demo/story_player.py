@@ -33,9 +33,9 @@ class StoryPlayer(StorySteps):
 
     def _delay_past_rating_period(self, planned: datetime) -> datetime:
         """Delay a demo event until a day after residents' time to rate a matter ends; holidays can extend it."""
-        if not self.held.window_ends:  # `held` is the story's matter
+        if not self.opened_matter.window_ends:
             return planned
-        return max(planned, self.held.window_ends + timedelta(days=1))
+        return max(planned, self.opened_matter.window_ends + timedelta(days=1))
 
     def _perform_story_event(self, event: StoryEvent) -> None:
         if event.what == "voice":
@@ -61,7 +61,7 @@ class StoryPlayer(StorySteps):
 
     def _record_voice(self, index: int) -> None:
         voice = (self.story.first, *self.story.also)[index]
-        place = self.stage.ground.get_place(voice.community, voice.door)
+        place = self.stage.places.get_place(voice.community, voice.door)
         by, speaker = self._choose_recorder_and_speaker(voice, index)
         receipt = intake.record_voice(
             by=by,
@@ -79,13 +79,13 @@ class StoryPlayer(StorySteps):
         )
         self.numbers[index] = receipt.voice.thread.number
         self.recorders[index] = by.ref
-        self.stage.done += 1
+        self.stage.action_count += 1
 
     def _choose_recorder_and_speaker(self, voice: StoryVoice, index: int) -> tuple[Viewer, Speaker]:
         """Return who records a voice and who speaks it; on the web, residents record their own."""
-        worker = self.cast.get_worker(voice.community, self.turn + index)
+        worker = self.staff.get_worker(voice.community, self.turn + index)
         if voice.unit:
-            return worker, Speaker(group=self.cast.groups[voice.unit])
+            return worker, Speaker(group=self.staff.groups[voice.unit])
         if voice.anonymous or not voice.speaker:
             return worker, ANONYMOUS
 
@@ -116,7 +116,7 @@ class StoryPlayer(StorySteps):
             klass=story.klass,
             by=self._get_worker(),
             now=self.now,
-            ask=self.cast.groups[story.ask],
+            ask=self.staff.groups[story.ask],
             key=f"{FORM_KEY_PREFIX}:{story.key}:open",
         )
         self._update_matter(matter)

@@ -37,18 +37,18 @@ class StorySteps:
     def __init__(self, story: Story, stage: DemoContext) -> None:
         self.story = story
         self.stage = stage
-        self.cast = stage.cast
+        self.staff = stage.staff
         self.chance = random.Random(f"telling {story.key}")
         self.turn = zlib.crc32(story.key.encode())  # picks the story's staff, the same in every build
         self.now = start_of_day(stage.today)
         self.numbers: dict[int, str] = {}  # register numbers, by the voice's position in the story
         self.recorders: dict[int, str] = {}  # who recorded each voice, by the same position
         self.owners: set[Group] = set()  # the groups that have taken the matter on
-        self.former: Group | None = None  # the holder before the present one
+        self.previous_holder: Group | None = None
         self.matter: Matter | None = None
         self.call: CallRequest | None = None
         self.meeting_number = ""
-        self.gathering = UNSCHEDULED  # when the meeting starts
+        self.meeting_starts_at = UNSCHEDULED
 
     @property
     def number(self) -> str:
@@ -61,7 +61,7 @@ class StorySteps:
         return self.story.first.community
 
     @property
-    def held(self) -> Matter:
+    def opened_matter(self) -> Matter:
         """The story's matter; reading it before the matter is opened raises `BadStory`."""
         if self.matter is None:
             raise BadStory(f"{self.story.key}: no matter yet")
@@ -70,25 +70,25 @@ class StorySteps:
     def _update_matter(self, matter: Matter) -> None:
         previous_holder = self.matter.holder if self.matter else None
         if previous_holder is not None and previous_holder.key != matter.holder.key:
-            self.former = previous_holder
+            self.previous_holder = previous_holder
         self.matter = matter
-        self.stage.done += 1
+        self.stage.action_count += 1
 
     def _get_worker(self) -> Viewer:
-        return self.cast.get_worker(self.community, self.turn)
+        return self.staff.get_worker(self.community, self.turn)
 
     def _get_colleague(self) -> Viewer:
-        return self.cast.get_other_colleague(self.community, self._get_assignee_staff().ref)
+        return self.staff.get_other_colleague(self.community, self._get_assignee_staff().ref)
 
     def _get_assignee_staff(self) -> Viewer:
-        return self.cast.get_unit_responder(self.held.holder, self.turn)
+        return self.staff.get_unit_responder(self.opened_matter.holder, self.turn)
 
     def _get_step_date(self, step: StoryStep, fact_name: str) -> date:
         return to_local_date(self.now) + timedelta(days=int(step.fact[fact_name]))
 
     def _step_accept(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the responsible unit accepts the story's matter."""
-        self.owners.add(self.held.holder)
+        self.owners.add(self.opened_matter.holder)
         self._update_matter(
             unit_actions.accept_matter(
                 number=self.number, by=self._get_assignee_staff(), now=self.now, text=step.text()
@@ -105,7 +105,7 @@ class StorySteps:
 
     def _step_hand_over(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the responsible unit proposes to hand the matter to another unit."""
-        unit = self.cast.groups[step.fact["to"]]
+        unit = self.staff.groups[step.fact["to"]]
         by = self._get_assignee_staff()
         self._update_matter(
             unit_actions.propose_matter_handover(number=self.number, unit=unit, text=step.text(), by=by, now=self.now)
@@ -113,8 +113,8 @@ class StorySteps:
 
     def _step_take_over(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the other unit agrees to take the matter over."""
-        new_holder = self.cast.groups[step.fact["to"]]
-        by = self.cast.get_unit_responder(new_holder, self.turn)
+        new_holder = self.staff.groups[step.fact["to"]]
+        by = self.staff.get_unit_responder(new_holder, self.turn)
         self.owners.add(new_holder)
         self._update_matter(
             unit_actions.accept_or_refuse_handover(
@@ -124,12 +124,12 @@ class StorySteps:
 
     def _step_assign(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the sub-district office assigns the matter to a unit."""
-        unit = self.cast.groups[step.text("to")]
+        unit = self.staff.groups[step.text("to")]
         self._update_matter(
             matters.assign_matter_to_unit(
                 number=self.number,
                 unit=unit,
-                by=self.cast.get_office_member(self.turn),
+                by=self.staff.get_office_member(self.turn),
                 now=self.now,
                 message=step.text(),
             )
@@ -137,7 +137,7 @@ class StorySteps:
 
     def _step_promise(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the responsible unit's commitment and its due date."""
-        self.owners.add(self.held.holder)
+        self.owners.add(self.opened_matter.holder)
         self._update_matter(
             unit_actions.make_commitment(
                 number=self.number,
@@ -173,7 +173,7 @@ class StorySteps:
 
     def _step_milestone(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Set the matter's next milestone, and have it approved if it needs approval."""
-        self.owners.add(self.held.holder)
+        self.owners.add(self.opened_matter.holder)
         matter = unit_actions.set_next_milestone(
             number=self.number,
             text=step.text(),
@@ -219,7 +219,9 @@ class StorySteps:
 
     def _step_deliver(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the responsible organisation fulfils its open commitment on the story's matter."""
-        open_commitments = self.held.commitments.filter(delivered_at=None, dropped_at=None, round=self.held.round)
+        open_commitments = self.opened_matter.commitments.filter(
+            delivered_at=None, dropped_at=None, round=self.opened_matter.round
+        )
         self._update_matter(
             unit_actions.deliver_commitment(
                 number=self.number,
@@ -233,7 +235,7 @@ class StorySteps:
 
     def _step_explain(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the responsible unit's explanation of why the matter cannot be solved."""
-        self.owners.add(self.held.holder)
+        self.owners.add(self.opened_matter.holder)
         self._update_matter(
             unit_actions.explain_why_matter_unsolvable(
                 number=self.number,
@@ -254,8 +256,8 @@ class StorySteps:
             return Viewer(slips=frozenset({self.numbers[voice_index]}))
         # `level` is how high a unit stands: the committee and the office are at the community's level or above.
         if any(owner.level >= EscalationLevel.COMMUNITY for owner in self.owners):
-            return self.cast.viewers[CALLBACK]
-        return self.cast.get_other_colleague(self.community, self.recorders[voice_index])
+            return self.staff.viewers[CALLBACK]
+        return self.staff.get_other_colleague(self.community, self.recorders[voice_index])
 
     def _step_judge(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record a resident's evaluation of the matter."""
@@ -277,12 +279,12 @@ class StorySteps:
 
     def _step_reply(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the unit's reply to a resident's evaluation."""
-        replying_unit = self.former or self.held.holder
+        replying_unit = self.previous_holder or self.opened_matter.holder
         self._update_matter(
             unit_actions.reply_to_evaluation(
                 number=self.number,
                 text=step.text(),
-                by=self.cast.get_unit_responder(replying_unit, self.turn),
+                by=self.staff.get_unit_responder(replying_unit, self.turn),
                 now=self.now,
             )
         )
@@ -300,20 +302,20 @@ class StorySteps:
         self.call = unit_actions.request_call_to_reporting_resident(
             number=self.number, text=step.text(), by=self._get_assignee_staff(), now=self.now
         )
-        self.stage.done += 1
+        self.stage.action_count += 1
 
     def _step_called(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the outcome of the call to the resident that the responsible organisation asked for."""
         if self.call is None:
             raise BadStory(f"{self.story.key}: nobody asked to be called")
         matters.record_call_outcome(request=self.call, outcome=step.text(), by=self._get_worker(), now=self.now)
-        self.stage.done += 1
+        self.stage.action_count += 1
 
     def _step_silence(self, _step: StoryStep, _beat: StoryEvent) -> None:
         """Check that the demo matter closed automatically because no resident rated the result in time."""
-        self.held.refresh_from_db()
-        if self.held.outcome != "unjudged":
-            raise BadStory(f"{self.story.key}: {self.held.phase} {self.held.outcome}")
+        self.opened_matter.refresh_from_db()
+        if self.opened_matter.outcome != "unjudged":
+            raise BadStory(f"{self.story.key}: {self.opened_matter.phase} {self.opened_matter.outcome}")
 
     def _step_meeting(self, step: StoryStep, beat: StoryEvent) -> None:
         """Schedule and announce the meeting that was requested for the matter."""
@@ -323,25 +325,25 @@ class StorySteps:
 
         self.meeting_number = meeting.thread.number
         starts_at = beat.meeting_at or self.now + timedelta(days=7)
-        self.gathering = starts_at.replace(second=0)
+        self.meeting_starts_at = starts_at.replace(second=0)
         meetings.call_meeting(
             number=self.meeting_number,
             title=step.text("title"),
             notice=step.text(),
-            starts_at=self.gathering,
+            starts_at=self.meeting_starts_at,
             room="社区议事厅",
-            by=self.cast.get_office_member(self.turn),
+            by=self.staff.get_office_member(self.turn),
             now=self.now,
         )
-        self.stage.done += 1
+        self.stage.action_count += 1
 
     def _step_meeting_done(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the meeting's attendance and result, and close the meeting."""
-        by = self.cast.get_office_member(self.turn)
+        by = self.staff.get_office_member(self.turn)
         number = self.meeting_number
-        arrived_at = self.gathering + timedelta(minutes=3)
+        arrived_at = self.meeting_starts_at + timedelta(minutes=3)
 
-        committee = self.cast.groups[f"{self.community}:committee"]
+        committee = self.staff.groups[f"{self.community}:committee"]
         for office in list_office_holders(committee, to_local_date(self.now)):
             meetings.sign_in_attendee(number=number, office=office, at=arrived_at, by=by, now=self.now)
 
@@ -350,9 +352,9 @@ class StorySteps:
                 meetings.sign_in_attendee(
                     number=number, person=self.stage.get_speaker(story_voice), at=arrived_at, by=by, now=self.now
                 )
-                self.stage.done += 1
+                self.stage.action_count += 1
 
         meetings.record_agenda_item_result(number=number, order=1, text=step.text(), by=by, now=self.now)
         meetings.close_meeting(number=number, summary=step.text(), by=by, now=self.now)
-        self.held.refresh_from_db()
-        self.stage.done += 3
+        self.opened_matter.refresh_from_db()
+        self.stage.action_count += 3

@@ -104,7 +104,7 @@ def _create_survey(
     for question in questions:
         lifecycle.add_survey_question(number=number, asked=question, by=by)
 
-    stage.done += 1 + len(questions)
+    stage.action_count += 1 + len(questions)
     return number
 
 
@@ -124,14 +124,14 @@ def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> N
 
     rows = "\n".join(f"{code} {group} {count}" for (code, group), count in sorted(counts.items()))
     population.set_population_figures(
-        within=stage.ground.street.path,
+        within=stage.places.street.path,
         rows=rows,
         starts_on=get_demo_date(stage.today, 0),
         source=gettext_noop("街道居民登记（演示）"),
         by=by,
         now=now,
     )
-    stage.done += 1
+    stage.action_count += 1
 
 
 def _generate_answers(questions: Sequence[Question], chance: random.Random, tick_chance: random.Random) -> FilledForm:
@@ -185,9 +185,9 @@ def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[
         now = get_demo_datetime(stage.today, day, hour=10)
         yield now
         for invitation in invitations[turn * visits_per_day : (turn + 1) * visits_per_day]:
-            worker = stage.cast.get_worker(_get_community_code(invitation.place_path), turn)
+            worker = stage.staff.get_worker(_get_community_code(invitation.place_path), turn)
             roll = chance.randrange(100)
-            stage.done += 1
+            stage.action_count += 1
             if roll >= ANSWER_PERCENT:
                 has_refused = roll < ANSWER_PERCENT + REFUSAL_PERCENT
                 outcome = Invitation.Outcome.REFUSED if has_refused else Invitation.Outcome.AWAY
@@ -208,8 +208,8 @@ def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[
 
 def seed_needs_survey(stage: DemoContext) -> Timeline:
     """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
-    office = stage.cast.get_office_member(turn=0)
-    street = stage.ground.street
+    office = stage.staff.get_office_member(turn=0)
+    street = stage.places.street
     now = get_demo_datetime(stage.today, day=249, hour=9, minute=5)
     yield now
     _seed_population_figures(stage, office, now)
@@ -234,7 +234,7 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
 
     now = get_demo_datetime(stage.today, day=265, hour=9, minute=1)
     yield now
-    stage.done += 5  # announcing, drawing, opening, closing and publishing
+    stage.action_count += 5  # announcing, drawing, opening, closing and publishing
     lifecycle.close_survey(number=number, by=office, now=now)
 
     now = get_demo_datetime(stage.today, day=265, hour=9, minute=30)
@@ -245,8 +245,8 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
 
 def seed_canteen_survey(stage: DemoContext) -> Timeline:
     """Seed an open survey on one community's canteen, with half of the sample visited so far."""
-    office = stage.cast.get_office_member(turn=1)
-    place = stage.ground.communities["GH"]
+    office = stage.staff.get_office_member(turn=1)
+    place = stage.places.communities["GH"]
     now = get_demo_datetime(stage.today, day=358, hour=9, minute=10)
     yield now
 
@@ -269,7 +269,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)
-    stage.done += 3  # announcing, drawing and opening
+    stage.action_count += 3  # announcing, drawing and opening
 
     responses = _seed_survey_responses(stage, number, CANTEEN_QUESTIONS, days=range(360, 370))
     for days_done, moment in enumerate(responses):

@@ -32,7 +32,7 @@ class ChainCheck:
     printed: str
 
     @property
-    def whole(self) -> bool:
+    def is_intact(self) -> bool:
         """Return whether the chain is unbroken and its code equals the printed one."""
         return self.broken_at is None and self.code == self.printed
 
@@ -48,8 +48,8 @@ class TamperingResult:
     entries: int
     day: Day
     original: ChainCheck
-    clumsy: ChainCheck  # the word is changed and the hashes are left
-    clever: ChainCheck  # the later hashes are recomputed too
+    plain_forgery: ChainCheck  # the word is changed and the hashes are left
+    rehashed_forgery: ChainCheck  # the later hashes are recomputed too
 
 
 def _copy_register_to_memory(last_seq: int) -> sqlite3.Connection:
@@ -157,6 +157,6 @@ def simulate_tampering(number: str, *, verb: str, field: str, word: str, other: 
         entries=last_seq,
         day=day,
         original=original_check,
-        clumsy=clumsy_check,
-        clever=clever_check,
+        plain_forgery=clumsy_check,
+        rehashed_forgery=clever_check,
     )

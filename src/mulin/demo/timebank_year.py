@@ -47,7 +47,7 @@ class TimebankSeeder:
         self.community = community
         self.served = served
         self.turn = turn
-        self.path = stage.ground.communities[community].path
+        self.path = stage.places.communities[community].path
 
         this_year = stage.today.year
         candidates = [
@@ -64,7 +64,7 @@ class TimebankSeeder:
 
     def get_staff_member(self, index: int) -> Viewer:
         """Return one of the community's staff by index: its workers first, then its secretary."""
-        viewers = self.stage.cast.viewers
+        viewers = self.stage.staff.viewers
         names = (f"{self.community.lower()}-{role}" for role in ("worker", "worker2", "secretary"))
         staff_names = [name for name in names if name in viewers]
         return viewers[staff_names[index]]
@@ -73,7 +73,7 @@ class TimebankSeeder:
         self, helper: Person, served: Person, kind: str, starts_at: datetime, now: datetime, *, from_card: bool = False
     ) -> Help:
         """Arrange a ninety-minute session of help, earlier in the day if the helper is already booked."""
-        self.stage.done += 1
+        self.stage.action_count += 1
         for sessions_earlier in range(4):
             start = starts_at - sessions_earlier * HELP_DURATION
             plan = HelpPlan(kind, helper, served, starts=start, ends=start + HELP_DURATION, from_card=from_card)
@@ -85,7 +85,7 @@ class TimebankSeeder:
 
     def record_help_given(self, row: Help, now: datetime) -> Help:
         """Record that a planned session of help took place, with a signed receipt."""
-        self.stage.done += 1
+        self.stage.action_count += 1
         began = row.planned_from or now
         ended = row.planned_until or now
         return helping.record_help_given(
@@ -94,7 +94,7 @@ class TimebankSeeder:
 
     def approve_help(self, row: Help, now: datetime) -> Help:
         """Approve a helper's claimed time bank hours, acting as a second community worker."""
-        self.stage.done += 1
+        self.stage.action_count += 1
         return claims.approve_help(row=row, by=self.get_staff_member(_SECOND_WORKER), now=now)
 
     def seed_regular_help(self) -> Timeline:
@@ -193,7 +193,7 @@ class TimebankSeeder:
 
     def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
         """File a resident's one-hour time bank application for them, as staff at the service desk."""
-        self.stage.done += 1
+        self.stage.action_count += 1
         worker = self.get_staff_member(_WORKER)
         return applications.create_card_application(
             person=person, kind=kind, minutes=60, words=words, service=service, by=worker, now=now
@@ -228,7 +228,7 @@ class TimebankSeeder:
         now = start_of_day(self.stage.today) - 7 * HOUR
         yield now
         self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, service="hair")
-        self.stage.done += 2  # the donation and the grant's approval
+        self.stage.action_count += 2  # the donation and the grant's approval
 
     def seed_request_and_offer(self) -> Timeline:
         """Seed one request for help and one offer of help, both made yesterday."""
@@ -242,7 +242,7 @@ class TimebankSeeder:
         helping.request_or_offer_help(
             person=self.helpers[1], service="repairs", words=words, is_offer=True, by=by, now=now
         )
-        self.stage.done += 2
+        self.stage.action_count += 2
 
 
 def seed_volunteer_team(stage: DemoContext, seeder: TimebankSeeder, members: list[Person]) -> Timeline:
@@ -250,8 +250,8 @@ def seed_volunteer_team(stage: DemoContext, seeder: TimebankSeeder, members: lis
     now = start_of_day(get_demo_date(stage.today, FIRST - 20)) + 10 * HOUR
     yield now
 
-    place = stage.ground.communities[seeder.community]
-    by = stage.cast.get_office_member(turn=0)
+    place = stage.places.communities[seeder.community]
+    by = stage.staff.get_office_member(turn=0)
     name = f"{place.name.removesuffix('社区')}义工队"
     name_en = f"{place.name_en} volunteers" if place.name_en else ""
     key = f"{seeder.community}:team"
@@ -260,7 +260,7 @@ def seed_volunteer_team(stage: DemoContext, seeder: TimebankSeeder, members: lis
     for person in members:
         groups.add_group_member(group=team, person=person, by=by, now=now)
 
-    stage.done += 1 + len(members)
+    stage.action_count += 1 + len(members)
 
 
 def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
@@ -268,7 +268,7 @@ def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
 
     Two plans for the same afternoon are not a forgery, but only one of them is credited.
     """
-    by = stage.cast.get_office_member(turn=1)
+    by = stage.staff.get_office_member(turn=1)
     for day in APPROVED:
         now = start_of_day(get_demo_date(stage.today, day)) + 16 * HOUR
         yield now
@@ -276,9 +276,9 @@ def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
         refused_claims = claims.approve_help_batch(uuids=list(confirmed_uuids), by=by, now=now)
         for session, reason in refused_claims:
             claims.reject_help(row=session, reason=reason, by=by, now=now)
-            stage.done += 1
+            stage.action_count += 1
         volunteer_system.mark_hours_reported(before=to_local_date(now), by=by, now=now)
-        stage.done += 1
+        stage.action_count += 1
 
 
 def seed_cross_community_help(helpers_seeder: TimebankSeeder, recipient_seeder: TimebankSeeder) -> Timeline:
@@ -306,14 +306,14 @@ def seed_timebank_hours_settlement(stage: DemoContext) -> Timeline:
     if not any(balance.open for balance in community_balances.compute_community_balances()):
         return  # a street of one community
 
-    settlement = settlements.create_settlement(by=stage.cast.get_office_member(turn=0), now=now)
-    for code, place in stage.ground.communities.items():
+    settlement = settlements.create_settlement(by=stage.staff.get_office_member(turn=0), now=now)
+    for code, place in stage.places.communities.items():
         if place.path in community_balances.parse_settlement_lines(settlement):
-            worker = stage.cast.get_worker(code, turn=0)
+            worker = stage.staff.get_worker(code, turn=0)
             settlements.sign_settlement(row=settlement, path=place.path, by=worker, now=now)
 
-    settlements.post_settlement_to_ledger(row=settlement, by=stage.cast.get_office_member(turn=1), now=now + HOUR)
-    stage.done += 2
+    settlements.post_settlement_to_ledger(row=settlement, by=stage.staff.get_office_member(turn=1), now=now + HOUR)
+    stage.action_count += 2
 
 
 def _build_extra_seeders(main_seeder: TimebankSeeder) -> list[TimebankSeeder]:

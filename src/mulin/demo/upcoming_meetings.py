@@ -45,7 +45,7 @@ def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
             shown=NOTICE_PHOTO_CAPTION,
         )
 
-    stage.done += 2
+    stage.action_count += 2
 
     now = council.begins - timedelta(days=1)
     yield now
@@ -69,4 +69,4 @@ def seed_upcoming_forum_meeting(stage: DemoContext) -> Iterator[datetime]:
             shown=NOTICE_PHOTO_CAPTION,
         )
 
-    stage.done += 1
+    stage.action_count += 1

@@ -83,7 +83,7 @@ def _list_recent_events(today: date) -> list[PastEvent]:
 
 
 def _write_up(stage: DemoContext, event: PastEvent, group: Group, attendees: list[Attendee], now: datetime) -> None:
-    secretary = stage.cast.viewers[f"{HOME.lower()}-secretary"]
+    secretary = stage.staff.viewers[f"{HOME.lower()}-secretary"]
     token = f"demo-worklog-{event.category}-{event.day}"
     hold_event_files(event.title, event.day, token, secretary, now, signatures=len(attendees))
 
@@ -92,7 +92,7 @@ def _write_up(stage: DemoContext, event: PastEvent, group: Group, attendees: lis
         title=event.title,
         starts_at=datetime.combine(event.day, time(14), ZONE),
         room=event.room,
-        place=stage.ground.communities[HOME],
+        place=stage.places.communities[HOME],
         group=group,
         attendees=attendees,
         headcount=len(attendees),
@@ -100,12 +100,12 @@ def _write_up(stage: DemoContext, event: PastEvent, group: Group, attendees: lis
     notes = [NoteInput(text) for text in event.notes]
     content = WriteupInput(counts_as=event.counts_as, notes=notes, agreed=event.agreed)
     write_up_event(facts=facts, content=content, key=token, by=secretary, now=now)
-    stage.done += 1
+    stage.action_count += 1
 
 
 def _seed_branch_year(stage: DemoContext, branch: Group, now: datetime) -> None:
     """Write up the branch's year; its last member is housebound, and the first brings her the lessons."""
-    secretary = stage.cast.viewers[f"{HOME.lower()}-secretary"]
+    secretary = stage.staff.viewers[f"{HOME.lower()}-secretary"]
     *active_members, housebound_member = branch.memberships.filter(ends_on=None).select_related("person").order_by("pk")
     first_member = active_members[0] if active_members else None
     details = MembershipDetails(status=Membership.Status.HOUSEBOUND, lesson_bringer=first_member)

@@ -243,7 +243,7 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
     """Seed the Friday rounds in which workers phone or visit residents who are waiting for news."""
     first_day = to_local_date(start)
     friday = first_day + timedelta(days=(calendar.FRIDAY - first_day.weekday()) % 7)
-    workers = [viewer for name, viewer in sorted(stage.cast.viewers.items()) if name.endswith("-worker")]
+    workers = [viewer for name, viewer in sorted(stage.staff.viewers.items()) if name.endswith("-worker")]
     oldest_residents = [
         person for person in stage.people.values() if person.birth_year and person.birth_year < friday.year - 90
     ]
@@ -253,7 +253,7 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
                 notifications.set_notification_preference(
                     person=person, way=Channel.VISIT, address="", pace=Pace.ONCE, by=worker, now=start
                 )
-                stage.done += 1
+                stage.action_count += 1
 
     for now in _list_calling_times(friday, stage.today):
         yield now
@@ -264,7 +264,7 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
         for worker in workers:
             if numbers := [number for number, path in paths_by_number.items() if worker.can("people.edit", path)]:
                 notifications.record_contact_attempt(numbers=numbers, reached=True, by=worker, now=now)
-                stage.done += 1
+                stage.action_count += 1
 
 
 def _list_calling_times(friday: date, today: date) -> Iterator[datetime]:
@@ -286,11 +286,11 @@ def issue_demo_neighbour_cards(stage: DemoContext, year_stories: Sequence[Story]
         if any(community == voice.community for community, _ in stage.cards):
             continue
 
-        worker = stage.cast.get_worker(voice.community, turn=0)
+        worker = stage.staff.get_worker(voice.community, turn=0)
         issue_neighbour_card(stage.get_speaker(voice), by=worker, now=now, pin=CARD_PINS[voice.community])
         login = get_or_create_resident_login(stage.get_speaker(voice), now=now)
         stage.cards[voice.community, voice.speaker] = build_login_viewer(login, today=to_local_date(now))
-        stage.done += 1
+        stage.action_count += 1
 
 
 class EverydayVoiceSeeder:
@@ -327,7 +327,7 @@ class EverydayVoiceSeeder:
         """Record a voice and return its number; the voices of one `stack` are all entered by the same worker."""
         person = self._pick_speaker(voice_spec, index)
         worker_turn = index if stack is None else 0
-        worker = self.stage.cast.get_worker(voice_spec["community"], worker_turn)
+        worker = self.stage.staff.get_worker(voice_spec["community"], worker_turn)
         is_web = voice_spec["channel"] == "web"
         is_box = voice_spec["channel"] == "box"
         if is_box:
@@ -343,14 +343,14 @@ class EverydayVoiceSeeder:
             words=voice_spec["words"],
             channel=voice_spec["channel"],
             kind=voice_spec.get("kind", "complaint"),
-            place=self.stage.ground.communities[voice_spec["community"]] if is_box else person.place,
+            place=self.stage.places.communities[voice_spec["community"]] if is_box else person.place,
             speaker=speaker,
             heard_at=now - timedelta(hours=5) if stack else now,
             with_slip=not is_box and stack is None,
             stack=stack,
             key=build_story_form_token(key),
         )
-        self.stage.done += 1
+        self.stage.action_count += 1
         return slip.voice.thread.number
 
     def seed_handled_voice(self, index: int, voice_spec: dict[str, Any]) -> Timeline:
@@ -364,7 +364,7 @@ class EverydayVoiceSeeder:
 
         handled_at = at + timedelta(minutes=voice_spec["after"])
         yield handled_at
-        worker = self.stage.cast.get_worker(voice_spec["community"], index)
+        worker = self.stage.staff.get_worker(voice_spec["community"], index)
         if "answer" in voice_spec:
             intake.answer_voice_directly(number=number, text=voice_spec["answer"], by=worker, now=handled_at)
         elif "refer" in voice_spec:
@@ -372,7 +372,7 @@ class EverydayVoiceSeeder:
         else:
             intake.withdraw_voice(number=number, by=worker, now=handled_at, forget=voice_spec.get("forget", False))
 
-        self.stage.done += 1
+        self.stage.action_count += 1
 
     def seed_unhandled_voice(self, index: int, voice_spec: dict[str, Any]) -> Timeline:
         """Seed a voice recorded since yesterday afternoon that nobody has handled yet."""
