@@ -101,7 +101,7 @@ def test_the_warnings_of_a_lease(facts, warnings):
     ],
 )
 def test_arrears_are_said_whatever_else_was_paid(facts, expected_text):
-    assert board_text.build_lease_description(LEASE | facts).paid == expected_text
+    assert board_text.build_lease_description(LEASE | facts).payment_status == expected_text
 
 
 @pytest.mark.parametrize(

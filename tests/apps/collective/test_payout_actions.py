@@ -45,7 +45,7 @@ def test_a_plan_takes_no_more_than_is_there(funded):
         create_plan(funded, 900_01, reserve=500_00)
 
     payout = create_plan(funded, 900_00)
-    assert payout.shared == 900_00
+    assert payout.shared_fen == 900_00
 
 
 def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded):
@@ -70,7 +70,7 @@ def test_the_funds_leave_at_least_a_fen_to_share(funded):
         create_plan(funded, 100_00, reserve=60_00, welfare=40_00)
 
     payout = create_plan(funded, 100_00, reserve=60_00, welfare=39_99)
-    assert payout.shared == 1
+    assert payout.shared_fen == 1
 
 
 def test_a_plan_is_paid_today_at_the_earliest(funded):

@@ -23,7 +23,7 @@ def list_schedule(lease, since=None):
     """Return the due day, the last day covered and the sum of each instalment."""
     since_day = iso(since) if since else None
     instalments = rent.list_instalments(lease, since_day)
-    return [(str(instalment.day), str(instalment.until), instalment.fen) for instalment in instalments]
+    return [(str(instalment.day), str(instalment.last_day), instalment.fen) for instalment in instalments]
 
 
 @pytest.mark.parametrize(

@@ -127,7 +127,7 @@ def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, figures, c
         assert balance.due == total_due
         assert balance.owed == owed
         assert balance.paid + balance.owed == total_due
-        assert balance.paid + balance.ahead == total_paid
+        assert balance.paid + balance.paid_ahead == total_paid
 
 
 @given(st.integers(0, 10**11), st.lists(st.integers(1, 5000), min_size=1, max_size=40))

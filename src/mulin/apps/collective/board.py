@@ -79,7 +79,7 @@ def load_comparison_prices(contracts: Sequence[Contract], today: date) -> dict[s
     running_counts = Counter(
         contract.kind
         for contract in sized_contracts
-        if contract.earns and contract.starts_on <= today <= contract.ends_on
+        if contract.earns_rent and contract.starts_on <= today <= contract.ends_on
     )
     # A lease of a rare kind may have too few others in its community, so that kind is loaded from every community.
     rare_kinds = {

@@ -73,15 +73,15 @@ class LeaseDescription:
     term: str
     rent: str
     price: str
-    paid: str
-    ground: str
+    payment_status: str
+    legal_basis: str
     warnings: list[str]
 
     @property
     def facts(self) -> Pairs:
         """Return (label, text) pairs for the lease's non-empty fields."""
         labels = (_("承租方"), _("租期"), _("租金"), _("单价"), _("交租情况"), _("决策依据"))
-        texts = (self.tenant, self.term, self.rent, self.price, self.paid, self.ground)
+        texts = (self.tenant, self.term, self.rent, self.price, self.payment_status, self.legal_basis)
         return [(label, text) for label, text in zip(labels, texts, strict=True) if text]
 
 
@@ -211,8 +211,8 @@ def build_lease_description(lease: BoardData) -> LeaseDescription:
         term=format_date_range(lease["starts_on"], lease["ends_on"]),
         rent=rent_terms,
         price=price,
-        paid=payment_status,
-        ground=_describe_legal_basis(lease),
+        payment_status=payment_status,
+        legal_basis=_describe_legal_basis(lease),
         warnings=warnings,
     )
 
@@ -304,31 +304,31 @@ def _format_unrounded_payout_amount(fen: int, part: int, total: int) -> str:
 def describe_payout_arithmetic(payout: Payout) -> Pairs:
     """Return labelled lines showing how a payout's portions add up, without any individual's portion.
 
-    `shared` is the amount that is divided by shares, and `odd` the fen left over by rounding each portion down.
+    `payout.odd` is the fen left over by rounding each portion down.
     """
     one_share = 100  # shares are counted in hundredths
     figures = {
-        "sum": format_yuan(payout.shared),
+        "sum": format_yuan(payout.shared_fen),
         "shares": format_shares(payout.shares),
-        "each": _format_unrounded_payout_amount(payout.shared, one_share, payout.shares),
+        "each": _format_unrounded_payout_amount(payout.shared_fen, one_share, payout.shares),
     }
     return [
         (_("份额基准日"), format_full_date(payout.decided_on or payout.pay_on)),
         (_("成员人数"), f"{payout.members:,}"),
         (_("每股分红"), "{sum} ÷ {shares} = {each}".format(**figures)),
-        (_("各人金额（舍去不足一分的部分）合计"), format_yuan(payout.shared - payout.odd)),
+        (_("各人金额（舍去不足一分的部分）合计"), format_yuan(payout.shared_fen - payout.odd)),
         (_("尾差（按舍去部分从多到少，每人补一分）"), format_yuan(payout.odd)),
-        (_("合计"), format_yuan(payout.shared)),
+        (_("合计"), format_yuan(payout.shared_fen)),
     ]
 
 
 def describe_member_payout_calculation(portion: Portion, payout: Payout) -> str:
     """Return the calculation of one member's part of a payout, so that a pocket calculator can check it."""
     figures = {
-        "sum": format_yuan(payout.shared),
+        "sum": format_yuan(payout.shared_fen),
         "own": format_shares(portion.stake.shares),
         "all": format_shares(payout.shares),
-        "exact": _format_unrounded_payout_amount(payout.shared, portion.stake.shares, payout.shares),
+        "exact": _format_unrounded_payout_amount(payout.shared_fen, portion.stake.shares, payout.shares),
         "gets": format_yuan(portion.fen),
     }
     return _("%(sum)s × %(own)s ÷ %(all)s = %(exact)s，实得 %(gets)s") % figures

@@ -52,7 +52,7 @@ def _verify_collective_rows() -> Iterator[int | Finding]:
 def _verify_payout(payout: Payout) -> Iterator[Finding]:
     portions = list(payout.portions.select_related("stake").order_by("stake"))
     shares = [portion.stake.shares for portion in portions]
-    expected_amounts = apportion_by_stakes(payout.shared, shares) if portions else []
+    expected_amounts = apportion_by_stakes(payout.shared_fen, shares) if portions else []
     expected_proof = hash_payout_portions(portions) if portions else ""
     if [portion.fen for portion in portions] != expected_amounts or expected_proof != payout.proof:
         yield Finding(payout.thread.number, "成员分红金额与重新核算的结果不一致")

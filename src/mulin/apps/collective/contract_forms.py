@@ -37,13 +37,13 @@ _NO_RENT_INCREASE = (0, 1, 0)  # as RentIncreaseField reads it: 0%, every year, 
 
 
 class RentIncreaseField(ParsedTextField):
-    """A field for a rent increase, read as (hundredths of a percent, interval in years, fen)."""
+    """A field for a rent increase that is typed in words."""
 
-    def read(self, text: str) -> tuple[int, int, int]:
-        """Parse a rent increase into (hundredths of a percent, interval in years, fen)."""
+    def read(self, text: str) -> measures.RentIncrease:
+        """Parse a percentage or fixed increase."""
         return measures.parse_rent_increase(text)
 
-    def describe(self, text: str, value: tuple[int, int, int]) -> str:
+    def describe(self, text: str, value: measures.RentIncrease) -> str:
         """Return the rent increase in words, or "" if it was typed as the help text shows."""
         hundredths, years, fen = value
         rise = f"{amounts.format_hundredths(fen)}元" if fen else f"{amounts.format_hundredths(hundredths)}%"
@@ -173,9 +173,12 @@ class RentForm(PaymentForm):
         super().__init__(*args, **kwargs)
         unpaid_instalments = rent.list_unpaid_instalments(queries.list_contract_instalments(contract), paid)
         # The next unpaid instalments by their due day; `clean` sums those of the chosen periods.
-        self.left = {instalment.day: instalment for instalment in islice(unpaid_instalments, DUES_OFFERED)}
+        self.offered_instalments = {
+            instalment.day: instalment for instalment in islice(unpaid_instalments, DUES_OFFERED)
+        }
         due_labels = {
-            day.isoformat(): format_rent_due_choice_label(contract, instalment) for day, instalment in self.left.items()
+            day.isoformat(): format_rent_due_choice_label(contract, instalment)
+            for day, instalment in self.offered_instalments.items()
         }
         later_periods = islice(due_labels.items(), 1, None)
         set_field_choices(self, "through", [("", _("仅本期")), *later_periods])
@@ -193,7 +196,9 @@ class RentForm(PaymentForm):
         if "due" in cleaned_data and "fen" in cleaned_data and cleaned_data["fen"] is None:
             first_due = cleaned_data["due"]
             last_due = cleaned_data.get("through") or first_due
-            unpaid_fen = sum(instalment.fen for day, instalment in self.left.items() if first_due <= day <= last_due)
+            unpaid_fen = sum(
+                instalment.fen for day, instalment in self.offered_instalments.items() if first_due <= day <= last_due
+            )
             # With nothing left to pay, a token fen goes on to the action, which says what is wrong.
             cleaned_data["fen"] = unpaid_fen or 1
         return cleaned_data

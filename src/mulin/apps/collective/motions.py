@@ -71,7 +71,7 @@ def _format_payout_motion(payout: Payout) -> str:
     funds_clause = "".join(f"先提{name}{_format_chinese_amount(fen)}，" for name, fen in funds if fen)
     source = "土地补偿费" if payout.source else "收益"
     total = _format_chinese_amount(payout.fen)
-    shared_amount = _format_chinese_amount(payout.shared)
+    shared_amount = _format_chinese_amount(payout.shared_fen)
     return f"同意“{payout.title}”：{source}{total}，{funds_clause}按表决当天的份额分配{shared_amount}"
 
 

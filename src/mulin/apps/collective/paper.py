@@ -101,7 +101,7 @@ def _build_lease_pdf_blocks(board: board_text.BoardData) -> Iterator[typeset.Blo
             cells = (
                 (lease.number, lease.what, lease.tenant),
                 (lease.term, lease.rent, lease.price),
-                (lease.paid, lease.ground),
+                (lease.payment_status, lease.legal_basis),
             )
             rows.append([" · ".join(filter(None, parts)) for parts in cells])
         yield Table(columns, rows)

@@ -44,7 +44,7 @@ def get_arrears_due_date(contract: Contract) -> date:
 
 def list_contract_instalments(contract: Contract, since: date | None = None) -> Iterator[rent.Instalment]:
     """Return a contract's tracked rent instalments from a day on, with old arrears and less remissions."""
-    if not contract.earns:
+    if not contract.earns_rent:
         return iter(())
 
     terms = contract.terms
@@ -53,7 +53,7 @@ def list_contract_instalments(contract: Contract, since: date | None = None) -> 
         return rent.list_instalments(terms, since or contract.counts_from)
 
     # A remission carries over into later instalments, so start from the beginning and skip ahead afterwards.
-    arrears = [rent.Instalment(day=arrears_day, until=arrears_day, fen=contract.arrears)] if contract.arrears else []
+    arrears = [rent.Instalment(day=arrears_day, last_day=arrears_day, fen=contract.arrears)] if contract.arrears else []
     instalments = chain(arrears, rent.list_instalments(terms, contract.counts_from))
     first_day = since or date.min
     return dropwhile(lambda instalment: instalment.day < first_day, rent.apply_rent_waivers(instalments, terms))

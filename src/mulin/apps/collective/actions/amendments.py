@@ -50,7 +50,7 @@ def _build_amendment_payload(amendment: Amendment) -> dict[str, Any]:
 def validate_amendment(amendment: Amendment) -> None:
     """Refuse an amendment that does not fit the current terms of its contract."""
     lease = amendment.contract
-    require(lease.earns, _("只有已签订的租赁合同才能减免或变更。"))
+    require(lease.earns_rent, _("只有已签订的租赁合同才能减免或变更。"))
     instalments = list(queries.list_contract_instalments(lease, amendment.first)) if amendment.first else []
     if amendment.fen or amendment.kind == Kind.REMISSION:
         require(instalments and instalments[0].day == amendment.first, _("该合同在所选日期没有应收租金。"))

@@ -39,10 +39,10 @@ class ContractValidator:
     def __init__(self, books: Books, today: date) -> None:
         self.books = books
         self.today = today
-        self.board = [office.holder_name for office in list_office_holders(books.group, today)]
-        self.of: dict[int, list[Contract]] = defaultdict(list)  # the signed leases of each asset, by its id
+        self.board_member_names = [office.holder_name for office in list_office_holders(books.group, today)]
+        self.leases_by_asset: dict[int, list[Contract]] = defaultdict(list)  # signed ones, by the asset's id
         for contract in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
-            self.of[contract.asset].append(contract)
+            self.leases_by_asset[contract.asset].append(contract)
 
     def validate_and_reserve(self, contract: Contract, assets: Sequence[Asset]) -> None:
         """Refuse an invalid contract; otherwise fill in its derived fields and mark its assets as leased."""
@@ -58,13 +58,13 @@ class ContractValidator:
         # An old contract that is listed as ended takes nothing.
         reserved_assets = [] if contract.state == State.DROPPED else assets
         for asset in reserved_assets:
-            for other_contract in self.of[asset.pk]:
+            for other_contract in self.leases_by_asset[asset.pk]:
                 if other_contract.starts_on < contract.ends_on and contract.starts_on < other_contract.ends_on:
                     raise Refusal(_describe_lease_overlap(asset, contract, other_contract))
 
         self._fill_derived_fields(contract, assets)
         for asset in reserved_assets:
-            self.of[asset.pk].append(contract)
+            self.leases_by_asset[asset.pk].append(contract)
 
     def _fill_derived_fields(self, contract: Contract, assets: Sequence[Asset]) -> None:
         """Set the books and the board member behind the tenant; a new contract also copies from its assets."""
@@ -83,7 +83,7 @@ class ContractValidator:
     def _find_board_member_in(self, tenant: str) -> str:
         """Return the first board member whose name, of two characters or more, is part of the tenant's, or ""."""
         tenant_key = build_name_key(tenant)
-        for name in self.board:
+        for name in self.board_member_names:
             name_key = build_name_key(name)
             if len(name_key) > 1 and name_key in tenant_key:
                 return name
@@ -135,11 +135,11 @@ def compute_rent_tracking_start(contract: Contract, paid_through: date | None, t
     for instalment in rent.list_instalments(contract.terms, since):
         if instalment.day >= paid_through:
             break
-        if paid_through < instalment.until:
+        if paid_through < instalment.last_day:
             message = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
             previous_end = instalment.day - rent.DAY
             raise Refusal(
-                message % {"one": format_full_date(previous_end), "other": format_full_date(instalment.until)}
+                message % {"one": format_full_date(previous_end), "other": format_full_date(instalment.last_day)}
             )
     return paid_through
 

@@ -70,11 +70,11 @@ class StakeValidator:
 
     def __init__(self, people: Sequence[int] | None = None, before: date = date.max) -> None:
         self._before = before
-        self.of: dict[int | None, list[Stake]] = defaultdict(list)  # the stakes of each person, by id
+        self.stakes_by_person: dict[int | None, list[Stake]] = defaultdict(list)
         self._named: dict[int, dict[str, list[Stake]]] = {}  # by the books' id, then by name key
         stakes = Stake.objects.exclude(person=None) if people is None else Stake.objects.filter(person__in=people)
         for stake in stakes.filter(starts_on__lt=before).order_by("pk"):
-            self.of[stake.person_id].append(stake)
+            self.stakes_by_person[stake.person_id].append(stake)
 
     def list_namesakes(self, books: Books, name: str) -> list[Stake]:
         """Return the shareholdings (stakes) held under a name in this collective's books."""
@@ -91,7 +91,9 @@ class StakeValidator:
         """
         if stake.person_id:
             linked_stakes = [
-                other_stake for other_stake in self.of[stake.person_id] if other_stake.books_id == books.pk
+                other_stake
+                for other_stake in self.stakes_by_person[stake.person_id]
+                if other_stake.books_id == books.pk
             ]
             if linked_stakes:
                 return linked_stakes
@@ -120,10 +122,10 @@ class StakeValidator:
         self.list_namesakes(books, stake.name).append(stake)  # the list is cached, so later stakes meet this one
         if stake.person_id is not None:
             self._require_no_stake_in_other_village(books, stake)
-            self.of[stake.person_id].append(stake)
+            self.stakes_by_person[stake.person_id].append(stake)
 
     def _require_no_stake_in_other_village(self, books: Books, stake: Stake) -> None:
-        for other_stake in self.of[stake.person_id]:
+        for other_stake in self.stakes_by_person[stake.person_id]:
             if other_stake.ends_on is not None and other_stake.ends_on < stake.starts_on:
                 continue
             if get_community_path(other_stake.place_path) != get_community_path(books.place_path):

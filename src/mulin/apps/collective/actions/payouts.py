@@ -106,7 +106,7 @@ def allocate_payout_portions(locked: BooksTransaction, payout: Payout) -> bool:
         return False
 
     shares = [stake.shares for stake in stakes]
-    amounts = apportionment.apportion_by_stakes(payout.shared, shares)
+    amounts = apportionment.apportion_by_stakes(payout.shared_fen, shares)
     portions = [Portion(payout=payout, stake=stake, fen=fen) for stake, fen in zip(stakes, amounts, strict=True)]
     Portion.objects.bulk_create(portions, batch_size=500)
 
@@ -116,7 +116,7 @@ def allocate_payout_portions(locked: BooksTransaction, payout: Payout) -> bool:
     payout.members = len(stakes) - len(collective_amounts)
     payout.shares = sum(shares)
     payout.retained = sum(collective_amounts)
-    payout.odd = apportionment.count_fen_left_by_rounding(payout.shared, shares)
+    payout.odd = apportionment.count_fen_left_by_rounding(payout.shared_fen, shares)
     payout.proof = hash_payout_portions(portions)
 
     _notify_payout_recipients(

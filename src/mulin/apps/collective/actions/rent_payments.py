@@ -39,7 +39,7 @@ def _spread_payment_over_instalments(
         return parts
 
     # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
-    return [rent.Instalment(day=due, until=due, fen=fen)]
+    return [rent.Instalment(day=due, last_day=due, fen=fen)]
 
 
 def record_rent_payment(

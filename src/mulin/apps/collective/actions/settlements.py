@@ -57,7 +57,7 @@ def set_carried_over_arrears(
             return
 
         require_actor_not_tenant(contract, by)
-        require(contract.earns and contract.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
+        require(contract.earns_rent and contract.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
         require(queries.get_arrears_due_date(contract) < locked.today, _("租金已交至今天之后，不应有欠租，请核对。"))
         require(fen != contract.arrears, _("内容与原来相同，未作修改。"))
 

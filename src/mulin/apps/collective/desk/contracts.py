@@ -93,7 +93,7 @@ def build_contract_change_actions(
     is_signed = contract.state == Contract.State.SIGNED
     agreed_end = queries.get_agreed_end_date(contract)
     was_ended_early = agreed_end != contract.ends_on
-    tracks_rent = contract.earns
+    tracks_rent = contract.earns_rent
     is_amendable = tracks_rent and pending_amendment is None
 
     month_ago = rent.get_public_arrears_cutoff(today)

@@ -315,16 +315,18 @@ class AssetsImport(CollectiveImport):
             books for books, matcher in self.matchers.items() if matcher.looks_like_another_list()
         }
         self.rows: dict[Books, list[Asset]] = defaultdict(list)
-        self.seen: set[object] = set()  # what identifies the asset of each row so far
+        self.seen_identities: set[object] = set()  # what identifies the asset of each row so far
         plan = super().check(sheet, mapped, progress)
 
-        self.missing: dict[Books, list[Asset]] = {}
+        self.unlisted_assets: dict[Books, list[Asset]] = {}
         is_complete_list = not sheet.partial and answers.get(EXTENT) == WHOLE
         if is_complete_list:
             for books, matcher in self.matchers.items():
-                self.missing[books] = matcher.find_unlisted_assets(other_list=self.other_list)
+                self.unlisted_assets[books] = matcher.find_unlisted_assets(other_list=self.other_list)
 
-        if missing_names := [asset.name for missing_assets in self.missing.values() for asset in missing_assets]:
+        if missing_names := [
+            asset.name for missing_assets in self.unlisted_assets.values() for asset in missing_assets
+        ]:
             message = _("有 %(n)s 项原有资产不在本表中：%(names)s。这些资产不会被删除，导入后请核实去向。")
             names = _join_first_names(missing_names, MAX_NAMES_SHOWN)
             plan.notes.append(message % {"n": len(missing_names), "names": names})
@@ -342,10 +344,10 @@ class AssetsImport(CollectiveImport):
         name_key = "" if is_identified_by_code else build_name_key(f"{asset_row.name}@{asset_row.where}")
         new_asset_key = (build_name_key(asset_row.code), name_key)
         identity = stored_asset.pk if stored_asset else (books.pk, new_asset_key)
-        if identity in self.seen:
+        if identity in self.seen_identities:
             row.faults.setdefault("name", _("与前面的行重复。"))
 
-        self.seen.add(identity)
+        self.seen_identities.add(identity)
         return stored_asset
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
@@ -374,7 +376,7 @@ class AssetsImport(CollectiveImport):
         """Save the validated assets, and flag those missing from the list."""
         for books in self.matchers:
             rows = self.rows[books]
-            missing = self.missing.get(books, [])
+            missing = self.unlisted_assets.get(books, [])
             journal.track_changes(Asset, [row.pk for row in (*rows, *missing) if row.pk])
             assets.save_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
             journal.track_created(rows)

@@ -32,7 +32,7 @@ _COUNT = r"(?:\d{1,2}|[一二两三四五六七八九十]{1,3})"
 _NUMBER_OF_YEARS = re.compile(rf"(?P<years>{_COUNT})\s?年")  # such as 5年 or 二十年
 # A range of dates with its number of years after it or before it; the range is in "before" or "behind".
 _RANGE_WITH_YEARS = re.compile(rf"(?P<before>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<behind>[^)]+)\)?")
-_NO_RISE = (0, 1, 0)  # rise, rise_years, rise_fen
+_NO_RISE = measures.RentIncrease(percent_hundredths=0, years=1, fen=0)
 _MAX_CODE_LENGTH = 40
 _MAX_TENANT_LENGTH = 80
 
@@ -59,10 +59,10 @@ class ContractsImport(CollectiveImport):
         """Validate every row and return the import plan, with all problems found."""
         self.lookups: dict[Books, tuple[assets.AssetIndex, contracts.ContractValidator]] = {}
         self.rows: dict[Books, list[contracts.ContractWithAssets]] = defaultdict(list)
-        self.heads = {code: sheet.head[index] for code, index in mapped.items()}
+        self.headings = {code: sheet.head[index] for code, index in mapped.items()}
         ended_contracts = Contract.objects.filter(state=Contract.State.DROPPED, why=ENDED)
         # (asset, tenant, dates, rent) of the contracts that an import has recorded as dropped.
-        self.ended = set(ended_contracts.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
+        self.ended_identities = set(ended_contracts.values_list("assets", "tenant", "starts_on", "ends_on", "yearly"))
         return super().check(sheet, mapped, progress)
 
     def _read_contract_dates(self, row: ImportRow) -> tuple[date, date]:
@@ -74,7 +74,7 @@ class ContractsImport(CollectiveImport):
         for code in ("starts_on", "ends_on"):
             if not row.text(code):
                 # A list without that column has the dates in "term".
-                faulty_code = code if code in self.heads else "term"
+                faulty_code = code if code in self.headings else "term"
                 row.faults.setdefault(faulty_code, _("不能为空。"))
 
         starts_on = parse_optional_cell(row, "starts_on", otherwise=date.min, read=self.day)
@@ -114,13 +114,13 @@ class ContractsImport(CollectiveImport):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if is_household_contract else _("租赁")
 
         rise, rise_years, rise_fen = parse_optional_cell(
-            row, "rise", _NO_RISE, _parse_rent_increase, self.heads.get("rise", "")
+            row, "rise", _NO_RISE, _parse_rent_increase, self.headings.get("rise", "")
         )
         starts_on, ends_on = self._read_contract_dates(row)
         if not (is_household_contract or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能为空。"))
 
-        rent_heading = self.heads.get("yearly", "")
+        rent_heading = self.headings.get("yearly", "")
         rent_unit = row.text(format_measurement_unit_key("yearly"))
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if is_household_contract else Contract.Ground.BEFORE,
@@ -173,10 +173,10 @@ class ContractsImport(CollectiveImport):
             return ""  # a row with faults has no outcome
 
         identity = (leased_assets[0].pk, contract.tenant, contract.starts_on, contract.ends_on, contract.yearly)
-        if contract.state == Contract.State.DROPPED and identity in self.ended:
+        if contract.state == Contract.State.DROPPED and identity in self.ended_identities:
             return "same"
 
-        leases_by_asset = validator.of
+        leases_by_asset = validator.leases_by_asset
         for other_contract in leases_by_asset[leased_assets[0].pk]:
             is_same_tenant = build_name_key(other_contract.tenant) == build_name_key(contract.tenant)
             if is_same_tenant and other_contract.starts_on == contract.starts_on:
@@ -211,7 +211,7 @@ class ContractsImport(CollectiveImport):
         validator.validate_and_reserve(contract, leased_assets)
         self.rows[books].append((contract, leased_assets))
         if contract.state == Contract.State.DROPPED:
-            self.ended.add(identity)
+            self.ended_identities.add(identity)
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated contracts."""
@@ -235,7 +235,7 @@ def _parse_lease_term(text: str, starts_on: str) -> tuple[date, date]:
     return parsing.parse_date_range(range_match["before"] or range_match["behind"])
 
 
-def _parse_rent_increase(text: str, head: str) -> tuple[int, int, int]:
+def _parse_rent_increase(text: str, head: str) -> measures.RentIncrease:
     """Parse a rent increase; under a heading with a percent sign a bare 5 means 5%, but 0.05 stays ambiguous."""
     is_headed_in_yuan = "元" in head and "万" not in head
     if is_headed_in_yuan and text.isdecimal():

@@ -21,7 +21,7 @@ from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
 from mulin.core.imports.quantities import append_column_measurement_unit, format_measurement_unit_key
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
-from mulin.core.imports.steps.states import ENDED
+from mulin.core.imports.steps.states import ENDED as ENDED_STATUS_KEY
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
@@ -41,8 +41,8 @@ def detect_shares_in_ten_thousands(draft: ImportDraft) -> None:
     """Treat share figures as units of 10,000 (万股) where the column heading or the sheet's title says so."""
     heading = draft.sheet.head[draft.mapped["shares"]]
     if "万股" in heading or re.search(r"单位[:：]\s*万股", draft.sheet.title):
-        for line in (*draft.sheet.lines, *draft.sheet.totals):
-            draft.set_text(line.number, format_measurement_unit_key("shares"), "万")
+        for row in (*draft.sheet.lines, *draft.sheet.totals):
+            draft.set_text(row.number, format_measurement_unit_key("shares"), "万")
 
 
 def _passes_luhn(digits: str) -> bool:
@@ -56,25 +56,27 @@ def _passes_luhn(digits: str) -> bool:
 
 def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     """Ask about bank accounts with only zeros from the 16th digit on, which a spreadsheet may have rounded."""
-    accounts = {line.number: draft.get_row_text(line, "account") for line in draft.sheet.lines}
+    accounts = {row.number: draft.get_row_text(row, "account") for row in draft.sheet.lines}
     long_accounts = {
-        line: account
-        for line, account in accounts.items()
+        row_number: account
+        for row_number, account in accounts.items()
         if account.isdecimal() and len(account) > SPREADSHEET_PRECISION
     }
     ending_in_zeros = {
-        line: account for line, account in long_accounts.items() if not account[SPREADSHEET_PRECISION:].strip("0")
+        row_number: account
+        for row_number, account in long_accounts.items()
+        if not account[SPREADSHEET_PRECISION:].strip("0")
     }
     all_end_in_zeros = len(ending_in_zeros) == len(long_accounts)
 
     # One genuine card number in ten ends in a zero, so one or two zeros are suspect only with further evidence.
-    suspect_lines = []
-    for line, account in ending_in_zeros.items():
+    suspect_row_numbers = []
+    for row_number, account in ending_in_zeros.items():
         zero_count = len(account) - SPREADSHEET_PRECISION
         if zero_count > 2 or (all_end_in_zeros and not _passes_luhn(account)):
-            suspect_lines.append(line)
+            suspect_row_numbers.append(row_number)
 
-    if not suspect_lines:
+    if not suspect_row_numbers:
         return
 
     explanation = _("表格软件只保留 15 位数字，其后各位会变为 0。请对照存折或银行卡核对。")
@@ -82,26 +84,26 @@ def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     choices = (("back", _("退回核对")), ("keep", _("已核对，账号无误")))
     question = ImportQuestion(
         "rounded:account",
-        text % {"n": len(suspect_lines), "line": suspect_lines[0]},
+        text % {"n": len(suspect_row_numbers), "line": suspect_row_numbers[0]},
         choices,
         preselected="back",
         evidence=explanation,
         remember=False,
     )
     if draft.ask_question(question) == "back":
-        for line in suspect_lines:
-            draft.reject_row(line, "account", explanation)
+        for row_number in suspect_row_numbers:
+            draft.reject_row(row_number, "account", explanation)
 
 
-def _is_household_head(draft: ImportDraft, line: SheetRow) -> bool:
-    head_key = build_name_key(draft.get_row_text(line, "head"))
-    name_key = build_name_key(draft.get_row_text(line, "name"))
-    return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or head_key == name_key
+def _is_household_head(draft: ImportDraft, row: SheetRow) -> bool:
+    head_key = build_name_key(draft.get_row_text(row, "head"))
+    name_key = build_name_key(draft.get_row_text(row, "name"))
+    return draft.get_row_text(row, "relation") in {"户主", "本人", "户代表"} or head_key == name_key
 
 
-def _ask_about_blank_households(draft: ImportDraft, code: str, lines: Sequence[SheetRow]) -> bool:
+def _ask_about_blank_households(draft: ImportDraft, column: str, rows: Sequence[SheetRow]) -> bool:
     """Ask whether rows without a household belong to the one above, if no relation column settles it."""
-    is_filled = [bool(draft.get_row_text(line, code)) for line in lines]
+    is_filled = [bool(draft.get_row_text(row, column)) for row in rows]
     if "relation" in draft.mapped or not any(is_filled):
         return False
 
@@ -109,65 +111,61 @@ def _ask_about_blank_households(draft: ImportDraft, code: str, lines: Sequence[S
     if all(is_filled[first_filled:]):
         return False
 
-    text = _("部分行的“%(column)s”为空，这些成员属于哪一户？") % {"column": draft.sheet.head[draft.mapped[code]]}
+    text = _("部分行的“%(column)s”为空，这些成员属于哪一户？") % {"column": draft.sheet.head[draft.mapped[column]]}
     choices = (("above", _("与上一行同户")), ("alone", _("不归户，由本人领款")))
     return draft.ask_question(ImportQuestion("blank:household", text, choices, remember=False)) == "above"
 
 
 def assign_row_households(draft: ImportDraft) -> None:
     """Assign each row a household: by number, by the head's name, or from one head (户主) down to the next."""
-    code = next((code for code in ("household", "head", "relation") if code in draft.mapped), None)
-    if code is None:
+    column = next((column for column in ("household", "head", "relation") if column in draft.mapped), None)
+    if column is None:
         return
 
-    lines = [
-        line for line in draft.sheet.lines if not _COLLECTIVE_STAKE_NAME.fullmatch(draft.get_row_text(line, "name"))
-    ]
-    blank_joins_above = _ask_about_blank_households(draft, code, lines)
+    rows = [row for row in draft.sheet.lines if not _COLLECTIVE_STAKE_NAME.fullmatch(draft.get_row_text(row, "name"))]
+    blank_joins_above = _ask_about_blank_households(draft, column, rows)
 
-    # These carry over from row to row: `household` stays that of the row above unless a branch below changes it.
     head_counts = Counter[str]()
-    household = ""
+    household_above = ""
     previous_label = ""
-    team = ""  # the villagers' group (村民小组)
+    team = ""  # the villagers' group (村民小组), which may be named only in its first row
 
-    for line in lines:
-        is_head = _is_household_head(draft, line)
-        team = draft.get_row_text(line, "team") or team
-        label = draft.get_row_text(line, code) if code != "relation" else ""  # a household's number or head's name
+    for row in rows:
+        is_head = _is_household_head(draft, row)
+        team = draft.get_row_text(row, "team") or team
+        label = draft.get_row_text(row, column) if column != "relation" else ""  # a household's number or head's name
         if not label and is_head:
-            label = draft.get_row_text(line, "name")
+            label = draft.get_row_text(row, "name")
+        starts_household = label != previous_label or (is_head and column == "relation")
 
         if not label:
-            joins_above = blank_joins_above or draft.get_row_text(line, "relation")
-            if not joins_above:
-                household = ""
-        elif code == "household":
+            joins_above = blank_joins_above or draft.get_row_text(row, "relation")
+            household = household_above if joins_above else ""
+        elif column == "household":
             household = f"{team}-{label}" if team else label  # numbering restarts in each team
+        elif starts_household:
+            head_counts[label] += 1  # two heads may have the same name
+            household = label if head_counts[label] == 1 else f"{label}{head_counts[label]}"
         else:
-            starts_household = label != previous_label or (is_head and code == "relation")
-            if starts_household:
-                head_counts[label] += 1  # two heads may have the same name
-                household = label if head_counts[label] == 1 else f"{label}{head_counts[label]}"
+            household = household_above
 
+        draft.set_text(row.number, "household", household)
+        household_above = household
         previous_label = label or previous_label
-        draft.set_text(line.number, "household", household)
 
 
-def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
+def _choose_payee(draft: ImportDraft, rows: Sequence[SheetRow]) -> None:
     """Mark one of a household's rows as its payee, and move the household's only account to that row."""
-    living_members = [line for line in lines if not draft.get_row_text(line, ENDED)]
-    account_holders = [line for line in living_members if draft.get_row_text(line, "account")]
-    accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in account_holders}
-    payee_names = {build_name_key(draft.get_row_text(line, "payee")) for line in living_members} - {""}
+    living_members = [row for row in rows if not draft.get_row_text(row, ENDED_STATUS_KEY)]
+    account_holders = [row for row in living_members if draft.get_row_text(row, "account")]
+    accounts = {draft.get_row_text(row, "account").replace(" ", "") for row in account_holders}
+    payee_names = {build_name_key(draft.get_row_text(row, "payee")) for row in living_members} - {""}
     if payee_names:
-        candidates = [
-            line for line in living_members if build_name_key(draft.get_row_text(line, "name")) in payee_names
-        ]
+        candidates = [row for row in living_members if build_name_key(draft.get_row_text(row, "name")) in payee_names]
     else:
         candidates = account_holders
 
-    head_count = sum(_is_household_head(draft, line) for line in lines)
+    head_count = sum(_is_household_head(draft, row) for row in rows)
     require(head_count < 2, _("该户号下有两位户主。如为两户，请填写不同的户号。"))
     message = _("该户填写了多个账号或领款人，每户只能保留一个。如由成员各自领款，请不要匹配户号、户主和关系列。")
     require(len(accounts) < 2 and len(payee_names) < 2, message)
@@ -175,27 +173,27 @@ def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
 
     # The head if eligible, else the first who is.
     eligible_members = candidates or living_members
-    eligible_heads = [line for line in eligible_members if _is_household_head(draft, line)]
+    eligible_heads = [row for row in eligible_members if _is_household_head(draft, row)]
     payee = next(iter(eligible_heads or eligible_members), None)
     account = next(iter(accounts), "")
-    for line in lines:
-        draft.set_text(line.number, "account", account if line is payee else "")
-        draft.set_text(line.number, PAYEE_KEY, "1" if line is payee else "")
+    for row in rows:
+        draft.set_text(row.number, "account", account if row is payee else "")
+        draft.set_text(row.number, PAYEE_KEY, "1" if row is payee else "")
 
 
 def choose_household_payees(draft: ImportDraft) -> None:
     """Give each household one payee and account: the person named, else the account holder, else the head."""
-    lines_by_household: dict[tuple[str, str], list[SheetRow]] = defaultdict(list)
-    for line in draft.sheet.lines:
-        if household := draft.get_row_text(line, "household"):
-            lines_by_household[draft.get_row_text(line, "owner"), household].append(line)
+    rows_by_household: dict[tuple[str, str], list[SheetRow]] = defaultdict(list)
+    for row in draft.sheet.lines:
+        if household := draft.get_row_text(row, "household"):
+            rows_by_household[draft.get_row_text(row, "owner"), household].append(row)
 
-    for lines in lines_by_household.values():
+    for rows in rows_by_household.values():
         try:
-            _choose_payee(draft, lines)
+            _choose_payee(draft, rows)
         except Refusal as refusal:
-            for line in lines:
-                draft.reject_row(line.number, "name", str(refusal))
+            for row in rows:
+                draft.reject_row(row.number, "name", str(refusal))
 
 
 def _parse_birth_year(text: str) -> int:
@@ -257,7 +255,7 @@ class StakesImport(CollectiveImport):
             name = row.parse_field("name", "", clean_place_name, bare_name, _MAX_TEXT_LENGTH)
 
         # The row's status is `Stake.Kind.KEPT` for a member who has died, and empty for an ordinary member.
-        kind = Stake.Kind.COLLECTIVE if _COLLECTIVE_STAKE_NAME.fullmatch(name) else row.text(ENDED)
+        kind = Stake.Kind.COLLECTIVE if _COLLECTIVE_STAKE_NAME.fullmatch(name) else row.text(ENDED_STATUS_KEY)
         if not person and kind != Stake.Kind.COLLECTIVE:
             row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}
 

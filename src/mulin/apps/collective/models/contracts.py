@@ -111,7 +111,7 @@ class Contract(Decided):
         return build_rent_terms(*(getattr(self, name) for name in TERMS))
 
     @property
-    def earns(self) -> bool:
+    def earns_rent(self) -> bool:
         """Return whether rent is tracked: the contract is signed and is not household land."""
         return self.state == self.State.SIGNED and self.ground != self.Ground.HOUSEHOLDS
 

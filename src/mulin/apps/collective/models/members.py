@@ -93,14 +93,14 @@ class Payout(Decided):
     unpaid = models.PositiveBigIntegerField(default=0)
 
     @property
-    def shared(self) -> int:
+    def shared_fen(self) -> int:
         """Return the amount divided among the stakes: the total less reserves."""
         return self.fen - self.reserve - self.welfare
 
     @property
     def payable(self) -> int:
         """Return the total payable to members, without the collective's own portion."""
-        return self.shared - self.retained
+        return self.shared_fen - self.retained
 
     @property
     def paid(self) -> int:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -108,14 +109,22 @@ def parse_fixed_increase(text: str) -> tuple[int, int] | None:
     return parse_amount_in_fen(amount_text), years
 
 
-def parse_rent_increase(text: str) -> tuple[int, int, int]:
-    """Parse a percentage or fixed increase into a contract's (rise, rise_years, rise_fen) fields."""
+class RentIncrease(NamedTuple):
+    """A rise of the rent every so many `years`, by a percentage or else by the fixed amount `fen`."""
+
+    percent_hundredths: int
+    years: int
+    fen: int
+
+
+def parse_rent_increase(text: str) -> RentIncrease:
+    """Parse a percentage or fixed increase into a contract's `rise`, `rise_years` and `rise_fen`."""
     if fixed_increase := parse_fixed_increase(text):
         fen, years = fixed_increase
-        return 0, years, fen
+        return RentIncrease(percent_hundredths=0, years=years, fen=fen)
 
     percent, years = parse_percent_increase(text)
-    return percent, years, 0
+    return RentIncrease(percent_hundredths=percent, years=years, fen=0)
 
 
 def parse_shares(text: str) -> int:

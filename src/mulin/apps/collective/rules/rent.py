@@ -24,7 +24,7 @@ class RentAdjustment:
     """A change to the rent from a due date on: a total amount remitted, or a new yearly rent."""
 
     kind: str
-    first: date
+    first_due: date
     fen: int
 
 
@@ -51,18 +51,18 @@ class Instalment:
     """A rent instalment: its due date, the last day it covers and its amount."""
 
     day: date
-    until: date
+    last_day: date
     fen: int
 
 
 @dataclass(frozen=True)
 class RentBalance:
-    """The rent due, paid and owed by a day. `ahead` was paid for later dates or overpaid."""
+    """The rent due, paid and owed by a day. `paid_ahead` was paid for later dates or overpaid."""
 
     due: int
     paid: int
     owed: int
-    ahead: int
+    paid_ahead: int
 
 
 def get_accounting_period(day: date, months: int) -> tuple[date, date]:
@@ -90,9 +90,9 @@ def _compute_rent_for_year(terms: RentTerms, lease_year: int, day: date) -> int:
     fen = terms.yearly
     rises_included = 0  # in `fen`
     for adjustment in terms.adjustments:
-        if adjustment.kind == NEW_RENT and adjustment.first <= day:
+        if adjustment.kind == NEW_RENT and adjustment.first_due <= day:
             fen = adjustment.fen
-            adjustment_year = _count_months_since_lease_start(terms, adjustment.first) // 12
+            adjustment_year = _count_months_since_lease_start(terms, adjustment.first_due) // 12
             rises_included = adjustment_year // terms.rise_years
 
     rises_since_start = lease_year // terms.rise_years
@@ -163,11 +163,11 @@ def apply_rent_waivers(instalments: Iterable[Instalment], terms: RentTerms) -> I
     pending_waivers = [waiver for waiver in terms.adjustments if waiver.kind == REMISSION]
     waivable_fen = 0
     for instalment in instalments:
-        waivable_fen += sum(waiver.fen for waiver in pending_waivers if waiver.first <= instalment.day)
-        pending_waivers = [waiver for waiver in pending_waivers if waiver.first > instalment.day]
+        waivable_fen += sum(waiver.fen for waiver in pending_waivers if waiver.first_due <= instalment.day)
+        pending_waivers = [waiver for waiver in pending_waivers if waiver.first_due > instalment.day]
         waived_fen = min(waivable_fen, instalment.fen)
         waivable_fen -= waived_fen
-        yield Instalment(instalment.day, instalment.until, instalment.fen - waived_fen) if waived_fen else instalment
+        yield Instalment(instalment.day, instalment.last_day, instalment.fen - waived_fen) if waived_fen else instalment
 
 
 def allocate_to_instalments(instalments: Iterable[Instalment], fen: int) -> list[Instalment]:
@@ -176,7 +176,7 @@ def allocate_to_instalments(instalments: Iterable[Instalment], fen: int) -> list
     for instalment in instalments:
         if fen <= 0:
             break
-        parts.append(Instalment(instalment.day, instalment.until, min(fen, instalment.fen)))
+        parts.append(Instalment(instalment.day, instalment.last_day, min(fen, instalment.fen)))
         fen -= instalment.fen
     return parts
 
@@ -188,7 +188,7 @@ def list_overpayments(instalments: Iterable[Instalment], paid: Mapping[date, int
     for day, fen in sorted(paid.items()):
         excess = fen - due_by_day.get(day, 0)
         if excess > 0:
-            overpayments.append(Instalment(day=day, until=day, fen=excess))
+            overpayments.append(Instalment(day=day, last_day=day, fen=excess))
     return overpayments
 
 
@@ -200,7 +200,7 @@ def compute_rent_balance(instalments: Iterable[Instalment], paid: Mapping[date, 
         due += instalment.fen
         settled += min(received, instalment.fen)
         owed += max(0, instalment.fen - received)
-    return RentBalance(due=due, paid=settled, owed=owed, ahead=sum(paid.values()) - settled)
+    return RentBalance(due=due, paid=settled, owed=owed, paid_ahead=sum(paid.values()) - settled)
 
 
 def list_unpaid_instalments(instalments: Iterable[Instalment], paid: Mapping[date, int]) -> Iterator[Instalment]:
@@ -208,7 +208,7 @@ def list_unpaid_instalments(instalments: Iterable[Instalment], paid: Mapping[dat
     for instalment in instalments:
         unpaid_fen = instalment.fen - paid.get(instalment.day, 0)
         if unpaid_fen > 0:
-            yield Instalment(instalment.day, instalment.until, unpaid_fen)
+            yield Instalment(instalment.day, instalment.last_day, unpaid_fen)
 
 
 def get_public_arrears_cutoff(today: date) -> date:

@@ -114,10 +114,10 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         "area": amounts.format_area(contract.area),
         "beside": comparable_leases,
         **build_meeting_decision_context(contract.thread, undecided_draft),
-        "earlier": board_text.describe_untracked_rent(lease) if contract.earns else "",
+        "earlier": board_text.describe_untracked_rent(lease) if contract.earns_rent else "",
         "heads": [_("应交日期"), _("应交"), _("已交"), _("情况")],
         "dues": _build_instalment_rows(contract, paid, today, is_bookkeeper=is_bookkeeper),
-        "ahead": rent.compute_rent_balance(queries.list_contract_instalments(contract), paid, date.max).ahead,
+        "ahead": rent.compute_rent_balance(queries.list_contract_instalments(contract), paid, date.max).paid_ahead,
         "table": money.build_money_table(lines, KINDS),
     }
     if not is_bookkeeper:
