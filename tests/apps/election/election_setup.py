@@ -121,7 +121,7 @@ class Poll:
         return self
 
     def open(self, issued, returned=None, **overrides):
-        left = self.state.running.printed - issued
+        left = self.state.running_vote.printed - issued
         ballot_boxes.record_ballot_box_opened(
             issued=issued,
             spoiled=0,

@@ -107,7 +107,7 @@ def begin_count(
 
 def add_tables(state: ElectionState, *sizes: int | None) -> ElectionState:
     """One more table for each size; None leaves it open."""
-    for order, papers in enumerate(sizes, len(state.running.tables) + 1):
+    for order, papers in enumerate(sizes, len(state.running_vote.tables) + 1):
         state = apply_entry(state, "table_seated", table=order)
         if papers is not None:
             state = apply_entry(state, "table_closed", table=order, papers=papers, digest="")
@@ -116,7 +116,7 @@ def add_tables(state: ElectionState, *sizes: int | None) -> ElectionState:
 
 def build_pile(state: ElectionState, papers, numbers=(1,)) -> dict:
     readings = [tally.Reading(paper) if isinstance(paper, str) else paper for paper in papers]
-    totals = tally.count(state.running.ballot, state.rules.counting, readings)
+    totals = tally.count(state.running_vote.ballot, state.rules.counting, readings)
     return voting.serialize_table_group_totals(TableGroupTotals(numbers, totals))
 
 

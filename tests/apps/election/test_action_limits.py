@@ -98,7 +98,7 @@ def test_age_is_that_of_election_day_for_voters_and_candidates(world):
             poll.nominate(people_by_year[year], of_age=of_age)
 
     poll.nominate(people_by_year[2008]).nominate(people_by_year[2009], of_age=True)
-    assert len(poll.state.runners) == 2
+    assert len(poll.state.candidates) == 2
 
 
 def test_election_day_lies_within_a_year_of_today(world):
@@ -139,16 +139,16 @@ def test_the_posted_list_and_the_proxies_are_counted_as_they_change(town, world)
     for giver, holder in ((1, 0), (2, 0), (4, 3), (5, 3)):
         voters.record_proxy(voter=town.lines[giver], holder=town.lines[holder], on=iso("2026-12-19"), **town.how)
 
-    assert (town.state.listed, town.state.proxies) == (14, 4)
+    assert (town.state.voter_list_length, town.state.proxies) == (14, 4)
 
     voters.remove_voter(voter=town.lines[0], **town.how)  # holds two proxies
-    assert (town.state.listed, town.state.proxies) == (13, 2)
+    assert (town.state.voter_list_length, town.state.proxies) == (13, 2)
 
     voters.remove_voter(voter=town.lines[4], **town.how)  # has given one
-    assert (town.state.listed, town.state.proxies) == (12, 1)
+    assert (town.state.voter_list_length, town.state.proxies) == (12, 1)
 
     voters.revoke_proxy(voter=town.lines[5], **town.how)
-    assert (town.state.listed, town.state.proxies) == (12, 0)
+    assert (town.state.voter_list_length, town.state.proxies) == (12, 0)
 
 
 def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world):
@@ -173,7 +173,7 @@ def test_a_ballot_is_printed_for_every_voter(town):
         town.nominate_seven().print_ballots(11)
 
     town.print_ballots(12)
-    assert town.state.running.printed == 12
+    assert town.state.running_vote.printed == 12
 
 
 def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
@@ -182,7 +182,7 @@ def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
         poll.print_ballots(6)
 
     poll.print_ballots(7)
-    assert poll.state.running.printed == 7
+    assert poll.state.running_vote.printed == 7
 
 
 def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world):
@@ -274,10 +274,10 @@ def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
 
     file = small_poll.file
 
-    assert count.list_counting_table_progress(file, file.state.running) == [
+    assert count.list_counting_table_progress(file, file.state.running_vote) == [
         count.TableProgress(order=1, first=3, second=2, settled=1, disputed=1, closed=False)
     ]
-    assert count.compute_vote_totals(file, file.state.running).papers == 1
+    assert count.compute_vote_totals(file, file.state.running_vote).papers == 1
 
     with expect_refusal("第 2 张不是最后一张"):
         counting.delete_last_typed_ballot(seat=small_poll.seats["scrutineer"], number=2, now=small_poll.now)

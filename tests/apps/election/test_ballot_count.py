@@ -139,7 +139,7 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
     (sheet,) = count.list_disputed_ballots()
 
     assert sheet.number == 17
-    differences = count.list_typist_differences_on_ballot(file, file.state.running, sheet)
+    differences = count.list_typist_differences_on_ballot(file, file.state.running_vote, sheet)
     assert differences[0] == ("主任 丁一", "赞成", "未画")
 
     # Only the scrutineer settles the difference.
@@ -203,7 +203,7 @@ def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(
     hall.nominate_seven().print_ballots()
     candidates.withdraw_candidate(order=4, reason="本人退出", **hall.how)
 
-    assert hall.state.running.ballot.struck == {"4"}
+    assert hall.state.running_vote.ballot.struck == {"4"}
 
     candidates.withdraw_candidate(order=5, reason="本人退出", **hall.how)
     assert hall.state.votes[0].phase == "void"

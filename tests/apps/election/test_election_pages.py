@@ -44,7 +44,7 @@ def build_ballot_form(number, marks, **write_ins):
 
 
 def build_letterhead(poll, *, public_url="", counting_url=""):
-    return ElectionLetterhead(poll.file, link=public_url, door=counting_url, day=poll.today, day_code="")
+    return ElectionLetterhead(poll.file, link=public_url, counting_url=counting_url, day=poll.today, day_code="")
 
 
 def test_unknown_button_leads_the_scrutineer_back_to_the_seat(hall):

@@ -197,14 +197,14 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
 
     assert "由他人重新审查" in list_notices(rival)[-1]
     candidate_rows = schedule.list_candidate_rows(hall.file)
-    assert [candidate.row.name for candidate in candidate_rows if candidate.lapsed] == ["钱八"]
+    assert [candidate.row.name for candidate in candidate_rows if candidate.needs_recheck] == ["钱八"]
 
     with pytest.raises(Refusal, match="1 名候选人须更换审查人重新审查"):
         hall.print_ballots()
 
     candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)
     hall.print_ballots()
-    assert len(hall.state.running.ballot.lines) == 9  # the seven, the rival and 周审
+    assert len(hall.state.running_vote.ballot.lines) == 9  # the seven, the rival and 周审
     assert list(checks.run_integrity_checks()) == []
 
 

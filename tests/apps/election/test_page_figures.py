@@ -26,7 +26,7 @@ def _election_day(time_machine):
 
 
 def build_letterhead(poll):
-    return ElectionLetterhead(poll.file, link="http://testserver/", door="", day=iso(DAY), day_code="")
+    return ElectionLetterhead(poll.file, link="http://testserver/", counting_url="", day=iso(DAY), day_code="")
 
 
 @pytest.mark.parametrize(("listed", "printed"), [(19, 21), (20, 23), (200, 212)])

@@ -213,7 +213,7 @@ def test_reopened_table_needs_both_entries_again(hall):
     counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
     counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=SUMS, now=hall.now)
 
-    assert hall.state.running.tables == {1: None}  # table 1 is still open
+    assert hall.state.running_vote.tables == {1: None}  # table 1 is still open
 
 
 def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world):
@@ -241,7 +241,7 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
 
 
 def test_the_wall_draws_every_vote_on_one_scale(hall):
-    vote = hall.nominate_seven().print_ballots().state.running
+    vote = hall.nominate_seven().print_ballots().state.running_vote
     for paper_count, view_box in ((100, "0 0 400 20"), (101, "0 0 800 40"), (1500, "0 0 1600 80")):
         yes_counts = [50, 51, paper_count, 0, 1, 49, 99]  # the third candidate has every vote
         empty_sums = count.compute_vote_totals(hall.file, vote)

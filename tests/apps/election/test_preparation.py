@@ -30,7 +30,6 @@ from tests.apps.election.states import (
 
 # Election day, `DAY`, is 20 December 2026; the ready state's list of 20 voters was posted on 30 November.
 # A ballot has one mark for each printed name: "o" for, "-" blank. In the first vote these are A, B, W, C and D.
-# `state.stale` holds the kinds of notice that must be posted anew.
 
 
 def build_state_with_ballots():
@@ -78,7 +77,7 @@ def test_notice_is_posted_today_or_within_the_past_year(accepted, rejected):
 def test_posted_list_needs_at_least_one_name():
     state = post_notice(build_opened_state(), "list", listed=1)
     state = post_notice(state, "day")  # another notice leaves the number as it is
-    assert state.listed == 1
+    assert state.voter_list_length == 1
 
     with expect_refusal("暂无人员"):
         post_notice(build_opened_state(), "list", listed=0)
@@ -90,8 +89,8 @@ def test_result_is_posted_no_earlier_than_the_end_of_the_last_vote():
     assert posted_state.find_first_posting_date("result") == iso("2026-12-18")
 
     counted_state = hold_vote(voided_state, ["o-oo-"] * 12)
-    assert counted_state.stale == {"result"}
-    assert post_notice(counted_state, "result", on=DAY, today="2026-12-22").stale == set()
+    assert counted_state.outdated_notices == {"result"}
+    assert post_notice(counted_state, "result", on=DAY, today="2026-12-22").outdated_notices == set()
 
     for state, day in ((voided_state, "2026-12-17"), (counted_state, "2026-12-19"), (build_ready_state(), DAY)):
         with expect_refusal("早于选举结果产生的日期"):
@@ -107,11 +106,11 @@ def test_another_day_outdates_the_notices_that_name_it_until_a_box_is_open():
     state = post_notice(state, "candidates")
     state = apply_entry(state, "election_moved", **new_arrangement)
 
-    assert (state.day, state.room, state.stale) == (iso("2026-12-27"), "食堂", {"day"})
+    assert (state.day, state.room, state.outdated_notices) == (iso("2026-12-27"), "食堂", {"day"})
 
     state = post_notice(state, "voting")
     state = apply_entry(state, "election_moved", **new_arrangement)
-    assert state.stale == {"day", "voting"}
+    assert state.outdated_notices == {"day", "voting"}
 
     with expect_refusal("不能变更日期"):
         apply_entry(build_state_with_open_box(), "election_moved", **new_arrangement)
@@ -149,8 +148,8 @@ def test_added_and_struck_voters_change_the_length_of_the_list_and_outdate_it():
     state = apply_entry(build_ready_state(), "voters_changed", by=3)
     state = apply_entry(state, "voters_changed", by=-1)
 
-    assert state.listed == 22  # 20 + 3 - 1
-    assert state.stale == {"list"}
+    assert state.voter_list_length == 22  # 20 + 3 - 1
+    assert state.outdated_notices == {"list"}
 
 
 @pytest.mark.parametrize(("days", "last_day", "late_day"), [(1, "2026-12-19", DAY), (7, "2026-12-13", "2026-12-14")])
@@ -165,11 +164,11 @@ def test_a_proxy_is_given_up_to_its_last_day_and_taken_back_at_any_time(days, la
 
 def test_proxy_list_must_be_posted_unless_it_is_empty_and_was_never_posted():
     with_proxy = apply_entry(build_opened_state(), "proxy_changed", by=1, on="2026-12-01")
-    assert with_proxy.stale == {"proxies"}
-    assert apply_entry(with_proxy, "proxy_changed", by=-1).stale == set()
+    assert with_proxy.outdated_notices == {"proxies"}
+    assert apply_entry(with_proxy, "proxy_changed", by=-1).outdated_notices == set()
 
     posted_state = post_notice(with_proxy, "proxies")
-    assert apply_entry(posted_state, "proxy_changed", by=-1).stale == {"proxies"}
+    assert apply_entry(posted_state, "proxy_changed", by=-1).outdated_notices == {"proxies"}
 
 
 @pytest.mark.parametrize(
@@ -196,7 +195,7 @@ def test_each_objection_is_ruled_on_once():
     state = apply_entry(state, "list_ruled", order=1, upheld=False)
 
     assert state.objections == (Objection(on=iso("2026-12-01"), upheld=False), Objection(on=iso("2026-12-02")))
-    assert state.stale == {"rulings"}
+    assert state.outdated_notices == {"rulings"}
 
     with expect_refusal("已处理"):
         apply_entry(state, "list_ruled", order=1, upheld=True)
@@ -206,7 +205,7 @@ def test_each_objection_is_ruled_on_once():
 def test_nomination_by_voters_needs_enough_proposers(code, min_proposers):
     state = build_opened_state(code, members=4)
     nominated_state = nominate_candidates(state, "A", proposer="voters", proposers=min_proposers)
-    assert set(nominated_state.runners) == {"A"}
+    assert set(nominated_state.candidates) == {"A"}
 
     with expect_refusal(f"联名人数仅 {min_proposers - 1} 人"):
         nominate_candidates(state, "A", proposer="voters", proposers=min_proposers - 1)
@@ -218,7 +217,7 @@ def test_thirty_are_nominated_at_most_beside_those_written_in():
     state = hold_vote(build_ready_state(), papers, write_ins)
     state = nominate_candidates(state, [str(number) for number in range(25)])
 
-    assert len(state.runners) == 31  # the first 5, these 25, and Z
+    assert len(state.candidates) == 31  # the first 5, these 25, and Z
 
     with expect_refusal("候选人数量已达上限"):
         nominate_candidates(state, "Y")
@@ -226,8 +225,9 @@ def test_thirty_are_nominated_at_most_beside_those_written_in():
 
 def test_somebody_is_nominated_only_for_posts_with_an_open_seat():
     state = nominate_candidates(build_state_with_open_seat(), "X", checked=False, kin=["A"])
-    # `since` counts the votes decided before the nomination.
-    assert state.runners["X"] == CandidateState(("member",), "X", woman=True, kin=frozenset("A"), since=1)
+    assert state.candidates["X"] == CandidateState(
+        ("member",), "X", woman=True, kin=frozenset("A"), votes_before_nomination=1
+    )
 
     for posts in ("head", "head member", "deputy", ""):
         with expect_refusal("尚有名额的职务"):
@@ -247,7 +247,7 @@ def test_describing_a_candidate_sets_her_relatives_on_both_sides():
 
     assert state.relatives == [("C", "A"), ("E", "D")]  # C is no longer related to E
     assert state.women == {"C", "W"}
-    assert state.runners["C"].digest == "new"
+    assert state.candidates["C"].digest == "new"
 
 
 def test_description_is_frozen_once_a_candidate_was_voted_on():
@@ -270,10 +270,10 @@ def test_description_is_frozen_once_a_candidate_was_voted_on():
     ids=["nomination", "description", "lapsed_check"],
 )
 def test_a_change_of_candidates_outdates_their_notice_and_is_refused_once_ballots_are_printed(change):
-    assert change(build_ready_state()).stale == set()
+    assert change(build_ready_state()).outdated_notices == set()
 
     posted_state = post_notice(build_ready_state(), "candidates")
-    assert change(posted_state).stale == {"candidates"}
+    assert change(posted_state).outdated_notices == {"candidates"}
 
     with expect_refusal("选票已印制"):
         change(build_state_with_ballots())
@@ -282,13 +282,13 @@ def test_a_change_of_candidates_outdates_their_notice_and_is_refused_once_ballot
 def test_the_notice_of_candidates_is_not_hung_again_for_a_further_vote():
     state = post_notice(build_state_with_open_seat(), "candidates")
     state = nominate_candidates(state, "E")
-    assert state.stale == {"result"}
+    assert state.outdated_notices == {"result"}
 
 
 def test_a_candidate_is_checked_once_and_again_after_the_check_lapsed():
     lapsed_state = apply_entry(build_ready_state(), "candidate_check_lapsed", key="C")
 
-    assert (lapsed_state.runners["C"].checked, lapsed_state.runners["C"].lapsed) == (False, True)
+    assert (lapsed_state.candidates["C"].checked, lapsed_state.candidates["C"].needs_recheck) == (False, True)
     assert apply_entry(lapsed_state, "candidate_checked", key="C") == build_ready_state()
 
     for state, message in (
@@ -305,8 +305,8 @@ def test_printed_ballots_hold_while_one_more_stands_than_there_are_seats():
     """Two stand for the head's seat and three for the members' two."""
     state = withdraw_candidates(build_state_with_ballots(), "D")
 
-    assert state.running.ballot.struck == {"D"}
-    assert state.runners["D"].withdrawn == "本人退出"
+    assert state.running_vote.ballot.struck == {"D"}
+    assert state.candidates["D"].withdrawn == "本人退出"
 
     (vote,) = withdraw_candidates(state, "B").votes
     assert (vote.phase, vote.ballot.struck, vote.ended_at) == ("void", {"B", "D"}, moment(DAY))
@@ -317,7 +317,7 @@ def test_printed_ballots_hold_while_one_more_stands_than_there_are_seats():
 
 def test_no_withdrawal_voids_a_vote_whose_box_is_open():
     state = withdraw_candidates(build_state_with_open_box(), "BCD")
-    assert state.running.ballot.struck == {"B", "C", "D"}
+    assert state.running_vote.ballot.struck == {"B", "C", "D"}
 
 
 def test_somebody_elected_does_not_withdraw_while_a_further_vote_runs():

@@ -86,7 +86,7 @@ def draw_paper(vote, rng):
 
 
 def count_at_random(poll, rng):
-    vote = poll.state.running
+    vote = poll.state.running_vote
     papers = [draw_paper(vote, rng) for _ in range(vote.papers.returned)]
 
     yes_counts = [marks_of_line.count("o") for marks_of_line in zip(*papers, strict=True)]
@@ -104,7 +104,7 @@ def count_at_random(poll, rng):
 
 
 def can_begin_offices(state):
-    if state.over or not any(state.seated.values()):
+    if state.is_over or not any(state.seated.values()):
         return False
     return state.may_leave_vacant or not state.open_seats
 
@@ -115,19 +115,19 @@ def perform_step(poll, step, rng):
     "void" and "too few" are votes that end without a result.
     """
     state = poll.state
-    if step == "recount" and state.counted:
-        result_objections.order_recount(vote=rng.choice(state.counted).number, reason="念错", **poll.how)
+    if step == "recount" and state.counted_votes:
+        result_objections.order_recount(vote=rng.choice(state.counted_votes).number, reason="念错", **poll.how)
         count_at_random(poll, rng)
-    elif step == "annul" and state.decided:
+    elif step == "annul" and state.decided_votes:
         result_objections.annul_election(reason="贿选", **poll.how)
-    elif step == "object" and state.counted:
+    elif step == "object" and state.counted_votes:
         result_objections.object_to_result(person=None, text="不服", **poll.how)
         result_objections.rule_on_result_objection(
             order=len(state.objections) + 1, upheld=False, reason="查无实据", **poll.how
         )
     elif step == "offices" and can_begin_offices(state):
         poll.conclude(vacant=True)
-    elif state.open_seats and not state.over:
+    elif state.open_seats and not state.is_over:
         poll.print_ballots()
         if step == "void":
             ballot_boxes.declare_running_vote_void(reason="印错了", **poll.how)

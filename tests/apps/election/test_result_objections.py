@@ -73,7 +73,9 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
 
     # Both counts are public, but the words of the objection are not.
     page = Client().get(f"/elections/{hall.number}/").text
-    letterhead = ElectionLetterhead(hall.file, link="https://example.org/", door="", day=hall.today, day_code="")
+    letterhead = ElectionLetterhead(
+        hall.file, link="https://example.org/", counting_url="", day=hall.today, day_code=""
+    )
     sheet = repr(notices.build_election_result_notice(letterhead))
     for words in (
         "选举委员会决定重新计票",

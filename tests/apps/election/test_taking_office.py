@@ -124,7 +124,7 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     # The recommendation is made on papers without names.
     assert poll.row.voters.count() == 5
     office.post(expect_next_step("确定推荐票"), {"printed": 12})
-    letterhead = ElectionLetterhead(poll.file, link="", door="", day=poll.today, day_code="")
+    letterhead = ElectionLetterhead(poll.file, link="", counting_url="", day=poll.today, day_code="")
     ballot = voting.build_election_ballots(letterhead, first=1)[0]
     assert (ballot.title, ballot.write_in) == ("推荐票", "推荐他人")
     # Neither post has a printed name; they have one and two lines to write on.
@@ -197,7 +197,7 @@ def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating)
         candidates.confirm_candidate_eligible(order=2, checker="选举委员会", **poll.how)
 
     candidates.confirm_several_candidates(orders=[2, 1], checker="选举委员会", **poll.how)
-    assert [runner.checked for runner in poll.state.runners.values()] == [True, True]
+    assert [candidate.checked for candidate in poll.state.candidates.values()] == [True, True]
 
 
 def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):

@@ -101,7 +101,7 @@ def test_proxy_limits_are_enforced(town):
     # Removing the holder ends her proxies.
     voters.remove_voter(voter=town.lines[0], **town.how)
 
-    assert (town.state.proxies, town.state.listed) == (0, 11)
+    assert (town.state.proxies, town.state.voter_list_length) == (0, 11)
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -155,7 +155,7 @@ def test_stations_and_a_mobile_box(town, world):
     town.lines.append(town.row.voters.get(person=world.wang).uuid)
     record_proxy(town, giver=0, holder=12)
     town.post_notice("list").post_notice("proxies").nominate_seven().print_ballots(printed=15)
-    letterhead = ElectionLetterhead(town.file, link="", door="", day=town.today, day_code="")
+    letterhead = ElectionLetterhead(town.file, link="", counting_url="", day=town.today, day_code="")
     _hall_sheet, station_sheet, mobile_sheet = voting.build_voter_signature_sheets(letterhead)
 
     assert [name for name, *_cells in station_sheet.rows] == ["王桂芳", "选民00"]

@@ -64,7 +64,7 @@ def test_ballots_are_printed_in_the_order_of_their_entry():
         names = {"head": list(heads), "member": list(members)}
         return apply_entry(build_ready_state(), "ballots_printed", names=names, printed=25, listed=20)
 
-    vote = print_in_order(heads="BA", members="DWC").running
+    vote = print_in_order(heads="BA", members="DWC").running_vote
 
     assert (vote.number, vote.printed) == (1, 25)
     assert [key for _post, key in vote.ballot.lines] == ["B", "A", "D", "W", "C"]
@@ -101,7 +101,7 @@ def test_a_mobile_box_has_three_keepers():
         seal_box(build_state_with_two_boxes(), box=2, keepers=2)
 
     state = seal_box(build_state_with_two_boxes(), box=1, keepers=2)
-    vote = seal_box(state, box=2, keepers=3).running
+    vote = seal_box(state, box=2, keepers=3).running_vote
 
     assert (vote.seals, vote.custody) == ({1: "S1", 2: "S2"}, ("D1", "D2"))
 
@@ -109,7 +109,7 @@ def test_a_mobile_box_has_three_keepers():
 def test_a_box_keeps_its_own_seal_until_it_is_opened():
     state = seal_box(build_state_with_two_boxes())
 
-    assert seal_box(state).running.custody == ("D1", "D1")
+    assert seal_box(state).running_vote.custody == ("D1", "D1")
 
     papers = Papers(issued=1, spoiled=0, left=0, returned=1)
     with expect_refusal("与封箱时登记的不一致"):
@@ -150,7 +150,7 @@ def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_be
         (state, "2026-12-21"),
         (print_ballots(build_ready_state("party")), "2026-12-01"),
     ):
-        vote = open_box(state_before, papers, today=day).running
+        vote = open_box(state_before, papers, today=day).running_vote
         assert vote.papers == BallotFigures(issued=12, spoiled=1, left=12, returned=11)
 
 
@@ -163,7 +163,7 @@ def test_issued_spoiled_and_left_make_what_was_printed(left, total):
 
 def test_the_papers_of_all_boxes_are_added_before_the_count():
     def count(state):
-        return apply_entry(state, "count_begun", due=20, present=None).running
+        return apply_entry(state, "count_begun", due=20, present=None).running_vote
 
     state = seal_box(build_state_with_two_boxes(), box=1)
     state = seal_box(state, box=2)
@@ -219,10 +219,10 @@ def test_the_turnout_of_twenty_voters(build_state, issued, returned, present, fa
     assert list(vote.faults) == faults
     if faults:
         assert (vote.phase, vote.ended_at) == ("void", moment(DAY))
-        assert state.stale == {"result"}  # the notice that must be posted anew
+        assert state.outdated_notices == {"result"}  # the notice that must be posted anew
     else:
         assert (vote.phase, vote.ended_at) == ("counting", None)
-        assert state.stale == set()
+        assert state.outdated_notices == set()
 
 
 @pytest.mark.parametrize(("present", "max_issued"), [(None, 20), (15, 15), (25, 20)])
@@ -243,7 +243,7 @@ def test_figures_corrected_during_the_count_are_judged_again():
     state = begin_count(build_ready_state(), issued=12)  # of 40 printed
 
     still_enough = open_box(state, Papers(issued=12, spoiled=0, left=28, returned=11))
-    assert still_enough.running.turnout == Turnout(due=20, present=12, issued=12, returned=11)
+    assert still_enough.running_vote.turnout == Turnout(due=20, present=12, issued=12, returned=11)
 
     too_few = open_box(state, Papers(issued=12, spoiled=0, left=28, returned=10))
     assert too_few.votes[0].phase == "void"
@@ -260,7 +260,7 @@ def test_a_void_vote_keeps_its_number_and_the_next_is_still_the_first_to_elect()
 def test_thirty_tables_at_most():
     open_tables = [None] * 30
     state = add_tables(print_ballots(build_ready_state()), *open_tables)
-    assert len(state.running.tables) == 30
+    assert len(state.running_vote.tables) == 30
 
     with expect_refusal("计票桌数量已达上限"):
         add_tables(state, None)
@@ -274,10 +274,10 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     state = decide(state, 3)
     state = decide(state, 4)
     state = decide(state, 4, struck=True)
-    assert state.running.decided == {(1, 3)}  # table 1, ballot 3
+    assert state.running_vote.ruled_ballots == {(1, 3)}  # table 1, ballot 3
 
     closed_state = apply_entry(state, "table_closed", table=1, papers=12, digest="d")
-    assert closed_state.running.tables == {1: ClosedTable(papers=12, digest="d")}
+    assert closed_state.running_vote.tables == {1: ClosedTable(papers=12, digest="d")}
     assert apply_entry(closed_state, "table_reopened", table=1) == state
     assert apply_entry(state, "seat_relieved") == state
 
@@ -307,12 +307,12 @@ def test_a_table_decides_ballots_only_while_it_is_open():
 def test_the_tables_add_up_to_the_ballots_returned(sizes, message):
     """`sizes` are the ballots counted at each table; None is a table that is still open."""
     state = add_tables(begin_count(build_ready_state(), issued=14, returned=12), *sizes)
-    assert voting.describe_obstacle_to_announcing_result(state.running) == message
+    assert voting.describe_obstacle_to_announcing_result(state.running_vote) == message
 
 
 def test_no_result_without_a_table_even_if_no_ballot_came_back():
     state = begin_count(build_ready_state("party"), issued=1, returned=0)
-    assert "共计 0 张" in voting.describe_obstacle_to_announcing_result(state.running)
+    assert "共计 0 张" in voting.describe_obstacle_to_announcing_result(state.running_vote)
 
 
 @pytest.mark.parametrize(
@@ -331,7 +331,7 @@ def test_no_result_without_a_table_even_if_no_ballot_came_back():
 def test_a_table_of_fewer_than_ten_ballots_is_published_with_the_next_smallest(sizes, pools):
     """`pools` hold the numbers of the tables that are published together."""
     state = add_tables(begin_count(build_ready_state(), issued=12), *sizes)
-    assert voting.pool_small_counting_tables(state.running) == pools
+    assert voting.pool_small_counting_tables(state.running_vote) == pools
 
 
 def test_the_result_is_the_sum_of_the_published_piles():
@@ -350,7 +350,7 @@ def test_the_result_is_the_sum_of_the_published_piles():
     # One paper is void; "oo---" also voids its vote for head.
     assert (vote.sums.papers, vote.sums.void, vote.sums.void_posts) == (12, 1, {"head": 2, "member": 1})
     assert [line.yes for line in vote.sums.lines] == [9, 0, 9, 7, 0]
-    assert (vote.ended_at, vote.known) == (moment(DAY), 5)  # `known` counts the candidates
+    assert (vote.ended_at, vote.candidate_count) == (moment(DAY), 5)
     assert state.seated == {"head": ("A",), "member": ("W", "C")}
 
 
@@ -448,13 +448,13 @@ def test_a_name_written_in_is_elected_by_the_same_majority_unless_it_is_barred(b
     paper_with_write_in = Reading("o--o-", written=(("member", "Z"),))
     state = hold_vote(build_ready_state(), [paper_with_write_in] * 7 + ["o--o-"] * 5, write_ins)
 
-    assert state.runners["Z"] == CandidateState(("member",), "d", woman=True, written=True, withdrawn=barred)
+    assert state.candidates["Z"] == CandidateState(("member",), "d", woman=True, is_write_in=True, withdrawn=barred)
     assert state.seated["member"] == members
-    assert state.votes[0].known == 6  # the five printed candidates and Z
+    assert state.votes[0].candidate_count == 6  # the five printed candidates and Z
 
 
 def test_a_post_without_a_seat_is_left_out():
     assert build_opened_state().seats == {"head": 1, "member": 2}
 
-    vote = print_ballots(build_state_with_open_seat()).running
+    vote = print_ballots(build_state_with_open_seat()).running_vote
     assert [post.key for post in vote.posts] == ["member"]

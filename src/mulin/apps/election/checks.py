@@ -56,7 +56,10 @@ def _have_candidates_changed(file: ElectionFile) -> bool:
         key: (compute_candidate_digest(candidate, file.pledges.get(candidate.pk, [])), candidate.withdrawn)
         for key, candidate in file.candidates.items()
     }
-    recorded_candidates = {key: (runner.digest, bool(runner.withdrawn)) for key, runner in state.runners.items()}
+    recorded_candidates = {
+        key: (candidate_state.digest, bool(candidate_state.withdrawn))
+        for key, candidate_state in state.candidates.items()
+    }
     if stored_candidates != recorded_candidates:
         return True
 
@@ -71,7 +74,7 @@ def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
         yield "选举日期或进度与台账不一致"
 
     has_voter_register = election.listed_on and not state.rules.by_meeting
-    if has_voter_register and election.voters.count() != state.listed:
+    if has_voter_register and election.voters.count() != state.voter_list_length:
         yield "选民的人数和台账不一致"
 
     voters_with_proxy = election.voters.exclude(holder=None)

@@ -34,16 +34,16 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         thread__entries__at__lte=span.until,
     )
     for file in map(load_election_with_state, finished_elections.distinct()):
-        first_vote = file.state.decided[0]
+        first_vote = file.state.decided_votes[0]
         day = file.state.day
         winners = _list_winner_descriptions(file)
         paragraphs = [
             f"{day.month}月{day.day}日，{file.row.group.name}换届，当众唱票计票。",
-            f"有选举权的{first_vote.due}人，发出选票{first_vote.papers.issued}张，收回{first_vote.papers.returned}张。",
+            f"有选举权的{first_vote.entitled}人，发出选票{first_vote.papers.issued}张，收回{first_vote.papers.returned}张。",
             f"当选人员：{'、'.join(winners)}。",
         ]
         for candidate in schedule.list_candidate_rows(file):
-            if candidate.won and candidate.pledges:
+            if candidate.office_won and candidate.pledges:
                 pledges = "；".join(pledge.text.rstrip("。") for pledge in candidate.pledges)
                 paragraphs.append(f"{candidate.row}承诺：{pledges}。")
 

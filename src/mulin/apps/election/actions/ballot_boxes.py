@@ -64,7 +64,7 @@ def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: 
 
         require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
         locked.apply_entry("box_removed", {"box": box})
-        require(not locked.state.running or _has_polling_station(locked), _("请先设置投票站。"))
+        require(not locked.state.running_vote or _has_polling_station(locked), _("请先设置投票站。"))
 
         box_voters = locked.row.voters.filter(box__order=box)
         locked.notify_people(
@@ -182,7 +182,7 @@ def record_ballot_box_opened(
             },
         )
 
-        vote = locked.state.running
+        vote = locked.state.running_vote
         if vote and vote.phase == "voting" and locked.state.rules.in_hall:
             listed_count, present_count = locked.headcount
             faults = voting.compute_turnout_and_faults(locked.state, vote, listed_count, present_count).faults
@@ -200,7 +200,7 @@ def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, k
         locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
 
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
-        is_mixing_needless = len(locked.state.boxes) == 1 or not locked.state.running
+        is_mixing_needless = len(locked.state.boxes) == 1 or not locked.state.running_vote
         require(mixed or is_mixing_needless, _("请先将各票箱的选票混匀，再分到各计票桌，以免泄露选民的投票情况。"))
 
 
@@ -211,7 +211,7 @@ def declare_running_vote_void(*, number: str, reason: str, by: Viewer, now: date
             return
 
         # Otherwise the organiser could annul a published result by ordering a recount first.
-        is_recount = locked.state.running and locked.state.running.recounts
+        is_recount = locked.state.running_vote and locked.state.running_vote.original_vote_number
         if is_recount and by.ref != SYSTEM.ref:
             require(may_oversee_election(by, locked.row), _("选举无效须由街道（乡镇）认定。"))
 

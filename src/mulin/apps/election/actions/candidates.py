@@ -89,8 +89,8 @@ def _cancel_conflicted_eligibility_checks(locked: ElectionTransaction, candidate
             conflicted_checkers.add(checker)
 
     for rival in checked_candidates:
-        key = str(rival.order)  # a candidate's key in the election's state, where candidates are `runners`
-        if rival.checker in conflicted_checkers and locked.state.runners[key].checked and key not in elected_keys:
+        key = str(rival.order)
+        if rival.checker in conflicted_checkers and locked.state.candidates[key].checked and key not in elected_keys:
             locked.apply_entry("candidate_check_lapsed", {"key": key})
             message = f"因审查人{rival.checker}或其家人成为候选人，您的资格将由他人重新审查，提名仍然有效。"
             locked.notify_people([rival.person], message)
@@ -287,7 +287,7 @@ def update_candidate_profile(
         only_note_changed = (
             candidate.speech == old_speech
             and cleaned_pledges == old_pledges
-            and woman == locked.state.runners[candidate_key].woman
+            and woman == locked.state.candidates[candidate_key].woman
             and set(relatives) == _list_recorded_relatives(locked, candidate_key)
         )
         payload = {

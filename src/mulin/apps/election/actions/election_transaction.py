@@ -57,7 +57,7 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         self._update_row_and_thread()
 
         # Three different kinds of entry can void a vote, so this is noticed here.
-        if before.running and self.state.votes[-1].phase == "void":
+        if before.running_vote and self.state.votes[-1].phase == "void":
             self._notify_candidates_of_void_vote()
 
     def _update_row_and_thread(self) -> None:
@@ -150,4 +150,4 @@ def election_transaction(
 
 def require_election_ongoing(locked: ElectionTransaction) -> None:
     """Refuse if the election is over; for changes that write no entry and so bypass the rules."""
-    require(not locked.state.over, fold.ELECTION_OVER_MESSAGE)
+    require(not locked.state.is_over, fold.ELECTION_OVER_MESSAGE)

@@ -153,12 +153,15 @@ def announce_vote_result(
         obstacle = voting.describe_obstacle_to_announcing_result(vote)
         require(not obstacle, obstacle)
         joined = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
-        vote = replace(vote, joined=joined)
+        vote = replace(vote, write_in_merges=joined)
 
         write_ins = _create_candidates_for_write_ins(locked, vote, women=women, barred=barred)
         # A spelling that was merged into a write-in now points to that write-in's new candidate.
         new_keys = {old_key: write_in["key"] for old_key, write_in in write_ins.items()}
-        vote = replace(vote, joined={digest: new_keys.get(target, target) for digest, target in vote.joined.items()})
+        vote = replace(
+            vote,
+            write_in_merges={digest: new_keys.get(target, target) for digest, target in vote.write_in_merges.items()},
+        )
 
         pooled_totals = []
         for tables in voting.pool_small_counting_tables(vote):
@@ -166,8 +169,8 @@ def announce_vote_result(
             pooled_totals.append(voting.serialize_table_group_totals(totals))
 
         payload: dict[str, Any] = {"piles": pooled_totals, "written": list(write_ins.values())}
-        if vote.joined:
-            payload["joined"] = vote.joined
+        if vote.write_in_merges:
+            payload["joined"] = vote.write_in_merges
         if photo_digests := _store_tally_sheet_photos(locked, vote, photos or {}):
             payload["photos"] = photo_digests
         locked.apply_entry("result_announced", payload)

@@ -46,17 +46,17 @@ STATES = {
 def _get_candidate_state(candidate: schedule.CandidateRow) -> str:
     if candidate.withdrawn:
         return "withdrawn"
-    if candidate.won:
+    if candidate.office_won:
         return "elected"
     if candidate.checked:
         return "checked"
-    return "lapsed" if candidate.lapsed else "unchecked"
+    return "lapsed" if candidate.needs_recheck else "unchecked"
 
 
 def _build_candidate_state_cell(candidate: schedule.CandidateRow) -> Cell:
     label, style = STATES[_get_candidate_state(candidate)]
-    # `withdrawn` is the reason for a withdrawal, and `won` the office won.
-    return Cell(label, note=candidate.withdrawn or candidate.won, style=style)
+    # `withdrawn` is the reason for a withdrawal.
+    return Cell(label, note=candidate.withdrawn or candidate.office_won, style=style)
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
@@ -65,7 +65,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     file = get_election_file_or_404(number, request.viewer, "run")
     desk = ElectionDesk(request, file)
     state = file.state
-    needs_candidates = not state.over and not state.running and state.open_seats > 0
+    needs_candidates = not state.is_over and not state.running_vote and state.open_seats > 0
     criteria = rules_text.describe_eligibility_criteria(state.rules)
     note = _("姓名和参选职务会公开。候选人及其同住人员须回避本次选举的工作。") + criteria
     candidates = schedule.list_candidate_rows(file)
@@ -143,7 +143,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
             *ballots.list_candidate_problems_blocking_vote(state),
             *schedule.list_ballot_candidate_name_problems(file),
         ]
-    elif state.over:
+    elif state.is_over:
         obstacles = []
     else:
         obstacles = list(list_obstacles_to_taking_office(file, timezone.localdate()))
@@ -166,8 +166,8 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
 
     desk = ElectionDesk(request, file)
     state = file.state
-    is_standing = not state.over and not candidate.withdrawn
-    can_be_checked = is_standing and not (state.running or candidate.checked or state.recommending)
+    is_standing = not state.is_over and not candidate.withdrawn
+    can_be_checked = is_standing and not (state.running_vote or candidate.checked or state.recommending)
     actions = {
         "check": desk.build_action(
             _("登记资格审查"),
@@ -186,7 +186,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             forms.CandidateProfileForm,
             candidate_actions.update_candidate_profile,
             about=candidate.row,
-            offered=is_standing and not state.running,
+            offered=is_standing and not state.running_vote,
             note=_("任职设想和承诺会公开，并印在候选人公告上。"),
             button=_("保存"),
             icon="pencil-line",

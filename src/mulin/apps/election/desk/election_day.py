@@ -22,7 +22,7 @@ from mulin.core.web.pages import Request, declare_page_access
 def _list_ballot_box_rows(file: ElectionFile) -> list[tuple[Any, ...]]:
     """Return a row for each box still in use: the box, its ballot figures, its handovers and its ballot count."""
     state = file.state
-    vote = state.running
+    vote = state.running_vote
     all_handovers: list[Custody] = []
     if vote and vote.custody:
         all_handovers = list(Custody.objects.filter(box__election=file.row, vote=vote.number))
@@ -46,7 +46,7 @@ def _list_ballot_box_rows(file: ElectionFile) -> list[tuple[Any, ...]]:
 
 def _build_ballot_boxes_context(file: ElectionFile) -> dict[str, Any]:
     state = file.state
-    vote = state.running
+    vote = state.running_vote
     context: dict[str, Any] = {"vote": vote, "boxes": _list_ballot_box_rows(file)}
     if vote:
         # Ballots are printed in several files; a run is the first and the last ballot of one.
@@ -70,7 +70,7 @@ def manage_ballot_boxes(request: Request, number: str) -> HttpResponse:
 
 
 def _build_counting_tables_context(file: ElectionFile, seats: list[Seat]) -> dict[str, Any]:
-    vote = file.state.running
+    vote = file.state.running_vote
     # The caller types nothing and needs no code; a code already bound to a device is not shown again.
     seats_with_codes = []
     for seat in seats:

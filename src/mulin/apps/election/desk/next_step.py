@@ -31,7 +31,7 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
         return NextStep(_("处理对选民名单的申诉。"), link)
 
     listed_count, _present_count = file.headcount
-    has_current_posting = state.find_first_posting_date("list") and "list" not in state.stale
+    has_current_posting = state.find_first_posting_date("list") and "list" not in state.outdated_notices
     if listed_count and (file.row.meeting or not has_current_posting):
         text = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记完成后打印张贴。")
         return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
@@ -44,9 +44,9 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
 
 def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
-    has_unchecked = any(not (candidate.checked or candidate.withdrawn) for candidate in state.runners.values())
-    # `counted` are all votes with published totals, and `decided` those of them that were no recommendation round.
-    is_recommendation_counted = state.rules.recommends and state.counted and not state.decided
+    has_unchecked = any(not (candidate.checked or candidate.withdrawn) for candidate in state.candidates.values())
+    # A recommendation round is counted, but decides nothing.
+    is_recommendation_counted = state.rules.recommends and state.counted_votes and not state.decided_votes
     if has_unchecked and is_recommendation_counted:
         if state.rules.party:
             text = _("将推荐结果报上级党委，登记经批准的正式候选人。")
@@ -66,7 +66,7 @@ def _find_next_ballot_printing_step(state: ElectionState) -> NextStep:
         return NextStep(_("设置投票站，办理委托后确定选票。"), "box")
     if state.recommending:
         return NextStep(_("如有人报名，请先在“候选人”中登记，再确定并打印推荐票。"), "print")
-    if state.decided:  # an earlier vote has left seats open
+    if state.decided_votes:  # an earlier vote has left seats open
         return NextStep(_("缺额另行选举，确定并打印选票。"), "print")
     return NextStep(_("确定并打印选票。"), "print")
 
@@ -142,12 +142,12 @@ def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep"
     `step` is the stage that the election has reached, and `section` the name of the page being shown.
     """
     state = desk.file.state
-    if state.running:
-        return _find_next_running_vote_step(desk, state.running, step, section)
+    if state.running_vote:
+        return _find_next_running_vote_step(desk, state.running_vote, step, section)
 
-    if state.contested:
+    if state.is_contested:
         return _find_next_objection_step(desk)
-    if state.over:
+    if state.is_over:
         return NextStep(_("上一届向新一届移交工作。"), "handed") if state.awaits_handover else NextStep("")
 
     has_winners = any(state.seated.values())

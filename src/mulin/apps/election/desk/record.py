@@ -30,7 +30,7 @@ from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_rec
 
 def list_counting_seats(file: ElectionFile) -> list[Seat]:
     """Return the occupied seats at the running vote's counting tables, ordered by role."""
-    if not file.state.running:
+    if not file.state.running_vote:
         return []
     running_vote_number = len(file.state.votes)  # the running vote is the last, and votes count from 1
     seats = Seat.objects.filter(table__election=file.row, table__vote=running_vote_number, relieved=False)
@@ -40,7 +40,7 @@ def list_counting_seats(file: ElectionFile) -> list[Seat]:
 def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int, list[str]]]:
     """Return each post on the next ballot with its number of seats and its candidates' names."""
     state = file.state
-    if state.over or state.running or not state.open_seats:
+    if state.is_over or state.running_vote or not state.open_seats:
         return []
 
     posts = []
@@ -56,9 +56,9 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
     state = desk.file.state
     group = _("选举安排")
     main_url = desk.build_page_url("keep")  # the election's main staff page
-    is_ongoing = not state.over
+    is_ongoing = not state.is_over
     has_winners = any(state.seated.values())
-    is_box_opened = state.running and state.running.boxes  # a vote lists only the boxes that have been opened
+    is_box_opened = state.running_vote and state.running_vote.boxes  # a vote lists only the boxes that have been opened
     awaits_further_vote = state.phase == "open"
     may_install_with_vacancies = awaits_further_vote and has_winners and state.may_leave_vacant
 
@@ -109,7 +109,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("取消选举"),
             ReasonForm,
             scheduling.cancel_election,
-            offered=is_ongoing and not has_winners and not state.running,
+            offered=is_ongoing and not has_winners and not state.running_vote,
             note=_("原因公开，候选人会收到通知。取消后不能恢复。"),
             icon="circle-x",
             group=group,
@@ -121,7 +121,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     state = desk.file.state
     day_url = desk.build_page_url("day")
     tables_url = desk.build_page_url("tables")
-    vote = state.running
+    vote = state.running_vote
     has_stations = not state.rules.in_hall
     is_voting = vote is not None and vote.phase == "voting"
     # `state.boxes` are all the ballot boxes; `vote.boxes` are those that have been opened.
@@ -129,7 +129,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     if vote:
         can_arrange_boxes = has_stations and not vote.boxes
     else:
-        can_arrange_boxes = has_stations and not state.over and state.open_seats > 0
+        can_arrange_boxes = has_stations and not state.is_over and state.open_seats > 0
 
     has_polling_station = any(not is_mobile for is_mobile in state.boxes.values())
     if state.recommending:
@@ -137,7 +137,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     else:
         printing_note = _("确定后即可打印。如需再修改选票，须先宣布本次投票作废。")
 
-    if vote and vote.recounts:
+    if vote and vote.original_vote_number:
         # Otherwise the organiser could annul a published result by ordering a recount first.
         may_declare_void = may_oversee_election(desk.request.viewer, desk.file.row)
     else:
@@ -235,10 +235,10 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
 
 def _list_election_step_obstacles(file: ElectionFile, plan: schedule.ElectionPlan) -> list[str]:
     state = file.state
-    vote = file.state.running
-    obstacles = list(plan.against)  # the plan's own obstacles to its next step
+    vote = file.state.running_vote
+    obstacles = list(plan.obstacles)
     if vote is None:
-        may_take_office = not state.over and (not state.open_seats or state.may_leave_vacant)
+        may_take_office = not state.is_over and (not state.open_seats or state.may_leave_vacant)
         if may_take_office:
             obstacles += list_obstacles_to_taking_office(file, timezone.localdate())
         return obstacles

@@ -18,7 +18,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     group = _("异议和纠正")
     is_higher_body = may_oversee_election(desk.request.viewer, desk.file.row)
     may_rule = is_higher_body or not state.begun_on  # `begun_on` is the day on which the elected took office
-    is_between_votes = not state.running and not state.cancelled
+    is_between_votes = not state.running_vote and not state.cancelled
     offices_note = _("新一届的职务随即终止，上一届继续任职至新的结果确认；双方都会收到通知。") if state.begun_on else ""
 
     actions = {
@@ -27,7 +27,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ResultObjectionForm,
             result_objections.object_to_result,
             then=desk.build_page_url("keep"),
-            offered=bool(state.counted) and not state.cancelled,
+            offered=bool(state.counted_votes) and not state.cancelled,
             note=_("只公开收到异议的情况，不公开异议人和内容。答复前，新一届不能任职。"),
             icon="inbox",
             group=group,
@@ -37,7 +37,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ResultRulingForm,
             result_objections.rule_on_result_objection,
             then=desk.build_page_url("keep"),
-            offered=state.contested and may_rule,
+            offered=state.is_contested and may_rule,
             note=_("结果和原因会公开，异议人会收到通知。如需重新计票或认定无效，请先在“更多操作”中办理，再答复。"),
             intro="election/ruling_intro.html",
             icon="scale",
@@ -48,7 +48,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.RecountForm,
             result_objections.order_recount,
             then=desk.build_page_url("tables"),
-            offered=bool(state.counted) and is_between_votes and may_rule,
+            offered=bool(state.counted_votes) and is_between_votes and may_rule,
             note=_("原因会公开，候选人会收到通知。原票数作废，与新票数一并公布。") + offices_note,
             icon="rotate-ccw",
             group=group,
@@ -60,7 +60,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             ReasonForm,
             result_objections.annul_election,
             then=desk.build_page_url("keep"),
-            offered=bool(state.decided) and is_between_votes,
+            offered=bool(state.decided_votes) and is_between_votes,
             note=_("原因会公开，不能撤回。原票数仍然公布；选民名单和候选人保留，须重新印票、投票。") + offices_note,
             icon="circle-x",
             group=group,

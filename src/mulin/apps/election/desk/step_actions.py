@@ -69,7 +69,7 @@ class ElectionDesk:
             NoticeForm,
             scheduling.post_election_notices,
             about=self.request.GET.get("kind"),
-            offered=not self.file.state.over,
+            offered=not self.file.state.is_over,
             note=_("张贴日期和位置会公开。名单申诉期从张贴当天算起。"),
             icon="megaphone",
             **options,

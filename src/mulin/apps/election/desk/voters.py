@@ -64,8 +64,8 @@ VOTER_LIST_COLUMNS = (
 
 def _is_voter_register_open(file: ElectionFile) -> bool:
     state = file.state
-    has_voting_begun = state.running and timezone.localdate() >= state.day
-    return not state.over and not has_voting_begun
+    has_voting_begun = state.running_vote and timezone.localdate() >= state.day
+    return not state.is_over and not has_voting_begun
 
 
 def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
@@ -225,7 +225,7 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     state = file.state
     actions = _build_voter_register_actions(desk)
     listed_count, _present_count = file.headcount
-    obstacles = [] if state.over else list(ballots.list_voter_list_obstacles(state, listed_count))
+    obstacles = [] if state.is_over else list(ballots.list_voter_list_obstacles(state, listed_count))
 
     primary, links = _choose_primary_button_and_links(desk, actions, listed_count)
 
@@ -355,7 +355,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             forms.VoterStepForm,
             voters.revoke_proxy,
             about=voter,
-            offered=not state.over and voter.holder is not None,
+            offered=not state.is_over and voter.holder is not None,
             note=_("改由本人投票，双方都会收到通知。"),
             icon="undo-2",
         ),
@@ -364,7 +364,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             forms.MobileBoxForm,
             voters.assign_mobile_ballot_box,
             about=voter,
-            offered=not state.over and has_mobile_box,
+            offered=not state.is_over and has_mobile_box,
             note=_("本人会收到通知。"),
             icon="vote",
         ),

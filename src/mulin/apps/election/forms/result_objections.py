@@ -50,6 +50,8 @@ class RecountForm(ReasonForm):
     def adapt_fields(self) -> None:
         """Offer the votes whose results still stand."""
         state = self.file.state
-        self.set_choices("vote", [(vote.number, result_text.format_vote_title(state, vote)) for vote in state.counted])
-        if len(state.counted) > 1:
+        self.set_choices(
+            "vote", [(vote.number, result_text.format_vote_title(state, vote)) for vote in state.counted_votes]
+        )
+        if len(state.counted_votes) > 1:
             self.fields["vote"].help_text = _("重计较早轮次的，其后各轮投票结果一并撤销")

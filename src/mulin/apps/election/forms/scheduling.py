@@ -83,8 +83,7 @@ class NoticeForm(StepForm):
         ]
         self.set_choices("kind", kind_choices)
 
-        # `hung` is the day a notice was first posted; a `stale` one is out of date.
-        still_to_post = [planned for planned in notice_dates if planned.stale or not planned.hung]
+        still_to_post = [planned for planned in notice_dates if planned.is_outdated or not planned.done_on]
         also_choices = [(planned.notice, planned.title) for planned in still_to_post if planned.notice != self.about]
         self.set_choices("also", also_choices)
 
@@ -108,7 +107,7 @@ class AnnounceResultForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Offer the similar spellings and the write-ins that could matter; add a photo field for each tally sheet."""
-        vote = self.file.state.running
+        vote = self.file.state.running_vote
         merges: list[SpellingMerge] = []
         write_in_names: list[str] = []
         if vote:

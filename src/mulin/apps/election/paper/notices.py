@@ -100,7 +100,7 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
         rows.append(
             [
                 str(candidate.row),
-                _("，").join([candidate.proposed, check_status]),
+                _("，").join([candidate.nomination_text, check_status]),
                 _summarize_candidate_platform(candidate),
             ]
         )
@@ -182,9 +182,9 @@ def _join_into_paragraph(sentences: list[str]) -> Paragraph:
 def _describe_ballot_figures(report: count.VoteReport) -> list[str]:
     """Return the sentences on how many ballots there were: in all, void, in each box and at the counting tables."""
     vote = report.vote
-    sentences = [report.papers] if vote.due else []  # `due` is the number of people entitled to vote
+    sentences = [report.papers] if vote.entitled else []
     if report.sums:
-        counts = {"void": report.sums.void, "decided": len(vote.decided)}
+        counts = {"void": report.sums.void, "decided": len(vote.ruled_ballots)}
         sentences += [_("其中整张无效 %(void)s 张，经监票人认定 %(decided)s 张。") % counts, report.method]
 
     clauses = [

@@ -29,7 +29,7 @@ class ElectionLetterhead:
 
     file: ElectionFile
     link: str  # the URL of the election's public page
-    door: str  # the URL at which the counting staff enter their codes
+    counting_url: str  # the URL at which the counting staff enter their codes
     day: date
     day_code: str  # the register's latest daily checksum
 

@@ -38,7 +38,7 @@ BALLOTS_PER_FILE = 200
 def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[ElectionBallot]:
     """Build the running vote's ballots from a given stub number on; withdrawn names stay, so all look alike."""
     file = frame.file
-    vote = frame.file.state.running
+    vote = frame.file.state.running_vote
     if vote is None or first < 1:
         return []
 
@@ -227,7 +227,7 @@ def build_counting_access_code_printouts(frame: ElectionLetterhead) -> list[Reco
     require(seats, _("暂无计票桌。"))
 
     candidate_names = _("、").join(dict.fromkeys(file.get_candidate_name(key) for _post, key in vote.ballot.lines))
-    sign_in_url = frame.door
+    sign_in_url = frame.counting_url
     sheets = []
     for seat in seats.order_by("table__order", "pk"):
         task = _describe_counting_task(seat.role, on_paper=seat.table.order in vote.on_paper)

@@ -70,14 +70,16 @@ def list_write_in_spellings(file: ElectionFile, vote: Vote) -> dict[str, str]:
 
 def _describe_write_in_spelling_merges(file: ElectionFile, vote: Vote) -> list[str]:
     template = _("另选的“%(written)s”计给%(name)s。")
-    if not vote.joined:
+    if not vote.write_in_merges:
         return []
 
     sentences = []
     for name in sorted(list_write_in_spellings(file, vote).values()):
         digest = compute_write_in_spelling_digest(name)
-        if digest in vote.joined:
-            sentences.append(template % {"written": name, "name": file.get_candidate_name(vote.joined[digest])})
+        if digest in vote.write_in_merges:
+            sentences.append(
+                template % {"written": name, "name": file.get_candidate_name(vote.write_in_merges[digest])}
+            )
 
     return sentences
 
@@ -172,20 +174,20 @@ class CandidateResultRow:
     piles: list[tally.Line]
     elected: bool = False
     outcome_text: str = ""  # the outcome in words
-    stacked: int = 1  # how many tally marks stand above each other
+    stack_height: int = 1  # how many tally marks stand above each other
 
     @property
     def view_box(self) -> str:
         """Return the SVG viewBox of a candidate's tally marks, the same for every name in a vote."""
-        return f"0 0 {GLYPH * ACROSS * self.stacked} {GLYPH * self.stacked}"
+        return f"0 0 {GLYPH * ACROSS * self.stack_height} {GLYPH * self.stack_height}"
 
     @property
     def strokes(self) -> str:
-        """Return an SVG path with one stroke of the tally mark 正 per vote, `stacked` marks to a column."""
+        """Return an SVG path with one stroke of the tally mark 正 per vote, `stack_height` marks to a column."""
         path = ""
         for vote in range(self.line.yes):
             glyph_index, stroke_index = divmod(vote, len(STROKES))
-            column, row = divmod(glyph_index, self.stacked)
+            column, row = divmod(glyph_index, self.stack_height)
             x, y, stroke = STROKES[stroke_index]
             path += f"M{column * GLYPH + x} {row * GLYPH + y}{stroke}"
         return path
@@ -221,7 +223,7 @@ class VoteReport:
         template = _(
             "印制 %(printed)s 张，发出 %(issued)s 张，写错换回 %(spoiled)s 张，剩余 %(left)s 张；收回 %(returned)s 张。"
         )
-        entitled_text = "" if vote.recommending else _("有选举权的 %(due)s 人；") % {"due": vote.due}
+        entitled_text = "" if vote.recommending else _("有选举权的 %(due)s 人；") % {"due": vote.entitled}
         return entitled_text + template % {**vars(vote.papers), "printed": vote.printed}
 
     @property
@@ -279,7 +281,7 @@ def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.S
             piles=[_get_candidate_table_group_totals(pile.sums, line) for pile in vote.piles],
             elected=bool(outcome and outcome.elected and not vote.set_aside),
             outcome_text=outcome_text,
-            stacked=stack_height,
+            stack_height=stack_height,
         )
 
     post_results = []

@@ -68,9 +68,9 @@ class ElectionFile:
         printed_names = {build_name_key(self.candidates[key].name) for key in printed_keys}
 
         nominations = list(self.candidates.items())
-        # Announcing the result sets `known` to the number of candidates; later nominations do not count for this vote.
-        if vote.known:
-            nominations = nominations[: vote.known]
+        # Announcing the result sets `candidate_count`; later nominations do not count for this vote.
+        if vote.candidate_count:
+            nominations = nominations[: vote.candidate_count]
 
         candidates = {}
         for key, candidate in nominations:
@@ -100,7 +100,9 @@ class ElectionFile:
                 keys_by_name[name_key] = key
 
         def find_candidate_key_for_write_in(name: str) -> str:
-            merge_target = vote.joined.get(compute_write_in_spelling_digest(name)) if vote.joined else None
+            merge_target = (
+                vote.write_in_merges.get(compute_write_in_spelling_digest(name)) if vote.write_in_merges else None
+            )
             if merge_target:
                 return merge_target
 

@@ -37,7 +37,7 @@ class ElectionPlan:
     """An election's next step, the obstacles to it, and all steps as the progress bar shows them."""
 
     step: str
-    against: list[str]  # the obstacles
+    obstacles: list[str]
     steps: list[tuple[str, str, str]]  # each step's title, an empty note, and "done", "now" or "todo"
 
 
@@ -83,9 +83,9 @@ def _compute_next_running_vote_step(file: ElectionFile, vote: Vote) -> tuple[str
 
 def _compute_next_election_step(file: ElectionFile) -> tuple[str, list[str]]:
     state = file.state
-    if state.running:
-        return _compute_next_running_vote_step(file, state.running)
-    if state.over:
+    if state.running_vote:
+        return _compute_next_running_vote_step(file, state.running_vote)
+    if state.is_over:
         return "", []
     if not state.open_seats:
         return "offices", []
@@ -125,7 +125,7 @@ def build_election_plan(file: ElectionFile) -> ElectionPlan:
         }
 
     steps = [(str(title), "", mark) for title, mark in zip(titles.values(), progress_marks, strict=True)]
-    return ElectionPlan(step=step, against=obstacles, steps=steps)
+    return ElectionPlan(step=step, obstacles=obstacles, steps=steps)
 
 
 @dataclass(frozen=True)
@@ -135,8 +135,8 @@ class ElectionCalendarRow:
     day: date
     title: str
     notice: str = ""
-    hung: date | None = None  # when the notice was first posted, or the handover took place
-    stale: bool = False  # the posted notice is out of date
+    done_on: date | None = None  # when the notice was first posted, or the handover took place
+    is_outdated: bool = False  # the posted notice is out of date
 
     @property
     def printable(self) -> bool:
@@ -149,8 +149,8 @@ def _build_notice_row(state: ElectionState, kind: str, day: date) -> ElectionCal
         day=day,
         title=str(NOTICES[kind]),
         notice=kind,
-        hung=state.find_first_posting_date(kind),
-        stale=kind in state.stale,
+        done_on=state.find_first_posting_date(kind),
+        is_outdated=kind in state.outdated_notices,
     )
 
 
@@ -187,7 +187,7 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     if rules.handover_days:
         rows.append(
             ElectionCalendarRow(
-                election_day + timedelta(days=rules.handover_days), _("工作移交截止"), hung=state.handed_on
+                election_day + timedelta(days=rules.handover_days), _("工作移交截止"), done_on=state.handed_on
             )
         )
 
@@ -196,16 +196,16 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
 
 def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
     """Return the titles of overdue or outdated notices; these block no step, so nothing else reports them."""
-    is_any_box_opened = state.running and state.running.boxes
-    if state.over or state.decided or is_any_box_opened:
+    is_any_box_opened = state.running_vote and state.running_vote.boxes
+    if state.is_over or state.decided_votes or is_any_box_opened:
         return []
 
     titles = []
     for row in list_election_dates(state):
         if row.notice not in {"day", "candidates", "voting"}:
             continue
-        is_overdue = row.day <= today and not row.hung
-        if row.stale or is_overdue:
+        is_overdue = row.day <= today and not row.done_on
+        if row.is_outdated or is_overdue:
             titles.append(row.title)
 
     return titles
@@ -213,19 +213,19 @@ def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
 
 @dataclass(frozen=True)
 class CandidateRow:
-    """A candidate as pages show one; `won` is the office won, if any."""
+    """A candidate as pages show one."""
 
     row: Candidate
     posts: str
     woman: bool
     checked: bool
     withdrawn: str
-    won: str
+    office_won: str
     pledges: list[Pledge]
-    lapsed: bool = False
+    needs_recheck: bool = False
 
     @property
-    def proposed(self) -> str:
+    def nomination_text(self) -> str:
         """Describe who nominated the candidate."""
         if self.row.proposer == Candidate.Proposer.VOTERS:
             return _("%(n)s 名选民联名提名") % {"n": self.row.proposers}
@@ -247,24 +247,26 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
     keys_on_ballots = {key for _post, key in (*ballot_lines, *ballots.build_next_ballot(state).lines)}
 
     def get_highest_post_rank(key: str) -> int:
-        return min(map(rules_text.POSTS.index, state.runners[key].posts))
+        return min(map(rules_text.POSTS.index, state.candidates[key].posts))
 
     rows = []
-    for key in sorted(file.sort_by_stroke_order(state.runners), key=get_highest_post_rank):
-        runner = state.runners[key]
+    for key in sorted(file.sort_by_stroke_order(state.candidates), key=get_highest_post_rank):
+        candidate_state = state.candidates[key]
         candidate = file.candidates[key]
-        is_write_in = runner.written
+        is_write_in = candidate_state.is_write_in
         if not is_write_in or key in offices_won or key in keys_on_ballots or state.rules.recommends:
             rows.append(
                 CandidateRow(
                     row=candidate,
-                    posts=_("、").join(rules_text.get_elected_office_title(state.rules, post) for post in runner.posts),
-                    woman=runner.woman,
-                    checked=runner.checked,
-                    withdrawn=runner.withdrawn,
-                    won=offices_won.get(key, ""),
+                    posts=_("、").join(
+                        rules_text.get_elected_office_title(state.rules, post) for post in candidate_state.posts
+                    ),
+                    woman=candidate_state.woman,
+                    checked=candidate_state.checked,
+                    withdrawn=candidate_state.withdrawn,
+                    office_won=offices_won.get(key, ""),
                     pledges=file.pledges.get(candidate.pk, []),
-                    lapsed=runner.lapsed,
+                    needs_recheck=candidate_state.needs_recheck,
                 )
             )
 

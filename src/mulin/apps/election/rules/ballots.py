@@ -17,11 +17,11 @@ def _list_active_candidates_for_post(state: ElectionState, post: str, since: int
     """Return the keys of a post's candidates who were nominated after at least `since` votes had been decided."""
     return [
         key
-        for key, runner in state.runners.items()
-        if post in runner.posts
-        and not runner.withdrawn
-        and (runner.checked or state.recommending)
-        and runner.since >= since
+        for key, candidate in state.candidates.items()
+        if post in candidate.posts
+        and not candidate.withdrawn
+        and (candidate.checked or state.recommending)
+        and candidate.votes_before_nomination >= since
     ]
 
 
@@ -40,8 +40,8 @@ def _list_runoff_reserves(state: ElectionState, chosen_keys: list[str], *, women
 
     reserves = [
         key
-        for key, runner in state.runners.items()
-        if runner.checked and not runner.withdrawn and key not in excluded_keys
+        for key, candidate in state.candidates.items()
+        if candidate.checked and not candidate.withdrawn and key not in excluded_keys
     ]
     return [key for key in reserves if key in state.women] if women_only else reserves
 
@@ -56,7 +56,7 @@ def _group_reserves_by_rank(
 
     reserves_by_rank: dict[tuple[bool, int], list[str]] = {}
     for key in reserves:
-        stood_for_post = post in state.runners[key].posts
+        stood_for_post = post in state.candidates[key].posts
         rank = (stood_for_post, votes_by_key.get(key, 0))
         reserves_by_rank.setdefault(rank, []).append(key)
     return [reserves_by_rank[rank] for rank in sorted(reserves_by_rank, reverse=True)]
@@ -71,7 +71,7 @@ def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, 
     assert last_vote.result is not None  # noqa: S101  only counted votes are passed
     second_ballot = tally.second_vote(last_vote.ballot, state.rules.counting, last_vote.result, women=state.women)
     proposed_keys = _find_names_for_post(second_ballot, post) if second_ballot else ()
-    chosen_keys = [key for key in proposed_keys if not state.runners[key].withdrawn]
+    chosen_keys = [key for key in proposed_keys if not state.candidates[key].withdrawn]
 
     # A seat that is kept for a woman belongs to the lowest post, which is the last on the ballot.
     women_only = last_vote.result.kept_for_women >= seats and post == last_vote.posts[-1].key
@@ -82,13 +82,13 @@ def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, 
         if len(chosen_keys) <= seats:
             chosen_keys += equal_reserves
 
-    later_nominees = _list_active_candidates_for_post(state, post, since=len(state.decided))
+    later_nominees = _list_active_candidates_for_post(state, post, since=len(state.decided_votes))
     return [*chosen_keys, *(key for key in later_nominees if key not in chosen_keys)]
 
 
 def build_next_ballot(state: ElectionState) -> tally.Ballot:
     """Build the ballot that would be printed now, with its names in no particular order."""
-    decided_votes = state.decided
+    decided_votes = state.decided_votes
     posts = []
     for post, seated_keys in state.seated.items():
         seats = state.seats[post] - len(seated_keys)
@@ -138,14 +138,16 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
 
 def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]:
     """Yield the problems with the candidates that prevent printing the ballots."""
-    # A check has `lapsed` if the checker has since become a candidate or lives with one; `written` marks a write-in.
-    if lapsed_count := sum(runner.lapsed and not runner.withdrawn for runner in state.runners.values()):
+    if lapsed_count := sum(
+        candidate.needs_recheck and not candidate.withdrawn for candidate in state.candidates.values()
+    ):
         message = _("%(n)s 名候选人须更换审查人重新审查，因原审查人或其家庭成员已成为候选人。请点击姓名办理。")
         yield message % {"n": lapsed_count}
         return
 
     unchecked_count = sum(
-        not (runner.checked or runner.withdrawn or runner.written) for runner in state.runners.values()
+        not (candidate.checked or candidate.withdrawn or candidate.is_write_in)
+        for candidate in state.candidates.values()
     )
     if unchecked_count and not state.rules.recommends:
         yield _("还有 %(n)s 名候选人未审查资格。") % {"n": unchecked_count}
@@ -178,13 +180,13 @@ def list_voter_list_obstacles(state: ElectionState, listed: int) -> Iterator[str
             + rules_text.format_rule_citation(rules, "list_days")
             + _("如张贴日期登记有误，请按实际日期重新登记。")
         )
-    elif "list" in state.stale or listed != state.listed:  # `stale` holds the kinds of notice to be posted anew
+    elif "list" in state.outdated_notices or listed != state.voter_list_length:
         yield _("名单公布后有改动，请重新张贴。")
 
     if open_objection_count := sum(objection.upheld is None for objection in state.list_objections.values()):
         yield _("还有 %(n)s 件申诉未处理。") % {"n": open_objection_count}
-    elif "rulings" in state.stale:
+    elif "rulings" in state.outdated_notices:
         yield _("申诉处理结果尚未张贴。")
 
-    if "proxies" in state.stale:
+    if "proxies" in state.outdated_notices:
         yield _("委托投票名单尚未张贴，或张贴后有改动。")

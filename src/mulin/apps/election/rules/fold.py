@@ -55,7 +55,7 @@ def apply_election_entry(state: ElectionState, line: EntryData) -> ElectionState
     """Return an election's state after one more entry, raising `Refusal` if the rules forbid the entry."""
     if line.verb not in STEPS:  # a text or a photo was removed
         return state
-    require(not state.over or line.verb in POST_ELECTION_EVENT_TYPES, ELECTION_OVER_MESSAGE)
+    require(not state.is_over or line.verb in POST_ELECTION_EVENT_TYPES, ELECTION_OVER_MESSAGE)
     return STEPS[line.verb](state, line.payload, line.at)
 
 

@@ -59,22 +59,24 @@ def build_initial_election_state(fact: Fact) -> ElectionState:
 
 
 def _is_any_box_open(state: ElectionState) -> bool:
-    return state.running is not None and bool(state.running.boxes)
+    return state.running_vote is not None and bool(state.running_vote.boxes)
 
 
 def apply_election_rescheduled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Change an election's time or room, marking the posted notices that state them as outdated."""
     require(not _is_any_box_open(state), _("票箱已开启，不能变更日期。"))
     posted_kinds = {notice.kind for notice in state.notices}
-    stale = state.stale | (posted_kinds & {"day", "voting"})
-    return replace(state, starts_at=datetime.fromisoformat(fact["starts_at"]), room=fact["room"], stale=stale)
+    outdated_notices = state.outdated_notices | (posted_kinds & {"day", "voting"})
+    return replace(
+        state, starts_at=datetime.fromisoformat(fact["starts_at"]), room=fact["room"], outdated_notices=outdated_notices
+    )
 
 
 def apply_election_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Cancel an election, unless somebody is elected, a vote is running or an objection to a result is open."""
     require(not any(state.seated.values()), _("已有人当选，不能取消。"))
-    require(not state.running, _("选票已印制，请先宣布本次投票作废。"))
-    require(not state.contested, _("对结果的异议尚未答复。"))
+    require(not state.running_vote, _("选票已印制，请先宣布本次投票作废。"))
+    require(not state.is_contested, _("对结果的异议尚未答复。"))
     return replace(state, cancelled=fact["reason"])
 
 
@@ -85,28 +87,32 @@ def apply_election_notice_posted(state: ElectionState, fact: Fact, at: datetime)
         require(fact["listed"], _("名单中暂无人员。"))
 
     if notice.kind == "result":
-        require(not state.running, _("计票尚未完成或票数不符，不能公布结果。"))
+        require(not state.running_vote, _("计票尚未完成或票数不符，不能公布结果。"))
         last_vote_ended_on = to_local_date(state.votes[-1].ended_at or at) if state.votes else None
         require(last_vote_ended_on and notice.on >= last_vote_ended_on, _("所填日期早于选举结果产生的日期。"))
 
     return replace(
         state,
         notices=(*state.notices, notice),
-        stale=state.stale - {notice.kind},
-        listed=fact.get("listed", state.listed),
+        outdated_notices=state.outdated_notices - {notice.kind},
+        voter_list_length=fact.get("listed", state.voter_list_length),
     )
 
 
 def require_open_voter_register(state: ElectionState, at: datetime) -> None:
     """Refuse changes to the voter register from the start of election day until the running vote ends."""
-    require(not (state.running and to_local_date(at) >= state.day), REGISTER_CLOSED_MESSAGE)
+    require(not (state.running_vote and to_local_date(at) >= state.day), REGISTER_CLOSED_MESSAGE)
 
 
 def apply_voters_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the length of the posted voter list and mark that notice as outdated."""
     require_open_voter_register(state, at)
     change_in_voters = fact["by"]
-    return replace(state, listed=state.listed + change_in_voters, stale=state.stale | {"list"})
+    return replace(
+        state,
+        voter_list_length=state.voter_list_length + change_in_voters,
+        outdated_notices=state.outdated_notices | {"list"},
+    )
 
 
 def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
@@ -121,10 +127,10 @@ def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> Elect
     proxies = state.proxies + change_in_proxies
     # The list of proxies needs posting, unless it is empty and was never posted.
     if proxies or state.find_first_posting_date("proxies"):
-        stale = state.stale | {"proxies"}
+        outdated_notices = state.outdated_notices | {"proxies"}
     else:
-        stale = state.stale - {"proxies"}
-    return replace(state, proxies=proxies, stale=stale)
+        outdated_notices = state.outdated_notices - {"proxies"}
+    return replace(state, proxies=proxies, outdated_notices=outdated_notices)
 
 
 def apply_voter_list_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
@@ -150,21 +156,21 @@ def apply_voter_list_ruling(state: ElectionState, fact: Fact, _at: datetime) -> 
     is_about_voter_list = not objection.vote
     require(objection.upheld is None and is_about_voter_list, _("该申诉已处理。"))
     objections[index] = replace(objection, upheld=fact["upheld"])
-    return replace(state, objections=tuple(objections), stale=state.stale | {"rulings"})
+    return replace(state, objections=tuple(objections), outdated_notices=state.outdated_notices | {"rulings"})
 
 
-def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -> ElectionState:
+def _replace_candidate(state: ElectionState, key: str, candidate: CandidateState) -> ElectionState:
     """Store a candidate; a posted list of candidates becomes outdated, as long as no vote is decided."""
-    stale = state.stale
-    if state.find_first_posting_date("candidates") and not state.decided:
-        stale = stale | {"candidates"}
-    return replace(state, runners={**state.runners, key: runner}, stale=stale)
+    outdated_notices = state.outdated_notices
+    if state.find_first_posting_date("candidates") and not state.decided_votes:
+        outdated_notices = outdated_notices | {"candidates"}
+    return replace(state, candidates={**state.candidates, key: candidate}, outdated_notices=outdated_notices)
 
 
 def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a nominated candidate to an election's state."""
-    require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    nominated_count = sum(not other.written for other in state.runners.values())  # write-ins do not count
+    require(not state.running_vote, BALLOTS_PRINTED_MESSAGE)
+    nominated_count = sum(not other.is_write_in for other in state.candidates.values())  # write-ins do not count
     require(nominated_count < MAX_CANDIDATES, _("候选人数量已达上限。"))
     unfilled_posts = {post for post, seated_keys in state.seated.items() if len(seated_keys) < state.seats[post]}
     require(fact["posts"] and unfilled_posts.issuperset(fact["posts"]), _("请选择尚有名额的职务。"))
@@ -172,33 +178,33 @@ def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -
         message = _("联名人数仅 %(n)s 人。") % {"n": fact["proposers"]}
         raise Refusal(message + rules_text.format_rule_citation(state.rules, "proposers"))
 
-    runner = CandidateState(
+    candidate = CandidateState(
         posts=tuple(fact["posts"]),
         digest=fact["digest"],
         woman=fact["woman"],
         kin=frozenset(fact["kin"]),
-        since=len(state.decided),
+        votes_before_nomination=len(state.decided_votes),
     )
-    return _replace_candidate(state, fact["key"], runner)
+    return _replace_candidate(state, fact["key"], candidate)
 
 
 def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Update a candidate's profile; once the candidate has been voted on, only the note may change."""
-    runner = state.runners[fact["key"]]
-    require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    was_voted_on = any(key == fact["key"] for vote in state.decided for _post, key in vote.ballot.lines)
+    candidate = state.candidates[fact["key"]]
+    require(not state.running_vote, BALLOTS_PRINTED_MESSAGE)
+    was_voted_on = any(key == fact["key"] for vote in state.decided_votes for _post, key in vote.ballot.lines)
     require(not was_voted_on or fact["note_only"], _("选民已据此投票，不能再修改。"))
 
     # The profile lists the candidate's relatives anew, so the others' mentions of this candidate are dropped.
-    runners = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.runners.items()}
-    runner = replace(runner, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
-    return _replace_candidate(replace(state, runners=runners), fact["key"], runner)
+    candidates = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.candidates.items()}
+    candidate = replace(candidate, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
+    return _replace_candidate(replace(state, candidates=candidates), fact["key"], candidate)
 
 
 def count_best_recommendation_votes(state: ElectionState, key: str) -> tuple[int, str]:
     """Return a candidate's highest number of votes for one post in the recommendation round, and that post."""
     lines = []
-    for vote in state.counted:
+    for vote in state.counted_votes:
         if vote.recommending:
             lines += [line for line in vote.sums.lines if line.name == key]
     return max(((line.yes, line.post) for line in lines), default=(0, ""))
@@ -207,9 +213,9 @@ def count_best_recommendation_votes(state: ElectionState, key: str) -> tuple[int
 def _require_most_recommended_nominee_first(state: ElectionState, key: str) -> None:
     """Refuse to confirm a nominee while one with more nomination votes is neither confirmed nor withdrawn."""
     votes, post = count_best_recommendation_votes(state, key)
-    for other_key, runner in state.runners.items():
+    for other_key, candidate in state.candidates.items():
         other_votes, other_post = count_best_recommendation_votes(state, other_key)
-        is_undecided = not runner.checked and not runner.withdrawn
+        is_undecided = not candidate.checked and not candidate.withdrawn
         is_for_same_post = not post or post == other_post  # a nominee without votes has no post yet
         is_passed_over = other_votes > votes and is_for_same_post and is_undecided
         require(not is_passed_over, _("还有得票更多的人选未审查。请按得票顺序确定；不符合条件的，请先取消资格。"))
@@ -217,25 +223,27 @@ def _require_most_recommended_nominee_first(state: ElectionState, key: str) -> N
 
 def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a candidate as having passed the eligibility check."""
-    runner = state.runners[fact["key"]]
-    require(not state.running, BALLOTS_PRINTED_MESSAGE)
+    candidate = state.candidates[fact["key"]]
+    require(not state.running_vote, BALLOTS_PRINTED_MESSAGE)
     message = (
         _("须先由党员和居民推荐，再由上级党委确定候选人。") if state.rules.party else _("须先投票提名，再审查资格。")
     )
     require(not state.recommending, message)
-    require(not runner.checked and not runner.withdrawn, _("该候选人已审查或已退出。"))
-    is_repeated_check = runner.lapsed
-    if state.rules.nomination == "vote" and not state.decided and not is_repeated_check:
+    require(not candidate.checked and not candidate.withdrawn, _("该候选人已审查或已退出。"))
+    is_repeated_check = candidate.needs_recheck
+    if state.rules.nomination == "vote" and not state.decided_votes and not is_repeated_check:
         _require_most_recommended_nominee_first(state, fact["key"])
 
-    kin = runner.kin | frozenset(fact.get("kin", ()))
-    return _replace_candidate(state, fact["key"], replace(runner, checked=True, lapsed=False, kin=kin))
+    kin = candidate.kin | frozenset(fact.get("kin", ()))
+    return _replace_candidate(state, fact["key"], replace(candidate, checked=True, needs_recheck=False, kin=kin))
 
 
 def apply_eligibility_check_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Cancel a candidate's eligibility check because the checker now has a stake in the election."""
-    require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    return _replace_candidate(state, fact["key"], replace(state.runners[fact["key"]], checked=False, lapsed=True))
+    require(not state.running_vote, BALLOTS_PRINTED_MESSAGE)
+    return _replace_candidate(
+        state, fact["key"], replace(state.candidates[fact["key"]], checked=False, needs_recheck=True)
+    )
 
 
 def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
@@ -243,10 +251,10 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
 
     Once a box is open the vote stands; otherwise a loser could undo it by withdrawing.
     """
-    runner = state.runners[fact["key"]]
-    vote = state.running
-    require(not runner.withdrawn, _("该候选人已退出。"))
-    new_state = _replace_candidate(state, fact["key"], replace(runner, withdrawn=fact["reason"]))
+    candidate = state.candidates[fact["key"]]
+    vote = state.running_vote
+    require(not candidate.withdrawn, _("该候选人已退出。"))
+    new_state = _replace_candidate(state, fact["key"], replace(candidate, withdrawn=fact["reason"]))
     if vote is None:
         return new_state
 
@@ -270,7 +278,7 @@ def apply_ballot_box_added(state: ElectionState, fact: Fact, _at: datetime) -> E
 
 def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Remove a ballot box from future votes, unless it is sealed or a box is already open."""
-    vote = state.running
+    vote = state.running_vote
     require(fact["box"] in state.boxes, _("该票箱不存在。"))
     is_sealed = vote is not None and fact["box"] in vote.seals
     require(not is_sealed and not _is_any_box_open(state), _("已封箱的票箱须开箱计票，不能撤销。"))
@@ -279,8 +287,8 @@ def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) ->
 
 def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record that the elected take office, once the result is posted and uncontested."""
-    require(not state.running and any(state.seated.values()), _("暂无选举结果。"))
-    require(state.find_first_posting_date("result") and "result" not in state.stale, _("请先张贴选举结果。"))
+    require(not state.running_vote and any(state.seated.values()), _("暂无选举结果。"))
+    require(state.find_first_posting_date("result") and "result" not in state.outdated_notices, _("请先张贴选举结果。"))
     if state.open_seats:
         require(state.may_leave_vacant, _("尚有缺额，请先另行选举。"))
         require(fact["vacant"], _("尚有缺额，请另行选举，或勾选“缺额以后补选”。"))
@@ -288,7 +296,7 @@ def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) ->
     seated_keys = {key for keys in state.seated.values() for key in keys}
     are_relatives_seated = any(seated_keys.issuperset(pair) for pair in state.relatives)
     require(not are_relatives_seated, _("当选人员中有近亲属，任职前须有一人退出。"))
-    require(not state.contested, _("对结果的异议尚未答复。"))
+    require(not state.is_contested, _("对结果的异议尚未答复。"))
     return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
 
 

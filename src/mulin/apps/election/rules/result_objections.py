@@ -18,11 +18,11 @@ HIGHER = "higher"
 
 def apply_election_result_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to an election result; the national laws set no deadline for one."""
-    require(state.counted, _("暂无选举结果。"))
+    require(state.counted_votes, _("暂无选举结果。"))
     day = date.fromisoformat(fact["on"])
-    published_on = to_local_date(state.counted[0].ended_at or at)
+    published_on = to_local_date(state.counted_votes[0].ended_at or at)
     require(published_on <= day <= to_local_date(at), _("收到异议的日期不能早于票数公布日，也不能晚于今天。"))
-    objection = Objection(day, vote=state.counted[-1].number, changes=state.changes)
+    objection = Objection(day, vote=state.counted_votes[-1].number, changes_before=state.change_count)
     return replace(state, objections=(*state.objections, objection))
 
 
@@ -38,8 +38,7 @@ def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetim
 
     _require_higher_body_after_inauguration(state, fact)
     message = _("异议成立的，请先重新计票、认定选举无效或取消当选资格，再答复。")
-    # `changes` grows with each vote set aside or candidate withdrawn since the objection arrived.
-    require(not fact["upheld"] or state.changes > objection.changes, message)
+    require(not fact["upheld"] or state.change_count > objection.changes_before, message)
 
     objections = list(state.objections)
     objections[fact["order"] - 1] = replace(objection, upheld=fact["upheld"], body=fact["body"], reason=fact["reason"])
@@ -53,7 +52,7 @@ def _invalidate_counted_votes(
 
     `kinds_by_vote` says why, by each vote's number: "recount", "annulled", or "follows" for one after a recounted vote.
     """
-    require(not state.running, _("还有投票尚未产生结果，请先完成计票或宣布作废。"))
+    require(not state.running_vote, _("还有投票尚未产生结果，请先完成计票或宣布作废。"))
     _require_higher_body_after_inauguration(state, fact)
 
     votes = list(state.votes)
@@ -61,18 +60,20 @@ def _invalidate_counted_votes(
         set_aside = SetAside(kind, body=fact["body"], reason=fact["reason"], on=to_local_date(at))
         votes[number - 1] = replace(votes[number - 1], phase="set_aside", set_aside=set_aside)
 
-    outdated_notices = state.stale | {"result"}
-    return replace(state, votes=tuple(votes), begun_on=None, handed_on=None, approved_by="", stale=outdated_notices)
+    outdated_notices = state.outdated_notices | {"result"}
+    return replace(
+        state, votes=tuple(votes), begun_on=None, handed_on=None, approved_by="", outdated_notices=outdated_notices
+    )
 
 
 def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Start a recount of a vote, also setting aside the later votes that depended on its result."""
-    old_vote = next((vote for vote in state.counted if vote.number == fact["vote"]), None)
+    old_vote = next((vote for vote in state.counted_votes if vote.number == fact["vote"]), None)
     if old_vote is None:
         raise Refusal(_("本次投票当前没有可重新计票的结果。"))
 
     kinds_by_vote = {old_vote.number: "recount"}
-    kinds_by_vote |= {vote.number: "follows" for vote in state.counted if vote.number > old_vote.number}
+    kinds_by_vote |= {vote.number: "follows" for vote in state.counted_votes if vote.number > old_vote.number}
     state = _invalidate_counted_votes(state, kinds_by_vote, fact, at)
 
     recount = Vote(
@@ -81,11 +82,12 @@ def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> Ele
         printed=old_vote.printed,
         recommending=old_vote.recommending,
         phase="counting",
-        due=old_vote.due,
+        entitled=old_vote.entitled,
         present=old_vote.present,
         seals=old_vote.seals,
         boxes=old_vote.boxes,
-        recounts=old_vote.recounts or old_vote.number,  # a second recount names the original vote too
+        original_vote_number=old_vote.original_vote_number
+        or old_vote.number,  # a second recount names the original vote too
     )
     return replace(state, votes=(*state.votes, recount))
 
@@ -93,5 +95,5 @@ def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> Ele
 def apply_election_annulled(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Annul an election on the higher body's order; the voter list and candidates stay, and voting restarts."""
     require(fact["body"] == HIGHER, _("选举无效须由街道（乡镇）认定。"))
-    require(state.decided, _("暂无选举结果。"))
-    return _invalidate_counted_votes(state, {vote.number: "annulled" for vote in state.decided}, fact, at)
+    require(state.decided_votes, _("暂无选举结果。"))
+    return _invalidate_counted_votes(state, {vote.number: "annulled" for vote in state.decided_votes}, fact, at)

@@ -19,14 +19,14 @@ def get_recommendation_round_title(state: ElectionState) -> str:
 
 def format_vote_title(state: ElectionState, vote: Vote) -> str:
     """Return a vote's title; void votes keep their number, because their ballots bear it."""
-    if vote.recounts:
-        recounted_vote = state.votes[vote.recounts - 1]  # `recounts` is its number, from 1
+    if vote.original_vote_number:
+        recounted_vote = state.votes[vote.original_vote_number - 1]  # votes are numbered from 1
         return _("%(vote)s（重新计票）") % {"vote": format_vote_title(state, recounted_vote)}
     if vote.recommending:
         return get_recommendation_round_title(state)
 
     votes_so_far = state.votes[: vote.number]
-    electing_votes = [other for other in votes_so_far if not other.recommending and not other.recounts]
+    electing_votes = [other for other in votes_so_far if not other.recommending and not other.original_vote_number]
     return _("第 %(n)s 次投票") % {"n": len(electing_votes)}
 
 
@@ -73,8 +73,8 @@ def describe_counting_method(vote: Vote) -> str:
 
 def describe_void_vote(state: ElectionState, vote: Vote) -> str:
     """Explain why a vote is void."""
-    # `due` is the number of people entitled to vote, and `least` how many of them must take part.
-    counts = {**vars(vote.turnout), "least": state.rules.turnout.least(vote.due)}
+    # In the texts, `due` is the number of people entitled to vote, and `least` how many of them must take part.
+    counts = {**vars(vote.turnout), "least": state.rules.turnout.least(vote.entitled)}
     if vote.reason:
         return _("宣布作废：%(reason)s") % {"reason": vote.reason}
     if Fault.MORE_THAN_ISSUED in vote.faults:
@@ -98,7 +98,7 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
             return [_("推荐结果仅供上级党委确定候选人时参考，不产生当选人。")]
         return [_("投票提名按得票多少确定候选人，不产生当选人。")]
 
-    counts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
+    counts = {"due": vote.entitled, "least": rules.turnout.least(vote.entitled), "needed": vote.result.needed}
     turnout_rule = rules_text.get_election_rule_description(rules, "turnout")
     majority_name = "second" if vote.ballot.vote > 1 else "majority"  # later votes have their own majority
     majority_rule = rules_text.get_election_rule_description(rules, majority_name)

@@ -17,11 +17,10 @@ Fact = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class CandidateState:
-    """A candidate's state; `since` counts the votes decided before the nomination.
+    """A candidate's state; `votes_before_nomination` counts the votes that were decided by then.
 
-    `digest` covers the name, statement and pledges. `written` marks a write-in, and `withdrawn` holds the reason.
-    `lapsed` means that the checker has since become a candidate or lives with one, so another eligibility check is
-    needed.
+    `digest` covers the name, statement and pledges, and `withdrawn` holds the reason for a withdrawal.
+    `needs_recheck` means that the checker of eligibility has since become a candidate or lives with one.
     """
 
     posts: tuple[str, ...]
@@ -29,10 +28,10 @@ class CandidateState:
     woman: bool = False
     kin: frozenset[str] = frozenset()
     checked: bool = False
-    written: bool = False
-    since: int = 0
+    is_write_in: bool = False
+    votes_before_nomination: int = 0
     withdrawn: str = ""
-    lapsed: bool = False
+    needs_recheck: bool = False
 
 
 @dataclass(frozen=True)
@@ -49,14 +48,14 @@ class Notice:
 class Objection:
     """An objection to the voter list, or to the result of `vote`; `upheld` is None until the ruling.
 
-    `changes` is the value of `ElectionState.changes` when the objection arrived. `body` and `reason` belong to a
-    public ruling.
+    `changes_before` is the value of `ElectionState.change_count` when the objection arrived. `body` and `reason`
+    belong to a public ruling.
     """
 
     on: date
     upheld: bool | None = None
     vote: int = 0
-    changes: int = 0
+    changes_before: int = 0
     body: str = ""
     reason: str = ""
 
@@ -102,10 +101,10 @@ class Vote:
     """One vote of an election, from the printing of its ballots to its result.
 
     `phase` is voting, counting, counted, void or set_aside. A `recommending` vote elects nobody. `custody`
-    holds the digests of the boxes' handovers. `known` is the number of candidates at the count, including
-    write-ins. A recount is a separate vote with the ballots of the vote that it `recounts`. Tables
-    `on_paper` submit totals, with `photos` of their signed sheets. `joined` maps the digest of a write-in
-    spelling to the candidate for whom it was counted.
+    holds the digests of the boxes' handovers. `candidate_count` is taken at the count and includes
+    write-ins. A recount is a separate vote with the ballots of the vote `original_vote_number`. Tables
+    `on_paper` submit totals, with `photos` of their signed sheets. `write_in_merges` maps the digest of a
+    write-in spelling to the candidate for whom it was counted.
     """
 
     number: int
@@ -113,24 +112,24 @@ class Vote:
     printed: int
     recommending: bool = False
     phase: str = "voting"
-    due: int = 0  # people entitled to vote
+    entitled: int = 0  # how many people may vote
     present: int = 0
     seals: Mapping[int, str] = field(default_factory=dict)
     custody: tuple[str, ...] = ()
     boxes: Mapping[int, BallotFigures] = field(default_factory=dict)
     tables: Mapping[int, ClosedTable | None] = field(default_factory=dict)
-    decided: frozenset[tuple[int, int]] = frozenset()
+    ruled_ballots: frozenset[tuple[int, int]] = frozenset()  # the numbers of table and ballot
     piles: tuple[TableGroupTotals, ...] = ()
-    known: int = 0
+    candidate_count: int = 0
     result: tally.Result | None = None
     faults: tuple[tally.Fault, ...] = ()
     reason: str = ""
     ended_at: datetime | None = None
-    recounts: int = 0
+    original_vote_number: int = 0
     set_aside: SetAside | None = None
     on_paper: frozenset[int] = frozenset()
     photos: Mapping[int, str] = field(default_factory=dict)
-    joined: Mapping[str, str] = field(default_factory=dict)
+    write_in_merges: Mapping[str, str] = field(default_factory=dict)
 
     @cached_property
     def papers(self) -> BallotFigures:
@@ -146,7 +145,7 @@ class Vote:
     @property
     def turnout(self) -> tally.Turnout:
         """Return the turnout figures that decide whether the vote is valid."""
-        return tally.Turnout(self.due, self.present, self.papers.issued, self.papers.returned)
+        return tally.Turnout(self.entitled, self.present, self.papers.issued, self.papers.returned)
 
     @cached_property
     def sums(self) -> tally.Sums:
@@ -161,18 +160,18 @@ class Vote:
 
 @dataclass(frozen=True)
 class ElectionState:
-    """An election's state; `listed` is the length of the posted voter list, `stale` the outdated notices."""
+    """An election's state; `outdated_notices` holds the kinds of notice that must be posted anew."""
 
     rules: ElectionRules
     starts_at: datetime
     room: str
     seats: Mapping[str, int]
     notices: tuple[Notice, ...] = ()
-    stale: frozenset[str] = frozenset()
-    listed: int = 0
+    outdated_notices: frozenset[str] = frozenset()
+    voter_list_length: int = 0
     proxies: int = 0
     objections: tuple[Objection, ...] = ()
-    runners: Mapping[str, CandidateState] = field(default_factory=dict)
+    candidates: Mapping[str, CandidateState] = field(default_factory=dict)
     boxes: Mapping[int, bool] = field(default_factory=dict)  # whether it is mobile
     votes: tuple[Vote, ...] = ()
     begun_on: date | None = None
@@ -187,31 +186,31 @@ class ElectionState:
         return to_local_date(self.starts_at)
 
     @property
-    def over(self) -> bool:
+    def is_over(self) -> bool:
         """Return whether the elected have taken office or the election was cancelled."""
         return bool(self.begun_on or self.cancelled)
 
     @property
-    def running(self) -> Vote | None:
+    def running_vote(self) -> Vote | None:
         """Return the vote that is in its voting or counting phase, or None."""
         if self.votes and self.votes[-1].phase in {"voting", "counting"}:
             return self.votes[-1]
         return None
 
     @property
-    def decided(self) -> list[Vote]:
+    def decided_votes(self) -> list[Vote]:
         """Return the counted votes that still stand, excluding recommendation rounds."""
-        return [vote for vote in self.counted if vote.result]
+        return [vote for vote in self.counted_votes if vote.result]
 
     @property
-    def counted(self) -> list[Vote]:
+    def counted_votes(self) -> list[Vote]:
         """Return the votes whose published totals still stand."""
         return [vote for vote in self.votes if vote.phase == "counted"]
 
     @property
-    def changes(self) -> int:
+    def change_count(self) -> int:
         """Return the number of invalidated voting rounds plus the number of candidates withdrawn."""
-        withdrawn_count = sum(bool(runner.withdrawn) for runner in self.runners.values())
+        withdrawn_count = sum(bool(candidate.withdrawn) for candidate in self.candidates.values())
         return withdrawn_count + sum(bool(vote.set_aside) for vote in self.votes)
 
     @property
@@ -225,14 +224,14 @@ class ElectionState:
         return {order: objection for order, objection in enumerate(self.objections, 1) if objection.vote}
 
     @property
-    def contested(self) -> bool:
+    def is_contested(self) -> bool:
         """Return whether an objection to a result awaits its ruling."""
         return any(objection.upheld is None for objection in self.result_objections.values())
 
     @property
     def may_leave_vacant(self) -> bool:
         """Return whether seats may stay vacant, because a further vote was counted or failed for low turnout."""
-        decided_votes = self.decided
+        decided_votes = self.decided_votes
         if not decided_votes:
             return False
         if len(decided_votes) > 1:
@@ -249,17 +248,17 @@ class ElectionState:
     @property
     def recommending(self) -> bool:
         """Return whether the recommendation round is still to be counted."""
-        return self.rules.recommends and not self.counted
+        return self.rules.recommends and not self.counted_votes
 
     @property
     def seated(self) -> dict[str, tuple[str, ...]]:
         """Return the keys of the candidates elected so far, by post."""
-        results = [vote.result for vote in self.decided if vote.result]  # the condition is for the type checker
+        results = [vote.result for vote in self.decided_votes if vote.result]  # the condition is for the type checker
         winners = results[-1].seated if results else {}
 
         keys_by_post = {}
         for post in self.seats:
-            keys_by_post[post] = tuple(key for key in winners.get(post, ()) if not self.runners[key].withdrawn)
+            keys_by_post[post] = tuple(key for key in winners.get(post, ()) if not self.candidates[key].withdrawn)
         return keys_by_post
 
     @property
@@ -270,12 +269,12 @@ class ElectionState:
     @property
     def women(self) -> set[str]:
         """Return the keys of the female candidates."""
-        return {key for key, runner in self.runners.items() if runner.woman}
+        return {key for key, candidate in self.candidates.items() if candidate.woman}
 
     @property
     def relatives(self) -> list[tuple[str, str]]:
         """Return the pairs of candidates who are close relatives."""
-        return [(key, other) for key, runner in self.runners.items() for other in sorted(runner.kin)]
+        return [(key, other) for key, candidate in self.candidates.items() for other in sorted(candidate.kin)]
 
     def find_first_posting_date(self, kind: str) -> date | None:
         """Return the date on which a kind of notice was first posted, or None."""
@@ -292,11 +291,11 @@ class ElectionState:
     @property
     def phase(self) -> str:
         """Return the election's phase, as a value of `Election.Phase`."""
-        if self.over:
+        if self.is_over:
             return "cancelled" if self.cancelled else "done"
-        if self.running:
-            return self.running.phase
-        if not self.decided:
+        if self.running_vote:
+            return self.running_vote.phase
+        if not self.decided_votes:
             return "preparing"
         return "open" if self.open_seats else "elected"
 
@@ -304,12 +303,12 @@ class ElectionState:
     def due_on(self) -> date | None:
         """Return the next deadline for the staff who run the election."""
         rules = self.rules
-        objections = self.result_objections.values() if self.over else self.objections
+        objections = self.result_objections.values() if self.is_over else self.objections
         deadlines = [
             objection.on + timedelta(days=rules.ruling_days) for objection in objections if objection.upheld is None
         ]
 
-        if not self.over:  # the day by which the voter list must be posted; once it is, election day
+        if not self.is_over:  # the day by which the voter list must be posted; once it is, election day
             lead_days = 0 if self.find_first_posting_date("list") else rules.list_days
             deadlines.append(self.day - timedelta(days=lead_days))
         elif self.awaits_handover:

@@ -28,7 +28,7 @@ SMALLEST_PILE = 10  # sums of fewer ballots would come close to showing single o
 
 def get_running_vote(state: ElectionState, *phases: str) -> Vote:
     """Return the running vote, refusing unless it is in one of the given phases."""
-    vote = state.running
+    vote = state.running_vote
     if vote is None:
         raise Refusal(_("当前没有进行中的投票。"))
     if vote.phase not in phases:
@@ -42,7 +42,7 @@ def _replace_last_vote(state: ElectionState, vote: Vote, **changes: Any) -> Elec
 
 def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Begin a vote with the number of ballots printed and the names in the entry's order."""
-    require(not state.running, _("上一次投票尚无结果。"))
+    require(not state.running_vote, _("上一次投票尚无结果。"))
     require(state.open_seats, _("名额已选满。"))
     # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
     require(not all(state.boxes.values()), _("请先设置投票站。"))
@@ -67,11 +67,14 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
         recommending=state.recommending,
     )
 
-    # A candidate's `since` counts the votes decided before the nomination. If one of those has been set aside, the
+    # If one of the votes that were decided before a candidate's nomination has been set aside, the
     # count is lowered: the candidate is on this ballot, and must not pass for somebody nominated after it.
     decided_count = ballot.vote - 1
-    runners = {key: replace(runner, since=min(runner.since, decided_count)) for key, runner in state.runners.items()}
-    return replace(state, votes=(*state.votes, vote), runners=runners)
+    candidates = {
+        key: replace(candidate, votes_before_nomination=min(candidate.votes_before_nomination, decided_count))
+        for key, candidate in state.candidates.items()
+    }
+    return replace(state, votes=(*state.votes, vote), candidates=candidates)
 
 
 def _require_matching_ballot_box_seal(vote: Vote, box: int, seal: str) -> None:
@@ -115,7 +118,9 @@ def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> E
     """Record how many ballots an opened box holds, before they are read; correctable until there is a result."""
     vote = get_running_vote(state, "voting", "counting")
     box = fact["box"]
-    known_boxes = vote.boxes if vote.recounts else state.boxes  # a recount has the boxes of the original vote
+    known_boxes = (
+        vote.boxes if vote.original_vote_number else state.boxes
+    )  # a recount has the boxes of the original vote
     require(box in known_boxes, _("该票箱不存在。"))
     require(vote.recommending or to_local_date(at) >= state.day, _("尚未到选举日。"))
     if not state.rules.in_hall:
@@ -144,7 +149,7 @@ def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, prese
     elif present is None:
         present = issued
 
-    vote = replace(vote, due=due, present=present)
+    vote = replace(vote, entitled=due, present=present)
     rules = replace(state.rules.counting, turnout=None) if open_to_all else state.rules.counting
     return replace(vote, faults=tally.faults(rules, vote.turnout))
 
@@ -152,22 +157,24 @@ def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, prese
 def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Start the count once all boxes are open, or void the vote if its turnout figures are faulty."""
     vote = get_running_vote(state, "voting", "counting")
-    require(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
+    require(vote.original_vote_number or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
     _require_ballots_accounted_for(vote)
-    if vote.recounts:  # a recount keeps the number of voters of the original vote
+    if vote.original_vote_number:  # a recount keeps the number of voters of the original vote
         present = None if fact["present"] is None else vote.present
-        vote = compute_turnout_and_faults(state, vote, vote.due, present)
+        vote = compute_turnout_and_faults(state, vote, vote.entitled, present)
     else:
         obstacles = list(ballots.list_voter_list_obstacles(state, fact["due"]))
         require(not obstacles, "".join(obstacles))
         vote = compute_turnout_and_faults(state, vote, fact["due"], fact["present"])
 
-    eligible_count = min(vote.due, vote.present)
+    eligible_count = min(vote.entitled, vote.present)
     if vote.papers.issued > eligible_count:
         message = _("发出 %(issued)s 张，但可领票的只有 %(most)s 人。请核对签到和名单。")
         raise Refusal(message % {"issued": vote.papers.issued, "most": eligible_count})
     if vote.faults:
-        state = replace(state, stale=state.stale | {"result"})  # the result's notice is now to be posted
+        state = replace(
+            state, outdated_notices=state.outdated_notices | {"result"}
+        )  # the result's notice is now to be posted
         return _replace_last_vote(state, vote, phase="void", ended_at=at)
 
     return _replace_last_vote(state, vote, phase="counting")
@@ -206,8 +213,8 @@ def apply_scrutineer_ballot_ruling(state: ElectionState, fact: Fact, _at: dateti
     vote = require_open_counting_table(state, fact["table"])
     ruled_ballot = {(fact["table"], fact["number"])}
     was_deleted = fact["struck"]
-    decided = vote.decided - ruled_ballot if was_deleted else vote.decided | ruled_ballot
-    return _replace_last_vote(state, vote, decided=decided)
+    decided = vote.ruled_ballots - ruled_ballot if was_deleted else vote.ruled_ballots | ruled_ballot
+    return _replace_last_vote(state, vote, ruled_ballots=decided)
 
 
 def apply_counting_table_closed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
@@ -282,7 +289,7 @@ def _parse_write_in_candidate(vote: Vote, write_in: Fact) -> CandidateState:
         digest=write_in["digest"],
         woman=write_in["woman"],
         kin=frozenset(write_in.get("kin", ())),
-        written=True,
+        is_write_in=True,
         withdrawn=write_in["barred"],  # the reason why the person cannot be elected, if any
     )
 
@@ -298,13 +305,13 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
 
     photos = {int(table): sha256 for table, sha256 in fact.get("photos", {}).items()}
     require(vote.on_paper <= photos.keys(), _("采用纸面计票的各桌，均须上传已签字的计票单照片。"))
-    vote = replace(vote, photos=photos, joined=fact.get("joined", {}))
+    vote = replace(vote, photos=photos, write_in_merges=fact.get("joined", {}))
 
-    runners = dict(state.runners)
+    candidates = dict(state.candidates)
     for write_in in fact["written"]:
-        runners[write_in["key"]] = _parse_write_in_candidate(vote, write_in)
+        candidates[write_in["key"]] = _parse_write_in_candidate(vote, write_in)
 
-    state = replace(state, runners=runners, stale=state.stale | {"result"})
+    state = replace(state, candidates=candidates, outdated_notices=state.outdated_notices | {"result"})
     result = None
     if not vote.recommending:
         result = tally.decide(
@@ -314,8 +321,7 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
             vote.turnout,
             women=state.women,
             relatives=state.relatives if state.rules.relatives == "post" else (),
-            ineligible=[key for key, runner in runners.items() if runner.withdrawn],
+            ineligible=[key for key, candidate in candidates.items() if candidate.withdrawn],
         )
 
-    # `known` is the number of candidates at the count, including write-ins.
-    return _replace_last_vote(state, vote, phase="counted", result=result, known=len(runners), ended_at=at)
+    return _replace_last_vote(state, vote, phase="counted", result=result, candidate_count=len(candidates), ended_at=at)

@@ -74,7 +74,7 @@ def has_counting_seat(request: Request, file: ElectionFile) -> bool:
 
 def _find_vote_of_counting_seat(seat: Seat, file: ElectionFile) -> Vote | None:
     """Return the vote that a counting seat belongs to, or None if that vote is no longer running."""
-    vote = file.state.running
+    vote = file.state.running_vote
     if vote is None or vote.number != seat.table.vote:
         return None
     return vote

@@ -34,7 +34,9 @@ def build_letterhead(request: Request, file: ElectionFile) -> ElectionLetterhead
     public_url = request.build_absolute_uri(reverse("election:election", args=[file.number]))
     counting_url = request.build_absolute_uri(reverse("election:door"))
     day_code = checksum_day.code if checksum_day else ""
-    return ElectionLetterhead(file, link=public_url, door=counting_url, day=timezone.localdate(), day_code=day_code)
+    return ElectionLetterhead(
+        file, link=public_url, counting_url=counting_url, day=timezone.localdate(), day_code=day_code
+    )
 
 
 def _build_printout_disclosure(file: ElectionFile, name: str) -> Disclosure:

@@ -62,7 +62,7 @@ def _render_public_election_content(election: Election, *, runs: bool) -> SafeSt
         attachments = file.row.thread.attachments.filter(audience=Attachment.PUBLIC)
         photos = {attachment.sha256: attachment for attachment in attachments}
 
-    may_be_contested = state.counted and not state.cancelled
+    may_be_contested = state.counted_votes and not state.cancelled
     context = {
         "file": file,
         "seats": schedule.describe_election_seats(state),
@@ -96,7 +96,7 @@ def show_public_election(request: Request, number: str) -> HttpResponse:
 
 def _build_optional_vote_fields(vote: Vote) -> dict[str, object]:
     set_aside = {**asdict(vote.set_aside), "on": vote.set_aside.on.isoformat()} if vote.set_aside else None
-    optional_fields = {"recounts": vote.recounts, "set_aside": set_aside, "on_paper": sorted(vote.on_paper)}
+    optional_fields = {"recounts": vote.original_vote_number, "set_aside": set_aside, "on_paper": sorted(vote.on_paper)}
     return {name: value for name, value in optional_fields.items() if value}
 
 
@@ -113,7 +113,7 @@ def _serialize_vote(vote: Vote) -> dict[str, object]:
         "kind": kind,
         "state": vote.phase,
         "printed": vote.printed,
-        "entitled": vote.due,
+        "entitled": vote.entitled,
         "present": vote.present,
         **asdict(vote.papers),
         "posts": [asdict(post) for post in vote.ballot.posts],
@@ -132,8 +132,8 @@ def download_election_totals(request: Request, number: str) -> HttpResponse:
     state = file.state
     votes = [_serialize_vote(vote) for vote in state.votes if vote.ended_at]
     candidates = {
-        key: {"name": file.get_candidate_name(key), "woman": runner.woman, "withdrawn": bool(runner.withdrawn)}
-        for key, runner in state.runners.items()
+        key: {"name": file.get_candidate_name(key), "woman": candidate.woman, "withdrawn": bool(candidate.withdrawn)}
+        for key, candidate in state.candidates.items()
     }
 
     facts = {"number": number, "rules": state.rules.facts(), "candidates": candidates, "relatives": state.relatives}
@@ -146,7 +146,7 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
     by = request.viewer
     file = get_election_file_or_404(number, by)
     state = file.state
-    vote = file.state.running
+    vote = file.state.running_vote
     context: dict[str, object] = {"file": file, "vote": vote, "tabs": ""}
     if vote is None:
         last_reports = count.list_vote_reports(file)[-1:]
@@ -213,9 +213,9 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
         paginator = Paginator(voter_register.list_visible_voters(file, by, query), NAMES_PER_PAGE)
 
     deadline = state.objections_until
-    is_list_open_to_objections = deadline and timezone.localdate() <= deadline and not state.over
+    is_list_open_to_objections = deadline and timezone.localdate() <= deadline and not state.is_over
     may_object = person and is_list_open_to_objections
-    is_result_standing = state.counted and not state.cancelled
+    is_result_standing = state.counted_votes and not state.cancelled
     may_contest = person and is_result_standing and result_objections.may_object_to_result(file.row, person)
     shown_forms = page_forms.get_shown_forms(objection=may_object, contest=may_contest)
 
