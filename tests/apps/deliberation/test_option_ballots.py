@@ -84,8 +84,8 @@ def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening
 
 def read_listed_options() -> tuple[int, list[str], int]:
     """Return the sum in fen, the names of the options, and how many of them one ballot may tick."""
-    poll = load_meeting_record(Meeting.objects.get()).room_state.tickings[1]
-    return poll.money, [name for name, _cost in poll.options], poll.most
+    poll = load_meeting_record(Meeting.objects.get()).room_state.option_polls[1]
+    return poll.money, [name for name, _cost in poll.options], poll.max_ticks
 
 
 def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> None:

@@ -135,7 +135,7 @@ def build_room_with_options(max_ticks=2):
 def type_slips(rules, *slips, at=5):
     """Type slips for item 1 and return its poll; a slip is the list of option numbers ticked, or "void"."""
     rules.apply_act("slips_typed", at, item=1, slips=list(slips))
-    return rules.room.tickings[1]
+    return rules.room.option_polls[1]
 
 
 def test_a_slip_keeps_the_options_ticked():

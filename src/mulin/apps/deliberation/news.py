@@ -45,7 +45,7 @@ def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
     )
     meetings = meetings.filter(starts_at__gt=span.since, starts_at__lte=span.until)
     for meeting in meetings.select_related("thread", "place").order_by("-starts_at", "-pk")[:MAX_MEETING_STORIES]:
-        page = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=span.until, alone=True)
+        page = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=span.until, standalone=True)
         if page.total:
             yield _build_meeting_story(page)
 
@@ -132,8 +132,8 @@ def _describe_agenda_item(number: str, topic: AgendaItemSummary) -> Iterator[str
     for vote in topic.votes:
         yield f"会议表决了以下动议：“{ensure_full_stop(vote.text)}”{ensure_full_stop(vote.words)}"
 
-    if topic.became:  # the item's result
-        result = ensure_full_stop(topic.became).removeprefix("定了：")
+    if topic.result_text:
+        result = ensure_full_stop(topic.result_text).removeprefix("定了：")
         yield choose_wording(
             f"{number}{topic.order}",
             f"会议决定：{result}",

@@ -195,7 +195,7 @@ def _build_post_meeting_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[
 
 def _list_printout_links(follow_up: MeetingFollowUp) -> list[Link]:
     state = follow_up.state
-    is_upcoming = not follow_up.over and follow_up.meeting.state != Meeting.State.CANCELLED and bool(state.items)
+    is_upcoming = not follow_up.is_over and follow_up.meeting.state != Meeting.State.CANCELLED and bool(state.items)
     will_vote = is_upcoming and state.procedure and state.procedure.majority
     number = follow_up.meeting.thread.number
 
@@ -216,7 +216,7 @@ def _list_printout_links(follow_up: MeetingFollowUp) -> list[Link]:
         links.append(build_link(_("计票单"), "tally"))
     if follow_up.minutes:
         links.append(build_link(_("会议纪要"), "minutes", frequent=True))
-    if follow_up.over:
+    if follow_up.is_over:
         links.append(build_link(_("会议结果"), "result"))
         links.append(build_link(_("承诺落实情况"), "promises"))
     return links
@@ -255,7 +255,7 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
     vote_actions = build_paper_vote_action(meeting, follow_up.state, request.viewer, follow_up.now)
 
     # Of the three suggestions for the next step, a later one replaces an earlier one.
-    next_step = _find_post_meeting_step(follow_up, opinions_link) if follow_up.over else None
+    next_step = _find_post_meeting_step(follow_up, opinions_link) if follow_up.is_over else None
 
     decides_drafts = meeting.kind in DRAFT_MEETING_KINDS
     offers_vote = bool(vote_actions) and vote_actions["vote"].offered
@@ -263,10 +263,10 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
         next_step = MeetingNextStep("vote", _("会后按签到表和计票单登记表决结果，也可以进入会场实时记录。"), first=True)
 
     ratings = build_ratings_action(meeting, follow_up.state, request.viewer, follow_up.now)
-    if ratings.offered and follow_up.over and not follow_up.record.room_state.appraisals:
+    if ratings.offered and follow_up.is_over and not follow_up.record.room_state.appraisals:
         next_step = MeetingNextStep("ratings", _("按评议票登记每人的评议意见。"))
 
-    later_actions = _build_post_meeting_actions(follow_up, request.viewer) if follow_up.over else {}
+    later_actions = _build_post_meeting_actions(follow_up, request.viewer) if follow_up.is_over else {}
     if not meeting.thread.public:  # minutes are published, and a record that was entered afterwards is not
         later_actions = {name: action for name, action in later_actions.items() if name == "carry"}
 
@@ -285,7 +285,7 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
 def serve_legacy_minutes_page(request: Request, number: str, what: str = "") -> HttpResponse:
     """Redirect the former post-meeting page to the meeting's record, while still accepting its forms."""
     follow_up = load_meeting_follow_up(get_managed_meeting_or_404(request, number), now=timezone.now())
-    if not (follow_up.over and follow_up.meeting.thread.public):
+    if not (follow_up.is_over and follow_up.meeting.thread.public):
         raise Http404
 
     subject = build_meeting_subject(follow_up.meeting)

@@ -113,8 +113,8 @@ def _render_meeting_room_page(
         agenda_numbers = [agenda_item.about for agenda_item in room.state.items.values() if agenda_item.about]
 
     is_before_or_open = room.phase in {"before", "open"}
-    current_item = room.now
-    ticked_options = current_item.ticked if current_item else None
+    current_item = room.current_item
+    ticked_options = current_item.option_ballots if current_item else None
     context = {
         "room": room,
         "elections": Thread.objects.filter(kind="election", number__in=agenda_numbers).values_list("number", flat=True),

@@ -19,7 +19,7 @@ from mulin.core.records.writing import load_thread_entries
 def _build_initial_values(ballot_summary: OptionBallotSummary | None) -> dict[str, Any]:
     if not ballot_summary:
         return {}
-    return {"money": ballot_summary.money, "text": ballot_summary.text, "most": ballot_summary.state.most or None}
+    return {"money": ballot_summary.money, "text": ballot_summary.text, "most": ballot_summary.state.max_ticks or None}
 
 
 def build_options_snapshot(ballot_summary: OptionBallotSummary | None) -> str:

@@ -87,7 +87,7 @@ def _build_agenda_item_result_blocks(topic: AgendaItemSummary, *, with_heading: 
         disposition = truncate_for_poster(topic.item.disposition)
         yield typeset.Framed(disposition, tone="warm" if topic.item.postponed else "good")
 
-    option_ballot = topic.ticked
+    option_ballot = topic.option_ballots
     if option_ballot and option_ballot.state.returned:
         yield from option_ballot.result.blocks()
 

@@ -109,8 +109,8 @@ def build_option_ballots(
     rule = _("资金共 %(money)s。请勾选您希望办理的项目，得票多的优先，剩余资金不足的项目跳过。不记名。") % {
         "money": amounts.format_amount(state.money)
     }
-    if state.most:
-        rule += _("最多勾选 %(n)s 项，多选作废。") % {"n": state.most}
+    if state.max_ticks:
+        rule += _("最多勾选 %(n)s 项，多选作废。") % {"n": state.max_ticks}
 
     option_labels = [
         _("%(name)s（%(title)s）") % {"name": f"{position}. {name}", "title": amounts.format_amount(cost)}

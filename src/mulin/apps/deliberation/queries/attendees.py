@@ -28,7 +28,7 @@ class RoomAttendee:
     n: int
     name: str
     note: str
-    letters: str  # the name's pinyin initials
+    initials: str  # the name's pinyin initials
     is_present: bool
     votes: bool
     chairs: bool
@@ -58,7 +58,7 @@ def list_current_sitting_attendees(
             n=numbers[str(attendance.uuid)],
             name=attendance.name,
             note=_describe_attendee_affiliation(attendance),
-            letters=get_pinyin_initials(attendance.name),
+            initials=get_pinyin_initials(attendance.name),
             is_present=str(attendance.uuid) in present_seats,
             votes=rules.has_voting_right(procedure, state, seat),
             chairs=str(attendance.uuid) == state.chair,

@@ -82,10 +82,10 @@ class AgendaItemSummary:
     owed: list[DutyProgress]
     appraised: list[DutyProgress]
     files: list[Attachment]
-    ticked: OptionBallotSummary | None = None
+    option_ballots: OptionBallotSummary | None = None
 
     @property
-    def became(self) -> str:
+    def result_text(self) -> str:
         """Return the agenda item's result, or "" if it only repeats the text of a passed motion."""
         result = self.item.disposition
         passed_texts = {vote.text.strip() for vote in self.votes if vote.passed}
@@ -122,7 +122,7 @@ class MeetingPage:
     present: list[tuple[str, int]]
     powers: list[OfficialAttendee]
     delegates: Delegates | None
-    process: list[Meeting]
+    linked_meetings: list[Meeting]
     notices: list[tuple[rules.PostedNotice, Attachment | None]]
 
     @property
@@ -131,12 +131,12 @@ class MeetingPage:
         return sum(count for _name, count in self.present)
 
     @property
-    def owes(self) -> bool:
+    def has_duties(self) -> bool:
         """Return whether any agenda item led to a task (duty) for a responsible organisation."""
         return any(topic.owed for topic in self.topics)
 
     @property
-    def resolved(self) -> bool:
+    def has_results(self) -> bool:
         """Return whether any agenda item was voted on or settled."""
         return any(topic.votes or topic.item.disposition for topic in self.topics)
 
@@ -314,13 +314,13 @@ def _load_office_and_unit_names(
     return names, unit_by_office
 
 
-def _summarize_delegates(meeting: Meeting, meeting_state: rules.MeetingState, *, alone: bool) -> Delegates | None:
-    """Summarise a meeting's representatives: always for a hearing, otherwise only for a printout (`alone`)."""
+def _summarize_delegates(meeting: Meeting, meeting_state: rules.MeetingState, *, standalone: bool) -> Delegates | None:
+    """Summarise a meeting's representatives: always for a hearing, otherwise only for a printout (`standalone`)."""
     procedure = meeting_state.procedure
     if procedure is None or procedure.eligible not in REPRESENTATIVE_ELECTORATES or not meeting_state.roll:
         return None
     is_hearing = procedure.answer_opinions
-    if not (is_hearing or alone):
+    if not (is_hearing or standalone):
         return None
 
     lines = rules.list_roll_lines_with_vote(procedure, meeting_state)
@@ -329,8 +329,10 @@ def _summarize_delegates(meeting: Meeting, meeting_state: rules.MeetingState, *,
     return Delegates(total=len(lines), affected=sum(line.affected for line in lines), names=list(names))
 
 
-def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, alone: bool = False) -> MeetingPage:
-    """Build a meeting's public page in a fixed number of queries; `alone` omits linked records, as on paper."""
+def build_meeting_page(
+    record: MeetingRecord, viewer: Viewer, *, now: datetime, standalone: bool = False
+) -> MeetingPage:
+    """Build a meeting's public page in a fixed number of queries; `standalone` omits linked records, as on paper."""
     meeting = record.meeting
     meeting_state = record.meeting_state
     room_state = record.room_state
@@ -345,8 +347,8 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
 
     # The register numbers of the threads that the agenda items and the duties are about.
     subject_numbers = {item.about for item in meeting_state.items.values()} | {duty.number for duty in duties}
-    threads = {} if alone else get_visible_threads_by_number(subject_numbers, viewer)
-    files = {} if alone else _load_public_attachments(meeting, meeting_state)
+    threads = {} if standalone else get_visible_threads_by_number(subject_numbers, viewer)
+    files = {} if standalone else _load_public_attachments(meeting, meeting_state)
 
     topics = []
     for order, item in sorted(meeting_state.items.items()):
@@ -369,7 +371,7 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
                 owed=list_duty_progress(item_duties, today),
                 appraised=list_duty_progress(appraised_duties, today),
                 files=[files[sha256] for sha256 in item.files if sha256 in files],
-                ticked=find_option_ballots(room_state, order, item.title),
+                option_ballots=find_option_ballots(room_state, order, item.title),
             )
         )
 
@@ -380,8 +382,8 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
         topics=topics,
         present=_count_attendees_by_capacity(meeting_state),
         powers=_list_official_attendees(meeting_state, texts),
-        delegates=_summarize_delegates(meeting, meeting_state, alone=alone),
-        process=[] if alone else list_linked_meetings(meeting, linked_numbers, viewer),
+        delegates=_summarize_delegates(meeting, meeting_state, standalone=standalone),
+        linked_meetings=[] if standalone else list_linked_meetings(meeting, linked_numbers, viewer),
         notices=[(notice, files.get(notice.photo)) for notice in meeting_state.notices],
     )
 

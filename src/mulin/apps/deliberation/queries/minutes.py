@@ -109,7 +109,7 @@ def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
             facts = {"side": opinion.side, "text": opinion.text, "answer": answer}
             yield _("意见（%(side)s）：%(text)s（%(answer)s）") % facts
 
-    option_ballots = topic.ticked
+    option_ballots = topic.option_ballots
     if option_ballots and option_ballots.state.returned:
         result = option_ballots.result
         yield result.summary
@@ -125,7 +125,7 @@ def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
         yield _("%(kind)s：%(text)s") % {"kind": kind, "text": vote.text}
         yield _("表决：应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
 
-    if outcome := topic.became:  # "" if it only repeats a passed motion
+    if outcome := topic.result_text:  # "" if it only repeats a passed motion
         template = _("留待下次：%(text)s") if topic.item.postponed else _("决定：%(text)s")
         yield template % {"text": outcome}
 
@@ -146,7 +146,7 @@ def draft_minutes(record: MeetingRecord, *, now: datetime) -> str:
 
 def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     # Minutes are published, so they are drafted from what an anonymous visitor may read.
-    page = build_meeting_page(record, ANONYMOUS, now=now, alone=True)  # `alone`: without linked records
+    page = build_meeting_page(record, ANONYMOUS, now=now, standalone=True)
     sections = []
     for position, topic in enumerate(page.topics, 1):
         paragraphs = tuple(_list_agenda_item_paragraphs(topic))

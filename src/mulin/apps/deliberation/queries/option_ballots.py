@@ -92,9 +92,9 @@ class OptionBallotSummary:
 
 def find_option_ballots(room_state: Room, order: int, title: str) -> OptionBallotSummary | None:
     """Return the summary of an agenda item's option ballots, or None if it has no options."""
-    if order not in room_state.tickings:  # the polls on spending options, by agenda item
+    if order not in room_state.option_polls:
         return None
-    return OptionBallotSummary(title, room_state.tickings[order])
+    return OptionBallotSummary(title, room_state.option_polls[order])
 
 
 def list_final_spending_poll_results(number: str, viewer: Viewer) -> list[BudgetResult]:
@@ -105,7 +105,7 @@ def list_final_spending_poll_results(number: str, viewer: Viewer) -> list[Budget
 
     meeting_state, room_state = room.compute_meeting_and_room_states(load_thread_entries(meeting.thread))
     results: list[BudgetResult] = []
-    for order, poll in room_state.tickings.items():
+    for order, poll in room_state.option_polls.items():
         if not poll.returned:
             continue
         agenda_item = meeting_state.items[order]

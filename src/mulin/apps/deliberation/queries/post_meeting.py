@@ -53,7 +53,7 @@ class MeetingFollowUp:
         return sum(not opinion.answer for opinion in self.record.room_state.opinions.values())
 
     @property
-    def over(self) -> bool:
+    def is_over(self) -> bool:
         """Return whether the meeting has been held."""
         return self.state.phase in rules.HELD_PHASES
 
@@ -63,12 +63,12 @@ class MeetingFollowUp:
         return self.state.confirmed_at is not None
 
     @property
-    def standing(self) -> str:
+    def minutes_status(self) -> str:
         """Describe the posted version of the minutes, or how many attendees signed them."""
         return describe_minutes_status(self.state)
 
     @property
-    def counted(self) -> list[MotionRow]:
+    def counted_motions(self) -> list[MotionRow]:
         """Return the motions that were voted on, with their figures and any doubt about the vote's validity."""
         return [
             MotionRow(
@@ -77,7 +77,7 @@ class MeetingFollowUp:
                 mover="",
                 seconder="",
                 result=vote_counts.describe_motion_result(self.state, motion),
-                doubt=vote_counts.find_reason_vote_is_invalid(self.state, motion),
+                invalidity_reason=vote_counts.find_reason_vote_is_invalid(self.state, motion),
             )
             for motion_id, motion in self.record.room_state.motions.items()
             if motion.vote

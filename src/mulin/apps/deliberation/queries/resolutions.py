@@ -54,7 +54,7 @@ class ResolutionPage:
     votes: str
     duties: list[DutyProgress]
     matters: list[Thread]
-    story: list[ResolutionHistoryRow]
+    history: list[ResolutionHistoryRow]
     photos: list[Attachment]
     objections: list[tuple[int, rules.Objection, str]]  # public: order, objection and the label of its answer
     objectors: QuerySet[ResolutionObjection]  # with texts and names; queried only where they are shown
@@ -180,7 +180,7 @@ def build_resolution_page(resolution: Resolution, viewer: Viewer, *, now: dateti
         votes=describe_resolution_vote(resolution),
         duties=duties,
         matters=list(matters.values()),
-        story=history,
+        history=history,
         objections=objection_rows,
         objectors=objectors.select_related("text", "person__place").order_by("order"),
         photos=list(attachments) if resolution.posted_at else [],

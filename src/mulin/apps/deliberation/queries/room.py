@@ -56,7 +56,7 @@ class MotionRow:
     mover: str
     seconder: str
     result: str = ""
-    doubt: str = ""  # why its vote is no longer valid
+    invalidity_reason: str = ""  # why its vote is no longer valid
 
     @property
     def label(self) -> str:
@@ -98,12 +98,12 @@ class RoomAgendaItem:
     pending_amendment: MotionRow | None
     decided: Sequence[MotionRow]
     notes: Sequence[ContributionRow]
-    more: int  # the number of notes left out
-    head: Headcount
-    barred: str  # why the item cannot be voted on, or ""
+    omitted_note_count: int
+    headcount: Headcount
+    obstacle_to_vote: str  # why the item cannot be voted on, or ""
     duties: Sequence[Duty] = ()
-    ticked: OptionBallotSummary | None = None  # the ballots on which attendees tick options
-    drafted: str = ""  # the motion of the draft that the item is about
+    option_ballots: OptionBallotSummary | None = None  # the ballots on which attendees tick options
+    draft_motion: str = ""  # the motion of the draft that the item is about
 
     @property
     def passed(self) -> str:
@@ -111,21 +111,21 @@ class RoomAgendaItem:
         return next((row.motion.text for row in reversed(self.decided) if row.motion.state == "passed"), "")
 
     @property
-    def proposed(self) -> str:
+    def suggested_motion(self) -> str:
         """Return a motion text suggested by a draft or the spending poll, as long as no motion has passed."""
-        if self.drafted and self.drafted != self.passed:
-            return self.drafted
-        if self.ticked and not self.passed:
-            return self.ticked.motion
+        if self.draft_motion and self.draft_motion != self.passed:
+            return self.draft_motion
+        if self.option_ballots and not self.passed:
+            return self.option_ballots.motion
         return ""
 
     @property
-    def doubtful(self) -> str:
+    def invalid_motion_uuid(self) -> str:
         """Return the uuid of a motion whose vote is no longer valid, or ""."""
-        return next((row.uuid for row in self.decided if row.doubt), "")
+        return next((row.uuid for row in self.decided if row.invalidity_reason), "")
 
     @property
-    def voting(self) -> MotionRow | None:
+    def motion_to_vote_on(self) -> MotionRow | None:
         """Return the motion to vote on next: a pending amendment, else the main motion."""
         return self.pending_amendment or self.pending_motion
 
@@ -139,16 +139,16 @@ class RoomPage:
     version: int
     people: Sequence[RoomAttendee]
     items: Sequence[RoomAgendaItem]
-    now: RoomAgendaItem | None  # the current agenda item
-    head: Headcount
-    lost: str  # describes the missing quorum, or ""
-    since: datetime | None  # when the quorum was lost
-    hindered: Sequence[str]  # why the meeting cannot be opened yet
+    current_item: RoomAgendaItem | None
+    headcount: Headcount
+    missing_quorum_text: str  # "" while there is a quorum
+    quorum_lost_at: datetime | None
+    obstacles_to_opening: Sequence[str]
     phase: str
     missing: Sequence[tuple[UUID, str, str]] = ()  # the uuid, name and note of each absent member
 
     @property
-    def here(self) -> list[RoomAttendee]:
+    def present_attendees(self) -> list[RoomAttendee]:
         """Return the attendees who are present now."""
         return [attendee for attendee in self.people if attendee.is_present]
 
@@ -191,11 +191,11 @@ def build_meeting_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, 
         version=len(entries),
         people=people,
         items=items,
-        now=current_item,
-        head=meeting_rules.compute_headcount_at(procedure, state, now),
-        lost=meeting_rules.describe_missing_quorum(procedure, state, now) if phase == "open" else "",
-        since=meeting_rules.find_quorum_lost_time(procedure, state, now) if phase == "open" else None,
-        hindered=_list_obstacles_to_opening_meeting(state, now) if phase == "before" else (),
+        current_item=current_item,
+        headcount=meeting_rules.compute_headcount_at(procedure, state, now),
+        missing_quorum_text=meeting_rules.describe_missing_quorum(procedure, state, now) if phase == "open" else "",
+        quorum_lost_at=meeting_rules.find_quorum_lost_time(procedure, state, now) if phase == "open" else None,
+        obstacles_to_opening=_list_obstacles_to_opening_meeting(state, now) if phase == "before" else (),
         phase=phase,
         missing=_list_absent_members(meeting, state, viewer) if phase in {"before", "open"} else (),
     )
@@ -297,7 +297,7 @@ class _RoomItemBuilder:
         )
         procedure = self.state.procedure or meeting_rules.NO_PROCEDURE
         violations = meeting_rules.list_meeting_action_violations(procedure, self.state, "vote", self.now, order)
-        # A missing quorum is shown once for the whole room, as `RoomPage.lost`.
+        # A missing quorum is shown once for the whole room, as `RoomPage.missing_quorum_text`.
         reasons_against_vote = [violation.words for violation in violations if violation.code != "quorum"]
         draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
 
@@ -309,12 +309,12 @@ class _RoomItemBuilder:
             pending_amendment=self.build_motion_row(amendment_ids[0]) if amendment_ids else None,
             decided=self.list_finished_motions(order),
             notes=notes[:MAX_NOTES_SHOWN],
-            more=max(0, len(notes) - MAX_NOTES_SHOWN),
-            head=meeting_rules.compute_headcount_at(procedure, self.state, self.now, order),
-            barred="".join(reasons_against_vote),
+            omitted_note_count=max(0, len(notes) - MAX_NOTES_SHOWN),
+            headcount=meeting_rules.compute_headcount_at(procedure, self.state, self.now, order),
+            obstacle_to_vote="".join(reasons_against_vote),
             duties=[duty for duty in duties if duty.number == item.about],
-            ticked=find_option_ballots(self.room, order, item.title),
-            drafted=draft.motion if draft else "",
+            option_ballots=find_option_ballots(self.room, order, item.title),
+            draft_motion=draft.motion if draft else "",
         )
 
     def list_queued_speakers(self, order: int) -> list[QueuedSpeaker]:
@@ -345,7 +345,7 @@ class _RoomItemBuilder:
             mover=self.format_attendee(motion.mover),
             seconder=self.format_attendee(motion.seconder),
             result=result,
-            doubt=invalidity,
+            invalidity_reason=invalidity,
         )
 
     def list_appraisal_notes(self, order: int, duties: Iterable[Duty]) -> Iterable[ContributionRow]:

@@ -60,7 +60,7 @@ def parse_option_ballot(line: str, option_count: int) -> OptionBallot:
 
 def get_spending_option_poll(room: Room, item: int) -> OptionPoll:
     """Return an agenda item's poll on spending options, refusing if it has none."""
-    poll = room.tickings.get(item)  # `tickings` are these polls, by agenda item
+    poll = room.option_polls.get(item)
     if poll is None:
         raise Refusal(_("该议题暂无选项，请先设置选项。"))
     return poll
@@ -78,12 +78,12 @@ def _clean_option_ballot(poll: OptionPoll, ticks: Any) -> OptionBallot:
     if ticks in (VOID, STRUCK):
         return str(ticks)
 
-    message_values = {"typed": " ".join(map(str, ticks)), "most": poll.most}
+    message_values = {"typed": " ".join(map(str, ticks)), "most": poll.max_ticks}
     option_numbers = set(range(1, len(poll.options) + 1))
     require(set(ticks) <= option_numbers, _("“%(typed)s”包含不存在的选项序号。") % message_values)
     require(len(set(ticks)) == len(ticks), _("“%(typed)s”中有重复的序号。") % message_values)
     require(
-        not poll.most or len(ticks) <= poll.most,
+        not poll.max_ticks or len(ticks) <= poll.max_ticks,
         _("“%(typed)s”超过 %(most)s 项。如票面确实如此，请填 x，计为废票。") % message_values,
     )
     return tuple(ticks)
@@ -102,7 +102,7 @@ def _store_spending_option_poll(room: Room, meeting: MeetingState, entry: Meetin
         _("未保存：录入后共 %(n)s 张，多于有表决权的 %(voters)s 人。请核对是否重复录入。")
         % {"n": poll.returned, "voters": voters},
     )
-    return replace(room, tickings={**room.tickings, item: replace(poll, voters=voters)})
+    return replace(room, option_polls={**room.option_polls, item: replace(poll, voters=voters)})
 
 
 def apply_spending_options_listed(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -113,14 +113,14 @@ def apply_spending_options_listed(room: Room, meeting: MeetingState, entry: Meet
     amounts.validate_costed_options(options, payload["money"])
     require(0 <= payload["most"] <= len(options), _("最多可选项数不能超过选项总数。"))
 
-    previous_poll = room.tickings.get(item)
+    previous_poll = room.option_polls.get(item)
     has_ballots = previous_poll and previous_poll.returned
     require(payload["anew"] or not has_ballots, _("已录入勾选票。如需重设选项，请勾选“作废已录入的票，重新勾选”。"))
 
     at = get_meeting_action_time(entry)
     voters = vote_counts.compute_agenda_item_headcount(meeting, item, at).counted
-    poll = OptionPoll(money=payload["money"], options=tuple(options), most=payload["most"], at=at, voters=voters)
-    return replace(room, tickings={**room.tickings, item: poll})
+    poll = OptionPoll(money=payload["money"], options=tuple(options), max_ticks=payload["most"], at=at, voters=voters)
+    return replace(room, option_polls={**room.option_polls, item: poll})
 
 
 def apply_option_ballots_entered(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:

@@ -111,7 +111,7 @@ class OptionPoll:
 
     money: int
     options: tuple[tuple[str, int], ...]
-    most: int  # the most ticks on one ballot; 0 for any number
+    max_ticks: int  # on one ballot; 0 for any number
     at: datetime
     voters: int
     slips: tuple[OptionBallot, ...] = ()
@@ -133,7 +133,7 @@ class Room:
     remarks: Mapping[str, Remark] = field(default_factory=dict)
     appraisals: Mapping[str, Appraisal] = field(default_factory=dict)
     series: str = ""
-    tickings: Mapping[int, OptionPoll] = field(default_factory=dict)  # by agenda item
+    option_polls: Mapping[int, OptionPoll] = field(default_factory=dict)  # by agenda item
 
     def find_pending_motion(self, item: int) -> str:
         """Return the uuid of an agenda item's undecided main motion, or ""."""

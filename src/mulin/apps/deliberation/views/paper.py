@@ -118,7 +118,9 @@ def _build_latest_minutes(print_request: PrintoutRequest) -> PrintoutPieces:
 
 def _build_requested_option_ballots(print_request: PrintoutRequest) -> PrintoutPieces:
     """Build option ballots for the agenda item in the query string, else for the last item with options."""
-    polls_by_item = {str(topic.order): topic.ticked for topic in print_request.page.topics if topic.ticked}
+    polls_by_item = {
+        str(topic.order): topic.option_ballots for topic in print_request.page.topics if topic.option_ballots
+    }
     if not polls_by_item:
         raise Http404
 
@@ -218,7 +220,7 @@ def _prepare_printout(
     link = request.build_absolute_uri(reverse("deliberation:meeting", args=[number]))
     day_code = checksum_day.code if checksum_day else ""
     letterhead = build_meeting_letterhead(meeting, link=link, day=to_local_date(now), day_code=day_code)
-    page = build_meeting_page(load_meeting_record(meeting), viewer, now=now, alone=True)
+    page = build_meeting_page(load_meeting_record(meeting), viewer, now=now, standalone=True)
     print_request = PrintoutRequest(page, letterhead, viewer, now, request.GET)
 
     pieces = printout_type.make(print_request)
