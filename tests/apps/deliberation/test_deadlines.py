@@ -16,6 +16,9 @@ from tests.core.street_setup import NOW, build, later
 
 pytestmark = pytest.mark.django_db
 
+MEETING_DAY = date(2026, 11, 24)  # the day of `NOW`
+POSTING_END = date(2026, 12, 11)  # of `posted_resolution`
+
 
 @pytest.fixture
 def town():
@@ -29,12 +32,42 @@ def sitting(town):
     return assembly.open()
 
 
-def list_due_dates(town, kind, days=0):
-    return [task.due for task in tasks.list_open_tasks(town.secretary, now=later(days=days), only=kind)]
+@pytest.fixture
+def resolution_number(sitting):
+    number = sitting.resolve()
+    sitting.close()
+    return number
 
 
-def as_system_after(days):
-    return {"by": SYSTEM, "now": later(days=days)}
+@pytest.fixture
+def posted_resolution(town, resolution_number):
+    """A resolution with three duties, posted on 26 November; the posting was recorded a day later."""
+    due_dates = {"装灯": date(2026, 12, 9), "补漆": date(2026, 12, 14), "立牌子": date(2026, 12, 20)}
+    for duty_text, due in due_dates.items():
+        actions.add_resolution_duty(
+            number=resolution_number, owner=town.property, what=duty_text, due=due, **as_system_on(date(2026, 11, 25))
+        )
+
+    posted_at = moment_on(date(2026, 11, 26))
+    return actions.post_resolution(
+        number=resolution_number, where="北门", posted_at=posted_at, **as_system_on(date(2026, 11, 27))
+    )
+
+
+def moment_on(day):
+    return later(days=(day - MEETING_DAY).days)
+
+
+def as_system_on(day):
+    return {"by": SYSTEM, "now": moment_on(day)}
+
+
+def list_due_dates(town, kind, today=MEETING_DAY):
+    return [task.due for task in tasks.list_open_tasks(town.secretary, now=moment_on(today), only=kind)]
+
+
+def object_on_paper(number, day):
+    actions.object_to_resolution(number=number, text="太贵", channel="paper", name="老周", **as_system_on(day))
 
 
 def test_requested_meeting_must_be_scheduled_within_a_week(town):
@@ -48,35 +81,48 @@ def test_minutes_and_posting_are_due_in_a_week_and_signatures_a_week_after_the_m
 
     assert list_due_dates(town, "meetings.minutes") == list_due_dates(town, "resolutions.post") == [date(2026, 12, 1)]
 
-    meetings.post_minutes(number=sitting.number, text="议定了。", **as_system_after(2))
-    assert list_due_dates(town, "meetings.confirm", days=2) == [date(2026, 12, 3)]
+    minutes_day = date(2026, 11, 26)
+    meetings.post_minutes(number=sitting.number, text="议定了。", **as_system_on(minutes_day))
+    assert list_due_dates(town, "meetings.confirm", today=minutes_day) == [date(2026, 12, 3)]
 
 
-def test_due_dates_of_posting_objections_and_duties(town, sitting):
-    target = {"number": sitting.resolve()}
-    sitting.close()
+def test_duty_cannot_be_due_before_the_earliest_end_of_the_posting(town, resolution_number):
+    acting = as_system_on(date(2026, 11, 25))
+
     with pytest.raises(Refusal, match="公示最早于12月9日期满"):
         actions.add_resolution_duty(
-            owner=town.property, what="装灯", due=date(2026, 12, 8), **target, **as_system_after(1)
+            number=resolution_number, owner=town.property, what="装灯", due=date(2026, 12, 8), **acting
         )
 
-    for duty_text, day in (("装灯", 9), ("补漆", 14), ("立牌子", 20)):
-        actions.add_resolution_duty(
-            owner=town.property, what=duty_text, due=date(2026, 12, day), **target, **as_system_after(1)
-        )
 
-    resolution = actions.post_resolution(where="北门", posted_at=later(days=2), **target, **as_system_after(3))
+def test_resolution_is_to_be_put_in_force_when_its_posting_ends(town, posted_resolution):
+    assert list_due_dates(town, "resolutions.force", today=date(2026, 11, 27)) == [POSTING_END]
 
-    assert list_due_dates(town, "resolutions.force", days=3) == [date(2026, 12, 11)]
-    assert list_due_dates(town, "resolutions.slips", days=17) == [date(2026, 12, 11)]
-    assert list_due_dates(town, "resolutions.slips", days=18) == []
 
-    # Objections are answered within five working days, here from a Friday.
-    actions.object_to_resolution(text="太贵", channel="paper", name="老周", **target, **as_system_after(3))
-    assert list_due_dates(town, "resolutions.objections", days=3) == [date(2026, 12, 4)]
+def test_task_for_objection_slips_is_open_on_the_day_the_posting_ends_but_not_after(town, posted_resolution):
+    assert list_due_dates(town, "resolutions.slips", today=POSTING_END) == [POSTING_END]
+    assert list_due_dates(town, "resolutions.slips", today=date(2026, 12, 12)) == []
 
-    actions.answer_objections(orders=[1], upheld=False, reason="比过价了", **target, **as_system_after(4))
-    actions.put_resolution_in_force(**target, **as_system_after(26))
 
-    # In force on 20 December: a duty due earlier keeps the days it had after the posting ended on the 11th.
-    assert {duty.what: duty.due_on.day for duty in resolution.duties.all()} == {"装灯": 20, "补漆": 23, "立牌子": 20}
+def test_objection_must_be_answered_within_five_working_days(town, resolution_number, posted_resolution):
+    friday = date(2026, 11, 27)
+    object_on_paper(resolution_number, friday)
+
+    assert list_due_dates(town, "resolutions.objections", today=friday) == [date(2026, 12, 4)]
+
+
+def test_duties_due_before_a_late_entry_into_force_keep_their_days_after_the_posting(
+    resolution_number, posted_resolution
+):
+    object_on_paper(resolution_number, date(2026, 11, 27))
+    actions.answer_objections(
+        number=resolution_number, orders=[1], upheld=False, reason="比过价了", **as_system_on(date(2026, 11, 28))
+    )
+
+    actions.put_resolution_in_force(number=resolution_number, **as_system_on(date(2026, 12, 20)))
+
+    assert {duty.what: duty.due_on for duty in posted_resolution.duties.all()} == {
+        "装灯": date(2026, 12, 20),  # was due before the posting ended
+        "补漆": date(2026, 12, 23),  # was due three days after it ended
+        "立牌子": date(2026, 12, 20),  # unchanged
+    }

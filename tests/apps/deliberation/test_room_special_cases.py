@@ -36,6 +36,11 @@ def photograph_qr_code(text: str) -> BytesIO:
     return jpeg
 
 
+def get_sign_in_number(name: str) -> str:
+    """The number by which the room's forms know a member, where members signed in in the order of `NAMES`."""
+    return str(NAMES.index(name) + 1)
+
+
 def create_open_evening() -> Evening:
     evening = create_evening()
     for name in NAMES:
@@ -87,19 +92,21 @@ def test_whoever_comes_for_a_unit_has_no_vote():
 
 def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     evening = create_open_evening()
-    evening.submit_form("aside", item=1, who="6")
+    evening.submit_form("aside", item=1, who=get_sign_in_number("邵永福"))
     assert "有表决权 5 人" in evening.get_page()
 
-    evening.submit_form("move", item=1, who="1", text="北门装道闸")
-    evening.submit_form("second", item=1, who="2")
+    evening.submit_form("move", item=1, who=get_sign_in_number("陆春梅"), text="北门装道闸")
+    evening.submit_form("second", item=1, who=get_sign_in_number("沈国强"))
     main_motion = Motion.objects.get()
-    evening.submit_form("move", item=1, who="3", text="北门、南门都装道闸", motion=main_motion.uuid)
+    evening.submit_form(
+        "move", item=1, who=get_sign_in_number("顾秀英"), text="北门、南门都装道闸", motion=main_motion.uuid
+    )
     assert "表决票" in evening.get_page()
     ballots = evening.keeper.get(f"/meetings/{evening.number}/paper/ballots/").content.decode()
     assert ballots.count("北门、南门都装道闸") == 6, "what is voted on first"
 
     # The amendment passes and becomes the text of the main motion.
-    evening.submit_form("second", item=1, who="4")
+    evening.submit_form("second", item=1, who=get_sign_in_number("范建平"))
     evening.submit_form("vote", item=1)
     evening.submit_form("count", item=1, hand_yes=4, hand_no=1)
     main_motion.refresh_from_db()
@@ -108,7 +115,7 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     # The main motion: six ballots are refused, because only five may vote.
     evening.submit_form("vote", item=1)
     refusal_page = evening.submit_form("count", item=1, paper_issued=2, paper_yes=2, secret_issued=4, secret_yes=4)
-    assert "5" in refusal_page
+    assert "共 6 票，多于在场有表决权的 5 人，请重新清点。" in refusal_page
 
     evening.submit_form(
         "count", item=1, paper_issued=2, paper_yes=1, paper_no=1, secret_issued=3, secret_yes=2, secret_invalid=1
@@ -121,9 +128,10 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
 
 def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
     evening = create_evening(procedure="")
-    evening.submit_form("come", who=NAMES[0])
+    evening.submit_form("come", who="陆春梅")
     evening.submit_form("come", who="过路的𠮷田", pick="name")
-    evening.submit_form("say", item=1, who="1", words="楼道里堆着纸箱", usual="remark")
+    remark_by_default = {"usual": "remark"}  # the page's hidden field: what words become if no kind is chosen
+    evening.submit_form("say", item=1, who=get_sign_in_number("陆春梅"), words="楼道里堆着纸箱", **remark_by_default)
     evening.submit_form("result", item=1, text="周日一起清")
     evening.submit_form("result", item=2, postponed="1")
 
