@@ -143,7 +143,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         action_arguments: dict[str, Any] = {"number": meeting.thread.number, "by": SYSTEM, "now": self.writer.now}
         record_mediation_consent(given=self.state.public, **action_arguments)
 
-        has_private_consent = self.state.agreed != self.state.openly  # a party agreed, but not to a public meeting
+        has_private_consent = self.state.agreed != self.state.agreed_to_public
         is_declined = self.state.outcome == "ended" or has_private_consent
         if is_declined and meeting.state != Meeting.State.OPEN:
             meetings.cancel_meeting(reason="不公开调解", **action_arguments)

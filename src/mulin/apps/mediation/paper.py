@@ -66,7 +66,7 @@ def build_agreement_copies(file: CaseFile, day: date) -> list[Record]:
     ]
 
     holders = [*party_names, _("调解委员会")]
-    copy_labels = [_("第 %(n)s 稿 · %(name)s 保存") % {"n": file.state.draft, "name": name} for name in holders]
+    copy_labels = [_("第 %(n)s 稿 · %(name)s 保存") % {"n": file.state.draft_number, "name": name} for name in holders]
     return [_build_case_document(file, _("人民调解协议书"), blocks, day, standing=label) for label in copy_labels]
 
 
@@ -101,7 +101,7 @@ def list_printable_documents(file: CaseFile) -> dict[str, str]:
     """Return the titles, by name, of the documents that the viewer can print at a case's current phase."""
     phase = file.state.phase
     has_valid_draft = file.state.perform_by is not None
-    is_worker = file.working
+    is_worker = file.viewer_is_worker
 
     titles = {}
     if phase == "asking":

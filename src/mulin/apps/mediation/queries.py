@@ -22,10 +22,10 @@ from mulin.core.records.writing import EntryData, load_thread_entries
 
 @dataclass(frozen=True)
 class CaseFile:
-    """A mediation case as one viewer may read it; `working` is true for one of its workers."""
+    """A mediation case as one viewer may read it."""
 
     case: Case
-    working: bool
+    viewer_is_worker: bool
     state: rules.MediationState
     parties: list[Party]
     notes: list[Note]
@@ -37,7 +37,7 @@ class CaseFile:
 
     def format_party_label(self, party: Party) -> str:
         """Return a party's name, with the address only for workers."""
-        return str(party) if self.working else party.name
+        return str(party) if self.viewer_is_worker else party.name
 
     def answers(self) -> Iterator[tuple[Party, str, str]]:
         """Yield each party with its label and latest answer on consent."""
@@ -45,7 +45,7 @@ class CaseFile:
         for party in self.parties:
             if party.order in refusing_parties:
                 answer = str(rules.ANSWERS["no"])
-            elif party.order in self.state.openly:
+            elif party.order in self.state.agreed_to_public:
                 answer = str(rules.ANSWERS["public"])
             elif party.order in self.state.agreed:
                 answer = str(rules.ANSWERS["private"])
@@ -78,7 +78,7 @@ def load_case_file(number: str, by: Viewer, now: datetime) -> CaseFile:
         notes = list(gate.filter_visible(case.notes.select_related("text"), by, "read"))
 
     state = rules.compute_mediation_state(entries)
-    return CaseFile(case=case, working=is_worker, state=state, parties=parties, notes=notes, lines=entries)
+    return CaseFile(case=case, viewer_is_worker=is_worker, state=state, parties=parties, notes=notes, lines=entries)
 
 
 def list_visible_cases(viewer: Viewer) -> QuerySet[Case]:

@@ -65,15 +65,15 @@ Fact = Mapping[str, Any]
 class MediationState:
     """The state of a mediation, computed from its entries.
 
-    `draft` counts the versions of the agreement; `perform_by` is None while no draft is valid.
+    `draft_number` counts the versions of the agreement; `perform_by` is None while no draft is valid.
     """
 
     parties: frozenset[int] = frozenset()
     agreed: frozenset[int] = frozenset()
-    openly: frozenset[int] = frozenset()  # the parties who also consent to a public meeting
-    copies: frozenset[int] = frozenset()  # the parties who have received their copy of the agreement
+    agreed_to_public: frozenset[int] = frozenset()  # the parties who also consent to a public meeting
+    copy_holders: frozenset[int] = frozenset()  # the parties who have received their copy of the agreement
     session_on: date | None = None
-    draft: int = 0
+    draft_number: int = 0
     perform_by: date | None = None
     signed_on: date | None = None
     court_on: date | None = None
@@ -86,7 +86,7 @@ class MediationState:
         if self.outcome:
             return self.outcome
         if self.signed_on:
-            return "performing" if self.copies == self.parties else "signed"
+            return "performing" if self.copy_holders == self.parties else "signed"
         if self.agreed != self.parties:
             return "asking"
         return "drafted" if self.perform_by else "talking"
@@ -94,7 +94,7 @@ class MediationState:
     @property
     def public(self) -> bool:
         """Return whether all parties consent to a public meeting and the mediation was not terminated."""
-        return self.openly == self.parties and self.outcome != "ended"
+        return self.agreed_to_public == self.parties and self.outcome != "ended"
 
     @property
     def court_by(self) -> date | None:
@@ -120,10 +120,15 @@ def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationS
     this_party = {fact["party"]}
     require(fact["party"] in state.parties and fact["answer"] in ANSWERS, _("名单中没有此人。"))
     if fact["answer"] == "no":
-        return replace(state, agreed=state.agreed - this_party, openly=state.openly - this_party, outcome="ended")
+        return replace(
+            state,
+            agreed=state.agreed - this_party,
+            agreed_to_public=state.agreed_to_public - this_party,
+            outcome="ended",
+        )
     if fact["answer"] == "public":
-        return replace(state, agreed=state.agreed | this_party, openly=state.openly | this_party)
-    return replace(state, agreed=state.agreed | this_party, openly=state.openly - this_party)
+        return replace(state, agreed=state.agreed | this_party, agreed_to_public=state.agreed_to_public | this_party)
+    return replace(state, agreed=state.agreed | this_party, agreed_to_public=state.agreed_to_public - this_party)
 
 
 def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
@@ -140,11 +145,11 @@ def _apply_agreement_drafted(state: MediationState, fact: Fact) -> MediationStat
     day = date.fromisoformat(fact["perform_by"])
     require(state.session_on, _("请先登记调解经过，再起草协议。"))
     require(state.session_on and day >= state.session_on, _("履行期限不能早于调解日期。"))
-    return replace(state, draft=state.draft + 1, perform_by=day)
+    return replace(state, draft_number=state.draft_number + 1, perform_by=day)
 
 
 def _apply_agreement_signed(state: MediationState, fact: Fact) -> MediationState:
-    require(fact["draft"] == state.draft, _("协议已修改。请刷新页面，打印最新版本后再签字。"))
+    require(fact["draft"] == state.draft_number, _("协议已修改。请刷新页面，打印最新版本后再签字。"))
     is_complete = set(fact["parties"]) == state.parties and fact["mediator"] and fact["stamped"]
     require(is_complete, _("各方签字、调解员签名和调解委员会印章齐全后，协议才能生效。"))
     return replace(state, signed_on=_parse_event_date(fact, earliest=state.session_on, today=state.moved_on))
@@ -152,7 +157,7 @@ def _apply_agreement_signed(state: MediationState, fact: Fact) -> MediationState
 
 def _apply_agreement_copies_delivered(state: MediationState, fact: Fact) -> MediationState:
     require(fact["parties"] and set(fact["parties"]) <= state.parties, _("名单中没有此人。"))
-    return replace(state, copies=state.copies.union(fact["parties"]))
+    return replace(state, copy_holders=state.copy_holders.union(fact["parties"]))
 
 
 def _apply_court_application(state: MediationState, fact: Fact) -> MediationState:
@@ -168,7 +173,9 @@ def _apply_court_application(state: MediationState, fact: Fact) -> MediationStat
 _STEPS: dict[str, Callable[[MediationState, Fact], MediationState]] = {
     "party_answered": _apply_party_consent_answer,
     "party_added": _apply_party_added,
-    "mediator_changed": lambda state, _fact: replace(state, agreed=frozenset(), openly=frozenset(), perform_by=None),
+    "mediator_changed": lambda state, _fact: replace(
+        state, agreed=frozenset(), agreed_to_public=frozenset(), perform_by=None
+    ),
     "session_noted": _apply_mediation_session_recorded,
     "agreement_drafted": _apply_agreement_drafted,
     "agreement_signed": _apply_agreement_signed,

@@ -40,7 +40,7 @@ def show_mediation_case(request: Request, number: str) -> HttpResponse:
     by = request.viewer
     now = timezone.now()
     file = queries.load_case_file(number, by, now)
-    if file.working:
+    if file.viewer_is_worker:
         return serve_staff_case_page(request, file)
 
     own_parties = [

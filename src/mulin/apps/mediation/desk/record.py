@@ -202,7 +202,7 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
 
     parties = [(party.order, file.format_party_label(party)) for party in file.parties]
     agreement_initial: dict[str, Any] = {"text": file.get_latest_note(Note.Kind.TERMS), "perform_by": state.perform_by}
-    default_initial: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft}
+    default_initial: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft_number}
 
     def run_case_action(step: CaseAction, form: Form) -> None:
         step.run(number=number, **_build_action_arguments(form, by))

@@ -13,7 +13,7 @@ register = template.Library()
 @register.simple_tag
 def party_status(state: MediationState, order: int, answer: str) -> str:
     """Tell the parties whether a party has received the agreement or, before the signing, that party's answer."""
-    if order in state.copies:
+    if order in state.copy_holders:
         return _("已领取协议书")
     if state.signed_on:
         return _("未领取协议书")
@@ -23,7 +23,7 @@ def party_status(state: MediationState, order: int, answer: str) -> str:
 @register.simple_tag
 def party_status_for_staff(state: MediationState, order: int, answer: str) -> str:
     """Tell staff whether the agreement was served on a party or, before the signing, that party's answer."""
-    if order in state.copies:
+    if order in state.copy_holders:
         return _("协议已送达")
     if state.signed_on:
         return _("协议待送达")

@@ -26,14 +26,14 @@ STEPS = ("call", "agenda", "roll", "posted", "room", "minutes")
 
 @dataclass(frozen=True)
 class MeetingProgress:
-    """A meeting's progress: `step` is the next step (empty when all are done), `against` its obstacles.
+    """A meeting's progress: `step` is the next step (empty when all are done), with its `obstacles`.
 
     `post_by` is the last day for posting the notice, and `steps` holds each step's label, day and status.
     """
 
     state: rules.MeetingState
     step: str
-    against: tuple[ProcedureViolation, ...]
+    obstacles: tuple[ProcedureViolation, ...]
     post_by: date | None
     steps: tuple[tuple[str, str, str], ...]
 
@@ -164,7 +164,7 @@ def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgres
         post_by = to_local_date(state.starts_at) - timedelta(days=procedure.notice_days)
 
     return MeetingProgress(
-        state=state, step=step, against=obstacles, post_by=post_by, steps=_build_step_rows(state, procedure, step)
+        state=state, step=step, obstacles=obstacles, post_by=post_by, steps=_build_step_rows(state, procedure, step)
     )
 
 
