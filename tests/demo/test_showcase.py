@@ -98,6 +98,8 @@ def test_a_shortened_quotation_is_shortened_in_english_too() -> None:
             "<p><mark>自行车</mark>棚的顶漏雨，我那辆车座垫成了海绵。</p>",
             "<p>The bike shed&#x27;s roof leaks and my saddle is a sponge.</p>",
         ),
+        ("<dd>1月3日星期日上午八点到十二点</dd>", "<dd>Sunday 3 Jan, 8:00 to 12:00</dd>"),
+        ("<dd>1月3日星期日我不在家</dd>", "<dd>1月3日星期日我不在家</dd>"),
         (
             "<p>主任周超在选举（ZW-2026-000031-2）时的承诺：理发</p>",
             "<p>Commitment made by 周超 in election ZW-2026-000031-2: Haircuts</p>",

@@ -6,6 +6,7 @@ should still follow them, so its pages get subtitles on their way out. Nothing s
 
 from __future__ import annotations
 
+import calendar
 import re
 import tomllib
 from collections.abc import Callable, Iterator, Mapping
@@ -33,6 +34,8 @@ HIGHLIGHTED = re.compile(r"(?<=>)[^<>]*(?:<mark>[^<]*</mark>[^<]*)+")  # a text 
 SHORTENED = re.compile(f"(?:(?<=“)|(?=[{HAN}]))([^“”…]{{12,}})…")
 # The description of a matter that an election has made of a candidate's commitment; the commitment follows.
 PLEDGE = re.compile(f"(?:副?主任|委员)(?P<name>[{HAN}·]+)在选举（(?P<election>[-A-Z0-9]+)）时的承诺：")
+# The notices' dates depend on the day the demo is built: 1月3日星期日上午八点半开始.
+DATED = re.compile(r"(?<!\d)(?P<month>[1-9]|1[0-2])月(?P<day>\d+)日星期(?P<weekday>[一二三四五六日])(?P<text>\S+)")
 CHINESE = re.compile(f"[{HAN}]")
 
 
@@ -100,7 +103,15 @@ def translate_demo_texts_in_html(page: str) -> str:
         shortened = Truncator(full_english).words(len(match[1]) // 2, truncate="…")
         return escape(shortened) if shortened else match[0]
 
+    def translate_dated_text(match: re.Match[str]) -> str:
+        if match["text"] not in english:
+            return match[0]
+        weekday = calendar.day_name["一二三四五六日".index(match["weekday"])]
+        month = calendar.month_abbr[int(match["month"])]
+        return f"{weekday} {match['day']} {month}, {english[match['text']]}"
+
     def translate_text_node(text: str) -> str:
+        text = DATED.sub(translate_dated_text, text)
         if "…" in text:
             text = SHORTENED.sub(translate_truncated_text, text)
         text = PLEDGE.sub(r"Commitment made by \g<name> in election \g<election>: ", text)
