@@ -131,7 +131,14 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         is_whole_household = people == list(members) and bool(people[0].household_id)
         is_unchanged = place == home and is_whole_household and not destination.household_to_join
         require(not is_unchanged, _("未作任何更改。搬迁请修改门牌；分户请仅勾选分出的成员。"))
-        move_household_members(people=people, to=place, by=viewer, now=timezone.now(), **destination._asdict())
+        move_household_members(
+            people=people,
+            to=place,
+            joins=destination.household_to_join,
+            relations=destination.relations,
+            by=viewer,
+            now=timezone.now(),
+        )
 
         # `people` were loaded before the move, so they still name the old household.
         new_household_ids = Person.objects.filter(pk=people[0].pk).values_list("household", flat=True)
