@@ -59,8 +59,7 @@ def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
 
 def _draw_path(path_data: str, *, colour: str, width: int) -> SafeString:
     """Draw a solid line with round ends."""
-    dashes = "none"
-    return format_html(map_svg.STROKE, colour, width, dashes, "round", path_data)
+    return format_html(map_svg.STROKE, colour=colour, width=width, dashes="none", ends="round", path=path_data)
 
 
 def _trace_ways(
