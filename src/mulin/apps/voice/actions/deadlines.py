@@ -133,7 +133,7 @@ def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
 def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> dict[str, Any]:
     """Return the payload that shortens a pause which ends early: the commitments' "days", or else the matter's "due".
 
-    `unpaused` and `unpaused_due` are the dates as they were without the pause.
+    The `unpaused_due` of the matter and of each commitment is its date as it was without the pause.
     """
     state = locked.state
     if state.paused_at is None or state.paused_until is None or now >= end_of_day(state.paused_until):
