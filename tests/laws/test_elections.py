@@ -46,7 +46,7 @@ def allows_seat_count(seat_count, code):
 
 def build_state_with_posted_list(days_ago, code):
     notice = Notice("list", on=TODAY - timedelta(days=days_ago), where="", photo="")
-    return build_election_state(code, listed=9, notices=(notice,))
+    return build_election_state(code, voter_list_length=9, notices=(notice,))
 
 
 def is_list_in_time(days, code):

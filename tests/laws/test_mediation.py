@@ -16,7 +16,7 @@ from tests.laws.rule import Rule
 # Sets of parties, by their numbers in the case.
 BOTH = frozenset({1, 2})
 ONE = frozenset({1})
-DRAFTED = MediationState(parties=BOTH, agreed=BOTH, session_on=TODAY, draft=1, perform_by=TODAY, moved_on=TODAY)
+DRAFTED = MediationState(parties=BOTH, agreed=BOTH, session_on=TODAY, draft_number=1, perform_by=TODAY, moved_on=TODAY)
 FACT = {
     "on": str(TODAY),
     "perform_by": str(TODAY),
@@ -60,7 +60,7 @@ RULES = [
         "in public",
         "决定是否公开",
         cite_law("17、23"),
-        lambda parties: replace(DRAFTED, openly=parties).public,
+        lambda parties: replace(DRAFTED, agreed_to_public=parties).public,
         accepted=BOTH,
         refused=ONE,
     ),
@@ -79,7 +79,7 @@ RULES = [
         "copies",
         "各执一份",
         cite_law(29),
-        lambda parties: accepts_entry("agreement_followed", signed_on=TODAY, copies=parties),
+        lambda parties: accepts_entry("agreement_followed", signed_on=TODAY, copy_holders=parties),
         accepted=BOTH,
         refused=ONE,
     ),

@@ -1,6 +1,6 @@
 """The registry of the staff menu.
 
-An app lists its entries in a module `web/menu.py`, which the portal imports at start, and passes them to `register`.
+An app lists its entries in a module `menu.py`, which the portal imports at start, and passes them to `register`.
 """
 
 from __future__ import annotations

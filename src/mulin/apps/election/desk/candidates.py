@@ -112,7 +112,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
             Column(gettext_lazy("状态"), _build_candidate_state_cell),
             Column(gettext_lazy("参选职务"), "posts"),
             Column(gettext_lazy("性别"), lambda candidate: _("女") if candidate.woman else _("男"), sort="woman"),
-            Column(gettext_lazy("提名方式"), "nomination_text", sort="nomination_text"),
+            Column(gettext_lazy("提名方式"), "proposed", sort="proposed"),
             Column(gettext_lazy("审查人"), lambda candidate: candidate.row.checker if candidate.checked else ""),
         ],
         views=[ListTab(_("全部")), ListTab(_("待审查"), "?state=unchecked&state=lapsed")],

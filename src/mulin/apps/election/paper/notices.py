@@ -100,7 +100,7 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
         rows.append(
             [
                 str(candidate.row),
-                _("，").join([candidate.nomination_text, check_status]),
+                _("，").join([candidate.proposed, check_status]),
                 _summarize_candidate_platform(candidate),
             ]
         )

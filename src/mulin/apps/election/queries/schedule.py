@@ -225,7 +225,7 @@ class CandidateRow:
     needs_recheck: bool = False
 
     @property
-    def nomination_text(self) -> str:
+    def proposed(self) -> str:
         """Describe who nominated the candidate."""
         if self.row.proposer == Candidate.Proposer.VOTERS:
             return _("%(n)s 名选民联名提名") % {"n": self.row.proposers}
