@@ -32,16 +32,17 @@ ANONYMIZED_FIELDS = {"person": None, "words": "", "answer": "", "look_out": "", 
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    section = _("借书借物")
     for loan in Loan.objects.filter(person=person).select_related("item").order_by("pk"):
         parts = (str(loan.item), str(loan.get_state_display()), loan.words, loan.answer, loan.look_out, loan.look_back)
         text = " ".join(part for part in parts if part)
-        yield PersonalDataRow(when=loan.asked_at, what=_("借用"), text=text, where=loan.from_path)
+        yield PersonalDataRow(when=loan.asked_at, what=_("借用"), text=text, where=section)
     for turn in Turn.objects.filter(person=person).select_related("item").order_by("pk"):
         yield PersonalDataRow(
             when=None,
             what=_("借用记录一次（用于确定优先顺序）"),
             text=f"{turn.year} {turn.item}",
-            where=turn.item.place_path,
+            where=section,
         )
 
 

@@ -14,7 +14,7 @@ from mulin.core.spreadsheet.import_field import ImportField
 
 def format_choices_hint(words: Iterable[object], *, several: bool = False) -> str:
     """Format the words that a cell may hold as a hint."""
-    sentence = _("可以写几样，用分号隔开：%(words)s") if several else _("选一样：%(words)s")
+    sentence = _("可填多项，用分号隔开：%(words)s") if several else _("任选一项：%(words)s")
     return sentence % {"words": _("；").join(map(str, words))}
 
 

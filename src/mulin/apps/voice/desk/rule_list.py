@@ -43,6 +43,7 @@ def _list_columns() -> list[Column]:
             lambda response_class: (
                 f"{response_class.tell_community} → {response_class.tell_office} → {response_class.tell_leaders}"
             ),
+            numeric=True,
         )
 
     return [
