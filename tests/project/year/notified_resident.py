@@ -106,7 +106,7 @@ SENTENCES = {
     "called off": r"(?P<nothing>”已取消|会议已取消)",
     "kept": rf"(?P<place>[^。：]+)已同意您的预约：(?P<when>{DATES})，",
     "kept, short": rf"(?P<when>{DATES})预约成功，(?P<place>{PLACE})",
-    "not kept": rf"(?P<was>{DATES})(?:）|的)已取消",
+    "not kept": rf"(?P<was>{DATES})(?:）|的预约)已取消",
 }
 
 
