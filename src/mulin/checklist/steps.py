@@ -254,9 +254,9 @@ def _build_backup_setup_step() -> SetupStep:
         backup_holds_residents = backed_up_at >= first_resident_at.replace(microsecond=0)
     last_job_state = Job.objects.filter(kind=BACKUP).order_by("-pk").values_list("state", flat=True).first()
 
-    found = ""
+    last_backup_text = ""
     if backed_up_at:
-        found = _("最近一次：%(day)s") % {"day": format_short_date(to_local_date(backed_up_at))}
+        last_backup_text = _("最近一次：%(day)s") % {"day": format_short_date(to_local_date(backed_up_at))}
 
     lacking = ""
     if last_job_state == State.FAILED:
@@ -270,7 +270,7 @@ def _build_backup_setup_step() -> SetupStep:
         _("立即备份一次，确认备份功能正常。"),
         Link(_("备份"), reverse("checklist:backup")),
         done=backup_holds_residents,
-        progress_note=found,
+        progress_note=last_backup_text,
         missing_note=lacking,
     )
 

@@ -135,8 +135,8 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     if holder is not None:
         holder.delete()
 
-    kept = ((kept_count, str(LEDGER_KEPT_REASON)),) if kept_count else ()
-    return ErasureResult(gone=erased_count, kept=kept)
+    kept_counts = ((kept_count, str(LEDGER_KEPT_REASON)),) if kept_count else ()
+    return ErasureResult(gone=erased_count, kept=kept_counts)
 
 
 def register_personal_data() -> None:

@@ -158,10 +158,10 @@ def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> 
             continue
 
         subdistrict_path = history.top.path
-        kept = count[subdistrict_path]  # as first stored
+        stored_cell = count[subdistrict_path]  # as first stored
         recount = count.again  # a later count of the same months, if it differed at any place
         recounted = None
-        if recount and recount[subdistrict_path] != kept:
+        if recount and recount[subdistrict_path] != stored_cell:
             recounted = _serialize_indicator_sum(recount[subdistrict_path])
 
         # The amounts are counted anew, which is possible only with the definition's current version.
@@ -174,7 +174,7 @@ def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> 
                 "distance": definition.heading,
                 "first": count.first.isoformat(),
                 "last": count.last.isoformat(),
-                "kept": _serialize_indicator_sum(kept),
+                "kept": _serialize_indicator_sum(stored_cell),
                 "recounted": recounted,
                 "amounts": amounts,
             }

@@ -221,10 +221,10 @@ def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDAr
         first = merged_into[large_clusters[similar_pairs.row[edge]]]
         second = merged_into[large_clusters[similar_pairs.col[edge]]]
         if first != second and sizes[first] + sizes[second] <= MAX_TOPIC_SIZE:
-            kept = min(first, second)
+            kept_cluster = min(first, second)
             absorbed = max(first, second)
-            merged_into[merged_into == absorbed] = kept
-            sizes[kept] += sizes[absorbed]
+            merged_into[merged_into == absorbed] = kept_cluster
+            sizes[kept_cluster] += sizes[absorbed]
 
     return merged_into[clusters]
 

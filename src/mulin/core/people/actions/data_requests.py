@@ -276,8 +276,8 @@ def _summarize_erasures(erasures: list[AppErasureResult]) -> str:
     for erasure in erasures:
         result = erasure.done
         if result.gone or result.kept:
-            kept = [[count, reason] for count, reason in result.kept]
-            summaries.append({"part": erasure.holding.name, "gone": result.gone, "kept": kept})
+            kept_counts = [[count, reason] for count, reason in result.kept]
+            summaries.append({"part": erasure.holding.name, "gone": result.gone, "kept": kept_counts})
     return json.dumps(summaries, ensure_ascii=False)
 
 

@@ -82,23 +82,23 @@ def merge_people(
     require(keep.pk != other.pk, _("不能与同一份档案合并。"))
 
     with transaction.atomic(), _open_community_register_writer(keep, by, now) as writer:
-        kept, absorbed = _lock_both_people(keep, other, by)
-        if kept.merged_into_id or absorbed.merged_into_id:
+        kept_person, absorbed = _lock_both_people(keep, other, by)
+        if kept_person.merged_into_id or absorbed.merged_into_id:
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
 
-        context = MergeContext(kept, absorbed, by, now)
+        context = MergeContext(kept_person, absorbed, by, now)
         # The record whose home is chosen decides whether the person still lives here.
-        record_with_home = absorbed if HOME in taken else kept
+        record_with_home = absorbed if HOME in taken else kept_person
         if record_with_home.left_on is None:
-            departures.record_return_of_departed_people((kept, absorbed), by=by, now=now)
-        either_lived_here = kept.left_on is None or absorbed.left_on is None
+            departures.record_return_of_departed_people((kept_person, absorbed), by=by, now=now)
+        either_lived_here = kept_person.left_on is None or absorbed.left_on is None
 
         merging.apply_merge_rules(context)
         _copy_values_to_kept_record(context, taken)
-        context.update_rows(Person.records.filter(pk=absorbed.pk), merged_into=kept)
+        context.update_rows(Person.records.filter(pk=absorbed.pk), merged_into=kept_person)
         Merge.objects.create(
             other=absorbed,
-            kept=kept,
+            kept=kept_person,
             one_of_each=True,  # rows that a person may have only once were reduced to one
             made_at=now,
             made_by=by.ref,
@@ -106,33 +106,33 @@ def merge_people(
             two_homes=two_homes,
         )
 
-        kept.refresh_from_db()
-        if kept.left_on and either_lived_here:
-            _apply_person_departure(kept, departures.has_died(kept), by, now)
+        kept_person.refresh_from_db()
+        if kept_person.left_on and either_lived_here:
+            _apply_person_departure(kept_person, departures.has_died(kept_person), by, now)
 
-        search.index_person(kept)
+        search.index_person(kept_person)
         search.remove_person_from_index(absorbed)
-        publish_event(PeopleMoved((str(kept.uuid),), now))
-        writer.add_entry("people.merged", kept=str(kept.uuid), other=str(absorbed.uuid))
-    return kept
+        publish_event(PeopleMoved((str(kept_person.uuid),), now))
+        writer.add_entry("people.merged", kept=str(kept_person.uuid), other=str(absorbed.uuid))
+    return kept_person
 
 
 def _copy_values_to_kept_record(context: MergeContext, taken: Collection[str]) -> None:
     """Give the kept record the values that were chosen from the other one, and those that it lacks."""
-    kept = context.kept
+    kept_person = context.kept
     absorbed = context.other
-    kept_row = Person.records.filter(pk=kept.pk)
+    kept_row = Person.records.filter(pk=kept_person.pk)
     for name, fields in get_selectable_fields().items():
-        fills_gap = name != HOME and not getattr(kept, name) and getattr(absorbed, name)
+        fills_gap = name != HOME and not getattr(kept_person, name) and getattr(absorbed, name)
         if name in taken or fills_gap:
             context.update_rows(kept_row, **{field: getattr(absorbed, field) for field in fields})
 
     # A full date is more exact than the same year alone.
-    only_one_has_full_date = bool(kept.birth_date) != bool(absorbed.birth_date)
-    if kept.birth_year == absorbed.birth_year and only_one_has_full_date:
-        context.update_rows(kept_row, birth_date=kept.birth_date or absorbed.birth_date)
+    only_one_has_full_date = bool(kept_person.birth_date) != bool(absorbed.birth_date)
+    if kept_person.birth_year == absorbed.birth_year and only_one_has_full_date:
+        context.update_rows(kept_row, birth_date=kept_person.birth_date or absorbed.birth_date)
 
-    if not kept.source_key and absorbed.source_key:
+    if not kept_person.source_key and absorbed.source_key:
         context.update_rows(kept_row, source_key=absorbed.source_key, source_list=absorbed.source_list)
 
 
@@ -165,14 +165,14 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
     thing that could not be restored.
     """
     with transaction.atomic(), _open_community_register_writer(merge.kept, by, now) as writer:
-        kept, absorbed = _lock_both_people(merge.kept, merge.other, by)
+        kept_person, absorbed = _lock_both_people(merge.kept, merge.other, by)
         current_merge = Merge.objects.filter(pk=merge.pk).first()
         if current_merge is None:
             raise Http404
-        if find_undoable_merge(kept) != current_merge:
+        if find_undoable_merge(kept_person) != current_merge:
             raise Refusal(_("此后还合并过其他档案，请先撤销较晚的合并。"))
 
-        context = MergeContext(kept, absorbed, by, now, since=current_merge.made_at)
+        context = MergeContext(kept_person, absorbed, by, now, since=current_merge.made_at)
         # An app's rules have two hooks: `apart` undoes what the stored steps cannot, and `parted` runs last.
         for rules in merging.list_merge_rules():
             if rules.apart is not None:
@@ -180,7 +180,7 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
         merging.undo_stored_steps(current_merge.steps)
         current_merge.delete()
 
-        for person in (kept, absorbed):
+        for person in (kept_person, absorbed):
             person.refresh_from_db()
             search.index_person(person)
         _reassign_departures_after_unmerge(context, current_merge.made_at)
@@ -188,8 +188,8 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
             if rules.parted is not None:
                 rules.parted(context)
 
-        publish_event(PeopleMoved((str(kept.uuid), str(absorbed.uuid)), now))
-        writer.add_entry("people.parted", kept=str(kept.uuid), other=str(absorbed.uuid))
+        publish_event(PeopleMoved((str(kept_person.uuid), str(absorbed.uuid)), now))
+        writer.add_entry("people.parted", kept=str(kept_person.uuid), other=str(absorbed.uuid))
 
     if report is not None:
         for sentence in dict.fromkeys(context.said):
