@@ -1,4 +1,12 @@
-"""The catalogue of facts: headings, parsing, values of people and households, selections and their counts."""
+"""The catalogue of facts: headings, parsing, values of people and households, selections and their counts.
+
+The residents are those of `tests.sample_residents.PEOPLE`, named here by their keys ("lu", "shen91"). Most tests use
+DAY, 2026-06-30, on which `lu` turns 80 (`gu` does the day after); a query without `on=` runs on NOON, 2026-03-02.
+`sun` left on 2026-02-01, and `jiang`'s mark "alone" ended on 2026-03-31. Only `xu` lives outside the community of
+`world.worker`; `world.clerk` sees the whole street, and `world.stranger` works in another community.
+
+In a query, a repeated key means "or", and `also=key:value` adds a further condition with "and".
+"""
 
 from __future__ import annotations
 
@@ -21,6 +29,7 @@ from tests.sample_residents import DAY, Roll, build_roll
 from tests.world import NOON, World, build_world
 
 pytestmark = pytest.mark.django_db
+# May read the street's residents, but not their identity numbers, ethnicity, telephones or marks.
 STEWARD = Viewer(ref="login:steward", grants=(Grant("people.read", "BG/"),))
 
 
@@ -133,6 +142,8 @@ def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
 
     for key, expected_values in expected.items():
         assert [values[person.pk][key] for person in people] == expected_values, key
+
+    # One look is logged for each of the three people and each protected field.
     assert sorted(Look.objects.values_list("field", flat=True)) == ["identity"] * 3 + ["marks"] * 3
 
 
@@ -195,7 +206,7 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
 
 
 @pytest.mark.parametrize(
-    ("query", "met"),
+    ("query", "matching"),
     [
         ("age=80..&on=2026-06-30", "jiang lu shen91 wu zhou"),
         ("age=80..&on=2026-06-29", "jiang shen91 wu zhou"),
@@ -204,7 +215,7 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
         ("age=60..&also=age:80..89&sex=female&on=2026-06-30", "wu"),
         ("age=0..0&on=1990-08-16", "yang"),
         ("age=999999..", ""),
-        ("birthday=80-next&on=2026-06-30", "gu"),
+        ("birthday=80-next&on=2026-06-30", "gu"),  # turns 80 next month
         ("birthday=83-next&on=2025-12-01", "wu"),
         ("birthday=80-year", "gu lu"),
         ("birthday=any-month", "shen91"),
@@ -216,8 +227,8 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
         ("building=BG/GH/BY/2/&sort=birth_year&page=2", "son wu zhou"),
     ],
 )
-def test_a_selection_finds_its_people(world: World, roll: Roll, query: str, met: str) -> None:
-    assert run_selection(roll, world.worker, query) == (met, "")
+def test_a_selection_finds_its_people(world: World, roll: Roll, query: str, matching: str) -> None:
+    assert run_selection(roll, world.worker, query) == (matching, "")
 
 
 def test_person_lacking_a_fact_is_uncounted_unless_another_fact_excludes_her(world: World, roll: Roll) -> None:
@@ -238,6 +249,7 @@ def test_person_lacking_a_fact_is_uncounted_unless_another_fact_excludes_her(wor
 
 
 def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, roll: Roll) -> None:
+    # The first grid has both compounds; the second has building 3, which stands in one of them.
     first_grid, second_grid = build_grids(world.gh, roll)
     update_person(roll, "long", place=world.gh, place_path=world.gh.path, household=None)
 
@@ -247,7 +259,7 @@ def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, 
 
     dibao_selection = Selection((Condition("grid", (str(first_grid.uuid),)), Condition("mark.dibao", ("yes",))), DAY)
     dibao_result = dibao_selection.run(world.worker, NOON)
-    assert dibao_result.count(households=False).number == 4
+    assert dibao_result.count(households=False).number == 4  # shen91, and the household of zhou, wu and son
     assert dibao_result.count(households=True).number == 2
 
     with pytest.raises(Refusal, match="没有该选项"):

@@ -30,13 +30,9 @@ def test_a_wide_building_is_cut_between_entrances():
 
 
 def test_a_long_corridor_is_cut_and_loses_no_door():
-    codes = [str(number) for number in range(201, 215)]
+    codes = [str(number) for number in range(201, 215)]  # fourteen doors on floor 2; at most six stand side by side
     wings, _odd_doors = arrange_doors_by_floor(codes, has_floors=True)
-    assert [wing.floors for wing in wings] == [
-        [(2, codes[:6])],
-        [(2, codes[6:12])],
-        [(2, codes[12:])],
-    ]  # all on floor 2
+    assert [wing.floors for wing in wings] == [[(2, codes[:6])], [(2, codes[6:12])], [(2, codes[12:])]]
 
 
 @pytest.mark.parametrize("odd", ["B1", "201A", "100", "145", "7", "201-1", "12345"])

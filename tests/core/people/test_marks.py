@@ -1,4 +1,9 @@
-"""Marks on the resident's page, their checks, and a community's own kinds."""
+"""Marks on the resident's page, their checks, and a community's own kinds.
+
+The roll (`tests.sample_residents.PEOPLE`) has twelve marks, checked on NOON's day, 2026-03-02, and due again on
+2027-03-02. One of them ended on 2026-03-31. `gu` has no mark and `lu` has one; `xu` lives in another community.
+A check posts its result as `found`: the mark "holds", has "ended" or was "wrong".
+"""
 
 from datetime import UTC, date, datetime
 
@@ -70,6 +75,7 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
     add_url = f"/desk/people/{gu.uuid}/marks/"
     form_data = {"kind": "disabled", "value": "三级", "starts_on": "2027-01-05"}
 
+    # Added once; a disability is checked again after two years.
     response = worker.post(add_url, form_data, follow=True)
     assert "三级" in response.text
     response = worker.post(add_url, form_data)
@@ -78,17 +84,20 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
     mark = gu.marks.get()
     assert (mark.checked_on, mark.check_due_on) == (date(2027, 3, 1), date(2029, 3, 1))
 
+    # Ended: its last day is yesterday.
     mark_url = f"{DUE}{mark.uuid}/"
     response = worker.post(mark_url, {"found": "ended"}, follow=True)
     assert "已结束" in response.text
     assert gu.marks.get().ends_on == date(2027, 2, 28)
 
+    # Taken up again, but only without the past end date.
     response = worker.post(mark_url, {"found": "holds", "ends_on": "2027-02-28"})
     assert "结束日期已过" in response.text
 
     worker.post(mark_url, {"found": "holds"})
     assert gu.marks.get().ends_on is None
 
+    # Found to be wrong: deleted.
     worker.post(mark_url, {"found": "wrong"})
     assert not gu.marks.exists()
 
@@ -168,7 +177,7 @@ def test_own_mark_is_hidden_while_the_person_lives_in_another_community(roll, wo
     record_url = f"/desk/people/{lu.uuid}/"
 
     actions.move_person(person=lu, to=world.yx, by=SYSTEM, now=now)
-    assert list_resident_marks_to_review(world.clerk, now).filter(person=lu).count() == 1
+    assert list_resident_marks_to_review(world.clerk, now).filter(person=lu).count() == 1  # the mark from the roll
     assert "空巢" not in office.get(record_url).text
 
     actions.move_person(person=lu, to=world.gh, by=SYSTEM, now=now)

@@ -47,6 +47,7 @@ def dump_tables() -> dict[str, list[Any]]:
 
 
 def merge_records(keep, other, by=SYSTEM, **options):
+    """Merge two records. The option `taken` names the fields whose values come from `other` instead of `keep`."""
     return actions.merge_people(keep=keep, other=other, by=by, now=NOW, **options)
 
 
@@ -60,7 +61,7 @@ def test_rows_are_moved_in_one_update(town):
     residents = Person.objects.filter(name__in=["王一", "王二", "王三"])
 
     with CaptureQueriesContext(connection) as captured:
-        merging.update_with_undo([], residents, {"birth_year": 1950})
+        merging.update_with_undo(steps=[], rows=residents, values={"birth_year": 1950})
 
     assert sum(query["sql"].startswith("UPDATE") for query in captured) == 1
     assert [resident.birth_year for resident in residents] == [1950, 1950, 1950]
@@ -160,6 +161,7 @@ def test_merging_and_unmerging_need_permission_for_both_records(town):
         unmerge_record(duplicate, by=town.stranger)
 
     unmerge_record(duplicate, by=town.worker)
+    assert Person.objects.filter(pk=duplicate.pk).exists()
 
 
 def test_impossible_merges_are_refused_with_the_reason(town):
@@ -219,12 +221,15 @@ def test_what_came_since_stays_with_the_kept_record(town):
 def test_her_copy_holds_both_and_erasure_forgets_both(town):
     original = add_resident(town)
     duplicate = add_resident(town, "王桂芬")
+
+    # An open erasure request stands in the way of a merge.
     erasure_request = actions.create_data_request(
         person=duplicate, kind="erasure", proof="identity", by=town.secretary, now=NOW
     )
     with pytest.raises(Refusal, match="删除申请"):
         merge_records(original, duplicate)
 
+    # After the merge, her copy of her data holds both records.
     actions.refuse_data_request(request=erasure_request, reason="先并起来", by=town.secretary, now=NOW)
     merge_records(original, duplicate)
     text = str([row.text for part in personal_data.collect_personal_data(original) for row in part.rows])
@@ -232,6 +237,7 @@ def test_her_copy_holds_both_and_erasure_forgets_both(town):
     assert "王桂芳" in text
     assert "王桂芬" in text
 
+    # Erasure removes both records and the merge.
     erasure_request = actions.create_data_request(
         person=original, kind="erasure", proof="identity", by=town.secretary, now=NOW
     )
@@ -239,8 +245,9 @@ def test_her_copy_holds_both_and_erasure_forgets_both(town):
     assert not Person.records.exists()
     assert not Merge.objects.exists()
 
+    newcomer = add_resident(town)
     with pytest.raises(Http404):
-        merge_records(original, add_resident(town))
+        merge_records(original, newcomer)
 
 
 def test_the_record_that_was_erased_is_not_merged(town):

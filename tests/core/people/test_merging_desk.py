@@ -1,4 +1,8 @@
-"""The pages on which a worker finds two records of one person, merges them, and takes them apart."""
+"""The pages on which a worker finds two records of one person, merges them, and takes them apart.
+
+Below a resident's page, `same/` merges, `apart/` undoes a merge and `different/` says that two records are two people.
+For each field the merge form keeps the record's "own" value or takes the "other". `town.door` is 3幢201.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,7 @@ def test_duplicate_is_found_compared_merged_and_unmerged(town, worker):
     duplicate = add_resident(town, "王桂芬", at=town.at("4-302"), phone="13800001234")
     merge_url = f"{LIST}{original.uuid}/same/"
 
+    # Found by name, door or telephone, and compared.
     for words in ("王桂芬", "4-302", "138 0000 1234"):
         assert str(duplicate.uuid) in worker.get(merge_url, {"q": words}).content.decode(), words
 
@@ -42,15 +47,17 @@ def test_duplicate_is_found_compared_merged_and_unmerged(town, worker):
     assert "4幢302" in comparison_page
     assert "13800001234" not in comparison_page
 
+    # Merged, with her own name and the duplicate's home.
     choices = {"other": duplicate.uuid, "name": "own", "home": "other"}
     result_page = worker.post(merge_url, choices, follow=True).content.decode()
     assert "王桂芬，3幢201" not in result_page
-    assert "worker" in result_page
+    assert "worker" in result_page  # the name of who merged them
 
     original.refresh_from_db()
     assert [original.name, original.phone, original.place] == ["王桂芳", "13800001234", town.at("4-302")]
     assert worker.get(f"{LIST}{duplicate.uuid}/").url == f"{LIST}{original.uuid}/"
 
+    # Taken apart; a second press only redirects.
     worker.post(f"{LIST}{original.uuid}/apart/", {"other": duplicate.uuid})
     assert Person.objects.count() == 2
 
@@ -72,6 +79,7 @@ def test_she_may_live_at_both_addresses(town):
     original.refresh_from_db()
     assert original.place == town.door
 
+    # With "left", the second home is given up and the records stay merged.
     office.post(f"{LIST}{original.uuid}/apart/", {"other": duplicate.uuid, "left": "1"})
     assert "第二住址：" not in office.get(f"{LIST}{original.uuid}/").content.decode()
     assert Person.objects.count() == 1
@@ -99,13 +107,14 @@ def test_likely_duplicates_are_listed_until_marked_as_different(town, worker):
     add_resident(town, "王桂芳", birth_year=1971)
     add_resident(town, "李建国", phone="13800001234")
     add_resident(town, "张秀英", phone="13800001234")  # a couple with one telephone
+    # Namesakes of one age, each with a telephone of his own.
     namesakes = [
         add_resident(town, "陈建华", birth_year=1950, phone=phone, at=town.at(door))
         for phone, door in (("13800000001", "4-303"), ("13800000002", "4-304"))
     ]
     page = worker.get(f"{LIST}alike/").content.decode()
 
-    assert page.count("比对合并") == 1
+    assert page.count("比对合并") == 1  # only `original` and `duplicate`
     assert str(namesakes[0].uuid) not in page
 
     stranger = sign_in_with_role("worker", town.yx)
@@ -146,7 +155,7 @@ def test_duplicates_list_makes_no_query_per_row(town, worker, rows):
 
 
 def test_duplicates_sharing_a_phone_come_first_and_answered_pairs_disappear(town, monkeypatch):
-    monkeypatch.setattr(duplicates, "MOST", 1)
+    monkeypatch.setattr(duplicates, "MOST", 1)  # one pair is shown at a time
     pairs = (("安心", "", ""), ("柏青", "", ""), ("蔡明", "13800001234", "138 0000 1234"))
     for name, phone, duplicate_phone in pairs:
         add_resident(town, name, birth_year=1950, phone=phone)
