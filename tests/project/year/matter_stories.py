@@ -1,4 +1,8 @@
-"""Stories of matters, meetings and the newspaper. Each yields the days until it goes on."""
+"""Stories of matters, meetings and the newspaper. Each yields the days until it goes on.
+
+`street.do` runs an action as the viewer given after it, or else as the first of the staff who may.
+`world.gh` is the urban community and `world.yx` the village.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +17,7 @@ from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.models import Commitment
 from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.convening import CallDetails
 from mulin.core.meetings.actions.postponing import cancel_meeting
@@ -91,6 +96,11 @@ def _deliver_and_evaluate(street: Street, number: str, by: Viewer | None) -> Sto
     )
 
 
+def _draw_unit_other_than_property(street: Street) -> Group:
+    _property_company, *other_units = street.units
+    return street.dice.choice(other_units)
+
+
 def _call_meeting(street: Street, procedure: Procedure, place: Place, matter_number: str, days_ahead: int) -> str:
     """Prepare a meeting as its procedure requires, post the notice, and return the meeting's number."""
     convening_kind = "committee" if "committee" in procedure.convenes else procedure.convenes[0]
@@ -117,19 +127,25 @@ def _call_meeting(street: Street, procedure: Procedure, place: Place, matter_num
     starts_at = street.now + timedelta(days=days_ahead)
     do(meetings.call_meeting, starts_at=starts_at, room="二楼", particulars=details, entitled=entitled_count)
 
-    if capacity := CAPACITY.get(procedure.eligible):
-        ordinary_residents = street.list_residents(place)[SEAT_HOLDERS:]
-        people = street.dice.sample(ordinary_residents, max(8, procedure.representatives_least))
-        roll_lines = [meetings.NewRollLine(capacity, person, affected=True) for person in people]
-        do(meetings.add_to_meeting_roll, lines=roll_lines)
+    if procedure.eligible in CAPACITY:
+        do(meetings.add_to_meeting_roll, lines=_draw_roll(street, procedure, place))
 
-    do(meetings.invite_to_meeting, unit=street.dice.choice(street.units[1:]))
+    do(meetings.invite_to_meeting, unit=_draw_unit_other_than_property(street))
     do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
     return new_meeting.thread.number
 
 
+def _draw_roll(street: Street, procedure: Procedure, place: Place) -> list[meetings.NewRollLine]:
+    """Draw eight residents without a seat, or more if the procedure requires more representatives."""
+    ordinary_residents = street.list_residents(place)[SEAT_HOLDERS:]
+    roll_size = max(8, procedure.representatives_least)
+    people = street.dice.sample(ordinary_residents, roll_size)
+    return [meetings.NewRollLine(CAPACITY[procedure.eligible], person, affected=True) for person in people]
+
+
 def _build_call_details(procedure: Procedure, place: Place) -> CallDetails:
     """Fill in only the details that this procedure asks for."""
+    # Where only a part of the place meets, it is building 3, in which `Street` houses the residents that it adds.
     building = Place.objects.get(path=f"{place.path}3/") if procedure.of_part else None
     women = 4 if procedure.women_share else 0
     square_metres = 800 if procedure.by_area else 0
@@ -143,13 +159,14 @@ def _seat_attendees(street: Street, number: str, procedure: Procedure, place: Pl
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
     seats = [do(meetings.sign_in_attendee, listed=line.uuid).uuid for line in lines]
     if not seats:
+        # Without a quorum six come; with one, enough for a place with five more residents than it has now.
         attendee_count = procedure.quorum.least(len(people) + 5) if procedure.quorum else 6
         attendees = people[SEAT_HOLDERS : SEAT_HOLDERS + attendee_count]
         seats = [do(meetings.sign_in_attendee, person=person).uuid for person in attendees]
 
     needs_outside_chair = procedure.supervisor_chairs or procedure.neutral_chair
     if needs_outside_chair:
-        supervisor = people[1]
+        supervisor = people[1]  # the first resident is on the committee, the next three are supervisors
         chair_seat = do(meetings.sign_in_attendee, person=supervisor, capacity="guest").uuid
     else:
         chair_seat = seats[-1]
@@ -190,7 +207,8 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
     yield 2
     do(meetings.post_minutes, text="议了两件事。")
     yield 3
-    do(meetings.confirm_minutes, version=1, signed=seats[1:], refused=seats[:1])
+    refusing_seat, *signing_seats = seats
+    do(meetings.confirm_minutes, version=1, signed=signing_seats, refused=[refusing_seat])
 
 
 def _pass_motion(street: Street, number: str, procedure: Procedure, seats: list[UUID]) -> UUID:
@@ -211,7 +229,7 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
     """Posted, perhaps objected to or revoked, in force, done. `about` is the number of its matter."""
     new_resolution = street.do(room.create_resolution, number=meeting_number, motion=motion, matters=[about])
     do = partial(street.do, number=new_resolution.thread.number)
-    unit = street.dice.choice(street.units[1:])
+    unit = _draw_unit_other_than_property(street)
     do(room.add_resolution_duty, owner=unit, what="换灯", due=street.day(25), matter=about)
     do(room.add_resolution_duty, owner=unit, what="数一数", due=street.day(25))
     do(room.post_resolution, where="公开栏")
@@ -232,7 +250,7 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
     yield 15
     do(room.put_resolution_in_force)
     yield street.dice.randint(3, 14)
-    duty_without_matter = new_resolution.duties.get(number="")
+    duty_without_matter = new_resolution.duties.get(number="")  # a duty's `number` is that of its matter
     do(room.record_duty_done, street.unit_logins[unit.pk], duty=duty_without_matter.uuid, text="数过了")
     yield from _deliver_and_evaluate(street, about, by=None)
 

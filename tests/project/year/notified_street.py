@@ -38,6 +38,12 @@ def _to_naive_local(at: datetime) -> datetime:
     return at.astimezone(ZONE).replace(tzinfo=None)
 
 
+def _is_coming(occasion: Date, now: datetime) -> bool:
+    """Return whether a date has not ended yet. A meeting has no end, so its start counts."""
+    last_moment = occasion.ends or occasion.starts
+    return last_moment > now
+
+
 class ListeningStreet(Street):
     """On a `clear` day every gateway works and everybody answers the telephone; on others little gets through."""
 
@@ -80,6 +86,7 @@ class ListeningStreet(Street):
         self.do(notifications.set_notification_preference, person=person, way=way, address=phone, pace=pace)
 
     def _fate(self) -> str:
+        """Draw and count how a gateway's next sending ends. Only "works" and "unconfirmed" reach the resident."""
         fate = "works" if self.clear else self.dice.choice(("works", "refused", "lost", "unconfirmed"))
         self.fates[fate] += 1
         return fate
@@ -124,14 +131,15 @@ class ListeningStreet(Street):
 
     @contextmanager
     def shown_to(self, person: Person, title: str) -> Iterator[None]:
-        """Show the current dates to a person who signs up; this is all that she learns without a message."""
+        """Wrap a sign-up: afterwards a newcomer knows the current dates. This is all she learns without a message."""
         took_part_before = (person.phone, title) in self._find_truth()
         yield
         if not took_part_before:
-            self.listener(person).dates[title] = self._find_truth()[person.phone, title]
-            self.listener(person).closed[title] &= self._find_closed()
+            listener = self.listener(person)
+            listener.dates[title] = self._find_truth()[person.phone, title]
+            listener.closed[title] &= self._find_closed_rooms()  # she sees which rooms have reopened
 
-    def _find_closed(self) -> set[str]:
+    def _find_closed_rooms(self) -> set[str]:
         return set(rows("places.Facility", ends_on__lt=self.day()).values_list("name", flat=True))
 
     def _find_truth(self) -> dict[tuple[str, str], set[Date]]:
@@ -182,17 +190,23 @@ class ListeningStreet(Street):
         ]
 
     def _find_wrong_beliefs(self, checked_phones: set[str], now: datetime) -> Iterator[str]:
-        closed_rooms = self._find_closed()
-        for (phone, title), truth in sorted(self._find_truth().items()):
+        """Yield a fault for each title whose coming dates or closed rooms a listener has wrong."""
+        closed_rooms = self._find_closed_rooms()
+        for (phone, title), true_dates in sorted(self._find_truth().items()):
+            if phone not in checked_phones:
+                continue
+
             listener = self._listeners[phone]
-            places = {occasion.place for occasion in truth}
-            belief = {occasion for occasion in listener.dates[title] if (occasion.ends or occasion.starts) > now}
-            has_wrong_dates = belief != truth
-            has_wrong_closures = (listener.closed[title] & places) != (closed_rooms & places)
-            if phone in checked_phones and (has_wrong_dates or has_wrong_closures):
-                difference = (
-                    f"{belief - truth} for {truth - belief}, closed {listener.closed[title]} for {closed_rooms}"
-                )
+            believed_dates = {occasion for occasion in listener.dates[title] if _is_coming(occasion, now)}
+            believed_closed = listener.closed[title]
+            rooms_in_use = {occasion.place for occasion in true_dates}
+
+            has_wrong_dates = believed_dates != true_dates
+            has_wrong_closures = (believed_closed & rooms_in_use) != (closed_rooms & rooms_in_use)
+            if has_wrong_dates or has_wrong_closures:
+                stale_dates = believed_dates - true_dates
+                unknown_dates = true_dates - believed_dates
+                difference = f"{stale_dates} for {unknown_dates}, closed {believed_closed} for {closed_rooms}"
                 messages = self._list_last_messages(phone, title, count=5)
                 yield f"{now} {phone} {title}: {difference}; {messages}"
 
@@ -292,7 +306,11 @@ class ListeningStreet(Street):
         )
 
     def live_a_day(self) -> None:
-        """Nothing is changed and nobody rings on a day off. Gateways send in the morning and in the evening."""
+        """Live one day. On a day off no plan changes and nobody rings.
+
+        Gateways send in the morning and in the evening. A clear day has further rounds, so that every message gets
+        through, and only then are the listeners' beliefs checked.
+        """
         is_working_day = calendar.get_cached_calendar().is_working_day(self.day())
         is_friday = self.day().weekday() == FRIDAY
         self.clear = is_working_day and (is_friday or self.happens_by_chance(0.2))

@@ -1,4 +1,8 @@
-"""Stories in which plans change several times before anybody has been told. Each yields the days until it goes on."""
+"""Stories in which plans change several times before anybody has been told. Each yields the days until it goes on.
+
+`street.do` runs an action as the first of the staff who may. `street.at(3, hour=9)` is nine o'clock in three days.
+`street.meanwhile` holds the changes that may also happen during the evening's telephone calls.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from mulin.apps.culture.actions import dates, planning, sign_ups
 from mulin.apps.culture.actions.dates import OccasionPlan
-from mulin.apps.culture.models import Activity, SignUp
+from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.nearby.actions import facilities
 from mulin.apps.sharing.actions import lending, reservations, waiting_list
 from mulin.apps.sharing.models import Copy, Loan
@@ -43,6 +47,19 @@ def _draw_occasion(street: Street, days_ahead: int, hours: int = 2) -> OccasionP
     return OccasionPlan(starts, starts + timedelta(hours=hours), room, spot)
 
 
+def _list_new_plans(
+    occasion: Occasion, *, drawn_plan: OccasionPlan, original_plan: OccasionPlan
+) -> dict[str, OccasionPlan]:
+    """Return the plans that a date may be rescheduled to, by the name of the change."""
+    half_hour_later = occasion.starts_at + timedelta(minutes=30)
+    return {
+        "moved": drawn_plan,
+        "shortened": OccasionPlan(occasion.starts_at, half_hour_later, occasion.room, occasion.spot),
+        "another room": OccasionPlan(occasion.starts_at, occasion.ends_at, drawn_plan.room, drawn_plan.spot),
+        "put back": original_plan,
+    }
+
+
 def _change_a_date(street: Street, activity: Activity, original_plans: dict[int, OccasionPlan]) -> None:
     """Make one random change to a coming date. `original_plans` keeps each date's first plan, to put it back."""
     occasions = list(activity.occasions.filter(starts_at__gt=street.now).select_related("room").order_by("order"))
@@ -50,38 +67,33 @@ def _change_a_date(street: Street, activity: Activity, original_plans: dict[int,
         return
 
     occasion = street.dice.choice(occasions)
-    do = partial(street.do, number=activity.number)
     current_plan = OccasionPlan(occasion.starts_at, occasion.ends_at, occasion.room, occasion.spot)
-    day = to_local_date(occasion.starts_at)
-    days_ahead = (day - street.day()).days + street.dice.choice((0, 0, 1, 2))
-    other_plan = _draw_occasion(street, days_ahead)
-    original_plans.setdefault(occasion.order, current_plan)
+    original_plan = original_plans.setdefault(occasion.order, current_plan)
 
-    taken_starts = set(
-        activity.occasions.filter(cancelled=False).exclude(pk=occasion.pk).values_list("starts_at", flat=True)
-    )
-    new_plans = {
-        "moved": other_plan,
-        "shortened": OccasionPlan(
-            occasion.starts_at, occasion.starts_at + timedelta(minutes=30), occasion.room, occasion.spot
-        ),
-        "another room": OccasionPlan(occasion.starts_at, occasion.ends_at, other_plan.room, other_plan.spot),
-        "put back": original_plans[occasion.order],
-    }
+    # Draw another time and room, on the same day or up to two days later.
+    day = to_local_date(occasion.starts_at)
+    delay_days = street.dice.choice((0, 0, 1, 2))
+    drawn_plan = _draw_occasion(street, days_ahead=(day - street.day()).days + delay_days)
+    new_plans = _list_new_plans(occasion, drawn_plan=drawn_plan, original_plan=original_plan)
+
+    other_occasions = activity.occasions.filter(cancelled=False).exclude(pk=occasion.pk)
+    taken_starts = set(other_occasions.values_list("starts_at", flat=True))
 
     # A change that is listed twice is drawn twice as often.
     change = street.dice.choice([*new_plans, "put back", "cancelled", "cancelled", "added", "rain", "given up"])
-
-    # Nothing changes if the drawn start is taken, or if giving up loses its second draw.
-    if change in new_plans and new_plans[change].starts not in taken_starts:
-        do(dates.reschedule_activity_occasion, order=occasion.order, to=new_plans[change], why=street.some_reason())
+    do = partial(street.do, number=activity.number)
+    if change in new_plans:
+        new_plan = new_plans[change]
+        if new_plan.starts not in taken_starts:
+            do(dates.reschedule_activity_occasion, order=occasion.order, to=new_plan, why=street.some_reason())
     elif change == "cancelled":
         do(dates.cancel_activity_occasion, order=occasion.order, why=street.some_reason())
-    elif change == "added" and other_plan.starts not in {*taken_starts, occasion.starts_at}:
-        do(dates.add_occasions_to_activity, when=[other_plan])
+    elif change == "added":
+        if drawn_plan.starts not in {*taken_starts, occasion.starts_at}:
+            do(dates.add_occasions_to_activity, when=[drawn_plan])
     elif change == "rain":
         do(dates.move_or_cancel_activity_day, day=day, why="下雨")
-    elif change == "given up" and street.happens_by_chance(0.3):
+    elif change == "given up" and street.happens_by_chance(0.3):  # it happens only three times in ten
         do(dates.move_or_cancel_activity_day, day=None, why="停办")  # without a day, every coming date is cancelled
 
 
@@ -148,6 +160,7 @@ def _change_dates_by_chance(street: Street, activity: Activity, original_plans: 
 
 
 def _run_course(street: Street) -> Story:
+    """Five weekly dates with three places. Three sign up at once, and two more on each of three later days."""
     title = street.name("课")
     drawn_plan = _draw_occasion(street, days_ahead=8)
     spot = "" if drawn_plan.room else "广场"
@@ -158,7 +171,7 @@ def _run_course(street: Street) -> Story:
 
     original_plans: dict[int, OccasionPlan] = {}
     give_up = partial(street.do, dates.move_or_cancel_activity_day, number=course.number, day=None, why="停办")
-    days_until_last_date = 8 + 4 * 7
+    days_until_last_date = 8 + 4 * 7  # the first date is eight days ahead, the fifth four weeks after it
     for day in range(days_until_last_date):
         if day in {3, 4, 12}:
             _sign_up(street, course, street.some_people(2))
@@ -180,7 +193,7 @@ def _run_festival(street: Street) -> Story:
     original_plans: dict[int, OccasionPlan] = {}
     rainy_day = to_local_date(plans[1].starts)
     rain_off = partial(street.do, dates.move_or_cancel_activity_day, number=festival.number, why="下雨", day=rainy_day)
-    days_until_last_date = 8 + 2
+    days_until_last_date = 8 + 2  # the first date is eight days ahead, the third two days after it
     for day in range(days_until_last_date):
         _change_dates_by_chance(street, stall, original_plans)
         # Rain is expected on the festival's second day: the first time it is put off, the second time cancelled.
@@ -245,7 +258,8 @@ def booking(street: Street) -> Story:
         do(reservations.approve_reservation, loan=loans[0])
         cancelled_count = min(len(loans), street.dice.randint(0, 2))
         for loan in street.dice.sample(loans, cancelled_count):
-            yield street.dice.randint(0, 1) + 1
+            days_until_cancelled = street.dice.randint(1, 2)
+            yield days_until_cancelled
             _attempt_steps(partial(do, waiting_list.cancel_loan_request, loan=loan))
 
         if street.happens_by_chance(0.3):
@@ -260,14 +274,17 @@ def booking(street: Street) -> Story:
 def book(street: Street, copy: Copy) -> Story:
     """A book that three wait for. Not everybody comes for it."""
     reader, *waiting_people = street.some_people(4)
-    if not Loan.objects.filter(item=copy.item, state__in=("asked", "ready", "out")).exists():
-        street.do(lending.lend_copy, copy=copy, person=reader, station=copy.station)
-        for person in waiting_people:
-            _attempt_steps(
-                partial(street.do, waiting_list.request_book, item=copy.item, person=person, station=copy.station)
-            )
-        yield 4
-        street.do(lending.return_copy, copy=copy, station=copy.station)
+    is_in_demand = Loan.objects.filter(item=copy.item, state__in=("asked", "ready", "out")).exists()
+    if is_in_demand:
+        return
+
+    street.do(lending.lend_copy, copy=copy, person=reader, station=copy.station)
+    for person in waiting_people:
+        with suppress(StuckError):
+            street.do(waiting_list.request_book, item=copy.item, person=person, station=copy.station)
+
+    yield 4
+    street.do(lending.return_copy, copy=copy, station=copy.station)
 
 
 def room_closes(street: Street) -> Story:
@@ -280,16 +297,19 @@ def room_closes(street: Street) -> Story:
 def gone_by_mistake(street: Street) -> Story:
     """A resident is recorded as gone by mistake; she gets her places back, or is told why not."""
     (person,) = street.some_people(1, busy=True)
+    # Note her places in activities that go on for eight more days: longer than she will count as gone.
     placed_sign_ups = SignUp.objects.filter(
         person=person, activity__occasions__starts_at__gt=street.at(8, hour=0), state="in"
     )
-    sign_up_ids = list(
-        placed_sign_ups.filter(activity__occasions__cancelled=False).distinct().values_list("pk", flat=True)
-    )
+    placed_sign_ups = placed_sign_ups.filter(activity__occasions__cancelled=False).distinct()
+    sign_up_ids = list(placed_sign_ups.values_list("pk", flat=True))
+
     street.do(moves.record_departure, person=person, died=street.happens_by_chance(0.5))
     yield street.dice.randint(1, 5)
     street.do(moves.undo_departure, person=person)
-    for sign_up in SignUp.objects.filter(pk__in=sign_up_ids, activity__thread__state="planned").exclude(state="in"):
+
+    lost_sign_ups = SignUp.objects.filter(pk__in=sign_up_ids, activity__thread__state="planned").exclude(state="in")
+    for sign_up in lost_sign_ups:
         street.owed_apologies.append((person, sign_up.activity.title))
 
 

@@ -104,6 +104,7 @@ def _find_missing_next_steps() -> Iterator[str]:
 
 
 def _list_news() -> Iterator[News]:
+    """Yield every event that somebody must be told of. A matter's speaker is the resident who reported it."""
     speaker_by_matter = dict(rows("voice.VoiceLink").values_list("matter__thread__number", "voice__speaker"))
     for commitment in rows("voice.Commitment").select_related("matter__thread"):
         speaker = speaker_by_matter[commitment.matter.thread.number]
@@ -111,7 +112,7 @@ def _list_news() -> Iterator[News]:
         yield News("delivery", commitment.delivered_at, [speaker])
 
     for meeting in rows("meetings.Meeting", starts_at__isnull=False):
-        items_about_matters = rows("meetings.AgendaItem", ~Q(about=""), meeting=meeting)
+        items_about_matters = rows("meetings.AgendaItem", ~Q(about=""), meeting=meeting)  # `about` is a matter's number
         reporters = [speaker_by_matter[item.about] for item in items_about_matters]
         yield from _list_meeting_news(meeting, reporters)
 
@@ -129,7 +130,7 @@ def _list_meeting_news(meeting: Any, reporters: list[int]) -> Iterator[News]:
         is_first_call = index == 0  # the stories fill the roll only after it
         yield News(entry.verb, entry.at, reporters if is_first_call else everybody)
 
-    if last_enlisting := entries.filter(verb="enlisted").last():
+    if last_enlisting := entries.filter(verb="enlisted").last():  # people were added to the roll
         invited = meeting.roll.exclude(Q(capacity="committee") | Q(person__in=reporters))
         yield News("invitation", last_enlisting.at, list(invited.values_list("person", flat=True)))
 
@@ -179,6 +180,12 @@ def on_both_sides() -> Iterator[str]:
 
 def _list_checks() -> Iterator[tuple[str, str, Iterable[object]]]:
     """Yield each check as its name, who made it, and the parties who may not have made it."""
+    yield from _list_checks_in_columns()
+    yield from _list_checks_in_entries()
+
+
+def _list_checks_in_columns() -> Iterator[tuple[str, str, Iterable[object]]]:
+    """Yield the checks for which one row names both the checker and the parties."""
     for model, checker_column, party_columns in (
         ("care.Visit", "confirmer", ["recorder", "began_by", "pair__helper__person__uuid"]),
         ("timebank.Help", "approver", ["arranger", "recorder", "confirmer", "helper__uuid", "served__uuid"]),
@@ -186,11 +193,15 @@ def _list_checks() -> Iterator[tuple[str, str, Iterable[object]]]:
         ("timebank.Application", "decided_by", ["entered_by", "person__uuid"]),
         ("press.Review", "by", ["article__made_by"]),
     ):
-        condition = ~Q(state="denied") if model == "care.Visit" else Q()  # anybody may write down that she said no
+        # Anybody, a party too, may write down that the visited person denied the visit.
+        condition = ~Q(state="denied") if model == "care.Visit" else Q()
         for checker, *parties in rows(model, condition).values_list(checker_column, *party_columns):
             yield f"{model}.{checker_column}", checker, parties
 
-    for verb, earlier_verbs in (("judged", ["accepted", "delivered"]), ("date_agreed", ["date_proposed"])):
-        for entry in rows("records.Entry", verb=verb):
-            earlier_entries = rows("records.Entry", thread=entry.thread_id, verb__in=earlier_verbs)
-            yield verb, entry.actor, earlier_entries.values_list("actor", flat=True)
+
+def _list_checks_in_entries() -> Iterator[tuple[str, str, Iterable[object]]]:
+    """Yield the checks that are entries of a thread. The parties are those who took the steps that it checks."""
+    for checking_verb, checked_verbs in (("judged", ["accepted", "delivered"]), ("date_agreed", ["date_proposed"])):
+        for entry in rows("records.Entry", verb=checking_verb):
+            checked_entries = rows("records.Entry", thread=entry.thread_id, verb__in=checked_verbs)
+            yield checking_verb, entry.actor, checked_entries.values_list("actor", flat=True)

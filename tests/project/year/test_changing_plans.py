@@ -23,6 +23,7 @@ def _gateways(settings: Any) -> None:
 
 
 def simulate_days(seed: int, days: int) -> ListeningStreet:
+    """Start each story at its interval and live the days. Fail if a resident ends up with a wrong belief."""
     street = ListeningStreet(seed)
     book = street.add_thing(kind="book")
     for first_day, interval, story in (
@@ -60,7 +61,7 @@ def test_residents_know_the_current_plans_and_lose_no_turn_unnotified() -> None:
     assert street.done["moves.undo_departure"] >= 3
     assert street.done["merging.merge_people"] >= 3
 
-    # The reader does find a change that nobody was told of.
+    # The check is not blind: it finds a change that nobody was told of.
     faults_before = list(street.find_faults())
     rows("culture.Occasion").update(ends_at=F("ends_at") + timedelta(minutes=5))
     faults_after = list(street.find_faults())

@@ -99,14 +99,19 @@ def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
     assert len(table_auditor.kinds_of_news()) == 17, table_auditor.kinds_of_news()
     assert [name for name in RARE if not street.done[name]] == [], street.stuck
 
-    # The reader does find each kind of fault.
-    assert list(table_auditor.without_owner(tasks=[], now=street.now))
+    # The auditor is not blind. With empty lists of tasks it finds things without an owner.
+    ownerless_faults = list(table_auditor.without_owner(tasks=[], now=street.now))
+    assert ownerless_faults
 
-    rows("notifications.Notification", about__startswith="BF-").delete()  # those about care
-    assert list(table_auditor.untold(absent))
+    # Without the notifications about care (whose numbers begin with "BF-"), it finds people who were not told.
+    rows("notifications.Notification", about__startswith="BF-").delete()
+    untold_faults = list(table_auditor.untold(absent))
+    assert untold_faults
 
+    # It finds an approver who also arranged the help.
     rows("timebank.Help", state="credited").update(arranger=F("approver"))
-    assert list(table_auditor.on_both_sides())
+    both_sides_faults = list(table_auditor.on_both_sides())
+    assert both_sides_faults
 
 
 @pytest.mark.soak
