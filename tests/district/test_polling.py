@@ -1,4 +1,9 @@
-"""A district reads its streets: totals, silence, bad answers, and changes to the list."""
+"""A district reads its streets: totals, silence, bad answers, and changes to the list.
+
+`start(name)` starts a mock street, and its `add()` connects it to the district. It sends its `counts` as this month's,
+always has 3 matters running and 1 late, and has a history of two days, 1 and 2 January 2026. `instead[part]` replaces
+one part of its API with a status code, JSON, bytes or a function that writes the response.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +60,7 @@ def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, 
     small_street.add()
     stored_large_street = large_street.add()
 
-    # Every mock street has 3 matters running and 1 late. 55 of 100 are solved, though the two rates average 75%.
+    # 55 of 100 are solved, though the two streets' rates average 75%.
     assert read_totals(office) == Totals(opened=105, running=6, late=2, on_time_rate="—", solved_rate="55%")
     assert [(row["街道"], row["受理"]) for row in download_rows(office)] == [
         ("小街道", "10"),
@@ -151,17 +156,16 @@ def answer_slowly(handler):
 @pytest.mark.parametrize(
     ("part", "answer", "problem"),
     [
-        ("status", 404, "too-old"),
-        ("status", {"format": 2}, "too-new"),
-        ("status", 503, "busy"),
-        ("status", b"<html>", "invalid"),
-        ("history", b"[" * 5000, "invalid"),
-        ("history", lambda _handler: None, "unreachable"),
-        ("figures", {"months": []}, "invalid"),
-        ("figures", b" " * 20_001, "too-large"),
-        ("distances", answer_slowly, "slow"),
+        pytest.param("status", 404, "too-old", id="no_such_endpoint"),
+        pytest.param("status", {"format": 2}, "too-new", id="newer_format"),
+        pytest.param("status", 503, "busy", id="unavailable"),
+        pytest.param("status", b"<html>", "invalid", id="not_json"),
+        pytest.param("history", b"[" * 5000, "invalid", id="nested_too_deep"),
+        pytest.param("history", lambda _handler: None, "unreachable", id="no_response"),
+        pytest.param("figures", {"months": []}, "invalid", id="missing_fields"),
+        pytest.param("figures", b" " * 20_001, "too-large", id="one_byte_over_the_limit"),
+        pytest.param("distances", answer_slowly, "slow", id="trickling_response"),
     ],
-    ids=lambda value: value if isinstance(value, str) else "",
 )
 def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part, answer, problem):
     street = start("甲街道")
@@ -170,6 +174,7 @@ def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part
     monkeypatch.setattr(client, "MAX_RESPONSE_BYTES", 20_000)
     answer_seconds = 0.5 if problem == "slow" else 20
     monkeypatch.setattr(client, "ANSWER_SECONDS", answer_seconds)
+
     street.counts = {"opened": 8}
     street.instead[part] = answer
     poll_all_streets()
@@ -274,12 +279,14 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
 
 
 def test_hourly_job_polls_every_street_and_page_queries_do_not_grow(start, office):
+    # The page's queries are counted with one street, after a first request has warmed it up.
     streets = [start(f"第{number}街道") for number in range(7)]
     streets[0].add()
     office.get(PAGE)
     with record_statements() as queries_for_one:
         office.get(PAGE)
 
+    # All seven are connected with nothing opened. Then each opens 2 matters, but the first stops answering.
     for street in streets:
         street.add()
         street.counts = {"opened": 2}
@@ -294,6 +301,7 @@ def test_hourly_job_polls_every_street_and_page_queries_do_not_grow(start, offic
     assert Job.objects.count() == 1
     assert read_totals(office).opened == 12  # 2 in each of the 6 streets that answered
 
+    # Seven streets need no more queries than one.
     with record_statements() as queries_for_seven:
         office.get(PAGE)
     assert len(queries_for_seven) <= len(queries_for_one)

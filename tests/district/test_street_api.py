@@ -1,4 +1,8 @@
-"""What a street answers to its district's key, and method cards on their way between streets."""
+"""What a street answers to its district's key, and method cards on their way between streets.
+
+`create_sample_matters` opens three matters, each promised for the day after tomorrow: two of the category "shared" and
+a third, "河边的树", of "green". `build_card_file` exports the card `UUID`, whose home is 青石街道河东社区.
+"""
 
 from __future__ import annotations
 
@@ -82,6 +86,7 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
 
     district = build_api_client(world)
 
+    # A month later, the two matters that were not delivered are late.
     with time_machine.travel(now + timedelta(days=31)):
         compute.store_monthly_indicators(now=timezone.now())
         responses = {part: district.get(f"{api_schemas.ROOT}/{part}") for part in PARTS}

@@ -1,4 +1,7 @@
-"""Motifs and signs: ours, distinct, and inside their circle."""
+"""Motifs and signs: ours, distinct, and inside their circle.
+
+Both are drawn around the origin. A logo is a disc of radius 50, with a ring at 45.4 around its motif.
+"""
 
 import math
 
@@ -43,6 +46,6 @@ def test_every_need_that_mulin_knows_has_a_sign_of_its_own():
 @pytest.mark.parametrize("code", SYMBOLS)
 def test_a_sign_stays_in_its_square(code):
     for shape in SYMBOLS[code]:
-        if shape.tone == "light":
+        if shape.tone == "light":  # the ink of the sign; a "ground" shape only cuts out
             distances_from_axes = [max(abs(x), abs(y)) for x, y in list_points(shape)]
             assert max(distances_from_axes) <= 27

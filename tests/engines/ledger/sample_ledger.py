@@ -8,6 +8,7 @@ from mulin.engines.ledger import Command, Policy, Posted, Settings, Store, Visit
 
 HOUR = 3600
 NOW = 1_780_000_000  # in May 2026
+# The numbers of the accounts. An account's owner is "p" and its number: Anna is "p11".
 ISSUE = 1
 DEBT = 2
 POOL = 3
@@ -19,13 +20,14 @@ CLEO = 13
 DORA = 14
 
 POLICIES = (
-    Policy("early", date(2020, 1, 1), date(2025, 12, 31)),
+    Policy(id="early", valid_from=date(2020, 1, 1), valid_until=date(2025, 12, 31)),
+    # The policy in force at NOW. Caps, floors and the grace are minutes.
     Policy(
-        "city-2026",
-        date(2026, 1, 1),
-        None,
-        "a rule of the test city",
-        rates={"visit": (1, 1), "meal": (1, 2)},
+        id="city-2026",
+        valid_from=date(2026, 1, 1),
+        valid_until=None,
+        source="a rule of the test city",
+        rates={"visit": (1, 1), "meal": (1, 2)},  # minutes credited per minute served, as a fraction
         day_cap=240,
         store_cap=600,
         redeem_age=60,
@@ -86,7 +88,7 @@ def build_visit(name: str, helper: int, served: str = "elder", begin: int = NOW 
 
 
 def build_earning(key: str, helper: int, minutes: int = 60, **visit_values: object) -> Command:
-    """Build a valid earning."""
+    """Build a valid earning, from a visit whose id is "v-" and the key."""
     evidence = build_visit(f"v-{key}", helper, minutes=minutes, **visit_values)
     return Command(key, "earn", ISSUE, helper, minutes, at=NOW, made_by="clerk", approved_by="head", visit=evidence)
 

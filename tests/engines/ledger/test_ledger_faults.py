@@ -60,12 +60,12 @@ def post_with_fault(store: SqliteStore | PostgresStore, step: int, *, after: boo
     tripwire = Tripwire(real_connection, step, after=after)
     store.connection = tripwire
 
-    fault_reached = True
     try:
         post(store, COMMANDS)
-        fault_reached = False
     except FaultError:
-        pass
+        fault_reached = True
+    else:
+        fault_reached = False
 
     store.connection = real_connection
     stored_rows = store.find(["a", "b", "c"])
@@ -103,7 +103,7 @@ def test_a_fault_at_each_statement_on_sqlite(tmp_path: Path, moment: str) -> Non
         if not fault_reached:
             break
 
-    assert steps > 10
+    assert steps > 10  # the tripwire did see the statements of the post
 
 
 @pytest.mark.parametrize("batch_rows", [1, FLUSH_BATCH_ROWS])
@@ -112,6 +112,8 @@ def test_a_fault_at_each_statement_on_postgres(
     postgres_url: str, moment: str, batch_rows: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", batch_rows)
+
+    # As on SQLite, the fault moves on until the post ends before reaching it.
     steps = 0
     while True:
         steps += 1
@@ -123,6 +125,7 @@ def test_a_fault_at_each_statement_on_postgres(
         if not fault_reached:
             break
 
+    # Writing the rows one by one takes more statements than writing them at once.
     fewest_steps = 3 if batch_rows > 1 else 4
     assert steps >= fewest_steps
 

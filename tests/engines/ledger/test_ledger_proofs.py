@@ -1,4 +1,8 @@
-"""What is shown outside: shares, statements, lapsing hours, certificates; and the audit that finds forgeries."""
+"""What is shown outside: shares, statements, lapsing hours, certificates; and the audit that finds forgeries.
+
+In `sample_ledger`, an earning is 60 minutes for a visit that began five hours before NOW, unless a test says otherwise.
+Every command is made by "clerk". A certificate names a person by her owner's reference, such as "p11" for Anna.
+"""
 
 from __future__ import annotations
 
@@ -53,10 +57,11 @@ def test_shares_sum_exactly_and_nobody_gets_more_than_asked(total: int, claims: 
     assert sum(parts) == min(total, sum(claims))
     assert all(0 <= part <= claim for part, claim in zip(parts, claims, strict=True))
 
+    # A larger claim gets no less than a smaller one, except that rounding may cost it a minute.
     for claim, part in zip(claims, parts, strict=True):
         for other_claim, other_part in zip(claims, parts, strict=True):
             if claim > other_claim:
-                assert part >= other_part - 1  # rounding may cost a minute
+                assert part >= other_part - 1
 
 
 @pytest.mark.parametrize(
@@ -90,26 +95,28 @@ def test_every_leaf_is_proven_and_nothing_else(size: int) -> None:
         assert not is_valid_inclusion_proof(leaf, position_past_the_end, size, proof, root)
 
 
-def test_a_statement_of_a_day_is_the_replay_of_that_day(store: MemoryStore) -> None:
+def test_statement_agrees_with_the_replay_of_the_same_rows(store: MemoryStore) -> None:
     rows = list(store.rows())
-    for position in range(0, len(rows), 25):
-        state = replay(rows[:position])
-        for account in state.accounts.values():
-            partial_statement = statement(rows[:position], account.id, rows[-1].at)
+    last_posted_at = rows[-1].at
+
+    for row_count in range(0, len(rows), 25):
+        first_rows = rows[:row_count]
+        for account in replay(first_rows).accounts.values():
+            partial_statement = statement(first_rows, account.id, as_of=last_posted_at)
             assert partial_statement.balance == account.posted
             assert partial_statement.held_out == account.held_out
             assert partial_statement.held_in == account.held_in
 
-    full_statement = statement(rows, ANNA, rows[-1].at)
+    # The running balance of a whole statement ends at its total.
+    full_statement = statement(rows, ANNA, as_of=last_posted_at)
+    assert full_statement.lines[-1].balance == full_statement.balance
 
-    running_balances = [line.balance for line in full_statement.lines if line.number]
-    assert running_balances[-1] == full_statement.balance
-
+    # Replaying the whole journal ends at the store's head.
     _last_number, last_hash = store.head()
     assert head(replay(rows)).hex() == last_hash
 
 
-def test_a_prefix_and_any_cut_of_a_batch_give_the_same_ledger() -> None:
+def test_batch_size_and_repeated_commands_do_not_change_the_ledger() -> None:
     commands = [*sample_ledger.build_account_openings(), *Workload(seed=3).stream(300)]
     heads = set()
     for batch_size in (1, 7, 100, len(commands)):
@@ -136,6 +143,8 @@ def test_hours_lapse_oldest_first() -> None:
 
 def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
     store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
+
+    # Anna earns an hour on each of four days, and one of them is reversed. A fifth is held, then settled.
     earnings = [
         sample_ledger.build_earning(f"k{days_ago}", ANNA, begin=NOW - days_ago * DAY - 5 * HOUR)
         for days_ago in range(4)
@@ -144,6 +153,7 @@ def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
     post(store, [sample_ledger.build_earning("other", BOB), sample_ledger.build_follow_up("r", "reversal", "k1")])
     pending_earning = sample_ledger.build_earning("held", ANNA, begin=NOW - 20 * HOUR)._replace(pending=NOW + HOUR)
     post(store, [pending_earning, sample_ledger.build_follow_up("s", "settle", "held")])
+
     rows = list(store.rows())
     printed_seal = seal(rows)
     proof = certificate(rows, f"p{ANNA}", since=NOW - 30 * DAY, until=NOW)
@@ -153,6 +163,7 @@ def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
     assert len(proof.rows) == 4
     assert proves(proof, printed_seal)
 
+    # A changed certificate fails, and so does the seal of another journal.
     first_row, *later_rows = proof.rows
     inflated_row = first_row._replace(row=first_row.row._replace(minutes=90))
     with_inflated_row = proof._replace(minutes=270, rows=(inflated_row, *later_rows))
@@ -161,7 +172,10 @@ def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
     assert not proves(with_doubled_row, printed_seal)
     assert not proves(proof._replace(person=f"p{BOB}"), printed_seal)
     assert not proves(proof, seal(rows[:-1]))
-    assert certificate(rows, f"p{ANNA}", since=NOW, until=NOW + DAY).minutes == 0
+
+    # No visit began after NOW.
+    later_proof = certificate(rows, f"p{ANNA}", since=NOW, until=NOW + DAY)
+    assert later_proof.minutes == 0
 
 
 def forge_row(rows: list[Row], position: int, **changes: object) -> list[Row]:

@@ -1,4 +1,9 @@
-"""Bounds, second steps, reversals, debts, accounts and policies: what is refused and what happens instead."""
+"""Bounds, second steps, reversals, debts, accounts and policies: what is refused and what happens instead.
+
+`build_transfer` takes a key, a kind, the source and destination accounts, and minutes; `pending` makes it a reservation
+that lapses at that time. `build_earning` takes a key, the helper and minutes (60 by default), which come out of the
+ISSUE account. Every command is made by "clerk", who therefore cannot approve one. NOW is in May 2026.
+"""
 
 from __future__ import annotations
 
@@ -148,7 +153,6 @@ def test_invalid_reversals_are_refused(store: MemoryStore) -> None:
 def test_each_kind_of_transfer_enforces_its_own_rule(store: MemoryStore) -> None:
     # The policy in force, "city-2026", allows gifts to a parent or a child, redeeming from the age of 60, up to
     # 300 minutes carried into a new account, and up to 6000 issued at once. The partner's floor is -600.
-    # "clerk" makes every command, and so cannot approve one.
     post_and_expect(
         store,
         (build_transfer("1", "gift", ANNA, BOB, 5, relation="friend"), "relation"),
@@ -283,7 +287,7 @@ def test_apply_leaves_the_old_state_alone(store: MemoryStore) -> None:
     "broken",
     [
         Command("", "earn"),
-        Command("a#1", "earn", 1, 2, 3, made_by="x"),
+        Command("a#1", "earn", src=1, dst=2, minutes=3, made_by="x"),
         Command("k", "donate", ANNA, POOL, 2**40, made_by="x"),
         Command("k", "donate", ANNA, POOL, 5, made_by="\ud800"),
         Command("k\x00", "donate", ANNA, POOL, 5, made_by="x"),
@@ -308,18 +312,31 @@ def test_nonsense_is_refused_not_raised(store: MemoryStore, broken: Command) -> 
     post_and_expect(store, (broken, "malformed"))
 
 
-def test_a_gap_in_the_policies_is_told_and_stops_posting() -> None:
-    gap = (Policy("a", date(2020, 1, 1), date(2026, 1, 31)), Policy("b", date(2026, 7, 1)))
-    store = sample_ledger.open_accounts(MemoryStore(gap))
+POLICIES_WITH_GAP = (
+    Policy("a", valid_from=date(2020, 1, 1), valid_until=date(2026, 1, 31)),
+    Policy("b", valid_from=date(2026, 7, 1)),
+)
+
+
+def test_nothing_is_posted_in_a_gap_between_policies() -> None:
+    store = sample_ledger.open_accounts(MemoryStore(POLICIES_WITH_GAP))
 
     post_and_expect(store, (build_transfer("k", "donate", ANNA, POOL, 5), "no_policy"))
 
-    (flaw,) = flaws(gap)
+
+def test_gap_between_policies_is_reported_with_its_dates() -> None:
+    (flaw,) = flaws(POLICIES_WITH_GAP)
+
     assert (flaw.code, flaw.first, flaw.last) == ("gap", date(2026, 2, 1), date(2026, 6, 30))
 
-    # Besides its reversed dates ("empty"), this policy repeats an id ("twice") and divides by zero ("rate").
-    faulty_policy = Policy("b", date(2026, 8, 1), date(2026, 7, 1), rates={"v": (1, 0)})
-    flaw_codes = sorted(flaw.code for flaw in flaws([*gap, faulty_policy]))
+
+def test_every_flaw_of_a_policy_is_reported() -> None:
+    # This policy ends before it starts ("empty"), starts during the open-ended "b" ("overlap"), repeats that id
+    # ("twice") and divides by zero ("rate").
+    faulty_policy = Policy("b", valid_from=date(2026, 8, 1), valid_until=date(2026, 7, 1), rates={"v": (1, 0)})
+
+    flaw_codes = sorted(flaw.code for flaw in flaws([*POLICIES_WITH_GAP, faulty_policy]))
+
     assert flaw_codes == ["empty", "gap", "overlap", "rate", "twice"]
 
 

@@ -32,17 +32,15 @@ class Workload:
 
     def next(self) -> Command:
         """Return the next command, sometimes an earlier one again."""
-        rng = self.random
-        self.clock += rng.randrange(600)
-        if self.sent and rng.random() < 0.06:
-            repeated_command = rng.choice(self.sent[-100:])
-            if rng.random() < 0.8:
-                return repeated_command
-            return repeated_command._replace(minutes=repeated_command.minutes + 1)  # the same key, other content
+        self.clock += self.random.randrange(600)
+        if self.sent and self.random.random() < 0.06:
+            return self._repeat()
 
         weights = {self._earn: 24, self._move: 46, self._reverse: 16, self._end_pending: 11, self._change_status: 3}
-        (build_command,) = rng.choices(list(weights), weights=list(weights.values()))
+        (build_command,) = self.random.choices(list(weights), weights=list(weights.values()))
         command = build_command()
+
+        # Only the last 200 commands are remembered.
         self.sent.append(command)
         self.keys.append(command.key)
         del self.sent[:-200], self.keys[:-200]
@@ -52,9 +50,17 @@ class Workload:
         """Yield the next `length` commands."""
         return (self.next() for _ in range(length))
 
+    def _repeat(self) -> Command:
+        """Return a recent command again: mostly as it was, sometimes with other minutes under the same key."""
+        command = self.random.choice(self.sent[-100:])
+        if self.random.random() < 0.8:
+            return command
+        return command._replace(minutes=command.minutes + 1)
+
     def _earn(self) -> Command:
+        """Build an earning; some reuse the id of an earlier visit, and some claim other minutes than were served."""
         rng = self.random
-        helper = self.random.choice(self.people)
+        helper = rng.choice(self.people)
         minutes = rng.choice((15, 30, 60, 90, 120))
         begin = self.clock - rng.randrange(1, 40) * 2 * sample_ledger.HOUR
         served = rng.choice(("elder", "widow", f"p{rng.choice(self.people)}"))
@@ -71,6 +77,7 @@ class Workload:
         return command
 
     def _move(self) -> Command:
+        """Build a transfer of any kind. Its minutes, relation, age or expiry are drawn so that many are refused."""
         rng = self.random
         person = rng.choice(self.people)
         other_person = rng.choice(self.people)
@@ -100,6 +107,7 @@ class Workload:
             pending = self.clock + rng.randrange(-5, 9000)
 
         if kind == "exchange":
+            # An exchange pays for a visit, so it needs one as evidence.
             begin = self.clock - rng.randrange(1, 90) * sample_ledger.HOUR
             evidence = sample_ledger.build_visit(f"x{self.counter}", person, f"p{other_person}", begin, minutes=60)
             return sample_ledger.build_transfer(self._make_key(), kind, src, dst, 60, at=self.clock, visit=evidence)
@@ -112,7 +120,7 @@ class Workload:
         )
 
     def _reverse(self) -> Command:
-        approver = self.random.choice(("chair", "chair", "clerk"))
+        approver = self.random.choice(("chair", "chair", "clerk"))  # the clerk makes it, so may not approve it
         aims_at_earning = bool(self.earned) and self.random.random() < 0.6
         target = self.random.choice(self.earned[-30:]) if aims_at_earning else self._draw_recent_key()
         return sample_ledger.build_follow_up(self._make_key(), "reversal", target, at=self.clock, approved_by=approver)
