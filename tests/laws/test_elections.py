@@ -1,6 +1,7 @@
 """The figures of committee and party elections.
 
 Each check takes a case and the `code` of the election's rules, and returns whether the product accepts the case.
+A `Rule` begins with its name, the figure as shown, its source and the check; `accepted` and `refused` are its cases.
 """
 
 from __future__ import annotations
@@ -62,12 +63,14 @@ def allows_objection(days, code):
 
 
 def is_ruling_in_time(days, code):
+    """Return whether a ruling `days` after an objection to the voter list meets the deadline."""
     posted_today = build_state_with_posted_list(days_ago=0, code=code)
     awaiting_ruling = replace(posted_today, starts_at=NOW + timedelta(days=20), objections=(Objection(TODAY),))
     return TODAY + timedelta(days=days) <= awaiting_ruling.due_on
 
 
 def is_handover_in_time(days, code):
+    """Return whether a hand-over `days` after the new term began meets the deadline."""
     return TODAY + timedelta(days=days) <= build_election_state(code, begun_on=TODAY).due_on
 
 
@@ -90,6 +93,8 @@ def build_ballot(candidates, seats=5, vote_number=1):
 
 
 def build_candidate_count_check(seats):
+    """Build the check of whether a number of candidates is enough for `seats`."""
+
     def has_enough_candidates(candidates, code):
         without_womans_seat = replace(build_election_state(code), rules=replace(SHIPPED[code], woman="free"))
         ballot = build_ballot(candidates, seats)
@@ -113,6 +118,7 @@ def build_majority_check(vote_number):
         """Return whether `yes_count` votes win the one seat when 48 of 60 voters take part."""
         rules = replace(SHIPPED[code].counting, women=0)
         ballot = build_ballot(candidates=2, seats=1, vote_number=vote_number)
+        # A paper has one mark for each of the two candidates: "o" is a vote for her and "-" a blank.
         papers_for_first_candidate = ["o-"] * yes_count
         blank_papers = ["--"] * (48 - yes_count)
         sums = tally.count(ballot, rules, map(tally.Reading, papers_for_first_candidate + blank_papers))
@@ -168,7 +174,10 @@ RULES = {
 }
 
 
-@pytest.mark.parametrize(("code", "rule"), [(code, rule) for code, rules in RULES.items() for rule in rules], ids=str)
+CODES_AND_RULES = [(code, rule) for code, rules in RULES.items() for rule in rules]
+
+
+@pytest.mark.parametrize(("code", "rule"), CODES_AND_RULES, ids=str)
 def test_rule_accepts_and_refuses_the_nearest_cases(code, rule):
     rule.check(code)
 

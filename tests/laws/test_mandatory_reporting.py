@@ -1,4 +1,7 @@
-"""What must be reported at once: to whom, where it is said, and the trace it leaves."""
+"""What must be reported at once: to whom, where it is said, and the trace it leaves.
+
+A `Rule` begins with its name, the words as shown, its source and the check. Its cases are (kind of report, authority).
+"""
 
 from __future__ import annotations
 
@@ -95,7 +98,7 @@ def test_emergency_warning_stands_above_the_fields(world: World) -> None:
 
 def test_report_is_urgent_until_made_and_cannot_be_dismissed_afterwards(world: World) -> None:
     report = create_report(world, key="twice")
-    repeated_report = create_report(world, key="twice")
+    repeated_report = create_report(world, key="twice")  # the same form, sent again
 
     assert repeated_report == report
 

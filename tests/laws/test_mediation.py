@@ -1,4 +1,8 @@
-"""The rules of mediation."""
+"""The rules of mediation.
+
+A `Rule` begins with its name, the words as shown, its source and the check, which must pass the `accepted` case and
+fail the `refused` one.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,9 @@ from tests.laws.rule import Rule
 # Sets of parties, by their numbers in the case.
 BOTH = frozenset({1, 2})
 ONE = frozenset({1})
+# Both parties have agreed to mediation, a session was held today, and the first draft of an agreement awaits signing.
 DRAFTED = MediationState(parties=BOTH, agreed=BOTH, session_on=TODAY, draft_number=1, perform_by=TODAY, moved_on=TODAY)
+# One valid payload for every kind of entry below.
 FACT = {
     "on": str(TODAY),
     "perform_by": str(TODAY),
@@ -40,6 +46,7 @@ def accepts_entry(verb, payload_changes=None, **state_changes):
 
 
 def build_signing_check(payload_key):
+    """Build the check of whether the agreement can be signed with a given value under `payload_key`."""
     return lambda value: accepts_entry("agreement_signed", {payload_key: value})
 
 
@@ -87,7 +94,7 @@ RULES = [
         "court",
         "30 天内",
         cite_law(33),
-        lambda days: accepts_entry("court_asked", signed_on=TODAY - timedelta(days)),
+        lambda days: accepts_entry("court_asked", signed_on=TODAY - timedelta(days=days)),
         accepted=30,
         refused=31,
     ),
@@ -103,7 +110,7 @@ RULES = [
         "next step",
         "每 7 天",
         "本地做法",
-        lambda days: TODAY + timedelta(days) <= DRAFTED.due_on,
+        lambda days: TODAY + timedelta(days=days) <= DRAFTED.due_on,
         accepted=7,
         refused=8,
     ),

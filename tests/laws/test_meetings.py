@@ -24,6 +24,7 @@ LAND = "《自然资源听证规定》第 {} 条".format
 DECISIONS = "《重大行政决策程序暂行条例》第 {} 条".format
 BRANCH = "《中国共产党支部工作条例（试行）》第 {} 条".format
 COLLECTIVE = "《农村集体经济组织法》第 {} 条".format
+# What the page shows in place of a law: a local rule, a text that was not checked, and a practice of debate.
 LOCAL = "本地规定"
 UNREAD = "未核对原文"
 NANTANG = "罗伯特议事规则的做法（不是法规）"
@@ -39,6 +40,7 @@ MAJOR = "major_hearing land_hearing"
 SMALL = f"talk appraisal party_talk party_council party_appraisal supervisors {DELEGATES} {VILLAGE_DELEGATES} {GROUP}"
 MEMBERS = "member_assembly member_delegates"
 
+# Majorities as the page words them: over half of those present, and over half of those entitled to attend.
 PRESENT = "在场有表决权人员超过一半"
 ENTITLED = "应到人员超过一半"
 
@@ -71,6 +73,7 @@ TABLE = {
         ("land_hearing", "提前 10 个工作日", LAND(15), 14, 13),
         ("council", "提前 2 天", UNREAD, 2, 1),
     ],
+    # A voter's age.
     "least_age": [
         ("member_assembly", "满 18 周岁", LOCAL, 18, 17),
         (ASSEMBLY, "满 18 周岁", CITY(26), 18, 17),
@@ -123,6 +126,7 @@ TABLE = {
     ],
     # Women, on a roll of 48.
     "women_share": [(VILLAGE_DELEGATES, "至少三分之一", VILLAGE(29), 16, 15)],
+    # Representatives on the roll.
     "representatives_least": [
         (MAJOR, "至少 15 名", UNREAD, 15, 14),
         ("member_delegates", "至少 21 名", COLLECTIVE(28), 21, 20),
@@ -170,10 +174,12 @@ TABLE = {
             {},
         ),
     ],
+    # Seconds of one speech.
     "speech_seconds": [
         ("council party_council", "每次 2 分钟", NANTANG, 120, 121),
         (f"talk party_talk hearing {MAJOR}", "每次 3 分钟", LOCAL, 180, 181),
     ],
+    # Speeches of one person on one item.
     "speeches_each": [("council party_council", "每人最多 2 次", NANTANG, 2, 3)],
     # Calendar days from the meeting, on a Tuesday, to its minutes.
     "summary_days": [
@@ -182,6 +188,7 @@ TABLE = {
         (f"{SMALL} council {ASSEMBLY} {VILLAGERS} {OWNERS} {MEMBERS}", "后 7 天", LOCAL, 7, 8),
         ("mediation", "后 3 天", LOCAL, 3, 4),
     ],
+    # Days for which the result is posted.
     "posting_days": [
         (f"{ASSEMBLY} delegates council", "公示 15 天", CITY(34), 15, 14),
         (f"{VILLAGERS} village_delegates committees_discuss", "公示 15 天", VILLAGE(35), 15, 14),
@@ -204,6 +211,7 @@ def list_table_rules(procedure_code):
 
 def read_html_by_rule_name(client, procedure):
     """Return what the procedure's page shows beside the title of each rule."""
+    # A row of the page: <th scope="row">title</th>the figure and its source</tr>
     page = compact_markup(client.get(f"/procedures/{procedure.code}/").text)
     html_by_title = dict(re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', page))
     return {rule.name: html_by_title[rule.title] for rule in list_procedure_rules_for_display(procedure)}

@@ -1,4 +1,8 @@
-"""Permits, names and the lines on the front of a printed paper."""
+"""Permits, names and the lines on the front of a printed paper.
+
+NOON is on 2 March 2026, and `later` counts from it. A `Rule` begins with its name, the figure as shown, its source and
+the check, which must pass the `accepted` case and fail the `refused` one.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +38,7 @@ REGISTERED = {"kind": "registered", "name": "桂花报", "number": "CN 00-0000",
 
 
 def try_create_permit(changes: dict[str, Any], world: World) -> bool:
+    """Return whether the `INTERNAL` permit, with the changes, could be created."""
     try:
         permits.create_printing_permit(permit=Permit(place=world.gh, **INTERNAL | changes), by=world.clerk, now=NOON)
     except Refusal:
@@ -128,11 +133,15 @@ def test_permit_decides_the_printed_lines_and_who_may_read(
 
     publish_piece(world, "楼道灯亮了")
     issue = publish_issue(world)
+
+    # The paper and its large print carry the same lines.
     for text in read_printed_texts(issue):
-        assert [line for line in lines if line not in text] == []
+        missing_lines = [line for line in lines if line not in text]
+        assert missing_lines == []
         assert ("第1期" in text) == has_permit
         assert ("桂花报" in text) == is_registered
 
+    # Staff may read every kind; the public may not read an internal paper.
     worker = signed_in("gh-worker", "worker", world.gh)
     for address in ("/newspaper/GH/1/", "/newspaper/GH/1/1.jpg", f"/photo/{issue.outputs.first().file.uuid}/"):
         assert worker.get(address).status_code == 200

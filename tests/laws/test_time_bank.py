@@ -1,4 +1,8 @@
-"""The rules of the time bank: figure, source, and a case on each side."""
+"""The rules of the time bank: figure, source, and a case on each side.
+
+NOON is on Monday 2 March 2026, and `later` counts from it. The help is a visit of two hours that `world.li` pays to
+`world.wang` on 3 March. A `pack` names a city's set of rules.
+"""
 
 from __future__ import annotations
 
@@ -52,6 +56,7 @@ def build_step_check(step: Callable[..., object], refusal: str) -> Callable[[obj
 
 
 def earn_hours(world: World, pack: str = "") -> Holder:
+    """Credit the visit on 4 March, under the rules of `pack` if one is named, and return the helper's account."""
     if pack:
         rule_sets.adopt_time_bank_rule_pack(pack=pack, starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
@@ -77,7 +82,8 @@ def plan_risky_help(insurance: str, world: World) -> None:
 
 def redeem_at_age(age: int, world: World, *, pack: str) -> None:
     Person.objects.update(birth_year=NOW.year - age)
-    redemptions.redeem_hours(holder=earn_hours(world, pack), minutes=60, by=world.worker, now=NOW)
+    holder = earn_hours(world, pack)
+    redemptions.redeem_hours(holder=holder, minutes=60, by=world.worker, now=NOW)
 
 
 def give_to_grandparent(pack: str, world: World) -> None:
@@ -101,7 +107,7 @@ def certificate_shows(kind: str, world: World) -> bool:
 
 
 def is_reported(table_saved_on: date, world: World) -> bool:
-    """The hours were approved on 4 March."""
+    """Return whether reporting the hours approved before that day leaves no task. They were approved on 4 March."""
     if not Holder.objects.exists():  # the rule's two cases share the hours
         earn_hours(world)
     volunteer_system.mark_hours_reported(before=table_saved_on, by=world.worker, now=NOW)

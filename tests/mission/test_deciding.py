@@ -1,4 +1,9 @@
-"""The mission's rows 2, 3, 4, 6, 10, 18b and 20, through the pages alone: meetings, an election and shared assets."""
+"""The mission's rows 2, 3, 4, 6, 10, 18b and 20, through the pages alone: meetings, an election and shared assets.
+
+Each test begins on 1 December 2026. The branch has seven `PARTY_MEMBERS`: 高立群, 贺敏, 段建军, 程嘉敏, 陆文华, 许志远
+and 吕福生. On a page, `follow` opens a link, `submit` and `press` send a form, and `choose` gives the values that tick
+the boxes with these labels.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +28,7 @@ from tests.world import build_jpeg
 def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
+    # The hearing is announced with its agenda, its roll and its papers.
     form = site.open("/desk/meetings/new/", SECRETARY).submit(way="居民听证会", title="停车收费听证会")
     hearing = form.press("保存并公布", starts_at="2026-12-10T14:00", room="会议室")
     hearing.follow("新增议题").submit(title="停车每月收费100元")
@@ -30,20 +36,25 @@ def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
     hearing.open(hearing.url).follow("发送材料").submit(text="收费方案")
     hearing.follow("张贴通知").submit(where="公开栏")
 
+    # It is held, and one resident objects.
     site.move_to(time_machine, "2026-12-10T14:00")
     room = site.open(hearing.url, SECRETARY).follow("进入会场")
     room = room.press("全部签到", sheet="\n".join(RESIDENTS)).press("宣布开会")
     room = room.press("保存", who="贺敏", side="反对", words="老人的车应当减半。")
     room.press("保存结果", text="收费方案照意见修改").press("散会")
 
+    # Her opinion is answered and the minutes are posted.
     hearing = site.open(hearing.url, SECRETARY)
     hearing.follow("答复意见").follow("答复").submit(answer="adopted", reason="老人的车减半收费。")
     hearing.follow("公布纪要").submit()
 
+    # Once the minutes are confirmed, anybody can read the answer.
     site.move_to(time_machine, "2026-12-30T09:00")
     form = site.open(hearing.url, SECRETARY).follow("确认纪要")
     form.submit(**form.choose("高立群"))
-    assert "老人的车减半收费。" in site.open(hearing.url.removeprefix("/desk"), PASSER_BY).text
+
+    public_page = site.open(hearing.url.removeprefix("/desk"), PASSER_BY)
+    assert "老人的车减半收费。" in public_page.text
 
 
 def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_forms(
@@ -107,10 +118,12 @@ def count_papers(site: Installation, election_url: str, papers_label: str, votes
     crew = {"caller": "甲一 不在册", "first": "乙二 不在册", "second": "丙三 不在册", "scrutineer": "丁四 不在册"}
     tables = election.follow("设置计票桌").submit(declared="on", **crew)
 
+    # Each counter signs in with the code that the page shows for her seat.
     sums = {f"yes{line}": count for line, count in enumerate(votes)}
     for seat in ("first", "second"):
         (code,) = tables.main.xpath(".//*[@data-code=$seat]/text()", seat=seat)
-        Page(Client(), "/count/").submit(code=code).press("提交合计", papers=7, **sums)
+        counting_page = Page(Client(), "/count/").submit(code=code)
+        counting_page.press("提交合计", papers=7, **sums)
 
     signed_sheet = SimpleUploadedFile("sheet.jpg", build_jpeg())
     site.open(election_url, SECRETARY).follow_main_button().submit(sheet1=signed_sheet)
@@ -146,7 +159,7 @@ def test_the_branch_elects_its_secretary_after_an_open_recommendation(
     form = site.open(election.url, SECRETARY).follow_main_button()
     form.submit(where="公开栏", **{form.find_field("批准单位和文号"): "街道党工委〔2027〕1号"})
 
-    assert "贺敏 书记 2027年1月20日 — 2032年1月19日" in site.open_branch().text
+    assert "贺敏 书记 2027年1月20日 — 2032年1月19日" in site.open_branch().text  # a term of five years
 
 
 def test_a_party_day_counts_in_the_branchs_year(site: Installation) -> None:

@@ -54,15 +54,7 @@ def read_parts(data: bytes) -> dict[str, bytes]:
         return {name: file.read(name) for name in file.namelist()}
 
 
-def patch_part(data: bytes, part: str, old: str, new: str) -> bytes:
-    """Replace `old` by `new` in one part of the file; with an empty `old`, write the whole part."""
-    parts = read_parts(data)
-    if old:
-        assert old.encode() in parts[part]
-        parts[part] = parts[part].replace(old.encode(), new.encode())
-    else:
-        parts[part] = new.encode()
-
+def zip_parts(parts: dict[str, bytes]) -> bytes:
     output = io.BytesIO()
     with zipfile.ZipFile(output, "w") as file:
         for name, content in parts.items():
@@ -70,12 +62,27 @@ def patch_part(data: bytes, part: str, old: str, new: str) -> bytes:
     return output.getvalue()
 
 
+def add_part(data: bytes, part: str, content: str) -> bytes:
+    return zip_parts(read_parts(data) | {part: content.encode()})
+
+
+def patch_part(data: bytes, part: str, old: str, new: str) -> bytes:
+    """Replace `old` by `new` in one part of the file."""
+    parts = read_parts(data)
+    assert old.encode() in parts[part]
+    parts[part] = parts[part].replace(old.encode(), new.encode())
+    return zip_parts(parts)
+
+
 def open_first_sheet(data: bytes, *, results: bool = False) -> Any:
     return openpyxl.load_workbook(io.BytesIO(data), data_only=results).worksheets[0]
 
 
 def lay_out_form(sheet: Any) -> None:
-    """A title, heads, two ruled rows (3 and 4), a total and a signature line."""
+    """Lay out two ruled rows (3 and 4), a total (5), a signature line (6), and a hidden sheet of codes.
+
+    Column D pays 200 from the age of 90 in column C, and 100 below it.
+    """
     for row in (3, 4):
         for column in "ABCDEFG":
             sheet[f"{column}{row}"].border = RULED
@@ -120,7 +127,7 @@ def form() -> bytes:
 
 @pytest.fixture(scope="module")
 def filled(form: bytes) -> bytes:
-    """The form with two rows added after row 4, and an age in each of C3 to C6."""
+    """The form with two rows added after row 4, and an age in each of C3 to C6. Rows 5 and 6 have become 7 and 8."""
     book = Workbook(form)
     book.insert_rows(book.sheets[0], after=4, count=2)
     for row, age in enumerate((91, 80, 85, 93), start=3):
@@ -222,8 +229,11 @@ def test_days_are_real_dates_unless_the_cell_is_text(epoch: datetime | None) -> 
     book = Workbook(build_workbook(prepare))
     day = date(2026, 6, 30)
     moment = datetime.fromisoformat("2026-06-30 17:30")
-    for column, value in ((3, day), (1, day), (2, moment), (4, Decimal("12.50"))):
-        book.sheets[0].write(row=1, column=column, value=value)
+    sheet = book.sheets[0]
+    sheet.write(row=1, column=3, value=day)  # into the text cell
+    sheet.write(row=1, column=1, value=day)
+    sheet.write(row=1, column=2, value=moment)
+    sheet.write(row=1, column=4, value=Decimal("12.50"))
     saved = book.save().data
 
     midnight = moment.replace(hour=0, minute=0)
@@ -237,8 +247,8 @@ def test_days_are_real_dates_unless_the_cell_is_text(epoch: datetime | None) -> 
 
 def test_a_new_cell_takes_the_format_of_its_column_and_an_example_that_of_a_row() -> None:
     def prepare(sheet: Any) -> None:
-        sheet.column_dimensions["B"].number_format = "@"
-        sheet["A1"].font = Font(color="FFFF0000")
+        sheet.column_dimensions["B"].number_format = "@"  # text
+        sheet["A1"].font = Font(color="FFFF0000")  # the example in row 1 is red; row 5 is plain
 
     book = Workbook(build_workbook(prepare, A1="例：张三", A5="尾"))
     sheet = book.sheets[0]
@@ -290,8 +300,10 @@ def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
     form_file = build_workbook(A1=1, A2=2, B1="=A1*2", B2="=X")
     form_file = patch_part(form_file, SHEET, "<f>A1*2</f>", '<f t="shared" ref="B1:B2" si="0">A1*2</f>')
     form_file = patch_part(form_file, SHEET, "<f>X</f>", '<f t="shared" si="0"/>')
+
+    # Add a calculation chain, and the workbook's reference to it.
     chain = '<Relationship Id="c" Target="calcChain.xml" Type="http://example.org/calcChain"/></Relationships>'
-    form_file = patch_part(form_file, "xl/calcChain.xml", "", "<calcChain/>")
+    form_file = add_part(form_file, "xl/calcChain.xml", "<calcChain/>")
     form_file = patch_part(form_file, "xl/_rels/workbook.xml.rels", "</Relationships>", chain)
 
     book = Workbook(form_file)
@@ -372,8 +384,8 @@ OLD_OFFICE_SIGNATURE = b"\xd0\xcf\x11\xe0"
     [
         (lambda: OLD_OFFICE_SIGNATURE + bytes(600), "xls"),
         (lambda: OLD_OFFICE_SIGNATURE + "EncryptedPackage".encode("utf-16-le"), "encrypted"),
-        (lambda: patch_part(build_workbook(), "xl/vbaProject.bin", "", "macro"), "macro"),
-        (lambda: patch_part(build_workbook(), "xl/media/large.bin", "", " " * 100_000_001), "too-large"),
+        (lambda: add_part(build_workbook(), "xl/vbaProject.bin", "macro"), "macro"),
+        (lambda: add_part(build_workbook(), "xl/media/large.bin", " " * 100_000_001), "too-large"),
         ("姓名,电话".encode, "not-xlsx"),
         (lambda: build_workbook()[:-200], "not-xlsx"),  # cut short
         (lambda: patch_part(build_workbook(), SHEET, "</worksheet>", ""), "not-xlsx"),
