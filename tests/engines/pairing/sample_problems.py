@@ -1,4 +1,8 @@
-"""Made-up pairing problems for the tests, and a reference that knows nothing of the engine's solver."""
+"""Made-up pairing problems for the tests, and a reference that knows nothing of the engine's solver.
+
+A `Problem` lists its possible pairs as edges: edge `i` joins household `rows[i]` to helper `cols[i]` and costs
+`cost[i]` seconds. `demand` is how many helpers each household wants; `unmet` is the unit of penalty for a missing one.
+"""
 
 from __future__ import annotations
 
@@ -22,12 +26,12 @@ def generate_town(seed: int, helpers: int, households: int, near: int, *, wanted
         rows += [row] * len(known_helpers)
         cols += sorted(known_helpers.tolist())
 
-    current = rng.random(len(rows)) < 0.2
+    current = rng.random(len(rows)) < 0.2  # the edges that are pairs today
     cost = rng.integers(lowest, 1800, len(rows)).astype(np.int64)
     capacity = rng.integers(0, 4, helpers).astype(np.int64)
     risk = rng.integers(1, 5, households).astype(np.int64)
     wanted_helpers = None if wanted == 1 else rng.integers(0, wanted + 1, households).astype(np.int64)
-    node_count = max(1, helpers // 2)
+    node_count = max(1, helpers // 2)  # the places where helpers live; some share one
     return Problem(
         helpers=[f"h{number}" for number in range(helpers)],
         households=[f"k{number}" for number in range(households)],
@@ -87,7 +91,7 @@ def pair_greedily(problem: Problem) -> list[int]:
     chosen_edges = []
     riskiest_first = np.argsort(-problem.risk, kind="stable").tolist()
     for row in riskiest_first:
-        edges = range(problem.start[row], problem.start[row + 1])
+        edges = range(problem.start[row], problem.start[row + 1])  # the edges of this household
         for edge in sorted(edges, key=lambda edge: problem.cost[edge]):
             helper = problem.cols[edge]
             if load[helper] < problem.capacity[helper]:

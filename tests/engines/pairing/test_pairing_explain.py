@@ -1,4 +1,8 @@
-"""Candidates with reasons, explanations per household, and what one more helper saves."""
+"""Candidates with reasons, explanations per household, and what one more helper saves.
+
+`candidates` takes walking seconds from each household's node to each helper's node, and allows 1800 at most. In the
+`Problem` that it makes, edge `i` joins household `rows[i]` to helper `cols[i]` and costs `cost[i]` seconds.
+"""
 
 from __future__ import annotations
 
@@ -57,22 +61,30 @@ def test_hard_rules_refuse_with_a_reason() -> None:
 
     selection = candidates(helpers, households, walk, day=DAY, weights=weights, bans=frozenset({("banned", "a")}))
 
-    assert selection.problem.helpers[selection.problem.cols[0]] == "good"
+    # Only one pair is possible.
+    (candidate_col,) = selection.problem.cols
+    assert selection.problem.helpers[candidate_col] == "good"
     assert len(selection.problem.rows) == 1
+
+    # These people are left out altogether.
     assert {(refusal.code, refusal.helper or refusal.household) for refusal in selection.refused} == {
         ("inactive", "away"), ("no_capacity", "full"), ("untrained", "raw"), ("untrained", "stale"),
         ("no_consent", "secret"), ("not_assessed", "old"),
     }  # fmt: skip
+
+    # The other helpers do not suit household "a": "far" and "lost", "banned", "man", "unskilled" and "busy".
     assert selection.counts["a"] == {"too_far": 2, "banned": 1, "sex": 1, "skill": 1, "slots": 1}
 
 
 def test_cost_is_walking_time_plus_penalties_in_seconds() -> None:
-    households = [Household("a", node=0, needs=frozenset({"bath", "read"}), dialect="wu", helper="b")]
+    households = [Household("a", node=0, needs=frozenset({"bath", "read"}), dialect="wu", helper="current")]
     helpers = [
-        build_helper("a", skills=frozenset({"read"}), dialects=frozenset({"wu"})),
-        build_helper("b", node=1, skills=frozenset({"bath", "read"})),
+        build_helper("lacks-a-skill", skills=frozenset({"read"}), dialects=frozenset({"wu"})),
+        build_helper("current", node=1, skills=frozenset({"bath", "read"})),
     ]
-    selection = candidates(helpers, households, np.array([[100, 400]]), day=DAY)
+    walk = np.array([[100, 400]])
+
+    selection = candidates(helpers, households, walk, day=DAY)
 
     # The walk, plus 300 for a missing skill or 120 for another dialect, less 600 for the current helper.
     assert selection.problem.cost.tolist() == [100 + 300, 400 + 120 - 600]
@@ -83,7 +95,9 @@ def test_cost_is_walking_time_plus_penalties_in_seconds() -> None:
 def test_only_the_nearest_helpers_and_the_current_one_are_kept() -> None:
     helpers = [build_helper(f"h{number}", node=number) for number in range(6)]
     households = [Household("a", node=0, helper="h5"), Household("b", node=0)]
-    selection = candidates(helpers, households, np.array([[10, 20, 30, 40, 50, 1700]]), day=DAY, k=3)
+    walk = np.array([[10, 20, 30, 40, 50, 1700]])
+
+    selection = candidates(helpers, households, walk, day=DAY, k=3)  # three candidates for each household
     problem = selection.problem
 
     def get_kept_helpers(row: int) -> set[str]:
@@ -94,7 +108,7 @@ def test_only_the_nearest_helpers_and_the_current_one_are_kept() -> None:
     assert selection.counts["b"] == {"beyond_nearest": 3}
 
     without_helpers = candidates([], households, np.zeros((1, 0), np.int64), day=DAY)
-    assert without_helpers.nobody() == ["a", "b"]
+    assert without_helpers.nobody() == ["a", "b"]  # the households that have no candidate
 
 
 def test_each_pair_is_explained() -> None:

@@ -1,6 +1,8 @@
 """Somebody leaves, joins or changes: exact at price 0, few broken pairs at a price, and told as chains.
 
-The price is the number of seconds that a repair must save for each existing pair that it breaks.
+The price is the number of seconds that a repair must save for each existing pair that it breaks. In a `Problem`, edge
+`i` joins household `rows[i]` to helper `cols[i]` and costs `cost[i]` seconds. `plan.left` names the helpers who have
+left. A proof's `objective` is the plan's total cost, and its `gap` the most by which another plan could be cheaper.
 """
 
 from __future__ import annotations
@@ -47,7 +49,7 @@ def test_at_price_0_a_departure_is_repaired_exactly(seed: int) -> None:
 def test_at_price_0_an_arrival_is_taken_in_exactly(seed: int) -> None:
     for size in TOWNS:
         problem = generate_town(seed, **size)
-        absent = [problem.helpers[index] for index in range(seed, len(problem.helpers), 6)]
+        absent = [problem.helpers[index] for index in range(seed, len(problem.helpers), 6)]  # every sixth helper
         plan = solve(problem.without(absent))
         plan = repair(problem, plan, join=absent, price=0)
 
@@ -94,22 +96,23 @@ def test_at_price_0_a_changed_household_is_paired_anew_exactly(seed: int) -> Non
 def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
     problem = generate_town(seed, helpers=80, households=70, near=10)
     plan = solve(problem)
-    busy_helpers = [int(problem.cols[edge]) for edge in plan.edges[:4]]
-    for helper in busy_helpers:
-        leaving_helper = problem.helpers[helper]
+    busy_helper_cols = [int(problem.cols[edge]) for edge in plan.edges[:4]]
+    for helper_col in busy_helper_cols:
+        leaving_helper = problem.helpers[helper_col]
         pairs_before = collect_pairs(problem, plan)
         repaired_plan = repair(problem, plan, leave=[leaving_helper], price=300)
         exact_plan = solve(problem.without([leaving_helper]))
         proof = verify(problem, repaired_plan)
         exact_proof = verify(problem.without([leaving_helper]), exact_plan)
 
+        # The repair covers as many households as a new plan, and its gap accounts for what it costs more.
         assert proof.feasible
         assert proof.cover == exact_proof.cover
         assert exact_proof.objective <= proof.objective
         assert proof.gap >= proof.objective - exact_proof.objective
 
         # For each household that lost its helper, at most two others are moved.
-        orphans = {row for row, col in pairs_before if col == helper}
+        orphans = {row for row, col in pairs_before if col == helper_col}
         broken_pairs = pairs_before - collect_pairs(problem, repaired_plan)
         other_moved_households = {row for row, _col in broken_pairs} - orphans
         assert len(other_moved_households) <= 2 * max(1, len(orphans))
@@ -133,7 +136,7 @@ def test_chains_tell_who_moves_where() -> None:
         ("granny", "wang", "zhang"),
         ("uncle", "zhang", "li"),
     ]
-    assert chain.cost == 90 - 50 + 400
+    assert chain.cost == 90 - 50 + 400  # two new walks, less uncle's old one
     assert plan.left == ("wang",)
 
     # Wang's return would save 380 by breaking two pairs: worth it at 150 each, but not at 300.

@@ -9,8 +9,16 @@ import pytest
 
 from mulin.engines.pairing import Route, Slot, Wish, rota, route
 
-# Six slots of an hour, "1a" to "3b": on three days, at 9:00 (minute 540) and at 14:00 (minute 840).
-WEEK = [Slot(f"{day}{part}", day, begin, begin + 60) for day in (1, 2, 3) for part, begin in (("a", 540), ("b", 840))]
+# Six slots of an hour on three days, at 9:00 (minute 540) and at 14:00 (minute 840).
+WEEK = [
+    Slot("1a", day=1, begin=540, end=600),
+    Slot("1b", day=1, begin=840, end=900),
+    Slot("2a", day=2, begin=540, end=600),
+    Slot("2b", day=2, begin=840, end=900),
+    Slot("3a", day=3, begin=540, end=600),
+    Slot("3b", day=3, begin=840, end=900),
+]
+WEEK_WITH_TWIN_SLOT = [*WEEK, Slot("1a-again", day=1, begin=540, end=600)]  # the same hour as "1a"
 
 
 def find_best_risk_by_brute_force(wishes: list[Wish]) -> int:
@@ -53,36 +61,46 @@ def test_the_rota_places_as_much_risk_as_can_be(seed: int) -> None:
     assert sum(wish.visits for wish in wishes) == len(week_rota.duties) + missing_visits
 
 
-def test_no_helper_is_in_two_places_and_last_week_is_kept() -> None:
-    slots_with_twin = [*WEEK, Slot("1a-again", day=1, begin=540, end=600)]
-    other_helpers_wish = Wish(helper="other", household="a", visits=1, slots=frozenset({"1a"}))
+def test_usual_slot_is_kept_and_two_helpers_may_visit_at_one_hour() -> None:
     wishes = [
         Wish(helper="h", household="a", visits=1, slots=frozenset({"1a", "2a"}), usual=frozenset({"2a"})),
         Wish(helper="h", household="b", visits=1, slots=frozenset({"1a-again", "2a"})),
-        other_helpers_wish,
+        Wish(helper="other", household="a", visits=1, slots=frozenset({"1a"})),
     ]
-    week_rota = rota(wishes, slots_with_twin)
+
+    week_rota = rota(wishes, WEEK_WITH_TWIN_SLOT)
 
     assert {(duty.helper, duty.household, duty.slot) for duty in week_rota.duties} == {
         ("h", "a", "2a"), ("h", "b", "1a-again"), ("other", "a", "1a"),
     }  # fmt: skip
 
-    # Two households want the helper at the same hour; the higher risk gets her.
-    rival_wishes = [
+
+def test_higher_risk_gets_a_helper_who_is_wanted_twice_at_one_hour() -> None:
+    wishes = [
         Wish(helper="h", household="a", visits=1, slots=frozenset({"1a"}), risk=2),
         Wish(helper="h", household="b", visits=1, slots=frozenset({"1a-again"}), risk=4),
     ]
-    contested_rota = rota(rival_wishes, slots_with_twin)
-    assert [duty.household for duty in contested_rota.duties] == ["b"]
-    assert contested_rota.missing == (("h", "a", 1),)  # helper, household, visits left out
 
-    rota_with_absence = rota([other_helpers_wish], slots_with_twin, away={("other", "1a")})
-    assert rota_with_absence.missing == (("other", "a", 1),)
+    week_rota = rota(wishes, WEEK_WITH_TWIN_SLOT)
+
+    assert [duty.household for duty in week_rota.duties] == ["b"]
+    assert week_rota.missing == (("h", "a", 1),)  # helper, household, visits left out
+
+
+def test_visit_is_left_out_when_its_helper_is_away() -> None:
+    wish = Wish(helper="other", household="a", visits=1, slots=frozenset({"1a"}))
+
+    week_rota = rota([wish], WEEK_WITH_TWIN_SLOT, away={("other", "1a")})
+
+    assert week_rota.missing == (("other", "a", 1),)  # helper, household, visits left out
 
 
 def test_slots_that_overlap_in_part_are_refused() -> None:
     with pytest.raises(ValueError, match="in part"):
         rota([], [Slot("a", day=1, begin=540, end=600), Slot("b", day=1, begin=570, end=630)])
+
+
+def test_slot_without_length_is_refused() -> None:
     with pytest.raises(ValueError, match="before it begins"):
         rota([], [Slot("a", day=1, begin=600, end=600)])
 
@@ -135,6 +153,7 @@ def test_impossible_rounds_give_none_and_bad_input_is_refused() -> None:
     assert route(stops=[], walk=[[0]]) == Route(order=(), arrivals=(), end=0)
     assert route(stops=[60], walk=[[0, 5], [-1, 0]]) is None
     assert route(stops=[60], walk=[[0, -1], [5, 0]]) is None
+    # Both visits must begin in the first ten seconds, and each takes a minute.
     assert route(stops=[60, 60], walk=[[0, 5, 5], [5, 0, 5], [5, 5, 0]], windows=[(0, 10), (0, 10)]) is None
 
     with pytest.raises(ValueError, match="12"):  # the most stops that a round may have

@@ -1,4 +1,8 @@
-"""The best plan, proven: both solvers, an independent reference, cover by risk, and forged proofs."""
+"""The best plan, proven: both solvers, an independent reference, cover by risk, and forged proofs.
+
+In a `Problem`, edge `i` joins household `rows[i]` to helper `cols[i]` and costs `cost[i]` seconds. A plan is the edges
+chosen, with a price for each helper and household, from which `verify` proves that no plan is cheaper.
+"""
 
 from __future__ import annotations
 
@@ -115,7 +119,7 @@ def test_everybody_gets_a_first_helper_before_anybody_a_second() -> None:
     assert verify(problem, plan).optimal
 
 
-def test_continuity_and_stability_keep_a_pair() -> None:
+def test_stability_keeps_the_current_pair_against_a_nearer_helper() -> None:
     problem = Problem(
         helpers=["old", "near"],
         households=["a"],
@@ -127,8 +131,11 @@ def test_continuity_and_stability_keep_a_pair() -> None:
         current=np.array([True, False]),
     )
 
-    assert solve(problem).edges.tolist() == [1]
-    assert solve(problem, stability=201).edges.tolist() == [0]  # just over the 200 seconds that "near" saves
+    plain_plan = solve(problem)
+    stable_plan = solve(problem, stability=201)  # just over the 200 seconds that "near" saves
+
+    assert plain_plan.edges.tolist() == [1]  # with "near"
+    assert stable_plan.edges.tolist() == [0]  # with "old"
 
 
 def test_problems_without_possible_pairs_are_solved() -> None:
@@ -155,13 +162,16 @@ def test_a_forged_plan_is_not_proven() -> None:
 
     assert verify(problem, plan).gap == 0  # the gap is the most by which another plan could be cheaper
 
+    # With a pair taken out, the plan is allowed but no longer the best.
     without_one = replace(plan, edges=plan.edges[1:])
     assert verify(problem, without_one).feasible
     assert not verify(problem, without_one).optimal
 
-    with_forged_prices = replace(plan, helper_price=plan.helper_price + 7, household_price=plan.household_price - 3)
-    assert verify(problem, with_forged_prices).gap > 0
-    assert verify(problem, replace(plan, household_price=plan.household_price * 3)).gap >= 0
+    # Wrong prices open a gap, and cannot make it negative.
+    with_shifted_prices = replace(plan, helper_price=plan.helper_price + 7, household_price=plan.household_price - 3)
+    assert verify(problem, with_shifted_prices).gap > 0
+    with_tripled_prices = replace(plan, household_price=plan.household_price * 3)
+    assert verify(problem, with_tripled_prices).gap >= 0
 
     infeasible_edges = {
         "one edge twice": [0, 0],
@@ -178,18 +188,22 @@ def test_a_forged_plan_is_not_proven() -> None:
 @pytest.mark.parametrize(
     ("changes", "message"),
     [
-        ({"risk": int_array(5)}, "risk"),
-        ({"capacity": int_array(4)}, "capacity"),
-        ({"cost": np.array([1.5])}, "int64"),
-        ({"cols": int_array(7)}, "not there"),
-        ({"cost": int_array(1, 2)}, "lengths"),
-        ({"load_cost": (5, 1, 2)}, "load_cost"),
-        ({"load_cost": ()}, "load_cost"),
-        ({"wanted": int_array(-1)}, "wanted"),
-        ({"cost": int_array(2**60)}, "64 bits"),
-        ({"rows": int_array(0, 0), "cols": int_array(0, 0), "cost": int_array(1, 2)}, "same two"),
-        ({"nodes": [1, 2]}, "nodes"),
-        ({"current": np.zeros(3, bool)}, "current"),
+        pytest.param({"risk": int_array(5)}, "risk", id="risk_above_4"),
+        pytest.param({"capacity": int_array(4)}, "capacity", id="capacity_above_the_3_load_costs"),
+        pytest.param({"cost": np.array([1.5])}, "int64", id="fractional_cost"),
+        pytest.param({"cols": int_array(7)}, "not there", id="unknown_helper"),
+        pytest.param({"cost": int_array(1, 2)}, "lengths", id="more_costs_than_edges"),
+        pytest.param({"load_cost": (5, 1, 2)}, "load_cost", id="load_costs_not_ascending"),
+        pytest.param({"load_cost": ()}, "load_cost", id="no_load_costs"),
+        pytest.param({"wanted": int_array(-1)}, "wanted", id="negative_wanted"),
+        pytest.param({"cost": int_array(2**60)}, "64 bits", id="huge_cost"),
+        pytest.param(
+            {"rows": int_array(0, 0), "cols": int_array(0, 0), "cost": int_array(1, 2)},
+            "same two",
+            id="same_edge_twice",
+        ),
+        pytest.param({"nodes": [1, 2]}, "nodes", id="more_nodes_than_helpers"),
+        pytest.param({"current": np.zeros(3, bool)}, "current", id="more_flags_than_edges"),
     ],
 )
 def test_invalid_problem_is_refused(changes: dict[str, object], message: str) -> None:

@@ -1,4 +1,8 @@
-"""Walls and water between a door and its nearest way."""
+"""Walls and water between a door and its nearest way.
+
+`reach.snap` takes longitudes and latitudes and attaches each point to a way. In its result, `edge` and `segment` are
+negative for a point that is not attached, and `offset_mm` is the distance from the point to its way.
+"""
 
 import numpy as np
 import pytest
@@ -72,12 +76,14 @@ def test_without_a_lane_a_wall_is_reported_and_water_is_not_crossed(kind, attach
     assert words in message
 
 
-def test_a_door_in_the_wall_and_a_path_along_it_are_not_stopped():
+def test_door_on_the_bank_is_not_cut_off_by_the_water():
     net = build_ground(kind=Way.WATER)
     door_on_the_bank = reach.snap(net, [WEST + 3000], [SOUTH + 1800])
 
     assert list_way_names(net, door_on_the_bank) == ["大街"]
 
+
+def test_path_along_the_bank_serves_doors_on_both_sides():
     towpath_points = [(WEST, SOUTH), (WEST, SOUTH + 1800), (WEST + 8000, SOUTH + 1800), (WEST + 8000, SOUTH)]
     towpath = reach.Path(tuple(towpath_points), name="纤道")
     net = build_ground(kind=Way.WATER, edits=[towpath])
@@ -97,11 +103,28 @@ def test_a_wall_drawn_by_hand_counts_and_is_not_walked_on():
     assert door_behind_wall.across[0]
 
 
+def find_allowed_links(link_metres, crossed, is_water):
+    """Return which links a point may take, and whether barriers cut it off from every way within 60 metres.
+
+    `crossed` has a row for each link and a column for each barrier. A wall is crossed only if no link avoids it;
+    water never is.
+    """
+    is_near = link_metres <= 60
+    crosses_barrier = crossed.any(axis=1)
+    avoids_barriers = is_near & ~crosses_barrier
+    if avoids_barriers.any():
+        return avoids_barriers, False
+
+    crosses_water = crossed[:, is_water].any(axis=1)
+    avoids_water = is_near & ~crosses_water
+    return avoids_water, is_near.any()
+
+
 @pytest.mark.parametrize("seed", range(6))
 def test_on_random_ground_each_point_takes_the_nearest_way_on_its_side(seed):
     rng = np.random.default_rng(seed)
-    # Twelve barriers of two ends each, and sixty points.
-    barrier_ends = rng.integers(-2000, 17_000, (12, 2, 2)) + np.array([WEST, SOUTH])
+    # Twelve barriers and sixty points.
+    barrier_ends = rng.integers(-2000, 17_000, (12, 2, 2)) + np.array([WEST, SOUTH])  # (barrier, end, lon7 and lat7)
     kinds = [int(rng.choice([Way.WALL, Way.WATER])) for _ in barrier_ends]
     barriers = [
         reach.Path((tuple(start), tuple(end)), flags=kind)
@@ -122,17 +145,10 @@ def test_on_random_ground_each_point_takes_the_nearest_way_on_its_side(seed):
     for number, place in enumerate(net.project(lon7, lat7)):
         links = shapely.shortest_line(shapely.Point(place), segment_lines)
         link_metres = shapely.length(links)
-        crossed = shapely.crosses(links[:, None], barrier_lines[None, :])  # a row for each link, a column each barrier
-        crosses_water = crossed[:, is_water].any(axis=1)
-        crosses_barrier = crossed.any(axis=1)
-        is_near = link_metres <= 60
-        avoids_water = is_near & ~crosses_water
-        avoids_barriers = is_near & ~crosses_barrier
-        # A wall is crossed only if no link avoids it; water never is.
-        allowed = avoids_barriers if avoids_barriers.any() else avoids_water
+        crossed = shapely.crosses(links[:, None], barrier_lines[None, :])  # every link against every barrier
+        allowed, is_cut_off = find_allowed_links(link_metres, crossed, is_water)
 
         is_attached = snapped.edge[number] >= 0
-        is_cut_off = is_near.any() and not avoids_barriers.any()
         assert is_attached == allowed.any()
         assert snapped.across[number] == is_cut_off
         if allowed.any():

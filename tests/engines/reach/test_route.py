@@ -1,3 +1,8 @@
+"""Routes from a door to its nearest facility: their pieces, their sentence, and what is in the way.
+
+Coordinates count from the corner (WEST, SOUTH) in ten-millionths of a degree, roughly centimetres. "a" names a need.
+"""
+
 import itertools
 import math
 
@@ -17,6 +22,7 @@ STAIRS = Way.FOOTPATH | Way.STEPS
 ONLY_NEED = 0  # the index of the need in a search for just one
 
 
+# A route is a list of pieces, each (segment, from_mm, to_mm): a stretch along one straight segment of a way.
 def name_position(net, segment, along_mm):
     """Name a position by its point of the network at either end of a segment, else by (segment, millimetres)."""
     if along_mm == 0:
@@ -88,7 +94,10 @@ def test_traced_route_is_connected_and_takes_the_computed_time(seed):
 
 
 def build_street(spots=None, flags=(PATH, STAIRS, PATH)):
-    """A straight street of three ways with these `flags`; `spots` says what stands at its points, 0 to 3."""
+    """A straight street of three ways, each 96 m long, with these `flags`.
+
+    `spots` says what stands at its points, 0 to 3 from the west.
+    """
     spots = spots or {}
     rows = [{"id": i, "lon7": WEST + 10_000 * i, "lat7": SOUTH, "spot": int(spots.get(i, 0))} for i in range(4)]
     ways = [{"points": [i, i + 1], "flags": int(flag), "name": f"{i}街"} for i, flag in enumerate(flags)]
@@ -96,9 +105,10 @@ def build_street(spots=None, flags=(PATH, STAIRS, PATH)):
 
 
 def explain_route(net, walker, limit=1200, **names):
+    """Explain the walk from the west end of the street to a clinic at its east end, within `limit` seconds."""
     door = reach.snap(net, [WEST], [SOUTH])
-    shop = reach.snap(net, [WEST + 30_000], [SOUTH])
-    nearest = reach.nearest(reach.costs(net, WALKERS[walker]), {"clinic": shop}, limit)
+    clinic = reach.snap(net, [WEST + 30_000], [SOUTH])
+    nearest = reach.nearest(reach.costs(net, WALKERS[walker]), {"clinic": clinic}, limit)
     return reach.explain(nearest, door, "clinic", **names)
 
 
@@ -117,7 +127,7 @@ def test_route_is_summarised_in_one_sentence():
 
 
 def test_legs_name_their_turns():
-    offsets = [(0, 0), (10_000, 0), (10_000, 10_000), (20_000, 10_000)]
+    offsets = [(0, 0), (10_000, 0), (10_000, 10_000), (20_000, 10_000)]  # east, then north, then east again
     rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(offsets)]
     ways = [{"points": [i, i + 1], "name": f"{i}街"} for i in range(3)]
     net = reach.build(reach.from_tables(rows, ways))

@@ -1,3 +1,9 @@
+"""Updating walking times after a change gives what computing them anew gives.
+
+"a" and "b" are two needs, each with its facilities. A result holds one array of junction times for each need, in that
+order, and `at(doors)` gives each door's times and nearest facilities. `remove` and `take` name facilities by index.
+"""
+
 import numpy as np
 import pytest
 
@@ -5,10 +11,12 @@ from mulin.engines import reach
 from tests.engines.reach.towns import SOUTH, WEST, cap_times, compute_times_with_networkx, generate_town, scatter_points
 
 WALKERS = list(reach.walkers().values())  # adult, old, wheelchair, pram
+ADULT = reach.walkers()["adult"]
+OLD = reach.walkers()["old"]
 
 
 def assert_equals_full_computation(delta, cost, sources, limit):
-    """The update equals a full computation bit for bit: junction times, door times, facilities."""
+    """Check that the update equals a full computation bit for bit, and return the updated result."""
     updated = delta.reach()
     recomputed = reach.nearest(cost, sources, limit)
 
@@ -17,8 +25,10 @@ def assert_equals_full_computation(delta, cost, sources, limit):
         assert (updated_times == recomputed_times).all()
 
     doors = scatter_points(cost.net, seed=5, count=20)
-    for updated_values, recomputed_values in zip(updated.at(doors), recomputed.at(doors), strict=True):
-        assert (updated_values == recomputed_values).all()
+    updated_door_times, updated_facilities = updated.at(doors)
+    recomputed_door_times, recomputed_facilities = recomputed.at(doors)
+    assert (updated_door_times == recomputed_door_times).all()
+    assert (updated_facilities == recomputed_facilities).all()
 
     return updated
 
@@ -28,18 +38,19 @@ def test_an_update_equals_the_full_computation(seed):
     rng = np.random.default_rng(seed)
     net = generate_town(seed, size=7)
     cost = reach.costs(net, WALKERS[seed % 4])
-    sources = {"a": scatter_points(net, seed, count=4), "b": scatter_points(net, seed + 1, count=2)}
+    places = {"a": scatter_points(net, seed, count=4), "b": scatter_points(net, seed + 1, count=2)}
     limit = int(rng.integers(60, 500))
-    nearest = reach.nearest(cost, sources, limit)
+    nearest = reach.nearest(cost, places, limit)
 
-    # Two facilities are added. Each stage goes on from the result of the last.
+    # Two facilities are added. Each stage goes on from the last, and keeps `places` as the update should leave them.
     new_places = scatter_points(net, seed + 2, count=2)
     delta = reach.what_if(nearest, add={"a": new_places})
-    places = {"a": sources["a"].joined(new_places), "b": sources["b"]}
+    places = {"a": places["a"].joined(new_places), "b": places["b"]}
     nearest = assert_equals_full_computation(delta, cost, places, limit)
 
     # Three of the six are removed.
-    places = {"a": nearest.places[0].take(np.array([0, 2, 5])), "b": nearest.places[1]}
+    places_a, places_b = nearest.places
+    places = {"a": places_a.take(np.array([0, 2, 5])), "b": places_b}
     delta = reach.what_if(nearest, remove={"a": [1, 3, 4]})
     nearest = assert_equals_full_computation(delta, cost, places, limit)
 
@@ -76,6 +87,8 @@ def test_taking_away_and_putting_back_changes_nothing(seed):
     cost = reach.costs(net, WALKERS[seed % 4])
     points = scatter_points(net, seed, count=5)
     before = reach.nearest(cost, {"a": points}, limit_s=300)
+
+    # The last facility is removed and added again.
     removal = reach.what_if(before, remove={"a": [4]})
     after = reach.what_if(removal.reach(), add={"a": points.take([4])}).reach()
 
@@ -86,13 +99,14 @@ def test_taking_away_and_putting_back_changes_nothing(seed):
     _times, facilities_before = before.at(doors)
     assert (facilities_after == facilities_before).all()
 
+    # Three edges are closed and opened again.
     with_works = reach.what_if(before, cost=reach.closed(cost, [0, 3, 7])).reach()
     reopened = reach.what_if(with_works, cost=cost).reach()
     assert (reopened.time_ms[0] == before.time_ms[0]).all()
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_a_link_is_what_networkx_says(seed):
+def test_times_with_a_link_agree_with_networkx(seed):
     net = generate_town(seed, size=5)
     ends = scatter_points(net, seed + 20, count=2, spread=0)
     base_cost = reach.costs(net, WALKERS[seed % 4])
@@ -120,23 +134,26 @@ def test_a_link_is_what_networkx_says(seed):
 
     fastest_by_door = np.minimum(direct, through_link).min(axis=1)
     expected_times = cap_times(fastest_by_door, limit_s=600)
-    errors_ms = np.abs(times[:, 0].astype(float) - expected_times)
+    errors_ms = np.abs(times[:, 0].astype(float) - expected_times)  # the only column is need "a"
     assert errors_ms.max() <= 1
 
 
 def test_only_what_changes_is_touched():
     net = generate_town(4, size=12, walls=False)
-    cost = reach.costs(net, WALKERS[1])
+    cost = reach.costs(net, OLD)
     sources = {"a": scatter_points(net, seed=1, count=6), "b": scatter_points(net, seed=2, count=6)}
     nearest = reach.nearest(cost, sources, limit_s=600)
     delta = reach.what_if(nearest, add={"a": scatter_points(net, seed=3, count=1)})
 
     assert 0 < delta.touched() < net.size / 2
 
+    # No junction changes for the other need, whose times are not even copied.
     need_a = 0
     need_b = 1
     assert len(delta.nodes[need_b]) == 0
     assert delta.reach().time_ms[need_b] is nearest.time_ms[need_b]
+
+    # Every junction that changes has come nearer.
     changed_junctions = delta.nodes[need_a]
     old_times = nearest.time_ms[need_a][changed_junctions]
     assert (delta.time_ms[need_a] < old_times).all()
@@ -147,7 +164,7 @@ def test_a_new_gate_shortens_the_way_and_a_closed_one_cuts_it():
     offsets = [(0, 0), (40000, 0), (40000, 2000), (0, 2000)]
     points = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(offsets)]
     net = reach.build(reach.from_tables(points, [{"points": [0, 1, 2, 3]}]))
-    cost = reach.costs(net, WALKERS[1])
+    cost = reach.costs(net, OLD)
     door = reach.snap(net, [WEST + 500], [SOUTH])
     shop = reach.snap(net, [WEST + 500], [SOUTH + 2000])
     nearest = reach.nearest(cost, {"shop": shop}, limit_s=1800)
@@ -164,13 +181,13 @@ def test_a_new_gate_shortens_the_way_and_a_closed_one_cuts_it():
 def test_unknown_facility_need_network_or_place_is_refused():
     net = generate_town(1)
     other_net = generate_town(2)
-    cost = reach.costs(net, WALKERS[0])
+    cost = reach.costs(net, ADULT)
     nearest = reach.nearest(cost, {"a": scatter_points(net, seed=1, count=2)})
     with pytest.raises(reach.BadQuestion, match="没有第 2 号设施"):
         reach.what_if(nearest, remove={"a": [2]})
 
     with pytest.raises(reach.BadQuestion, match="不是同一张路网"):
-        reach.what_if(nearest, cost=reach.costs(other_net, WALKERS[0]))
+        reach.what_if(nearest, cost=reach.costs(other_net, ADULT))
 
     with pytest.raises(reach.BadQuestion, match="没有算过"):
         reach.what_if(nearest, add={"b": scatter_points(net, seed=1, count=1)})
