@@ -1,4 +1,8 @@
-"""Every form there is, with and without its token, filled in well, badly and with hostility; never a fault of ours."""
+"""Every form there is, with and without its token, filled in well, badly and with hostility; never a fault of ours.
+
+`ground` is the sample data after a crawl: its `pages`, and its distinct `forms`, each with the cookies of a visitor who
+saw it. `TYPED` are the kinds of field that take free text, and `ALL` is the route and the pattern of every URL.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +22,7 @@ from hypothesis import HealthCheck, given
 from hypothesis import settings as tries
 from hypothesis import strategies as st
 
+from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.portal.errors import SECRET_NAMES
@@ -124,6 +129,7 @@ def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground
         assert "您填写的内容没有丢失" in response.content.decode(), form
 
     assert compute_table_checksums() == before
+    # `accepted` sends each form with its token, asserts that none gets a 403, and keeps those that succeed.
     assert len(ground.accepted) > len(ground.posts()) * 0.6, "the walks below would stop at the first check"
 
 
@@ -133,9 +139,11 @@ def assign_hostile_texts(names: list[str], shift: int) -> dict[str, str]:
     Only one is very long: a request that is too large is refused before anybody reads its fields.
     """
     texts = list(HOSTILE.values())
-    values = {name: texts[(index * 5 + shift) % len(texts)] for index, name in enumerate(names)}
+    stride = 5  # has no factor in common with the 21 texts, so none is repeated before all are used
+    values = {name: texts[(index * stride + shift) % len(texts)] for index, name in enumerate(names)}
+
     long_fields = [name for name, text in values.items() if text == HOSTILE["very long"]]
-    for name in long_fields[1:]:
+    for name in long_fields[1:]:  # all but the first
         values[name] = HOSTILE["five hundred"]
     return values
 
@@ -151,7 +159,7 @@ def check_hostile_texts(ground: Ground, requests: list[HostileRequest]) -> None:
     faults = []
     for request in requests:
         form = ground.forms[request.form_number]
-        shift = request.variant * 8 + request.form_number
+        shift = request.variant * 8 + request.form_number  # each form and each variant starts elsewhere in `HOSTILE`
         hostile_values = assign_hostile_texts(list_text_field_names(form), shift)
         if request.only_typed_fields:
             hostile_values = {name: text for name, text in hostile_values.items() if form.fields[name].kind in TYPED}
@@ -193,29 +201,35 @@ def test_no_hostile_text_in_any_field(ground: Ground) -> None:
     check_hostile_texts(ground, requests)
 
 
+def choose_admitted_visitors(pattern: Any, visitors: list[tuple[Cookies, Viewer]], *, start: int) -> list[Cookies]:
+    """Return the cookies of two visitors who are let in at this URL (in soak, of all), going round from `start`."""
+    rule = get_page_access(pattern)
+    admitted = [cookies for cookies, viewer in visitors if rule.admits(viewer)]
+    if not admitted:
+        admitted = [{}]  # a passer-by
+
+    turn_count = len(admitted) if SOAK else 2
+    return [admitted[(start + turn) % len(admitted)] for turn in range(turn_count)]
+
+
 def test_no_hostile_post_to_an_address_that_no_page_offers_is_our_fault(ground: Ground) -> None:
     """POST to each of them as two who are let in, by turns, with every field name there is and hostile texts."""
     names = sorted({name for form in ground.posts() for name in list_text_field_names(form)})
     offered_routes = {resolve_route(form.action) for form in ground.posts()}
+    # The two rows of a `World` that `build_url` puts into addresses.
     sample_world = SimpleNamespace(
         wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property")
     )
-    faults = []
     visitors = [(cookies, build_client(cookies).get("/").wsgi_request.viewer) for cookies in ground.visitors()]
 
-    for number, (route, pattern) in enumerate(ALL):
+    faults = []
+    for route_index, (route, pattern) in enumerate(ALL):
         if not accepts_post(pattern) or route in offered_routes:
             continue
 
-        rule = get_page_access(pattern)
         url = build_url(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
-        admitted_cookies = [cookies for cookies, viewer in visitors if rule.admits(viewer)]
-        if not admitted_cookies:
-            admitted_cookies = [{}]  # a passer-by
-
-        turn_count = len(admitted_cookies) if SOAK else 2
-        for turn in range(turn_count):
-            cookies = admitted_cookies[(number + turn) % len(admitted_cookies)]  # each address starts with another
+        senders = choose_admitted_visitors(pattern, visitors, start=route_index)  # each address starts with another
+        for turn, cookies in enumerate(senders):
             form = Form(page=url, action=url, method="post", multipart=False, cookies=cookies)
             response, fault = attempt_form(ground, form, assign_hostile_texts(names, shift=turn))
             if response is not None:
@@ -248,6 +262,7 @@ def list_hostile_urls(ground: Ground) -> Iterator[tuple[str, Cookies]]:
     get_forms = [form for form in ground.forms if form.method == "get"]
     field_names = {name for form in get_forms for name in form.fields}
     parameter_names = sorted(field_names | {"page", "next"})
+    # The pages are reversed, so that the first page of a route is the one that stays in the dict.
     first_page_by_route = {resolve_route(page.path): page for page in reversed(ground.pages)}
     for number, page in enumerate(first_page_by_route.values()):
         path, _question_mark, _query = page.path.partition("?")
@@ -316,7 +331,11 @@ def test_what_was_typed_is_still_there_when_something_is_wrong(ground: Ground) -
             field.name for field in form.fields.values() if field.kind in TYPED and not SECRET_NAMES.search(field.name)
         ]
         typed_texts = {name: f"记号{name}甲乙<丙>" for name in text_fields}
-        if typed_texts and send_and_check_refusal(ground, form, typed_texts):
+        was_refused = False
+        if typed_texts:
+            was_refused = send_and_check_refusal(ground, form, typed_texts)
+
+        if was_refused:
             refused_count += 1
         else:
             send_and_check_refusal(ground, form, typed={})  # an empty form may be refused or accepted

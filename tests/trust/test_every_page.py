@@ -1,4 +1,8 @@
-"""Every page, for everybody who is let in: the headers, nothing inline, and that reading changes nothing."""
+"""Every page, for everybody who is let in: the headers, nothing inline, and that reading changes nothing.
+
+`ground.pages` are the crawled pages, each with its response as `answer`: first `samples.PAGES` in their order, then the
+pages that their links lead to.
+"""
 
 from __future__ import annotations
 
@@ -42,12 +46,13 @@ class Inline(HTMLParser):
         if tag == "style" or is_inline_script:
             self.found.append(f"<{tag}>")
 
+        is_fetched = tag in FETCHED and attributes.get("rel") != "canonical"  # the browser loads it by itself
         for name, value in attributes.items():
             if name == "style" or name.startswith("on"):
                 self.found.append(f"<{tag} {name}>")
+
             if name in {"href", "src", "action", "formaction", "data"}:
                 target = (value or "").strip().lower()
-                is_fetched = tag in FETCHED and attributes.get("rel") != "canonical"
                 is_code = target.startswith(("javascript:", "data:", "vbscript:"))
                 is_from_another_host = is_fetched and "//" in target
                 if is_code or is_from_another_host:
@@ -63,6 +68,7 @@ def list_header_faults(answer: HttpResponse) -> list[str]:
     if not is_html(answer):
         return faults
 
+    # Such as "default-src 'none'; script-src 'self'": each directive is a name, a space and a value.
     directives = headers.get("Content-Security-Policy", "").split(";")
     policy = dict(directive.strip().split(" ", 1) for directive in directives if " " in directive)
     faults += [f"{name} is {policy.get(name)}" for name, value in POLICY.items() if policy.get(name) != value]
@@ -128,7 +134,7 @@ def test_inline_content_and_missing_headers_are_detected() -> None:
     )
 
     assert len(Inline(planted).found) == 6  # `style=`, <script>, <style>, `href=`, `onclick=` and `src=`
-    assert len(list_header_faults(HttpResponse("<p>"))) >= 8
+    assert len(list_header_faults(HttpResponse("<p>"))) >= 8  # it lacks the 6 directives of `POLICY` and 4 headers
 
 
 def list_error_responses(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[str, int, HttpResponse]]:

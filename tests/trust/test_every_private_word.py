@@ -3,6 +3,8 @@
 Every private column in the world of the samples gets a marker, a number of its own, in each row. Then every address is
 asked, with rows that are there. Wherever a marker turns up, all twelve visitors ask, and the gate is asked about its
 row. Paper is read before it is set, so that PDFs count too. All this reading must leave every table as it was.
+
+`ground` is the sample data with its crawled pages. `PRIVATE` names the private columns by the label of their model.
 """
 
 from __future__ import annotations
@@ -85,14 +87,14 @@ def _list_owners(text: Model) -> list[Model]:
 
 
 def _sees_her_care(person: Any, viewer: Viewer) -> bool:
-    """Whether a pair or a visit that the viewer may see is about her."""
-    pairs = gate.filter_visible(Pair.objects.filter(Q(person=person) | Q(helper__person=person)), viewer, "read")
-    about_person = Q(pair__person=person) | Q(pair__helper__person=person)
-    emergencies = gate.filter_visible(Emergency.objects.filter(person=person), viewer, "read")
+    """Whether the viewer may see a pair, an emergency or a visit in which the person is cared for or helps."""
+    her_pairs = Pair.objects.filter(Q(person=person) | Q(helper__person=person))
+    her_emergencies = Emergency.objects.filter(person=person)
+    her_visits = Visit.objects.filter(Q(pair__person=person) | Q(pair__helper__person=person))
     return (
-        pairs.exists()
-        or emergencies.exists()
-        or gate.filter_visible(Visit.objects.filter(about_person), viewer, "confirm").exists()
+        gate.filter_visible(her_pairs, viewer, "read").exists()
+        or gate.filter_visible(her_emergencies, viewer, "read").exists()
+        or gate.filter_visible(her_visits, viewer, "confirm").exists()
     )
 
 
@@ -174,7 +176,17 @@ def may_read_location(voice: Voice, viewer: Viewer) -> bool:
 def may_read_column(row: Any, column: str, viewer: Viewer) -> bool:
     if may_read(row, viewer):
         return True
-    return column == "where" and may_read_location(row, viewer)
+
+    is_location_of_voice = column == "where"
+    return is_location_of_voice and may_read_location(row, viewer)
+
+
+def _add_marker(text: str, marker: str) -> str:
+    """Return the marker in place of the text. In the JSON of a form's fields it goes at the end of the last value."""
+    json_end = '"}'
+    if text.endswith(json_end):
+        return text.removesuffix(json_end) + marker + json_end
+    return marker
 
 
 def plant_markers() -> dict[bytes, tuple[Model, str]]:
@@ -186,10 +198,7 @@ def plant_markers() -> dict[bytes, tuple[Model, str]]:
         for row in private_rows:
             for column in columns:
                 marker = f"88123{len(planted):06}"
-                text = getattr(row, column)
-                # Some columns hold the fields of a form as JSON; there the marker goes at the end of the last value.
-                is_json = text.endswith('"}')
-                marked_text = text.removesuffix('"}') + marker + '"}' if is_json else marker
+                marked_text = _add_marker(getattr(row, column), marker)
                 model._default_manager.filter(pk=row.pk).update(**{column: marked_text})
                 planted[marker.encode()] = (row, column)
 
@@ -269,23 +278,31 @@ def _read_markers(client: Client, path: str, fields: dict[str, object] | None) -
 def read_markers_by_visitor(
     path: str, clients: dict[str, Client], sent: dict[str, object] | None
 ) -> dict[str, set[bytes] | None]:
-    """What each reads there. Where the SCOUTS get the page and see no marker, the others ask only in soak."""
+    """Return the markers that each visitor sees at this path, or None for one who gets no page.
+
+    Outside soak the `SCOUTS` ask first, and the others do not ask if that shows the page to be harmless.
+    """
     markers: dict[str, set[bytes] | None] = {}
     if not SOAK:
         markers = {visitor: _read_markers(clients[visitor], path, sent) for visitor in clients if visitor in SCOUTS}
-
-    match = _resolve_path(path)
-    # A page that is not public and has no arguments, such as Today, is another page for each visitor.
-    differs_by_visitor = not match.kwargs and not vars(match.func)["admission"].everybody
-    a_scout_saw_a_marker = any(markers.values())
-    a_scout_got_a_clean_page = set() in markers.values()
-    if a_scout_got_a_clean_page and not a_scout_saw_a_marker and not differs_by_visitor:
-        return markers
+        if _is_harmless_page(path, scout_markers=markers):
+            return markers
 
     for visitor, client in clients.items():
         if visitor not in markers:
             markers[visitor] = _read_markers(client, path, sent)
     return markers
+
+
+def _is_harmless_page(path: str, scout_markers: dict[str, set[bytes] | None]) -> bool:
+    """Whether a scout got the page, no scout saw a marker, and the other visitors would get the same page."""
+    match = _resolve_path(path)
+    is_public = vars(match.func)["admission"].everybody
+    if not is_public and not match.kwargs:
+        return False  # such a page, like Today, is another page for each visitor
+
+    markers_on_pages = [markers for markers in scout_markers.values() if markers is not None]
+    return bool(markers_on_pages) and not any(markers_on_pages)
 
 
 def build_suggestion_requests() -> dict[str, dict[str, object]]:
@@ -298,7 +315,7 @@ def build_suggestion_requests() -> dict[str, dict[str, object]]:
 
 @pytest.fixture
 def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Logins and their roles are read once, as reading changes no table, and 404 is bare.
+    """Save time: logins and their roles are read once, as reading changes no table, and the 404 page is empty.
 
     Parts of pages are cached as in production, so what was built for one visitor may reach the next.
     """
@@ -307,6 +324,24 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     yield
     cache.clear()
+
+
+def collect_sightings(
+    paths: list[str], posts: dict[str, dict[str, object]], clients: dict[str, Client], viewers: dict[str, Viewer]
+) -> dict[tuple[bytes, str], str]:
+    """GET the paths and send the `posts`. Return, by marker and visitor, the first path at which she saw it."""
+    sightings: dict[tuple[bytes, str], str] = {}
+    for path in (*paths, *posts):
+        method = "POST" if path in posts else "GET"
+        admitted_clients = {visitor: clients[visitor] for visitor in list_admitted(path, viewers, method=method)}
+        markers_by_visitor = read_markers_by_visitor(path, admitted_clients, sent=posts.get(path))
+        for visitor, markers in markers_by_visitor.items():
+            if markers is None:
+                continue
+            for marker in markers:
+                sightings.setdefault((marker, visitor), path)
+
+    return sightings
 
 
 @WALK
@@ -319,26 +354,19 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
     cache.clear()
     before = compute_table_checksums()
 
-    # Who sees which marker, and on which page first.
+    # Everybody reads every page, and that changes nothing.
     viewers = {visitor: client.get("/").wsgi_request.viewer for visitor, client in all_clients.items()}
-    sightings: dict[tuple[bytes, str], str] = {}
-    for path in (*paths, *suggestion_requests):
-        method = "POST" if path in suggestion_requests else "GET"
-        clients = {visitor: all_clients[visitor] for visitor in list_admitted(path, viewers, method=method)}
-        markers_by_visitor = read_markers_by_visitor(path, clients, sent=suggestion_requests.get(path))
-        for visitor, markers in markers_by_visitor.items():
-            if markers is None:
-                continue
-            for marker in planted.keys() & markers:
-                sightings.setdefault((marker, visitor), path)
+    sightings = collect_sightings(paths, posts=suggestion_requests, clients=all_clients, viewers=viewers)
 
     changed_tables = {table for table, value in compute_table_checksums().items() if value != before[table]}
     assert changed_tables <= WRITTEN_BY_READING
 
-    # Whether each of them may read what she saw.
+    # Each visitor may read what she saw.
     readers_by_column: dict[str, set[str]] = {}
     leaks: dict[str, str] = {}
     for (marker, visitor), path in sightings.items():
+        if marker not in planted:  # some other number that looks like a marker
+            continue
         row, column = planted[marker]
         column_label = f"{row._meta.label}.{column}"
         readers_by_column.setdefault(column_label, set()).add(visitor)
@@ -346,6 +374,8 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
             leaks.setdefault(f"{column_label} to {visitor}", path)
 
     assert not leaks, "\n".join(f"{column_label}: {path}" for column_label, path in leaks.items())
+
+    # The scan did reach private words, and those who should read them did.
     assert len(paths) > 400
     assert len(readers_by_column) > 15, "a scan that sees nothing proves nothing"
     assert {"worker", "office", "resident", "unit"} <= readers_by_column["voice.CallRequest.text"]

@@ -1,4 +1,8 @@
-"""While there is no primary: a page that sends again, nothing stored twice, and a worker that goes on."""
+"""While there is no primary: a page that sends again, nothing stored twice, and a worker that goes on.
+
+Inside `refused()` the database cannot be reached, and inside `standby()` it refuses writes. `lose_commit(nth)` breaks
+the connection at the nth COMMIT, and counts the commits in `seen`. `Attempt` rows are the counters of the rate limit.
+"""
 
 from __future__ import annotations
 
@@ -133,7 +137,7 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
 
         voice = Voice.objects.latest("pk")
         assert receipt.redirect_chain == [(f"/said/{voice.thread.number}/", 302)]
-        possible_secrets = re.findall(r"\b\w{4}-\w{4}\b", receipt.text)
+        possible_secrets = re.findall(r"\b\w{4}-\w{4}\b", receipt.text)  # two groups of four, such as "AB12-CD34"
         assert any(receipts.is_receipt_secret_valid(voice, secret) for secret in possible_secrets)
         assert list_attachment_types(voice) == ["image"]
 
@@ -206,6 +210,7 @@ def test_a_session_that_cannot_be_saved_is_answered_in_her_language(world: World
 def test_photos_too_large_to_carry_are_asked_for_again(world: World, settings: Any) -> None:
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 200_000
     client, form_values = open_form(world)
+    # Together over 160,000 bytes in Base64. Of the 200,000, 65,536 are kept spare, so only the recording fits.
     large_photos = [SimpleUploadedFile("a.jpg", build_jpeg() + bytes(60_000)) for _one in range(2)]
     files = {"photos": large_photos, "recording": build_recording_upload(build_wav())}
     with refused():
@@ -266,12 +271,15 @@ def test_a_reader_gets_a_plain_page_with_the_telephone(world: World, *, signed_i
     cache.delete(context_processors.DUTY_KEY)  # the outage has lasted more than a minute
     with refused():
         responses = {path: client.get(path) for path in ("/", "/matters/?q=1", "/say/", "/no-such-page/")}
+
     for path, response in responses.items():
         assert response.status_code == 503
         assert f'href="{path}"' in response.text
         assert "请一分钟后重试" in response.text
         assert 'href="tel:00012345678"' in response.text
-    assert client.get("/matters/").status_code == 200
+
+    response_after_outage = client.get("/matters/")
+    assert response_after_outage.status_code == 200
 
 
 def test_a_write_that_reached_a_standby_is_no_fault_of_ours(rf: RequestFactory) -> None:
@@ -302,6 +310,7 @@ def test_a_connection_to_a_standby_is_not_kept_and_one_to_the_primary_is(world: 
 def test_a_list_of_hosts_does_not_wait_long_for_a_silent_machine() -> None:
     options = build_database_settings("postgresql://db1,db2/m?keepalives_idle=7")["OPTIONS"]
 
+    # The first two are our defaults for a list of hosts; what the URL says overrides a default.
     assert options["connect_timeout"] == 3
     assert options["tcp_user_timeout"] == 10_000
     assert options["keepalives_idle"] == "7"
@@ -310,6 +319,7 @@ def test_a_list_of_hosts_does_not_wait_long_for_a_silent_machine() -> None:
 @pytest.mark.parametrize("stored", [True, False])
 @pytest.mark.parametrize("nth", [1, 2, 4], ids=["taking", "first step", "last step"])
 def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored: bool) -> None:
+    """The first commit takes the job. Nine rows are then counted in three steps, each with a commit of its own."""
     counting_job.register_counting_job()
     counting_job.enqueue_counting_job(rows=9)
     with lose_commit(nth, stored=stored) as commits:
@@ -319,7 +329,7 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
             assert errors.is_transient_error(fault)  # noqa: PT017 - only the lost taking comes through
     assert commits.seen == nth
 
-    run_next_job(lambda: timezone.now() + timedelta(minutes=3))
+    run_next_job(lambda: timezone.now() + timedelta(minutes=3))  # the next worker, a little later
     assert Job.objects.get().state == State.DONE
     assert counting_job.list_row_counts() == [1] * 9
 
@@ -344,7 +354,7 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
             return self.is_set()
 
     monkeypatch.setattr(worker, "MINUTE", 0)
-    monkeypatch.setattr(worker, "run_minute_tick", lambda _now: counting_job.count_row(100))
+    monkeypatch.setattr(worker, "run_minute_tick", lambda _now: counting_job.count_row(row=100))  # not a row of the job
     monkeypatch.setattr(worker.signal, "setitimer", lambda *_: None)
 
     ongoing_outage.__enter__()

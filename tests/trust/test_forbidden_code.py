@@ -78,8 +78,14 @@ def _list_call_faults(call: ast.Call, where: str) -> Iterator[str]:
         yield name
     if name == "format_html" and takes_built_text:
         yield "format_html of a text put together"
-    if any(keyword.arg == "shell" and getattr(keyword.value, "value", False) for keyword in call.keywords):
+    if _asks_for_shell(call):
         yield "shell"
+
+
+def _asks_for_shell(call: ast.Call) -> bool:
+    """Whether the call has a keyword such as `shell=True`."""
+    shell_arguments = [keyword.value for keyword in call.keywords if keyword.arg == "shell"]
+    return any(getattr(argument, "value", False) for argument in shell_arguments)
 
 
 def _list_import_faults(statement: ast.Import | ast.ImportFrom) -> set[str]:
@@ -96,6 +102,7 @@ def _get_identifier(node: ast.Name | ast.Attribute | ast.alias) -> str:
 
 
 def list_forbidden_code(text: str, where: str) -> Iterator[str]:
+    """Yield each fault in a module's source `text`. `where` is the module's path below `SOURCE`."""
     for node in list_nodes(text):
         if not isinstance(node, CHECKED_NODES):
             continue
