@@ -182,6 +182,15 @@ def test_erasure_removes_the_bank_account_and_keeps_the_name_on_the_list(village
     assert list(Stake.objects.filter(name="荷二").values_list("person", "account")) == [(None, "")]
 
 
+def test_keeper_cannot_remove_their_own_stake_as_a_mistake(village):
+    keeping_member = replace(make_viewer("secretary", village.place), name="荷大")
+
+    with pytest.raises(Refusal, match="须由其他工作人员登记"):
+        members.remove_mistaken_member(stake=village.stakes["荷大"], **as_system() | {"by": keeping_member})
+
+    assert Stake.objects.filter(name="荷大").exists()
+
+
 def test_removed_member_is_told_and_no_keeper_raises_their_own_stake(village):
     members.remove_mistaken_member(stake=village.stakes["荷二"], **as_system())
     assert "已从成员名单中移除" in Notification.objects.get(person=village.people["荷二"]).text

@@ -63,7 +63,7 @@ class Evening:
         return Attendance.objects.get(meeting__thread__number=self.number, name=name).uuid
 
 
-def create_evening(procedure: str = "council", *, items: int = 2, members: int = 6) -> Evening:
+def create_evening(procedure: str = "council", *, items: int = 2, members: int = 6, purpose: str = "") -> Evening:
     """Create a meeting, called eight days ago for an hour ago, with everything its procedure requires."""
     town = street.build_world()
     now = timezone.now()
@@ -78,7 +78,7 @@ def create_evening(procedure: str = "council", *, items: int = 2, members: int =
     number = meeting.thread.number
 
     for order in range(1, items + 1):
-        actions.add_agenda_item(number=number, title=f"第{order}件事", **as_system)
+        actions.add_agenda_item(number=number, title=f"第{order}件事", purpose=purpose, **as_system)
         actions.publish_agenda_item_material(number=number, order=order, text="两种报价", **as_system)
 
     if procedure == "mediation":

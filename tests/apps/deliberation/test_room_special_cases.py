@@ -49,6 +49,17 @@ def create_open_evening() -> Evening:
     return evening
 
 
+@pytest.mark.parametrize(("purpose", "offers_ballots"), [("hear", False), ("decide", True)])
+def test_ballots_are_offered_only_for_a_meeting_with_an_item_to_decide(purpose, offers_ballots):
+    evening = create_evening(items=1, purpose=purpose)
+
+    page = evening.keeper.get(f"/desk/meetings/{evening.number}/").content.decode()
+
+    assert "paper/sign-in.pdf" in page
+    assert ("paper/ballots.pdf" in page) is offers_ballots
+    assert ("paper/tally.pdf" in page) is offers_ballots
+
+
 def test_member_signed_in_by_card_photo_counts_as_a_member():
     evening = create_evening()
     card = issue_neighbour_card(evening.people[0], by=SYSTEM, now=timezone.now())

@@ -50,7 +50,7 @@ def test_stand_in_has_the_role_only_for_the_given_days(world: World) -> None:
     invalid_periods = (
         (last_day, first_day),
         (TODAY - timedelta(days=1), last_day),
-        (first_day, first_day + timedelta(days=61)),
+        (first_day, first_day + timedelta(days=60)),  # 61 days, since both ends count
     )
     for starts_on, ends_on in invalid_periods:
         with pytest.raises(BadGrant):

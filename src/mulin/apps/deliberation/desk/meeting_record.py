@@ -196,7 +196,9 @@ def _build_post_meeting_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[
 def _list_printout_links(follow_up: MeetingFollowUp) -> list[Link]:
     state = follow_up.state
     is_upcoming = not follow_up.is_over and follow_up.meeting.state != Meeting.State.CANCELLED and bool(state.items)
-    will_vote = is_upcoming and state.procedure and state.procedure.majority
+    has_item_to_decide = any(item.purpose == "decide" for item in state.items.values())
+    has_text_to_vote_on = has_item_to_decide or bool(follow_up.record.room_state.motions)
+    will_vote = is_upcoming and has_text_to_vote_on and state.procedure and state.procedure.majority
     number = follow_up.meeting.thread.number
 
     def build_link(label: str, paper: str, *, query: str = "", frequent: bool = False) -> Link:

@@ -41,7 +41,7 @@ def appoint_stand_in(
     """
     _require_role_holder_or_admin(grant, by)
     today = to_local_date(now)
-    if not today <= starts_on <= ends_on <= starts_on + LONGEST:
+    if not today <= starts_on <= ends_on < starts_on + LONGEST:
         raise BadGrant(_("请填写起止日期：不早于今天，最长 60 天。"))
     if grant.ends_on is not None and ends_on > grant.ends_on:
         raise BadGrant(_("您的角色有效期至 %(day)s，结束日期不能晚于该日。") % {"day": grant.ends_on.isoformat()})
