@@ -54,6 +54,11 @@ class Cell:
         return isinstance(self.text, date)
 
     @property
+    def starts_with_figure(self) -> bool:
+        """Return whether the cell starts with a date or a number, which needs its column's label on a phone."""
+        return self.is_day or str(self.text)[:1].isdigit()
+
+    @property
     def is_short(self) -> bool:
         """Return whether the cell holds only a few characters, such as "Grid 1", which must not wrap."""
         if self.nowrap:

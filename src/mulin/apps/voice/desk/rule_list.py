@@ -43,7 +43,6 @@ def _list_columns() -> list[Column]:
             lambda response_class: (
                 f"{response_class.tell_community} → {response_class.tell_office} → {response_class.tell_leaders}"
             ),
-            numeric=True,
         )
 
     return [
