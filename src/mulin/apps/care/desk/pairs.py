@@ -39,7 +39,7 @@ from mulin.core.records import undo_window
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_record
 
-VISITS = 12
+_MAX_SHOWN = 12  # the page shows at most this many visits, and at most this many follow-ups
 
 
 def _get_pair_or_404(request: Request, uuid: UUID) -> Pair:
@@ -52,12 +52,15 @@ def _get_pair_or_404(request: Request, uuid: UUID) -> Pair:
 
 
 def list_follow_up_history(follow_ups: Iterable[FollowUp]) -> Iterator[TimelineItem]:
-    """Yield timeline items for follow-ups: each one's result, then its cause."""
+    """Yield an item for the cause of each follow-up, preceded by an item for its result if it is done."""
     for follow_up in follow_ups:
         href = reverse("care:follow_up", args=[follow_up.uuid])
         owner = follow_up.owner.display_name if follow_up.owner else ""
         if follow_up.done_at:
             yield TimelineItem(follow_up.done_at, follow_up.get_result_display())
+
+        # The tone is the colour that highlights the cause while the follow-up is open.
+        if follow_up.done_at:
             tone = ""
         elif follow_up.kind in URGENT:
             tone = "warm"
@@ -195,8 +198,8 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
 
     assessment = load_current_assessments([pair.person_id]).get(pair.person_id)
     open_first = F("done_at").desc(nulls_first=True)
-    follow_ups = list(pair.follow_ups.select_related("owner").order_by(open_first)[:VISITS])
-    latest_visits = list(pair.visits.order_by("-starts_at", "-pk")[:VISITS])
+    follow_ups = list(pair.follow_ups.select_related("owner").order_by(open_first)[:_MAX_SHOWN])
+    latest_visits = list(pair.visits.order_by("-starts_at", "-pk")[:_MAX_SHOWN])
     open_follow_up = next((follow_up for follow_up in follow_ups if follow_up.done_at is None), None)
     begun_visit = next((visit for visit in latest_visits if visit.state == Visit.State.BEGUN), None)
     chosen_visit = next((visit for visit in latest_visits if str(visit.uuid) == request.GET.get("visit")), None)
@@ -208,19 +211,20 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
         needs = list_code_labels(assessment.needs, NEEDS) if assessment else []
         tips = list_code_labels(assessment.tips, TIPS) if assessment else []
 
+        # RUNNING is planned or begun. All other visits go into the history, including cancelled ones.
         running_visits = [visit for visit in reversed(latest_visits) if visit.state in RUNNING]
         past_visits = [visit for visit in latest_visits if visit.state not in RUNNING]
-        ended_visits = [visit for visit in latest_visits if visit.ended_at]
+        correctable_visits = [visit for visit in latest_visits if visit.ended_at]
         return {
             "pair": pair,
             "today": today,
             "due": due_cell,
-            "stands": assessment,
+            "stands": assessment,  # the assessment of the resident's needs that is in force, or None
             "needs": needs,
             "tips": tips,
             "waiting": open_follow_up,
             "running": running_visits,
-            "ended": ended_visits,
+            "ended": correctable_visits,
             "visit": chosen_visit,
             "history": _list_pair_history(pair, past_visits, follow_ups),
         }
@@ -233,7 +237,7 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
         facts="care/pair_facts.html",
         context=build_context,
         default_post="plan",
-        dated=chosen_visit or pair,
+        dated=chosen_visit or pair,  # the object whose dates the page's "correct a date" action edits
     )
 
     actions = _build_pair_actions(request, pair, assessment, now)

@@ -32,7 +32,8 @@ _LONGEST_NAME = 120  # characters
 class VisitLine:
     """The fields of one line, which it adds to `form`; a day that is left empty repeats the one above.
 
-    `people` holds, for the columns "person" and "helper", the residents who match the typed name.
+    `people` holds a `NameQuestions` for each of the columns "person" and "helper". It knows the residents who have
+    the typed name, and which of them the user chose if there are several.
     """
 
     def __init__(self, form: forms.Form, index: int, viewer: Viewer, day_above: date | None) -> None:
@@ -56,12 +57,18 @@ class VisitLine:
         return f"{column}-{self.index}"
 
     def _ask_about(self, column: str, viewer: Viewer) -> NameQuestions:
+        """Look up the name typed in a column, and ask which resident is meant if that is not certain.
+
+        Creating the `NameQuestions` adds that question to `self.form`, as a field with one radio button a resident.
+        """
         field_name = self.get_name(column)
         typed_name = self.form.data.get(field_name, "")[:_LONGEST_NAME].replace("\x00", "")
-        listed_names = match_name_list(typed_name, viewer, within="", on=self.day) if typed_name.strip() else []
+        any_place = ""  # `within` is a prefix of the residents' place paths
+        listed_names = match_name_list(typed_name, viewer, within=any_place, on=self.day) if typed_name.strip() else []
 
-        is_one_resident = len(listed_names) == 1 and listed_names[0].candidates
-        if not is_one_resident:
+        # The cell is parsed as a list of names; the `candidates` of each name are the residents whom it may mean.
+        is_one_known_name = len(listed_names) == 1 and listed_names[0].candidates
+        if not is_one_known_name:
             listed_names = []  # `add_errors` then reports the name
         return NameQuestions(self.form, listed_names, field_name, residents_only=True)
 

@@ -172,6 +172,7 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
     viewer, person = _get_viewer_and_resident(request, uuid)
     today = to_local_date(timezone.now())
     assessment = Assessment.objects.filter(person=person, ended_at=None).first()
+    # A helper who retires keeps the `Helper` row, with `left_at` set. The page treats such a person as no helper.
     helper_record: Helper | None = getattr(person, "helper", None)
     has_retired = helper_record is not None and helper_record.left_at is not None
     helper = None if has_retired else helper_record
@@ -193,6 +194,8 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
             "slots": list_code_labels(assessment.slots, SLOTS) if assessment else [],
             "helper": helper,
             "skills": list_code_labels(helper.skills, NEEDS) if helper else [],
+            # A `parted` pair was ended or declined by one side. It stays listed because the two are not paired again
+            # until a worker allows it on the pair's page.
             "pairs": pairs.filter(Q(state__in=OPEN) | Q(parted=True)).order_by("pk"),
             # Every item has a date; the fallback is for the type, in which `at` is optional.
             "history": sorted(history, key=lambda item: item.at or today, reverse=True),
@@ -214,10 +217,14 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
     elif person.left_on is None and helper:
         actions["pair"] = build_existing_pair_action(request, helper=person)
 
-    if action == "leave" and helper_record is None:
+    # For a helper who has retired already, "leave" is still served, and `retire_helper` refuses it with a message.
+    was_never_helper = helper_record is None
+    if action == "leave" and was_never_helper:
         raise Http404
     if action:
-        back_url = request.GET.get("back", "")  # set by the round of candidates, so that the worker can go on there
+        # The rounds app lists residents who may need a helper, and links to "assess" with its own path in `?back=`.
+        # A saved action redirects to `record.url`, so the worker returns to that list.
+        back_url = request.GET.get("back", "")
         if back_url.startswith("/desk/") and back_url.isprintable():
             record = replace(record, url=back_url)
         return serve_action(request, record, actions[action])

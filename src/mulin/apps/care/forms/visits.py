@@ -41,22 +41,28 @@ class LateCheckOutForm(forms.Form):
 
 
 class FollowUpResultForm(forms.Form):
-    """A form for the result of a follow-up."""
+    """A form for the result of a follow-up; `kind` is the follow-up's cause, which decides the results on offer."""
 
     result = forms.ChoiceField(label=_("处理结果"), widget=forms.RadioSelect)
 
     def __init__(self, *args: Any, kind: str, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if kind in SEARCHES:  # it stays urgent until the resident is found
+        # SEARCHES are the kinds in which the resident has not been found, so only a result that shows that somebody
+        # has taken care of the resident can settle them.
+        if kind in SEARCHES:
             results = [Result.WENT, Result.FAMILY, Result.RESCUE]
         elif kind in {FollowUp.Kind.ENDED, FollowUp.Kind.RESUMED}:
             results = [Result.SPOKE, Result.ARRANGED]
         else:
             results = [Result.SPOKE, Result.WENT, Result.FAMILY, Result.RESCUE, Result.ARRANGED]
 
+        # URGENT are the searches and the other kinds in which the resident may be in danger. They can also have one of
+        # the CONSEQUENTIAL results: MISSING (not found, keep searching), ESCALATED (not found, report it to the next
+        # level up), HOSPITAL or DIED.
         if kind in URGENT:
             results += CONSEQUENTIAL
-            if kind == FollowUp.Kind.MISSING:  # once escalated, a search can only be escalated further
+            is_already_escalated = kind == FollowUp.Kind.MISSING
+            if is_already_escalated:  # another failed search must be escalated too
                 results.remove(Result.MISSING)
 
         self.fields["result"].choices = [(result.value, result.label) for result in results]  # type: ignore[attr-defined]

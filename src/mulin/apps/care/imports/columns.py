@@ -56,11 +56,16 @@ _STOPPED_WORDS = "退出|退队|离队|除名|终止|停止|取消|解除|结案
 
 
 def _build_care_import_status_words(label: str | Promise, harmless: str) -> StatusVocabulary:
-    """Return the residents' status words, with those for having stopped and a pattern of further `harmless` ones.
+    """Return the words by which a list's status column or remarks say that a person's part in care has ended.
 
-    Both ways of ending get the same `label`; for having stopped, the command assumes no answer by default.
+    For each such word, the import asks whether its rows are to be imported as they are, left out, or imported as
+    ended; `label` is the text of that last answer. `harmless` is a pattern of the statuses that mean that the person
+    still takes part, such as 在岗 (on duty). Like those of PRESENT, such as 在住 (living here), they raise no question.
     """
-    gone_status = replace(GONE, label=label)
+    gone_status = replace(GONE, label=label)  # the person has died or moved away
+    # On the command line, an unanswered question takes `default` for a word in a status column, and `default_elsewhere`
+    # for a word in another column. Both are empty here, so the user has to answer. The MISSING words, such as 失联 (out
+    # of contact), are grouped here for that treatment; they do not end anybody unless the user says so.
     stopped_status = replace(gone_status, words=f"{_STOPPED_WORDS}|{MISSING}", default="", default_elsewhere="")
     return replace(RESIDENT_STATUSES, harmless=f"{PRESENT}|{harmless}", endings=(gone_status, stopped_status))
 

@@ -101,7 +101,8 @@ class _CareImport(ABC):
     """The base of both care importers, which finds the resident of each row.
 
     A cell that cannot be parsed adds to the row's `faults` and gives a fallback, so that the other cells are
-    still checked. A row's outcome is "new", "changed" or "same", or "" if it has faults.
+    still checked. A row's outcome is "new", "changed" or "same". `validate_import_rows` reports the faults of a row
+    that has any and ignores its outcome, which may therefore be "".
     """
 
     fields: tuple[ImportField, ...]
@@ -138,6 +139,7 @@ class _CareImport(ABC):
             del row.faults[code]
 
         person = self._find_row_resident(row)
+        # Either there is nothing to end, or the row has faults and its outcome is ignored.
         if person is None or not self._has_active_record(person):
             return "same"
         if Pair.objects.filter(**{self.pair_side: person}, state__in=OPEN).exists():
@@ -152,19 +154,27 @@ class _CareImport(ABC):
         return "changed"
 
     def _find_row_resident(self, row: ImportRow) -> Person | None:
-        """Return a row's resident; None if the row has faults, or says "ended" of somebody who is not found."""
+        """Return the current resident whom a row names, or raise `Wrong` if that is unknown or in doubt.
+
+        Return None in two cases: the row has faults, which are then in `row.faults`; or its status says "ended" and
+        it names no current resident, which is no fault because there is nothing to end.
+        """
         parsed_person = self._reader.parse_person(row)
         if parsed_person is None:
             return None
 
-        match = self._residents.match_row(parsed_person.said, has_left=bool(row.text(ENDED)))
-        if match.ask:
+        is_marked_ended = bool(row.text(ENDED))
+        normalized_details = parsed_person.said  # name, home, birth year, phone and so on
+        match = self._residents.match_row(normalized_details, has_left=is_marked_ended)
+        doubtful_candidates = match.ask
+        if doubtful_candidates:
             question = self._residents.format_match_question(match, parsed_person.name, self._reader)
-            faulty_field = "door" if match.why == MatchDoubt.SEVERAL else "name"
+            fits_several_residents = match.why == MatchDoubt.SEVERAL
+            faulty_field = "door" if fits_several_residents else "name"
             raise Wrong(faulty_field, question)
 
         person = self._residents_by_id.get(match.person.pk) if match.person else None
-        if person is None and row.text(ENDED):
+        if person is None and is_marked_ended:
             return None
         if person is None:
             raise Wrong("name", _("未找到该居民。请核对姓名和门牌，或先登记居民档案。"))

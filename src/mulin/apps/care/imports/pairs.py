@@ -156,12 +156,15 @@ class PairsImport:
     def write(self, journal: ImportJournal) -> None:
         """Save the validated pairs, with the helpers, assessments and consents that they need."""
         people = [person for pair in self._pairs for person in (pair.helper, pair.person)]
-        rows_by_model = {model: model.objects.filter(person__in=people) for model in (Consent, Assessment, Helper)}
-        earlier_ids = {model: list(rows.values_list("pk", flat=True)) for model, rows in rows_by_model.items()}
+        # The journal must know every created row in order to undo the import, but `record_existing_pair` returns only
+        # the pair. So each queryset is run before and after the write, and the rows that were not there before are new.
+        querysets = {model: model.objects.filter(person__in=people) for model in (Consent, Assessment, Helper)}
+        earlier_ids = {model: list(queryset.values_list("pk", flat=True)) for model, queryset in querysets.items()}
         journal.track_changes(Helper, earlier_ids[Helper])
 
         pairs = [existing_pairs.record_existing_pair(pair=pair, by=self._by, now=self._now) for pair in self._pairs]
 
-        for model, rows in rows_by_model.items():
-            journal.track_created(rows.exclude(pk__in=earlier_ids[model]))
+        for model, queryset in querysets.items():
+            created_rows = queryset.exclude(pk__in=earlier_ids[model])
+            journal.track_created(created_rows)
         journal.track_created(pairs)

@@ -24,17 +24,21 @@ def select_paused_assessments() -> QuerySet[Assessment]:
 def filter_pairs_responsible_for_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the active pairs that are responsible for a household's next visit.
 
-    During a helper's absence that is the stand-in's pair, which `covers` hers from `first_on` to `last_on`. While
-    visits are paused it is none.
+    While a regular helper is away, a stand-in has a pair of their own with the household. That pair lasts from
+    `first_on` to `last_on`, and its `covers` points to the regular pair, which has neither date. The regular pair is
+    responsible again once the stand-in's pair is no longer active; the scheduler ends that pair after `last_on`.
+    While a household's visits are paused, no pair is responsible.
     """
     stand_in_pairs = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
-    # A stand-in who has not begun takes over already if the absent helper's next visit falls in the stand-in's time.
+    # A stand-in takes over before `first_on` if the regular pair has no visit due before that day. For example, with
+    # `first_on` on 10 May and the regular pair's visit due on 12 May, the stand-in is already responsible on 8 May.
     has_taken_over = Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))
     covered_ids = stand_in_pairs.filter(has_taken_over).values("covers")
 
     rows = rows.exclude(person__in=select_paused_assessments().values("person"))
-    is_due_before_it_ends = Q(last_on=None) | Q(next_due__lte=F("last_on"))
-    return rows.filter(is_due_before_it_ends, ~Q(pk__in=covered_ids), state=Pair.State.ACTIVE)
+    is_regular_pair = Q(last_on=None)
+    is_due_by_stand_ins_last_day = Q(next_due__lte=F("last_on"))
+    return rows.filter(is_regular_pair | is_due_by_stand_ins_last_day, ~Q(pk__in=covered_ids), state=Pair.State.ACTIVE)
 
 
 def filter_overdue_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
