@@ -117,7 +117,8 @@ def build_account_notice(statement: Statement, day: date, link: str) -> typeset.
     board = json.loads(statement.content)
     blocks: list[typeset.Block] = []
     if corrections := list(queries.list_statement_corrections(statement)):
-        corrected_balance = board_text.format_yuan(board["closing"] + money.compute_money_totals(corrections).left)
+        net_correction = money.compute_money_totals(corrections).left  # their income minus their expenses
+        corrected_balance = board_text.format_yuan(board["closing"] + net_correction)
         blocks += [
             typeset.Framed(_("本期账目公布后有更正，更正后结余 %(left)s。") % {"left": corrected_balance}, tone="warm"),
             _build_money_lines_table(corrections),
@@ -132,7 +133,7 @@ def build_account_notice(statement: Statement, day: date, link: str) -> typeset.
 
     asset_headings, asset_rows = board_text.build_asset_table(board)
     if asset_rows:
-        width_shares = (5, 3, 5, 5, 4, 4, 3)
+        width_shares = (5, 3, 5, 5, 4, 4, 3)  # name, kind, area, book value, location, use, custodian
         columns = [Column(title, share) for title, share in zip(asset_headings, width_shares, strict=True)]
         blocks += [Heading(_("资产清单")), Table(columns, asset_rows)]
     if lines := list(queries.list_statement_lines(statement)):
@@ -156,6 +157,7 @@ def build_member_list_notice(statement: Statement, day: date, link: str) -> type
     names = []
     for stake in list_frozen_member_list_stakes(statement):
         if stake.kind != Stake.Kind.COLLECTIVE:
+            # Besides COLLECTIVE and MEMBER there is only KEPT: a deceased member's stake, which the household keeps.
             deceased_note = "" if stake.kind == Stake.Kind.MEMBER else _("（已故）")
             parts = (stake.name, households.describe_member_home(stake), deceased_note)
             names.append(" ".join(filter(None, parts)))

@@ -60,14 +60,20 @@ def list_contract_instalments(contract: Contract, since: date | None = None) -> 
 
 
 def get_agreed_end_date(contract: Contract) -> date:
-    """Return a contract's end date before any early termination; older releases kept it only in the entry."""
+    """Return a contract's end date before any early termination.
+
+    An early termination overwrites `ends_on`, and stores the original date in `agreed_until` and the reason in `why`.
+    Older releases did not set `agreed_until`, so for their terminations the date is read from the log entry.
+    """
     if contract.agreed_until:
         return contract.agreed_until
-    if not contract.why:  # it was neither dropped nor ended early
+
+    was_voided_or_terminated = bool(contract.why)
+    if not was_voided_or_terminated:
         return contract.ends_on
 
     ending_entry = contract.thread.entries.filter(verb="contract_ended").order_by("seq").first()
-    if not ending_entry:
+    if not ending_entry:  # it was voided, which leaves `ends_on` unchanged
         return contract.ends_on
     return date.fromisoformat(json.loads(ending_entry.payload)["was"])  # the end date before the termination
 
@@ -107,7 +113,11 @@ def compute_rent_owed(contract: Contract, rent_paid: Mapping[date, int], day: da
 
 
 def filter_expiring_leases(contracts: QuerySet[Contract], today: date) -> QuerySet[Contract]:
-    """Return the leases that end within ninety days and have no successor contract."""
+    """Return the leases that end within ninety days and have no successor contract.
+
+    Farmland contracted to member households (`Ground.HOUSEHOLDS`) is only listed for the record, with no rent and no
+    resolution. It is not treated as a lease, so it is left out.
+    """
     # A successor leases one of the same assets and ends later.
     later_contracts = Contract.objects.filter(assets__contracts=OuterRef("pk"), ends_on__gt=OuterRef("ends_on"))
     successors = later_contracts.exclude(state=Contract.State.DROPPED)

@@ -45,34 +45,44 @@ def _build_local_threshold_subquery(name: str) -> Coalesce:
 
 
 def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
-    """Return the large transactions that no publicly posted statement covers, with the task key `days:number`.
+    """Return the large transactions that no publicly posted statement covers.
 
-    The days allowed for posting depend on the transaction's date, but a task's `due` is given only that date. So
-    they travel in the key, in front of the books' number, until `_set_task_posting_deadline` takes them out.
+    Each becomes a task to post it within `LocalRule.large_days`, as that rule stood on the transaction's date. A task
+    type's `due` function receives only a date and cannot read the row, so the number of days is put into the task's
+    key, in front of the books' reference number: "10:<number>" allows ten days. `_set_task_posting_deadline` then
+    splits the key again.
     """
-    same_holder = {"thread__holder_ref": OuterRef("thread__holder_ref")}
+    # Transactions, statements and books each have a log thread, whose `holder_ref` is the uuid of the owning group.
+    same_group = {"thread__holder_ref": OuterRef("thread__holder_ref")}
     day = OuterRef("day")
     # `upto` is the key of the last transaction that a statement includes.
     covering_statements = Statement.objects.filter(
-        first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same_holder
+        first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same_group
     )
 
     lines = Money.objects.filter(
         viewer.build_scope_filter(KEEPER_PERMISSION, "thread__place_path"), thread__kind__in=queries.THREADS
     )
+    # A mistaken line is cancelled by a reversing line (`countered_by`). Neither a cancelled line nor the opening
+    # balance gets a task.
     lines = lines.filter(fen__gte=_build_local_threshold_subquery("large_fen"), countered_by=None).exclude(kind=OPENING)
 
-    books_number = Subquery(Books.objects.filter(**same_holder).values("thread__number")[:1])
-    task_key = Concat(
+    books_number = Subquery(Books.objects.filter(**same_group).values("thread__number")[:1])
+    days_and_number = Concat(
         Cast(_build_local_threshold_subquery("large_days"), TextField()),
         Value(":"),
         books_number,
         output_field=TextField(),
     )
-    return lines.exclude(Exists(covering_statements.filter(posted_on__isnull=False))).alias(task=task_key)
+    unpublished_lines = lines.exclude(Exists(covering_statements.filter(posted_on__isnull=False)))
+    return unpublished_lines.alias(days_and_number=days_and_number)
 
 
 def _set_task_posting_deadline(task: tasks.Task, _today: date) -> tasks.Task:
+    """Split the key "days:number" of a large transaction's task, and add the days to its due date.
+
+    As the task type's `refine` hook, this is called with each task found, whose `due` is still the transaction's date.
+    """
     days, _colon, number = task.key.partition(":")
     return replace(task, key=number, due=task.due + timedelta(days=int(days)))
 
@@ -155,7 +165,7 @@ def register_tasks() -> None:
             rows=_list_unpublished_large_transactions,
             day="day",
             text="what",
-            key="task",
+            key="days_and_number",
             refine=_set_task_posting_deadline,
             place="thread__place_path",
         ),

@@ -60,6 +60,8 @@ def _list_correctable_stake_dates(stake: Stake) -> list[CorrectableDate]:
 
     dates = []
     if not continues_earlier_stake:
+        # A corrected date cannot lie in the future unless it is marked `planned`. A membership may start on a future
+        # day, but its end is recorded only once it has happened, so only the start is marked.
         dates.append(CorrectableDate("starts_on", _("起始日期"), stake.starts_on, planned=True))
     # `ended` is the reason why the stake ended, or "" while it lasts.
     if stake.ended not in {"", "died", CHANGED}:

@@ -2,6 +2,9 @@
 
 An amendment's `fen` is the sum remitted or the new yearly rent, from the due date `first` on. If it sets a new end
 date, `was` keeps the old one.
+
+A lease can also be terminated early, without an amendment. Its `ends_on` is then the day of termination, its
+`agreed_until` is the end date that had been agreed, and its `why` is the reason. Otherwise `agreed_until` is None.
 """
 
 from __future__ import annotations
@@ -137,14 +140,17 @@ def _rebuild_rent_adjustments(lease: Contract) -> None:
 
 
 def apply_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
-    """Apply a validated amendment to its contract. A new end date replaces any early termination."""
+    """Apply a validated amendment to its contract."""
     lease = amendment.contract
     amendment.state = State.APPLIED
     if amendment.ends_on:
         amendment.was = lease.ends_on
         lease.ends_on = amendment.ends_on
+        # The new end date replaces any early termination.
         lease.agreed_until = None
         lease.why = ""
+        # An expiring lease is put on a meeting's agenda once, on the day `proposed_on`. Clearing that lets it be put
+        # there again when the new end date approaches.
         lease.proposed_on = None
 
     amendment.save()
@@ -181,7 +187,8 @@ def revert_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
             next_amendment.was = previous_end
             next_amendment.save()
             changed_amendments = [next_amendment]
-        elif lease.agreed_until:  # it has been ended early since
+        elif lease.agreed_until:
+            # The lease has since been terminated early. Its end can only move earlier here, so no overlap can arise.
             lease.agreed_until = previous_end
             lease.ends_on = min(lease.ends_on, previous_end)
         elif not find_overlapping_lease(lease, previous_end):

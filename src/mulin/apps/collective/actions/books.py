@@ -57,11 +57,17 @@ def open_account_books(*, place: Place, kind: str, name: str, by: Viewer, now: d
 
 
 def set_account_posting_interval(*, books: Books, months: int, by: Viewer, now: datetime, key: str = "") -> None:
-    """Set whether accounts are posted monthly or quarterly. A period that has ended must still be posted."""
+    """Set whether accounts are posted monthly or quarterly.
+
+    `books.next_on` is the last day of the first period not yet posted. If that day has passed, the period is still
+    owed, so the new period is the one that contains that day; otherwise it is the one that contains today. For example,
+    a change to monthly on 10 May keeps an unposted 31 March, but turns 30 June into 31 May.
+    """
     with books_transaction(books, by=by, now=now, key=key) as locked:
         if not locked.is_replay and months != books.months:
             books.months = months
-            _period_start, period_end = rent.get_accounting_period(min(books.next_on, locked.today), months)
+            day_in_unposted_period = min(books.next_on, locked.today)
+            _period_start, period_end = rent.get_accounting_period(day_in_unposted_period, months)
             books.next_on = period_end
             locked.save_with_entry(books, "books_changed")
 

@@ -126,7 +126,12 @@ def _describe_lease_overlap(asset: Asset, contract: Contract, other_contract: Co
 
 
 def compute_rent_tracking_start(contract: Contract, paid_through: date | None, today: date) -> date:
-    """Return the day from which an old contract's rent is tracked: the day paid up to, or today if unknown."""
+    """Return the day from which an old contract's rent is tracked: `paid_through`, or today if that is unknown.
+
+    An instalment is due on the first day of its period, and is tracked if that is on or after the returned day. So
+    with quarterly rent, 31 March and 1 April both mean that the second quarter is the first one owed. A day in the
+    middle of a period, such as 2 April, is refused, because the unpaid rest of that period would never be tracked.
+    """
     if paid_through is None:
         return today
 
@@ -135,7 +140,8 @@ def compute_rent_tracking_start(contract: Contract, paid_through: date | None, t
     for instalment in rent.list_instalments(contract.terms, since):
         if instalment.day >= paid_through:
             break
-        if paid_through < instalment.last_day:
+        is_mid_period = paid_through < instalment.last_day
+        if is_mid_period:
             message = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
             previous_end = instalment.day - rent.DAY
             raise Refusal(
@@ -159,7 +165,12 @@ def _build_contract_terms_payload(contract: Contract) -> dict[str, int | str]:
 
 
 def compute_arrears_before_rent_tracking(contract: Contract, arrears: int, today: date) -> int:
-    """Return the carried-over rent arrears that predate the tracked periods, so that none is owed twice."""
+    """Return the part of an old contract's rent arrears that predates the tracked instalments.
+
+    `arrears` is the total owed today, as the bookkeeper entered it, and `contract.counts_from` is the day up to which
+    rent was paid (已交至). Instalments that have fallen due since that day are tracked as unpaid already, so they are
+    deducted. For example, of 5,000 entered, with two overdue instalments of 2,000, only 1,000 is carried over.
+    """
     if not arrears:
         return 0
 

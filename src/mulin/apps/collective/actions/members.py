@@ -54,7 +54,11 @@ def parse_bank_account(text: str) -> str:
 
 
 def _may_be_same_member(stake: Stake, namesake_stake: Stake) -> bool:
-    """Return whether two stakes under one name are told apart neither by their residents nor by their households."""
+    """Return whether two stakes under one name may belong to the same member.
+
+    The caller has already found that no stake in these books is linked to the same resident as `stake`. So if both
+    are linked to residents, those are different people.
+    """
     if stake.person_id and namesake_stake.person_id:
         return False
     if stake.household and namesake_stake.household:
@@ -136,7 +140,12 @@ class StakeValidator:
 
 
 def _require_actor_not_member(stake: Stake, by: Viewer) -> None:
-    """Refuse an actor who holds the stake or has the holder's name; staff logins are seldom linked to a resident."""
+    """Refuse a staff member who is acting on their own stake.
+
+    The actor is recognised by the resident linked to their login (`by.person`). Few logins have that link, so names
+    are compared as well. The exception is the admission of a registered resident: there only the link counts, so
+    staff can admit a resident who has the same name as they do.
+    """
     if by.person and stake.person:
         require(str(stake.person.uuid) != by.person, NOT_OWN_STAKE)
 
