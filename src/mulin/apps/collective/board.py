@@ -71,7 +71,12 @@ def compute_account_summary(books: Books, first: date, last: date) -> BoardData:
 
 
 def load_comparison_prices(contracts: Sequence[Contract], today: date) -> dict[str, list[Price]]:
-    """Return, by asset kind, the prices of running leases to compare these contracts with, in one query."""
+    """Return, by asset kind, the prices of running leases to compare these contracts with, in one query.
+
+    A lease is compared within its own community if that has `MIN_COMPARABLE_LEASES` other leases of its kind, and
+    otherwise with those of every community. The `contracts` all belong to one collective, and so to one community.
+    If they alone include enough running leases of a kind, no other community needs to be loaded for that kind.
+    """
     sized_contracts = [contract for contract in contracts if contract.kind and contract.area]
     if not sized_contracts:
         return {}
@@ -81,11 +86,11 @@ def load_comparison_prices(contracts: Sequence[Contract], today: date) -> dict[s
         for contract in sized_contracts
         if contract.earns_rent and contract.starts_on <= today <= contract.ends_on
     )
-    # A lease of a rare kind may have too few others in its community, so that kind is loaded from every community.
+    # A lease is not compared with itself, so it has one lease fewer to be compared with than were counted.
     rare_kinds = {
-        contract.kind for contract in sized_contracts if running_counts[contract.kind] <= MIN_COMPARABLE_LEASES
+        contract.kind for contract in sized_contracts if running_counts[contract.kind] - 1 < MIN_COMPARABLE_LEASES
     }
-    own_community = get_community_path(sized_contracts[0].place_path)  # the contracts are those of one group
+    own_community = get_community_path(sized_contracts[0].place_path)
     is_comparable = Q(kind__in=rare_kinds) | Q(place_path__startswith=own_community)
     other_leases = Contract.objects.filter(
         is_comparable, state=Contract.State.SIGNED, starts_on__lte=today, ends_on__gte=today
@@ -151,7 +156,10 @@ def load_lease_summary(contract: Contract, today: date) -> BoardData:
 def _is_contract_on_public_board(contract: Contract, today: date) -> bool:
     """Return whether a contract belongs on the public board.
 
-    Voiding a contract takes its arrears off the board, so it stays for at least one quarterly statement.
+    A dropped contract's rent is no longer owed, so dropping one could hide a debt. It therefore stays on the board
+    for `DROPPED_DAYS` in two cases: it was signed and then called off before its start, or it was carried over from
+    before these books and had been listed for more than `MISTAKE_DAYS`. The others leave the board at once: drafts
+    and household land, on which no rent was owed, and carried-over entries that were promptly voided as mistakes.
     """
     if contract.state != Contract.State.DROPPED:
         return True

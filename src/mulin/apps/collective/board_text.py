@@ -2,7 +2,8 @@
 
 A `lease` is the dict of `board.serialize_lease`, with amounts in fen. `price` is its yearly rent for a square metre,
 `usual` the median price of the comparable contracts nearby, and `others` their number. `counts_from` is the day from
-which rent is tracked, or "". A board's `came` and `went` are its income and spending, as pairs of kind and amount.
+which rent is tracked, or "". `insider` names the officer of the collective who is behind the tenant, or is "".
+A board's `came` and `went` are its income and spending, as pairs of kind and amount.
 """
 
 from __future__ import annotations
@@ -180,6 +181,8 @@ def _list_lease_warnings(lease: BoardData) -> Iterator[str]:
         yield _("租期超过二十年，超过的部分无效（《民法典》第 705 条）。")
 
     if lease["insider"]:
+        # A contract with an insider cannot be signed here unless that officer stood aside from the decision.
+        # `Ground.BEFORE` marks an old contract that was entered as already signed, so it never passed that check.
         has_recused = lease["state"] == Contract.State.SIGNED and lease["ground"] != Ground.BEFORE
         warning = _("承租方为本组织任职人员%(insider)s或其家人、公司。") % lease
         if has_recused:

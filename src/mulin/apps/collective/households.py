@@ -85,10 +85,17 @@ def list_household_payments(payout: Payout) -> list[HouseholdPayment]:
 
 
 def filter_outstanding_payments(payout: Payout, payments: Sequence[HouseholdPayment]) -> list[HouseholdPayment]:
-    """Return the payments of a plan that are still to be made."""
+    """Return the payments of a plan that are still to be made.
+
+    Nothing is marked as unpaid before the first payment is recorded: `payout.unpaid` is 0 and every `portion.unpaid`
+    is False. If that payment leaves households out, their portions are marked and `payout.unpaid` holds their total.
+    Once every household has been paid, the state changes from DECIDED to PAID.
+    """
     if payout.state != Payout.State.DECIDED:
         return []
-    if not payout.unpaid:  # a decided plan has an unpaid rest only once some households have been paid
+
+    has_payment_begun = bool(payout.unpaid)
+    if not has_payment_begun:
         return list(payments)
     return [payment for payment in payments if payment.portions[0].unpaid]
 

@@ -75,20 +75,31 @@ def _format_payout_motion(payout: Payout) -> str:
     return f"同意“{payout.title}”：{source}{total}，{funds_clause}按表决当天的份额分配{shared_amount}"
 
 
+def _format_amendment_start(amendment: Amendment) -> str:
+    """Return the clause that says from which instalment of rent an amendment applies.
+
+    `amendment.first` is that instalment's due date, or None if only the end of the lease changes. Arrears carried
+    over from the old books count as an instalment too, with a made-up due date just before rent tracking starts.
+    """
+    starts_with_old_arrears = amendment.first == queries.get_arrears_due_date(amendment.contract)
+    if starts_with_old_arrears:
+        return "从旧账欠租起"
+    if amendment.first:
+        return f"从{_format_chinese_date(amendment.first)}那一期起"
+    return ""
+
+
 def _format_amendment_motion(amendment: Amendment) -> str:
     lease = f"{amendment.contract.tenant}租用{amendment.contract.what}"
-    if amendment.first == queries.get_arrears_due_date(amendment.contract):
-        since = "从旧账欠租起"
-    elif amendment.first:  # the due date from which the rent changes
-        since = f"从{_format_chinese_date(amendment.first)}那一期起"
-    else:
-        since = ""
+    since = _format_amendment_start(amendment)
 
+    # `amendment.fen` is the total waived for a remission, and the new yearly rent for a change of terms.
     if amendment.kind == Amendment.Kind.REMISSION:
         return f"同意减免{lease}的租金：{since}共减免{_format_chinese_amount(amendment.fen)}"
 
     changes = []
-    if since:
+    changes_rent = amendment.first is not None
+    if changes_rent:
         changes.append(f"{since}年租金改为{_format_chinese_amount(amendment.fen)}")
     if amendment.ends_on:
         changes.append(f"租期改到{_format_chinese_date(amendment.ends_on)}")

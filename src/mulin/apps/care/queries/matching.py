@@ -1,7 +1,8 @@
 """Translation between rows and the pairing engine, which sees only references, buildings, codes and risk.
 
 A household, or "home", is referred to by its assessment's uuid, and a helper by the helper's uuid. A "node" is
-the index of a building in the table of walking times.
+the index of a building in the table of walking times. The engine measures every cost in seconds of walking. Each
+possible pair is an "edge" of its `Problem`, in which `rows[edge]` indexes the household and `cols[edge]` the helper.
 """
 
 from __future__ import annotations
@@ -10,6 +11,9 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from datetime import date, datetime
+from typing import NamedTuple
+
+from django.db.models import Q
 
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
 from mulin.apps.care.queries.walking_times import compute_walk_seconds, get_building_path, list_unmapped_buildings
@@ -21,8 +25,10 @@ from mulin.core.dates import to_local_date
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.engines import pairing
 
-STABILITY_SECONDS = 7200  # when somebody leaves, no other pair is looked at anew unless it saves two hours of walking
-REPAIR_PRICE_SECONDS = 300  # breaking a pair to repair another must save five minutes' walk
+# When a helper leaves, the other pairs should change as little as possible. `compute_pairing_proposal` takes two steps
+# for this, each with its own threshold.
+STABILITY_SECONDS = 7200  # when solving, an existing pair counts as this much cheaper than it is
+REPAIR_PRICE_SECONDS = 300  # when repairing, each pair that is broken up adds this much to the cost
 MAX_RECRUITING_PLACES = 3
 ADDRESS_FIELDS = ("person__household", "person__place__path", "person__place__kind")
 ABSENCE_FIELDS = ("away_from", "away_until")
@@ -104,17 +110,19 @@ def _load_consenting_ids(assessments: Iterable[Assessment]) -> set[int]:
 
 
 def _count_kept_pairs(assessments: Iterable[Assessment], consenting_ids: set[int], today: date) -> Counter[int]:
-    """Count, by helper, the pairs that the engine does not decide on, which stay and so take up room.
+    """Count, by helper id, the open pairs that the engine cannot change, and which therefore use up capacity.
 
-    These are the pairs of residents elsewhere, with a lapsed assessment or consent, or pinned, and those of stand-ins.
+    The engine decides only on the residents in `assessments` who consent and whose assessment has not expired.
+    Residents of other places and those with a pinned pair are not in `assessments`, so their pairs are counted.
+    A stand-in's pair, which is the only kind with a `last_on` day, is always counted.
     """
     decided_ids = [
         assessment.person_id
         for assessment in assessments
         if assessment.person_id in consenting_ids and assessment.expires_on >= today
     ]
-    # Only a stand-in's pair has a last day.
-    kept_pairs = Pair.objects.filter(state__in=OPEN).exclude(person__in=decided_ids, last_on=None)
+    is_decided_by_engine = Q(person__in=decided_ids, last_on=None)
+    kept_pairs = Pair.objects.filter(state__in=OPEN).exclude(is_decided_by_engine)
     return Counter(kept_pairs.values_list("helper", flat=True))
 
 
@@ -221,9 +229,10 @@ def _ignore_progress(_done: int, _size: int) -> None:
 def compute_pairing_proposal(
     path: str, now: datetime, *, leaves: Helper | None = None, alive: ProgressCallback = _ignore_progress
 ) -> PairingProposal:
-    """Compute a place's provably best pairs; when the helper `leaves` goes, change other pairs only if worthwhile.
+    """Compute the best pairs for the place at `path`.
 
-    `alive` is called with the progress.
+    `leaves` is a helper who is about to leave. If it is given, that helper's households get other helpers, and the
+    remaining pairs change as little as possible. `alive` is called once for each household, to report progress.
     """
     pairing_input = build_pairing_input(path, now)
     problem = pairing_input.candidates.problem
@@ -231,7 +240,11 @@ def compute_pairing_proposal(
     if leaves is None:
         plan = pairing.solve(problem)
     else:
+        # `repair` can only start from a plan that the engine made. So first solve with the helper still present,
+        # favouring the existing pairs so strongly that the plan stays close to them.
         plan_before = pairing.solve(problem, stability=STABILITY_SECONDS)
+
+        # Then take the helper out. Finding a helper for their households may move other households in turn.
         leaving_helpers = {leaving_uuid} & set(problem.helpers)  # empty if the engine was not given this helper
         plan = pairing.repair(problem, plan_before, leave=leaving_helpers, price=REPAIR_PRICE_SECONDS)
         problem = problem.without(leaving_helpers)
@@ -245,16 +258,26 @@ def _compute_mean_walking_time(helper_by_home: dict[str, str], walk_by_edge: dic
 
 
 def _clamp_extra_walking_seconds(seconds: int, problem: pairing.Problem) -> int:
-    """Return the next best helper's extra walking seconds, or `DISPLACES_OTHERS` if that helper is full.
+    """Return `seconds`, the extra cost of the next best helper, or `DISPLACES_OTHERS` if it is too high to be a walk.
 
-    The solver then reports the price of displacing another household, which is not a walking time.
+    A full helper can take a household only by giving up another. The engine adds the penalty for that to `seconds`,
+    so a figure above what any one pair can cost is taken to mean that the helper is full.
     """
-    # The dearest pair, given to a helper who then has the most households possible.
-    highest_ordinary_cost = int(problem.cost.max()) + problem.load_cost[-1]
+    # `load_cost` holds the rising surcharges for a helper's first household, second household and so on.
+    highest_load_cost = problem.load_cost[-1]
+    highest_ordinary_cost = int(problem.cost.max()) + highest_load_cost
     return DISPLACES_OTHERS if seconds > highest_ordinary_cost else seconds
 
 
-def _count_cover_by_risk(risks: dict[str, int], pairings: Iterable[dict[str, str]]) -> tuple[tuple[int, ...], ...]:
+class _ComparedPairings(NamedTuple):
+    """The three pairings that a proposal compares, in their stored order. Each maps a household to its helper."""
+
+    proposed: dict[str, str]
+    present: dict[str, str]
+    nearest_first: dict[str, str]  # as if paired by hand: highest risk first, each with the nearest free helper
+
+
+def _count_cover_by_risk(risks: dict[str, int], pairings: _ComparedPairings) -> tuple[tuple[int, ...], ...]:
     """Return a row for each risk: the risk, all its households, and how many of them each pairing covers."""
     totals_by_risk = Counter(risks.values())
     proposed, present, nearest_first = (
@@ -303,20 +326,28 @@ def _build_pairing_proposal(
     leaving_uuid: str,
     report_progress: ProgressCallback,
 ) -> PairingProposal:
+    """Build the stored proposal from the engine's `plan`. `leaving_uuid` is "" unless a helper is leaving."""
     risks = pairing_input.risks
     present_helpers = pairing_input.present_helper_by_home
-    refusal_by_home = {
-        refusal.household: refusal.code for refusal in pairing_input.candidates.refused if refusal.household
-    }
-    # A household that cannot be paired anew, as with an expired assessment, keeps its present helper.
+
+    # A refusal names either one household or one helper that the engine left out altogether, with a code such as
+    # "not_assessed" for a household or "untrained" for a helper.
+    refusals = pairing_input.candidates.refused
+    refusal_by_home = {refusal.household: refusal.code for refusal in refusals if refusal.household}
+    refused_helper_counts = Counter(refusal.code for refusal in refusals if refusal.helper)
+
+    # A refused household is not in the plan. It keeps its present helper, unless that helper is leaving.
     kept_helpers = {
         home: helper for home, helper in present_helpers.items() if home in refusal_by_home and helper != leaving_uuid
     }
     planned_helpers = {
         problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges
     }
-    proposed_helpers = {**planned_helpers, **kept_helpers}
-    nearest_first_helpers = {**pair_households_with_nearest_helper(problem, pairing_input.walk_seconds), **kept_helpers}
+    pairings = _ComparedPairings(
+        proposed={**planned_helpers, **kept_helpers},
+        present=present_helpers,
+        nearest_first={**pair_households_with_nearest_helper(problem, pairing_input.walk_seconds), **kept_helpers},
+    )
 
     lines = []
     unpaired_households = []
@@ -336,7 +367,6 @@ def _build_pairing_proposal(
             obstacle_counts = dict(pairing_input.candidates.counts.get(home, {}))
             unpaired_households.append(UnpairedHousehold(home, risk, explanation.reason, obstacle_counts))
 
-    pairings = (proposed_helpers, present_helpers, nearest_first_helpers)
     proof = pairing.verify(problem, plan)
     recruiting_places: tuple[tuple[str, int], ...] = ()
     if proof.optimal and problem.households:
@@ -349,10 +379,10 @@ def _build_pairing_proposal(
         walks=tuple(
             _compute_mean_walking_time(helper_by_home, pairing_input.walk_seconds) for helper_by_home in pairings
         ),
-        chains=tuple(tuple(chain) for chain in group_helper_changes_into_chains(present_helpers, proposed_helpers)),
+        chains=tuple(tuple(chain) for chain in group_helper_changes_into_chains(pairings.present, pairings.proposed)),
         proven=proof.optimal,
         gap=proof.gap,
-        refused=dict(Counter(refusal.code for refusal in pairing_input.candidates.refused if refusal.helper)),
+        refused=dict(refused_helper_counts),
         wanted=recruiting_places,
         guessed=bool(pairing_input.unmapped_ids),
     )

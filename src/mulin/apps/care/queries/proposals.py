@@ -1,4 +1,13 @@
-"""A pairing proposal prepared for display: who would help whom, why, and what would change."""
+"""A pairing proposal prepared for display: who would help whom, why, and what would change.
+
+A stored proposal refers to a household, or "home", by its assessment's uuid, and to a helper by the helper's uuid.
+Its `lines` are the proposed pairs, and `alone` holds the households left without a helper. `wanted` lists the
+buildings where one more helper would save the most walking, as (place path, seconds saved). `guessed` means that
+a building is not on the map, so walking times are only estimates.
+
+The page compares three pairings: the proposed one, the present one, and "nearest first". The last is what pairing
+by hand would give: each household, highest risk first, gets the nearest helper who still has room.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +16,7 @@ import math
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
@@ -58,6 +67,28 @@ class ProposedPairRow:
     helper: Helper | None
     why: str
     next_best: str
+
+
+class _RiskCover(NamedTuple):
+    """A row of `proposal.cover`: the households of one risk level, and how many have a helper in each pairing."""
+
+    risk: int
+    total: int
+    proposed: int
+    present: int
+    nearest_first: int
+
+
+class _MeanWalks(NamedTuple):
+    """The mean walk between helper and household in each pairing, in minutes, or None if there is none to show."""
+
+    proposed: int | None
+    present: int | None
+    nearest_first: int | None
+
+
+def _list_cover_by_risk(proposal: PairingProposal) -> list[_RiskCover]:
+    return [_RiskCover(*row[: len(_RiskCover._fields)]) for row in proposal.cover]
 
 
 def _load_assessments_and_helpers(proposal: PairingProposal) -> tuple[dict[str, Assessment], dict[str, Helper]]:
@@ -130,25 +161,27 @@ def _describe_why_unpaired(household: UnpairedHousehold, *, guessed: bool) -> st
     return reason
 
 
-def _round_mean_walk(seconds: int, pair_count: int, *, guessed: bool) -> int | None:
-    if guessed or not pair_count:
+def _round_mean_walk(seconds: int, *, has_pairs: bool, guessed: bool) -> int | None:
+    if guessed or not has_pairs:
         return None
     return round_up_to_minutes(seconds)
 
 
-def _compute_mean_walk_minutes(proposal: PairingProposal) -> list[int | None]:
-    """Return the mean walks in minutes; None where walks were guessed, or there are no pairs to take a mean of."""
-    proposed_count = present_count = nearest_first_count = 0
-    for _risk, _total, proposed, present, nearest_first, *_rest in proposal.cover:
-        proposed_count += proposed
-        present_count += present
-        nearest_first_count += nearest_first
+def _compute_mean_walk_minutes(proposal: PairingProposal) -> _MeanWalks:
+    """Convert the mean walks in `proposal.walks` from seconds to minutes.
 
-    pair_counts = (proposed_count, present_count, nearest_first_count)  # in the order of `walks`
-    return [
-        _round_mean_walk(walk, pair_count, guessed=proposal.guessed)
-        for walk, pair_count in zip(proposal.walks, pair_counts, strict=True)
-    ]
+    A pairing without any pair has a stored mean of 0, which becomes None. So does a mean of estimated walks.
+    """
+    cover = _list_cover_by_risk(proposal)
+    proposed_seconds, present_seconds, nearest_first_seconds = proposal.walks
+    guessed = proposal.guessed
+    return _MeanWalks(
+        proposed=_round_mean_walk(proposed_seconds, has_pairs=any(row.proposed for row in cover), guessed=guessed),
+        present=_round_mean_walk(present_seconds, has_pairs=any(row.present for row in cover), guessed=guessed),
+        nearest_first=_round_mean_walk(
+            nearest_first_seconds, has_pairs=any(row.nearest_first for row in cover), guessed=guessed
+        ),
+    )
 
 
 def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int, str], int | None]:
@@ -162,9 +195,8 @@ def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int
         return None, {}, None
 
     proposal = parse_pairing_proposal(json.loads(previous_run.found))
-    cover_by_risk = {risk: f"{paired_count}/{total}" for risk, total, paired_count, *_rest in proposal.cover}
-    proposed_walk, _present_walk, _nearest_first_walk = _compute_mean_walk_minutes(proposal)
-    return previous_run.made_at, cover_by_risk, proposed_walk
+    cover_by_risk = {row.risk: f"{row.proposed}/{row.total}" for row in _list_cover_by_risk(proposal)}
+    return previous_run.made_at, cover_by_risk, _compute_mean_walk_minutes(proposal).proposed
 
 
 def _name_replacing_chains(
@@ -189,7 +221,7 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
     """Build the template context of a pairing run's page."""
     previous_made_at, previous_cover, previous_walk = _summarise_previous_pairing_run(run)
     assessments, helpers = _load_assessments_and_helpers(proposal)
-    wanted_paths = [path for path, _saved in proposal.wanted]
+    wanted_paths = [path for path, _seconds_saved in proposal.wanted]
     places = {place.path: place for place in Place.objects.filter(path__in=wanted_paths)}
 
     rows = []
@@ -205,23 +237,40 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
         (assessments.get(household.home), _describe_why_unpaired(household, guessed=proposal.guessed))
         for household in proposal.alone
     ]
-    cover_rows = [(RISK_LABELS[risk], *figures, previous_cover.get(risk, "—")) for risk, *figures in proposal.cover]
+    cover = _list_cover_by_risk(proposal)
+    cover_rows = [
+        (
+            RISK_LABELS[row.risk],
+            row.total,
+            row.proposed,
+            row.present,
+            row.nearest_first,
+            previous_cover.get(row.risk, "—"),
+        )
+        for row in cover
+    ]
     refusal_rows = [(REFUSED[code], number) for code, number in proposal.refused.items() if code in REFUSED]
     wanted_places = [places[path] for path in wanted_paths if path in places]
 
-    proposed_walk, present_walk, nearest_first_walk = _compute_mean_walk_minutes(proposal)
+    walks = _compute_mean_walk_minutes(proposal)
+
+    # A household whose assessment or consent has lapsed is not paired anew, but keeps its present helper. It is
+    # counted in `cover` as helped, although it has no line in the proposal.
+    helped_count = sum(row.proposed for row in cover)
+    lapsed_count = helped_count - len(rows)
     new_rows = [row for row in rows if not row.line.stays]
-    helped_count = sum(covered for _risk, _all, covered, *_rest in proposal.cover)
+    same_helper_count = helped_count - len(new_rows)  # includes the lapsed households
+
     return {
         "run": run,
         "found": proposal,
         "new": new_rows,
-        "stays": helped_count - len(new_rows),
-        "lapsed": helped_count - len(rows),  # not paired anew, as with an expired assessment, and keeping their helper
+        "stays": same_helper_count,
+        "lapsed": lapsed_count,
         "alone": unpaired_rows,
         "last": previous_made_at,
         "cover": cover_rows,
-        "walks": {"after": proposed_walk, "today": present_walk, "hand": nearest_first_walk, "then": previous_walk},
+        "walks": {"after": walks.proposed, "today": walks.present, "hand": walks.nearest_first, "then": previous_walk},
         "chains": named_chains,
         "refused": refusal_rows,
         "wanted": wanted_places,

@@ -18,13 +18,21 @@ class ReadyPair:
 def list_pairs_within_capacity(
     ready: Sequence[ReadyPair], active: Mapping[int, set[int]], capacity: Mapping[int, int]
 ) -> list[ReadyPair]:
-    """Return the agreed pairs that fit their helpers' capacity, earliest first, given the `active` pairs.
+    """Return the pairs of `ready` that fit their helpers' capacity. Where room is short, the earlier ones get it.
 
-    Two helpers who swap households can only begin together:
+    `active` maps a helper's id to the ids of their active pairs, and `capacity` maps it to the most pairs allowed.
 
-    >>> swap = [ReadyPair(3, 1, frozenset({20})), ReadyPair(4, 2, frozenset({10}))]
-    >>> [len(list_pairs_within_capacity(some, {1: {10}, 2: {20}}, {1: 1, 2: 1})) for some in (swap[:1], swap)]
-    [0, 2]
+    For example, helpers 1 and 2 are both full and want to swap households. Each gets room only when the other's
+    new pair replaces their old one, so one new pair cannot begin alone, but both can begin together:
+
+    >>> active = {1: {10}, 2: {20}}
+    >>> capacity = {1: 1, 2: 1}
+    >>> first = ReadyPair(pair=30, helper=1, replaced_pair_ids=frozenset({20}))
+    >>> second = ReadyPair(pair=40, helper=2, replaced_pair_ids=frozenset({10}))
+    >>> list_pairs_within_capacity([first], active, capacity)
+    []
+    >>> list_pairs_within_capacity([first, second], active, capacity) == [first, second]
+    True
     """
     remaining = list(ready)
     while True:

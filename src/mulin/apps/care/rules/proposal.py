@@ -1,4 +1,7 @@
-"""The stored form of a pairing proposal, which holds only references and figures."""
+"""The stored form of a pairing proposal, which holds only references and figures.
+
+A household, or "home", is referred to by its assessment's uuid, and a helper by the helper's uuid.
+"""
 
 from __future__ import annotations
 
@@ -42,20 +45,24 @@ class UnpairedHousehold:
 class PairingProposal:
     """The complete result of a pairing run, for a worker to review.
 
-    `cover` has, for each risk: all households, those covered by the proposal, those covered now, and those
-    covered by pairing nearest-first by hand. `walks` are the mean walking seconds of the last three.
+    A proposal compares three pairings: the proposed one, the present one, and "nearest first". The last is what
+    pairing by hand would give: each household, highest risk first, gets the nearest helper who still has room.
     `guessed` means that some buildings are not on the map, so the plan is optimal only for estimated walks.
     """
 
     lines: tuple[ProposedPair, ...]
     alone: tuple[UnpairedHousehold, ...]
+    # One row for each risk level: (risk, households, proposed, present, nearest first). For example, (4, 10, 9, 6, 8)
+    # says that of 10 households of risk 4, 9 have a helper in the proposal, 6 have one now, and 8 would by hand.
     cover: tuple[tuple[int, ...], ...]
-    walks: tuple[int, ...]
+    walks: tuple[int, ...]  # the mean walk in seconds: (proposed, present, nearest first)
+    # A change is (home, old helper, new helper), with "" for no helper. A chain is a series of changes in which each
+    # household takes the helper that the next one gives up.
     chains: tuple[tuple[tuple[str, str, str], ...], ...]
-    proven: bool
-    gap: int
-    refused: dict[str, int]
-    wanted: tuple[tuple[str, int], ...]  # buildings where one more helper would do most, with seconds saved
+    proven: bool  # the engine's check proved that no plan is better
+    gap: int  # the most by which another plan could be cheaper, in the engine's cost of seconds; 0 if `proven`
+    refused: dict[str, int]  # how many helpers were left out altogether, by reason, such as {"untrained": 2}
+    wanted: tuple[tuple[str, int], ...]  # where one more helper would save most walking: (building path, seconds saved)
     guessed: bool = False
 
     @property

@@ -29,6 +29,9 @@ def get_acting_side_of_pair(pair: Pair, data: QueryDict, by: Viewer) -> str:
         return pairing.HELPER
     if by.person == str(pair.person.uuid):
         return pairing.HOME
+
+    # The viewer is neither one of the pair nor a worker who posted a valid side. This function grants nothing: the
+    # action that receives the side raises Http404 unless the viewer may act for it.
     return pairing.HELPER if data.get("side") == pairing.HELPER else pairing.HOME
 
 
