@@ -1,4 +1,13 @@
-"""Actions on payouts: the plan, each member's portion by the stakes on the decision day, and payment."""
+"""Actions on payouts: the plan, each member's portion by the stakes on the decision day, and payment.
+
+Amounts are in fen (0.01 yuan). `Payout.payable` is the total due to the members. `Payout.unpaid` is the stored sum
+owed to households that a payment left out or whose money came back. `Payout.paid` is a property that follows from
+`state` and `unpaid`. For example, with a `payable` of 1000:
+
+    no payment yet              state DECIDED, unpaid 0,   paid 0
+    one household left out      state DECIDED, unpaid 300, paid 700
+    every household paid        state PAID,    unpaid 0,   paid 1000
+"""
 
 from __future__ import annotations
 
@@ -194,7 +203,8 @@ def record_payout_payment(
             _("请只勾选未发放的户，不能全选。"),
         )
 
-        owed_before_fen = payout.payable - payout.paid  # read first, because the next line changes `paid`
+        # `paid` is computed from `state` and `unpaid`, so it is read before `_set_unpaid_households` changes them.
+        owed_before_fen = payout.payable - payout.paid
         _set_unpaid_households(payout, skipped_payments)
         paid_now_fen = owed_before_fen - payout.unpaid
         line = money.MoneyLineInput(SHARED, paid_now_fen, on, incoming=False, what=payout.title, receipt=receipt)
@@ -241,10 +251,9 @@ def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key:
         if locked.is_replay:
             return
 
-        has_payment_begun = bool(payout.unpaid)  # `unpaid` is zero until the first payment
-        require(
-            payout.state in {State.DRAFT, State.PAID} or has_payment_begun, _("方案已通过，如不再发放，须先撤销决议。")
-        )
+        # A payout with a recorded payment is either PAID or, while some households are still owed, has an `unpaid` sum.
+        has_recorded_payment = payout.state == State.PAID or payout.unpaid > 0
+        require(payout.state == State.DRAFT or has_recorded_payment, _("方案已通过，如不再发放，须先撤销决议。"))
         if payout.state == State.DRAFT:
             payout.state = State.DROPPED
             payout.why = why
@@ -254,8 +263,9 @@ def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key:
         for line in money.list_unreversed_money_lines(money.list_money_lines(payout.thread)):
             money.reverse_money_line(payout.thread, str(line.uuid), why=why, by=by, now=now)
 
-        # Clearing the unpaid marks leaves the state at paid, but after the reversal everything is owed again.
-        _set_unpaid_households(payout, [])
+        # Return the payout to how it stood before the first payment, when no household was marked as left out.
+        payout.portions.filter(unpaid=True).update(unpaid=False)
+        payout.unpaid = 0
         payout.state = State.DECIDED
         if payout.revoked:
             stop_revoked_payout(locked, payout)

@@ -22,7 +22,12 @@ from mulin.core.refusals import Refusal, require
 def _spread_payment_over_instalments(
     contract: Contract, due: date, fen: int, through: date | None
 ) -> list[rent.Instalment]:
-    """Return the part of a payment that is booked on each due date, from `due` on."""
+    """Return the part of a payment that is booked on each due date, from `due` on.
+
+    The payment fills the unpaid instalments in order, so only its last part can fall short of an instalment. Such a
+    short part is accepted when the bookkeeper has named the last due date to be paid (`through`). For example, with
+    100 due each month, 200 is split into 100 + 100, but 150 is split into 100 + 50 only if `through` is given.
+    """
     instalments = queries.list_contract_instalments(contract, since=due)
     unpaid_instalments = list(rent.list_unpaid_instalments(instalments, queries.get_rent_paid(contract)))
     last_due = through or date.max
@@ -33,12 +38,14 @@ def _spread_payment_over_instalments(
         require(through >= due, _("截止期次不能早于租金期次。"))
         require(fen <= max_fen, _("所选期次的未收租金合计仅 %(left)s。") % {"left": format_yuan(max_fen)})
 
-    pays_whole_periods = fen <= max_fen and parts == chosen_instalments[: len(parts)]
+    filled_instalments = chosen_instalments[: len(parts)]
+    pays_whole_periods = fen <= max_fen and parts == filled_instalments
     starts_at_due_date = bool(parts) and parts[0].day == due
     if starts_at_due_date and (through or pays_whole_periods):
         return parts
 
-    # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
+    # Either nothing is owed on `due`, or no `through` was given and the sum does not match whole instalments.
+    # The whole sum is put on `due`, and `record_rent_payments` refuses it if that is more than is owed there.
     return [rent.Instalment(day=due, last_day=due, fen=fen)]
 
 

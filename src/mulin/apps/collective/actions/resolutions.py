@@ -164,11 +164,20 @@ def put_expiring_contracts_on_agenda(*, now: datetime) -> None:
 
 
 def _may_meeting_decide_draft(meeting: Meeting, draft: Draft) -> bool:
+    """Return whether the assets' owners held the meeting, and under a procedure that may decide the draft.
+
+    Books belong either to a collective with shareholding members or to the homeowners of a housing estate.
+    A collective decides at a meeting that it convenes itself. Homeowners meet by area, so the books must lie
+    within the area that met.
+    """
     if _get_procedure_code(meeting) not in motions.list_deciding_procedures(draft):
         return False
-    if draft.books.has_members:
+
+    belongs_to_collective = draft.books.has_members
+    if belongs_to_collective:
         return meeting.convenor_id == draft.books.group_id
-    meeting_area_path = meeting_queries.load_meeting_state(meeting).part  # of the group, compound or building
+
+    meeting_area_path = meeting_queries.load_meeting_state(meeting).part  # such as a compound or one building
     return draft.books.place_path.startswith(meeting_area_path)
 
 
@@ -189,24 +198,38 @@ def _find_why_resolution_not_binding(draft: Draft, event: ResolutionTookEffect) 
     return ""
 
 
-def _apply_resolution_to_draft(locked: BooksTransaction, draft: Draft, event: ResolutionTookEffect) -> str:
-    """Approve a draft contract, amendment or payout by resolution; return a reason code if impossible, else ""."""
-    if isinstance(draft, Amendment):
-        with catch_refusal() as caught:
-            amendments.validate_amendment(draft)
-        if caught.refusal:
-            return "overtaken"
-
+def _copy_resolution_to_draft(draft: Draft, event: ResolutionTookEffect, today: date) -> None:
+    """Set the fields that say which resolution approved the draft and when, without saving them."""
     draft.resolution = event.number
     draft.meeting = event.meeting
     draft.item = event.item
     draft.revoked = False
     draft.decided_on = to_local_date(event.passed_at)
-    draft.in_force_on = locked.today
+    draft.in_force_on = today
 
+
+def _apply_resolution_to_amendment(locked: BooksTransaction, amendment: Amendment, event: ResolutionTookEffect) -> str:
+    """Approve and apply an amendment and return "", or return "overtaken" if it is no longer valid for its contract."""
+    with catch_refusal() as caught:
+        amendments.validate_amendment(amendment)
+    if caught.refusal:
+        return "overtaken"
+
+    _copy_resolution_to_draft(amendment, event, locked.today)
+    amendments.apply_amendment(locked, amendment)
+    return ""
+
+
+def _apply_resolution_to_draft(locked: BooksTransaction, draft: Draft, event: ResolutionTookEffect) -> str:
+    """Approve a draft contract, amendment or payout by resolution; return a reason code if impossible, else "".
+
+    When a reason code is returned, the draft has not been saved and so remains unapproved in the database.
+    """
     if isinstance(draft, Amendment):
-        amendments.apply_amendment(locked, draft)
-        return ""
+        return _apply_resolution_to_amendment(locked, draft, event)
+
+    # A payout is divided by the stakes held on `decided_on`, so that field has to be set first.
+    _copy_resolution_to_draft(draft, event, locked.today)
     if isinstance(draft, Payout) and not payouts.allocate_payout_portions(locked, draft):
         return "no_stakes"
 

@@ -26,7 +26,10 @@ from mulin.core.refusals import require
 def cancel_contract_before_start(
     *, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Record that a signed contract was cancelled before it began. No rent is due and its assets are free."""
+    """Record that a signed contract was cancelled before it began. No rent is due and its assets are free.
+
+    `on` is the day of the cancellation, which may be recorded later, even after the agreed start has passed.
+    """
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
@@ -35,10 +38,11 @@ def cancel_contract_before_start(
         require(contract.state == State.SIGNED and on < contract.starts_on, _("合同已起租，请使用“提前终止”。"))
         earliest_day = contract.signed_on or on
         require(earliest_day <= on <= locked.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
-        require(
-            contract.starts_on > rent.get_public_arrears_cutoff(locked.today),
-            _("起租已超过一个月，减免租金须经会议表决。"),
-        )
+
+        # A backdated cancellation erases the rent that has fallen due since the start. Once the start is a month
+        # past, that rent is shown publicly as overdue, and only a meeting may waive it.
+        month_ago = rent.get_public_arrears_cutoff(locked.today)
+        require(contract.starts_on > month_ago, _("起租已超过一个月，减免租金须经会议表决。"))
 
         contract.state = State.DROPPED
         contract.why = why

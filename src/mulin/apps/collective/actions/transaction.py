@@ -70,10 +70,16 @@ class BooksTransaction(ActionTransaction):
 def books_transaction(
     books: Books, *rows: Entered, by: Viewer, now: datetime, key: str = ""
 ) -> Iterator[BooksTransaction]:
-    """Open a transaction for a bookkeeper that locks the account books and reloads them and `rows`."""
+    """Open a transaction for a bookkeeper that locks the account books and brings them and `rows` up to date.
+
+    `key` is the form's one-time token. If it has been used before, the yielded transaction has `is_replay` set, and
+    `earlier_result` holds what the first submission stored: a thread's number, or "" if it stored nothing.
+    """
 
     def lock_books(writer: RegisterWriter) -> BooksTransaction:
-        books.refresh_from_db(fields=["months", "next_on"], from_queryset=Books.objects.select_for_update(no_key=True))
+        # One query locks the row and reloads the only two fields that actions change after the books are opened.
+        locking_queryset = Books.objects.select_for_update(no_key=True)
+        books.refresh_from_db(fields=["months", "next_on"], from_queryset=locking_queryset)
         return BooksTransaction(writer, books)
 
     def require_bookkeeper(locked: BooksTransaction) -> None:

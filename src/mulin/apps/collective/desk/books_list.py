@@ -29,7 +29,10 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
     by = request.viewer
     actions = {}
     if by.can_somewhere("rules.set"):
-        initial = {name: getattr(rule, name) for name in FIGURES} | {"small_fen": rule.small_fen or None}
+        initial = {name: getattr(rule, name) for name in FIGURES}
+        # `small_fen` is the total rent up to which a contract may be signed without a meeting's resolution. It is 0
+        # when every contract needs one. The form refuses a typed 0 and takes an empty field for it instead.
+        initial["small_fen"] = rule.small_fen or None
         actions["rule"] = components.build_form_action(
             request,
             _("修改本地规定"),
@@ -41,7 +44,9 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
             edits=True,
         )
 
-    if by.can_somewhere(KEEPER_PERMISSION) and by.can_somewhere("places.edit"):  # it may have to found the group
+    # Books belong to a collective or a homeowners' group. Opening books creates that group if it does not exist yet,
+    # and creating a group requires "places.edit".
+    if by.can_somewhere(KEEPER_PERMISSION) and by.can_somewhere("places.edit"):
         places = Place.objects.filter(
             by.build_scope_filter(KEEPER_PERMISSION, "path"), kind__in=bookkeeping.PLACES
         ).order_by("path")

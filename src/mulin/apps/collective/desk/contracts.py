@@ -88,6 +88,7 @@ def build_contract_actions(
 def build_contract_change_actions(
     request: Request, contract: Contract, pending_amendment: Amendment | None, overpaid_fen: int
 ) -> dict[str, Action]:
+    """Return the actions that change or correct a signed contract; `overpaid_fen` is the rent that may be refunded."""
     today = timezone.localdate()
     build_action = partial(components.build_form_action, request, group=_("变更和更正"))
     is_signed = contract.state == Contract.State.SIGNED
@@ -96,9 +97,12 @@ def build_contract_change_actions(
     tracks_rent = contract.earns_rent
     is_amendable = tracks_rent and pending_amendment is None
 
+    # A termination or cancellation may be recorded after the day on which it happened, which erases the rent since
+    # then. Rent unpaid for a month is shown publicly as overdue and must not vanish, so backdating stops at a month.
     month_ago = rent.get_public_arrears_cutoff(today)
     may_change_end = was_ended_early or contract.ends_on >= month_ago
-    # A contract that began on the day it was signed has no day on which it could have been called off.
+    # A cancellation is dated from the day of signing to the day before the start. A contract that began on the day
+    # it was signed has no such day.
     may_call_off = contract.starts_on > month_ago and contract.starts_on != contract.signed_on
     is_carried_over = tracks_rent and contract.ground == Contract.Ground.BEFORE
 

@@ -60,8 +60,10 @@ def _submit_statement_form(books: Books, form: forms.PeriodForm, **actor_kwargs:
 
 
 def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
-    """Return initial form data copied from another contract; a renewal starts after a signed one ends.
+    """Return initial data for a new draft, copied from the contract with this number, or {} if there is none.
 
+    A signed contract is renewed: the draft starts the day after it ends, at the rent that it has reached by then.
+    Any other contract is copied with its own dates and its first year's rent (`Contract.yearly`).
     `found` is how the tenant was chosen, and `because` the number of the record that led to the contract.
     """
     if not number:
@@ -75,18 +77,23 @@ def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
     initial = {
         name: getattr(contract, name) for name in ("tenant", "insider", "months", "found", "starts_on", "ends_on")
     }
-    initial |= {
-        "assets": list(contract.assets.all()),
-        "yearly": rent.compute_yearly_rent(contract.terms, contract.ends_on) or None,
-    }
+    initial["assets"] = list(contract.assets.all())
+
     # The rent increase is typed as text, such as "每3年5%"; `rise` is stored in hundredths of a per cent.
     if contract.rise:
         initial["rise"] = f"每{contract.rise_years}年{contract.rise / 100:g}%"
     if contract.rise_fen:
         initial["rise"] = f"每{contract.rise_years}年{amounts.format_hundredths(contract.rise_fen)}元"
 
+    final_yearly_rent = rent.compute_yearly_rent(contract.terms, contract.ends_on)
     if contract.state == Contract.State.SIGNED:
-        return initial | {"starts_on": contract.ends_on + rent.DAY, "ends_on": None, "found": "", "because": number}
+        return initial | {
+            "yearly": final_yearly_rent or None,
+            "starts_on": contract.ends_on + rent.DAY,
+            "ends_on": None,
+            "found": "",
+            "because": number,
+        }
 
     return initial | {"yearly": contract.yearly, "because": contract.because}
 
@@ -199,12 +206,19 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
 
 
 def _suggest_next_bookkeeping_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
+    """Return a hint for the bookkeeper, which may be empty, and the step that the page offers first.
+
+    The step is a link or the name of an action in `build_bookkeeping_actions`. `unposted` is a statement that has
+    been generated but not yet put up on the notice board.
+    """
     books_url = components.get_staff_url(books)
     if unposted:
         link = Link(_("登记张贴"), f"{components.get_staff_url(unposted)}?do=post")
         return _("公示已生成，请打印、张贴并上传照片。"), link
 
-    if books.next_on < timezone.localdate():
+    # `next_on` is the last day of the earliest accounting period whose accounts have not been posted.
+    has_unposted_period_ended = books.next_on < timezone.localdate()
+    if has_unposted_period_ended:
         return _("上期账目尚未公布。"), "account"
     if books.assets.exclude(missing_on=None).exists():
         return _("部分资产未列入最新资产表，请核实去向。"), Link(_("核实资产去向"), f"{books_url}?do=state&missing=1")

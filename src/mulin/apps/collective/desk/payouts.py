@@ -44,18 +44,26 @@ def load_portions_for_export(request: Request, payout: Payout) -> tuple[list[Por
 def build_payout_actions(
     request: Request, payout: Payout, payments: list[households.HouseholdPayment]
 ) -> dict[str, Action]:
-    has_payment_begun = payout.state == Payout.State.PAID or payout.unpaid > 0
+    """Return the bookkeeper's actions on a payout; `payments` holds each household's payment, made or not.
+
+    `payable`, `paid` and `unpaid` are sums in fen: what is due to the members in all, what they have received, and
+    what is owed to households that a payment left out or whose money came back. So `unpaid` is 0 before the first
+    payment, and it is 0 again once everybody is paid and the state is PAID.
+    """
+    has_unpaid_households = payout.unpaid > 0
+    has_payment_begun = payout.state == Payout.State.PAID or has_unpaid_households
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
     made_payments = []
     if payout.paid:
-        # A payment has been made unless its portions are marked as unpaid.
+        # A household's payment consists of its members' portions. These are marked as unpaid together, so the first
+        # one stands for all.
         made_payments = [payment for payment in payments if not payment.portions[0].unpaid]
 
     return {
         **components.build_propose_to_meeting_action(request, payout, "collective/left_out.html"),
         "pay": components.build_form_action(
             request,
-            _("登记补发") if payout.unpaid else _("登记发放"),
+            _("登记补发") if has_unpaid_households else _("登记发放"),
             forms.PayoutPaymentForm,
             partial(payouts.record_payout_payment, payout=payout),
             offered=payout.state == Payout.State.DECIDED,
