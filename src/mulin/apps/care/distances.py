@@ -80,13 +80,18 @@ def _select_assessments_current_at_time(at: datetime) -> QuerySet[Assessment]:
 
 
 def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]:
-    def map_urgent_people_to_paths(at: datetime, **filters: None) -> dict[int, str]:
-        assessments = _select_assessments_current_at_time(at).filter(risk__gte=URGENT_RISK, **filters)
-        return dict(assessments.values_list("person", "person__place_path"))
+    """Yield whether each household that is urgent at the period's end has a helper.
 
+    A household that was urgent at the start but no longer at the end drops out of the figure, and is reported as
+    `silent`. That is only done for residents who still live here, so a move or a death is not reported.
+    """
     paired_ids = {walk.person_id for walk in _list_pair_walking_times(span)}
-    urgent_at_start = map_urgent_people_to_paths(span.start, person__left_on=None)
-    urgent_at_end = map_urgent_people_to_paths(span.end)
+    start_assessments = _select_assessments_current_at_time(span.start).filter(
+        risk__gte=URGENT_RISK, person__left_on=None
+    )
+    urgent_at_start = dict(start_assessments.values_list("person", "person__place_path"))
+    end_assessments = _select_assessments_current_at_time(span.end).filter(risk__gte=URGENT_RISK)
+    urgent_at_end = dict(end_assessments.values_list("person", "person__place_path"))
 
     for person_id, path in urgent_at_end.items():
         yield Observation(path, good=int(person_id in paired_ids))
@@ -127,7 +132,11 @@ def _load_visit_days(span: MonthRange) -> tuple[dict[int, list[date]], dict[int,
 
 
 def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
-    """Yield whether each paired household was visited on time; silent if it takes unconfirmed visits to say so."""
+    """Yield whether each paired household was visited on time.
+
+    A visit is first reported, and later confirmed by a third person. Only confirmed visits count. A household that
+    would be on time if its unconfirmed visits counted too is a failure, and is also reported as `silent`.
+    """
     interval_by_person = dict(_select_assessments_current_at_time(span.end).values_list("person", "every"))
     first_began_at = dict(
         Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at"))
@@ -142,12 +151,15 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
         if is_first_visit_ahead and not reported_days[person_id]:
             continue
 
+        # While the first visit is not due yet, an empty list of days passes as on time. Such a household is only
+        # counted because a visit was reported, so it needs at least one confirmed visit as well.
         is_all_unconfirmed = bool(reported_days[person_id]) and not confirmed_days[person_id]
-        is_on_time = (
-            _were_visits_on_time(began_on, interval, confirmed_days[person_id], span) and not is_all_unconfirmed
-        )
-        is_only_reported = not is_on_time and _were_visits_on_time(began_on, interval, reported_days[person_id], span)
-        yield Observation(path, good=int(is_on_time), silent=is_only_reported)
+        are_confirmed_on_time = _were_visits_on_time(began_on, interval, confirmed_days[person_id], span)
+        if are_confirmed_on_time and not is_all_unconfirmed:
+            yield Observation(path, good=1)
+        else:
+            are_reported_on_time = _were_visits_on_time(began_on, interval, reported_days[person_id], span)
+            yield Observation(path, good=0, silent=are_reported_on_time)
 
 
 def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:

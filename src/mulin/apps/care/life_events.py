@@ -1,4 +1,13 @@
-"""The effect of departures and merges on care's rows; `actions/pair_ending.py` ends and restores the pairs."""
+"""The effect of departures and merges on care's rows.
+
+A departure is a move away or a death. Each link below declares, for one foreign key to `Person`, what a departure
+does to the rows that hold the key: they end (ending), are kept but left out of queries (dormant), or stay as they are
+(unchanged). A link's sentence is documentation and is never shown. The links change nothing themselves:
+`actions/pair_ending.py` ends and restores the pairs.
+
+When two records of one person are merged, the rows move to the record that is kept. With `OnMerge.ONE`, only one of
+two equivalent rows may remain.
+"""
 
 from __future__ import annotations
 
@@ -39,8 +48,9 @@ life_events.register(
                 "her helper is told, and visits are cancelled",
                 _select_open_pairs,
                 merged=OnMerge.ONE,
-                once=("helper",),
+                once=("helper",),  # after a merge, a resident must not have two open pairs with the same helper
             ),
+            # The `Helper` row itself is kept; what ends is the helper's `Pair` rows.
             build_dormant_link(
                 "care.Helper.person", "her pairs end, and their households wait for another helper", OnMerge.ONE
             ),

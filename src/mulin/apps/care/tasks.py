@@ -1,4 +1,17 @@
-"""Tasks of care workers; their texts name helpers, and name recipients only with a logged access."""
+"""The types of task on a care worker's to-do list.
+
+A `TaskType` turns each row of a query into a task. After its name, title, permission and query, it takes:
+
+- `day`, `due`: the column with the task's date, and a function from that date to the deadline. Without `due`, the
+  date itself is the deadline.
+- `text`, `refine`: the column that is shown with the title, and a function that rewrites the task afterwards.
+- `key`, `url`: the column that identifies the row, and a function from its value to the task's page.
+- `pile_url`: the to-do page folds many tasks of one type into one line, a pile, which links to this list.
+- `by`: the column that says who arranged the matter. With `whose="named"`, the task is assigned to that worker.
+- `place`, `person`, `sensitive`: the columns with the resident's place path and uuid, and the field under which
+  showing the resident's name is written to the access log. `text` is not logged, so it never names that resident.
+- `covers`: the stored deadlines that the type watches, for the test that no deadline is left without a task.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +74,8 @@ def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet
         involved |= Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person)
         involved |= Q(contact__person__uuid=viewer.person)
 
-    # A worker's finding needs nothing more once the resident has left; a pair's helper still has to be told.
+    # A follow-up has either a `contact` (a worker's own visit or call) or a `pair`. One with a `contact` is dropped
+    # once its resident has left. One with a `pair` always passes this filter, as the helper still has to be told.
     open_follow_ups = FollowUp.objects.filter(condition, done_at=None, contact__person__left_on=None).exclude(involved)
     resident_uuid = Coalesce("pair__person__uuid", "contact__person__uuid")
     return gate.filter_visible(open_follow_ups, viewer, "list").annotate(resident_uuid=resident_uuid)
@@ -89,7 +103,7 @@ def _build_follow_up_task_type(name: str, title: str | Promise, kind_filter: Q, 
         whose="named",
         urgent=urgent,
         shortcuts=shortcuts,
-        place="resident_path",
+        place="resident_path",  # annotated by the access policy that `gate.filter_visible` applies
         person="resident_uuid",
         sensitive="care",
     )
@@ -132,7 +146,8 @@ def register_tasks() -> None:
     tasks.register(
         _build_follow_up_task_type("care.danger", _("立即核实"), Q(kind__in=URGENT), urgent=True),
         _build_follow_up_task_type("care.follow_up", _("跟进帮扶"), ~Q(kind__in=[*URGENT, FollowUp.Kind.FOUND])),
-        # Apart from the others, so that a pile of these does not hide a death.
+        # FOUND means that a visit found something for the community to do. These have a type of their own, because
+        # in one pile with the other follow-ups they would hide that a pair has ended, for example through a death.
         _build_follow_up_task_type("care.found", _("了解情况"), Q(kind=FollowUp.Kind.FOUND)),
         TaskType(
             "care.alone",

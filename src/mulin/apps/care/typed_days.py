@@ -46,7 +46,11 @@ def _validate_and_save_times(visit: Visit, now: datetime) -> None:
 
 
 def _apply_visit_time_correction(visit: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    """Reverse a corrected visit's hours and have it confirmed again, as the confirmation was of the old times."""
+    """Check and save a visit whose times were corrected, and have it confirmed again.
+
+    The date correction form calls this with the new times already set on `visit`, but not saved. An earlier
+    confirmation was of the old times, so it is cleared.
+    """
     by = writer.by
     now = writer.now
     require(
@@ -54,6 +58,7 @@ def _apply_visit_time_correction(visit: Visit, _was: Mapping[str, Any], writer: 
         _("此事与您本人有关，请交由同事办理。"),
     )
     if visit.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
+        # The time bank handles this event by reversing the hours that it credited for the visit.
         publish_event(VisitMoved(help=str(visit.uuid), by=by.ref, person=get_actor_uuid(by), at=now))
         visit.state = Visit.State.ENDED
         visit.recorder = get_actor_uuid(by)

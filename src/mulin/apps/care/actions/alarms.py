@@ -1,6 +1,8 @@
 """The alarm that the contact record raises: somebody needs help, or somebody at risk was not reached.
 
-A search is the follow-up for a resident who has not been found.
+A search is the follow-up for a resident who has not been found. A follow-up has either a `contact`, the record of
+the visit or call that raised it, or a `pair` (a helper and the resident in that helper's care) if it came from the
+helper's visit.
 """
 
 from __future__ import annotations
@@ -26,7 +28,10 @@ Result = FollowUp.Result
 
 
 def _group_findings_by_person(contacts: QuerySet[ContactRecord]) -> defaultdict[int, list[ContactRecord]]:
-    """Return each person's alarming contacts, oldest first; a helper's finding has its follow-up on the pair."""
+    """Return each person's contacts that found nobody or found a need for help, oldest first.
+
+    A helper's visits are left out, because they raise their own follow-ups on the pair.
+    """
     findings = defaultdict[int, list[ContactRecord]](list)
     alarming_contacts = contacts.exclude(finding=Finding.REACHED).exclude(channel=Channel.HELPER)
     for contact in alarming_contacts.select_related("person__place").order_by("at", "pk"):
@@ -47,6 +52,7 @@ def _group_urgent_follow_ups_by_person(people: QuerySet[Person]) -> defaultdict[
 def on_contacts_changed(event: ContactsChanged) -> None:
     """Raise, end and reopen the urgent follow-ups of the people whose contacts were written or taken back."""
     people = Person.objects.filter(uuid__in=event.people, left_on=None)
+    # A private record stands for a diary note that only its author may see, so it neither raises nor ends an alarm.
     contacts = ContactRecord.objects.filter(person__in=people, private=False)
 
     # Each of these maps a person's id to the time of the last successful contact.
@@ -62,8 +68,9 @@ def on_contacts_changed(event: ContactsChanged) -> None:
     for person_id in sorted({*findings, *follow_ups}):
         searches = [follow_up for follow_up in follow_ups[person_id] if follow_up.kind in SEARCHES]
         for follow_up in searches:
-            # What a helper reported is ended by a worker, not by the helper's next report.
-            reached_times = last_reached_by_staff if follow_up.pair else last_reached
+            # A search that a helper's visit raised is not ended by the helper's next report.
+            was_raised_by_helper = follow_up.pair is not None
+            reached_times = last_reached_by_staff if was_raised_by_helper else last_reached
             _update_search(follow_up, reached_times.get(person_id), event.at)
         _raise_search(findings[person_id], searches, last_reached.get(person_id), event.at)
         _update_calls_for_help(findings[person_id], follow_ups[person_id], event.at)
@@ -94,6 +101,9 @@ def _raise_search(
     if any(search.done_at is None for search in searches):
         return
 
+    # A worker who closes a search accounts for the resident at that moment. A search with the result REACHED was
+    # closed by `_update_search` instead: its `done_at` is only when the record changed, and the time of the contact
+    # itself is in `reached_at`.
     accounted_times = [search.done_at for search in searches if search.done_at and search.result != Result.REACHED]
     if reached_at:
         accounted_times.append(reached_at)

@@ -1,4 +1,8 @@
-"""Household contacts (干群零距离): appointing them, and recording residents' requests to be contacted."""
+"""Household contacts (干群零距离): appointing them, and recording residents' requests to be contacted.
+
+A contact is either appointed here and stored, or is the current worker of the resident's grid (网格, a part of a
+community). `queries.contacts.list_grid_workers_as_contacts` builds the latter as unsaved `Contact` objects.
+"""
 
 from __future__ import annotations
 
@@ -75,9 +79,11 @@ def end_contact_appointment(*, contact: Contact, by: Viewer, now: datetime) -> N
 def _save_grid_worker_as_contact(worker: Contact) -> Contact:
     """Store a grid worker as a contact row, so that a contact request can point to it.
 
-    The row is stored as ended, because the grid itself says who its current worker is.
+    The grid itself says who its current worker is. The row is therefore stored as already ended, so that it is not
+    listed as an appointed contact.
     """
-    # `set_by` names the grid, which never changes its community, so a worker with two grids gets two rows.
+    # On a grid worker's contact, `set_by` is "grid:<uuid>" instead of the user who appointed it. It identifies the
+    # grid and with it the place, so one row is reused for each grid and worker.
     identity = {"set_by": worker.set_by, "name": worker.name, "phone": worker.phone, "role": worker.role}
     stored_contact = Contact.objects.filter(**identity).order_by("pk").first()
     if stored_contact:
@@ -100,7 +106,8 @@ def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now:
     is_responsible = contact.ends_on is None and person.place_path.startswith(contact.place_path)
     require(is_responsible, _("这位联系人已不再负责您的住址，请查看现在的联系人。"))
 
-    if contact.pk is None:
+    is_grid_worker = contact.pk is None
+    if is_grid_worker:
         contact = _save_grid_worker_as_contact(contact)
     contact_request, _created = Ask.objects.get_or_create(
         contact=contact, person=person, answered_at=None, defaults={"asked_at": now}

@@ -1,4 +1,8 @@
-"""Entering a pair that already exists, which computed plans then leave as it is."""
+"""Entering a pair that already exists, which computed plans then leave as it is (`Pair.pinned`).
+
+A pair is a helper and the resident in that helper's care. While the helper is away, a stand-in gets a temporary pair
+with the resident, which runs until `last_on`. A regular pair has no `last_on`.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +10,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 
 from django.db import transaction
+from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions.assessments import MAX_CAPACITY, AssessmentInput, lock_people_for_care, record_assessment
@@ -20,6 +25,7 @@ from mulin.core.refusals import Refusal, require
 FIRST_ASSESSMENT_VALIDITY = timedelta(days=30)  # a worker is then asked to assess the needs properly
 DEFAULT_INTERVAL = 30
 _EARLIEST_PAIRING = date(1980, 1, 1)  # an earlier day is taken for a typing error
+_IS_REGULAR_PAIR = Q(last_on=None)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -38,8 +44,8 @@ class ExistingPair:
 
 
 def find_active_pair(helper: Person, person: Person) -> Pair | None:
-    """Return the running pair of these two people, or None."""
-    return Pair.objects.filter(helper__person=helper, person=person, state=Pair.State.ACTIVE, last_on=None).first()
+    """Return the running regular pair of these two people, or None."""
+    return Pair.objects.filter(_IS_REGULAR_PAIR, helper__person=helper, person=person, state=Pair.State.ACTIVE).first()
 
 
 def validate_existing_pair(pair: ExistingPair, today: date, *, added_load: int = 0) -> None:
@@ -53,7 +59,8 @@ def validate_existing_pair(pair: ExistingPair, today: date, *, added_load: int =
     other_active_pairs = Pair.objects.filter(state=Pair.State.ACTIVE).exclude(
         helper__person=pair.helper, person=pair.person
     )
-    rival_pair = other_active_pairs.filter(person=pair.person, last_on=None).select_related("helper__person").first()
+    rival_pairs = other_active_pairs.filter(_IS_REGULAR_PAIR, person=pair.person)
+    rival_pair = rival_pairs.select_related("helper__person").first()
     if rival_pair:
         names = {"name": pair.person.name, "helper": rival_pair.helper.person.name}
         raise Refusal(_("%(name)s已与%(helper)s结对。如需换人，请先结束原结对。") % names)
@@ -99,20 +106,20 @@ def record_existing_pair(*, pair: ExistingPair, by: Viewer, now: datetime) -> Pa
             return active_pair
 
         assessment = _get_or_create_assessment(pair, by, now)
-        for proposed_pair in Pair.objects.filter(person=pair.person, state=Pair.State.PROPOSED, last_on=None):
+        for proposed_pair in Pair.objects.filter(_IS_REGULAR_PAIR, person=pair.person, state=Pair.State.PROPOSED):
             close_pair(proposed_pair, Pair.End.WITHDRAWN, now)
 
         helper = _get_or_enlist_helper(pair, by, now)
-        require(
-            not helper.pairs.filter(person=pair.person, state__in=OPEN).exists(),
-            _("两人目前是替班结对，请先结束替班。"),
-        )
+        # OPEN means proposed or active. An active regular pair was returned above and the proposed ones were just
+        # closed, so an open pair that remains is a stand-in's.
+        is_standing_in = helper.pairs.filter(person=pair.person, state__in=OPEN).exists()
+        require(not is_standing_in, _("两人目前是替班结对，请先结束替班。"))
         return Pair.objects.create(
             helper=helper,
             person=pair.person,
             state=Pair.State.ACTIVE,
             pinned=True,
-            walk_guessed=True,
+            walk_guessed=True,  # the helper's walking time has not been measured on the map
             made_at=now,
             helper_yes_at=now,
             home_yes_at=now,

@@ -32,12 +32,16 @@ def _close_urgent_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: d
 def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: datetime) -> FollowUp:
     """Record that a resident was not found, and return the urgent follow-up that replaces this one.
 
-    After the first try it stays with the same worker, unless escalated; every later try goes one level up.
+    After the first failed try, the search stays with the same worker, unless that worker chooses to `escalate`.
+    Every later try hands it one level up: to the community's secretary, and then to the office.
     """
     with transaction.atomic():
         cause = {"pair": row.pair, "visit": row.visit, "contact": row.contact}
+        # `Result.MISSING` closes a try after which the same worker keeps looking. `Kind.MISSING` is something
+        # else: the kind of a search that has been escalated.
         was_tried_before = FollowUp.objects.filter(**cause, result=Result.MISSING).exists()
-        goes_up = escalate or was_tried_before or row.kind == Kind.MISSING
+        is_already_escalated = row.kind == Kind.MISSING
+        goes_up = escalate or was_tried_before or is_already_escalated
         result = Result.ESCALATED if goes_up else Result.MISSING
         closed = _close_urgent_follow_up(row, result, by, now)
 
@@ -45,6 +49,7 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
             kind = Kind.MISSING
             owner = follow_ups.find_escalation_recipient(closed, by)
         else:
+            # NOT_MET is a search after a helper's visit, and UNREACHED one after a worker's own visit or call.
             kind = Kind.NOT_MET if closed.pair else Kind.UNREACHED
             owner = closed.owner
         return follow_ups.save_assigned_follow_up(FollowUp(**cause, kind=kind, owner=owner, raised_at=now))

@@ -158,15 +158,23 @@ def close_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime)
 
 
 def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
-    """Record a follow-up's result and tell the helper who reported the problem that it was dealt with."""
+    """Record a follow-up's result, and tell the helper who reported a danger or a missing resident that it is done.
+
+    The `CONSEQUENTIAL` results (not found, escalated, in hospital, died) need further steps. They are refused here
+    and recorded by the functions in `follow_up_outcomes`.
+    """
     with transaction.atomic():
         row = _lock_open_follow_up(row, by)
         require(result in Result.values and result not in CONSEQUENTIAL, _("请选择处理结果。"))
         row = close_follow_up(row, result, by, now)
+
+        # These two kinds ask a worker to tell both sides that their pair has ended or resumed; SPOKE says it was done.
         was_news_passed_on = row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE
+        # A visit's other findings (`Kind.FOUND`) are not urgent, and closing them sends no message.
+        is_urgent_report = row.kind in {Kind.DANGER, Kind.NOT_MET, Kind.MISSING}
         if row.pair and was_news_passed_on:
             notices.record_pair_notified_in_person(row.pair, by, now)
-        elif row.visit is not None and row.kind in {Kind.DANGER, Kind.NOT_MET, Kind.MISSING}:
+        elif row.visit is not None and is_urgent_report:
             notices.notify_follow_up_done(row.visit, now)
 
     return row

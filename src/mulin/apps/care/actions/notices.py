@@ -21,6 +21,11 @@ from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.private_notices import PersonalNote
 
 AWAY = "care.away"
+
+# The sentences for a new, a moved and a cancelled visit, each in a long and a short form. In them, `{place}` and
+# `{old_place}` hold the name of the other person. With `agreed`, a cancellation is sent even if the visit was never
+# announced, as the two may have agreed it themselves. `digits` writes 14:00 instead of 下午2点, and `names_end=False`
+# leaves out the time at which the visit ends.
 TO_HOME = DateWordingStyle(
     "visit.home",
     new=Phrase("{place}将于{when}上门看望您。", "{when}{place}来看您"),
@@ -86,7 +91,7 @@ def _notify_visits_planned_or_cancelled(visits: Iterable[Visit], by: Viewer, now
         resident = visit.pair.person
         helper = visit.pair.helper.person
         for person, style, other_person in ((resident, TO_HOME, helper), (helper, TO_HELPER, resident)):
-            slot = Slot(visit.starts_at, visit.ends_at, other_person.name)
+            slot = Slot(starts=visit.starts_at, ends=visit.ends_at, place=other_person.name)
             if planned:
                 change = DateChange("visit", before=None, after=slot)
             else:
@@ -181,6 +186,8 @@ def notify_pair_resumed(pair: Pair, now: datetime) -> None:
 def notify_pair_end_undone(pair: Pair, visits: Sequence[Visit], ended_at: datetime, now: datetime) -> int:
     """Send a correction to those already told of a pair's mistaken end, and return how many they are."""
     references = [build_notice_reference(pair), *map(build_notice_reference, visits)]
+    # Ending the pair withdrew the messages that were still unsent, so they are queued again. Messages about dates
+    # are not restored that way, so the visits, which the end had called off, are announced anew.
     retracting.restore_lapsed_notifications(references, ended_at)
     planned_visits = [visit for visit in visits if visit.began_at is None]
     _notify_visits_planned_or_cancelled(planned_visits, SYSTEM, now, planned=True)
@@ -188,6 +195,7 @@ def notify_pair_end_undone(pair: Pair, visits: Sequence[Visit], ended_at: dateti
     with override("zh-hans"):
         text = _("抱歉，刚才社区操作有误。%(helper)s会继续看望%(name)s，已约的走访不变。") % _get_pair_names(pair)
 
+    # The notifications created at the very moment `ended_at` are those that announced the end.
     wrong_notifications = retracting.list_notifications_created_at(build_notice_reference(pair), ended_at)
     return retracting.retract_notifications(wrong_notifications, text=text, now=now)
 
