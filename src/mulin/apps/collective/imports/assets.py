@@ -104,7 +104,7 @@ def _is_quantity_not_area(draft: ImportDraft, line: SheetRow) -> bool:
     if parsing.find_area_unit(text):
         return False
 
-    if text == "1":
+    if text == "1":  # even for land or a building, this is read as one plot or one building, not as an area of 1
         return True
 
     try:
@@ -126,9 +126,10 @@ class AssetRow(NamedTuple):
 class AssetMatcher:
     """A matcher of one collective's import rows to its stored assets.
 
-    A code identifies an asset. A number that may only be a row number of its form identifies the asset
-    together with the name. `other_list` means that the rows come from another list than the stored assets,
-    so that the same number alone proves nothing.
+    The "code" column holds either real asset codes or the row numbers of a paper form (1, 2, 3 or A01, A02). A real
+    code identifies an asset. A row number does so only together with the name, because a collective may have several
+    forms that each start at 1. `other_list` means that the rows come from another form than the stored assets, so that
+    the same number alone proves nothing.
     """
 
     def __init__(self, books: Books, rows: list[AssetRow]) -> None:
@@ -150,15 +151,22 @@ class AssetMatcher:
         return self._by_code_and_name.get((build_name_key(row.code), build_name_key(row.name)), [])
 
     def _find_renumbered_assets(self, row: AssetRow) -> list[Asset]:
-        """Return same-named assets that had no number, or had another before the form's rows shifted."""
-        is_code_taken = bool(self.inventory.list_by_code(row.code))
+        """Return the stored assets with the row's name that had no number, or whose number has shifted.
+
+        Inserting or deleting a row of a form shifts the numbers below it. For example, "1 Hall, 2 Pond" is stored and
+        the list now says "1 Shop, 2 Hall, 3 Pond". Hall's new number is stored for another asset, and Pond's old number
+        is now listed for another row; either is a sign of a shift. Two different forms also share numbers, so the
+        signs count only if most of the list's names are stored, which suggests that it is the same form.
+        """
+        is_new_number_stored = bool(self.inventory.list_by_code(row.code))
 
         renumbered_assets = []
         for asset in self.inventory.list_by_name(row.name):
-            if asset.pk in self._exactly_matched_ids or not _is_asset_location_compatible(asset, row.where):
+            is_claimed_by_exact_match = asset.pk in self._exactly_matched_ids
+            if is_claimed_by_exact_match or not _is_asset_location_compatible(asset, row.where):
                 continue
 
-            have_numbers_shifted = is_code_taken or build_name_key(asset.code) in self._listed_codes
+            have_numbers_shifted = is_new_number_stored or build_name_key(asset.code) in self._listed_codes
             if not asset.code or (self._are_most_names_stored and have_numbers_shifted):
                 renumbered_assets.append(asset)
 
@@ -252,6 +260,8 @@ def ask_about_stored_assets(draft: ImportDraft) -> None:
 
     unlisted_assets = [asset for _matcher, asset in unlisted]
     stored_count = sum(asset.state != Asset.State.GONE for matcher in matchers for asset in matcher.inventory.rows)
+    # A number occurs once in a form. If two stored assets share one, the collective keeps several forms, and this list
+    # is probably only one of them.
     has_shared_numbers = any(len(matcher.inventory.list_by_code(asset.code)) > 1 for matcher, asset in unlisted)
     seems_partial = other_list or has_shared_numbers or len(unlisted_assets) == stored_count
     draft.ask_question(_build_unlisted_assets_question(unlisted_assets, part=seems_partial))
@@ -295,7 +305,7 @@ def _build_unlisted_assets_question(unlisted_assets: list[Asset], *, part: bool)
 class AssetsImport(CollectiveImport):
     """The importer of assets, matched by code or else by name; an empty cell keeps the stored value.
 
-    `check` gathers, for each collective, the assets to save in `rows` and those no longer listed in `missing`;
+    `check` gathers, for each collective, the assets to save in `rows` and those no longer listed in `unlisted_assets`;
     `write` then saves them.
     """
 
@@ -309,8 +319,11 @@ class AssetsImport(CollectiveImport):
         def get_cell_text(line: SheetRow, code: str) -> str:
             return fields[code].normalize_cell(line.cells[mapped[code]]).text if code in mapped else ""
 
+        # `super().check` calls `validate_and_queue_row` for each row, which works with the following attributes.
         self.other_list = answers.get(NUMBERS) == OTHER_LIST
         self.matchers = _build_asset_matchers(sheet, get_cell_text, self.owners)
+        # A sheet may cover several collectives, but `other_list` is one answer for all of them. These are the ones
+        # whose own rows look like another form.
         self.books_with_other_list = {
             books for books, matcher in self.matchers.items() if matcher.looks_like_another_list()
         }
@@ -362,7 +375,9 @@ class AssetsImport(CollectiveImport):
             self.rows[books].append(Asset(**filled_values))
             return "new"
 
-        updated_asset = _build_updated_asset(row, stored_asset, filled_values)
+        updated_asset = _build_updated_asset(row, stored_asset, filled_values)  # also fills `row.changes`
+        # A stored asset with a code has its place on a form already. A row of another form may describe a different
+        # asset with the same name, so it must not overwrite that one.
         is_from_another_list = self.other_list and books in self.books_with_other_list
         if row.changes and is_from_another_list and stored_asset.code:
             message = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")

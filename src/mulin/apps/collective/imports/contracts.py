@@ -48,6 +48,9 @@ def read_contract_asset_names(draft: ImportDraft) -> None:
 class ContractsImport(CollectiveImport):
     """The importer of pre-existing contracts, which recognises a stored one by assets, tenant and start date.
 
+    A lease gets the legal basis `Ground.BEFORE`: it was signed before the books were opened, and has no recorded
+    resolution. Land contracted to households gets `Ground.HOUSEHOLDS`: it is only registered, and no rent is tracked.
+
     A cell that cannot be parsed adds to the row's `faults` and gives a fallback, such as `date.min`, so that the
     other cells are still checked. The row's `values` are what the preview shows.
     """
@@ -96,9 +99,15 @@ class ContractsImport(CollectiveImport):
         return first, last
 
     def _mark_contract_ended(self, row: ImportRow, contract: Contract) -> None:
-        """Mark a contract as ended; without an end date, one whose term still runs is recorded as dropped."""
+        """Mark a contract that the list calls ended, and cut its term short at the day of termination (解除日期).
+
+        If the row gives no such day and the agreed term has not run out, nobody knows until when rent was owed. The
+        contract is then recorded as dropped, which means void.
+        """
         contract.why = ENDED
         if row.text("ended_on"):
+            # An earlier step copies that day to "ended_on", which is not one of the import's fields. Only a field can
+            # have a fault, so an unreadable day is reported under "ends_on".
             ended_on = row.parse_field("ends_on", contract.ends_on, self.day, row.text("ended_on"))
             contract.ends_on = min(ended_on, contract.ends_on)
             row.values["ends_on"] = contract.ends_on
@@ -113,9 +122,10 @@ class ContractsImport(CollectiveImport):
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if is_household_contract else _("租赁")
 
-        rise, rise_years, rise_fen = parse_optional_cell(
-            row, "rise", _NO_RISE, _parse_rent_increase, self.headings.get("rise", "")
-        )
+        # `parse_optional_cell(row, code, otherwise, read, *more)` returns `read(cell_text, *more)`, or `otherwise` for
+        # an empty or invalid cell.
+        rise_heading = self.headings.get("rise", "")
+        rise, rise_years, rise_fen = parse_optional_cell(row, "rise", _NO_RISE, _parse_rent_increase, rise_heading)
         starts_on, ends_on = self._read_contract_dates(row)
         if not (is_household_contract or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能为空。"))
@@ -131,6 +141,7 @@ class ContractsImport(CollectiveImport):
             signed_on=parse_optional_cell(row, "signed_on", otherwise=None, read=self.day),
             yearly=parse_optional_cell(row, "yearly", 0, measures.parse_yearly_rent, rent_heading, rent_unit),
             months=parse_optional_cell(row, "months", otherwise=12, read=terms.parse_payment_interval),
+            # How the tenant was found, such as by tender.
             found=parse_optional_cell(row, "found", otherwise="", read=terms.parse_tenant_selection),
             rise=rise,
             rise_years=rise_years,
@@ -143,9 +154,12 @@ class ContractsImport(CollectiveImport):
         message_values = {"number": stored_contract.thread.number}
 
         is_newly_ended = contract.why and not stored_contract.why  # `why` is the reason for which a contract ended
-        is_still_running = is_newly_ended and stored_contract.ends_on > min(contract.ends_on, self.today)
+        # The row would end the stored contract if that runs beyond today, or beyond the last day that the row gives.
+        would_end_contract = is_newly_ended and (
+            stored_contract.ends_on > self.today or stored_contract.ends_on > contract.ends_on
+        )
         message = _("该合同已登记为 %(number)s，仍在履行中。如需终止，请在合同页面办理。")
-        require(not is_still_running, message % message_values)
+        require(not would_end_contract, message % message_values)
 
         # `ends_on`, the first of the terms, is not compared once a termination has changed it.
         term_names = self.TERMS[1:] if stored_contract.why else self.TERMS
@@ -154,7 +168,7 @@ class ContractsImport(CollectiveImport):
         require(has_same_terms and has_same_assets, message % message_values)
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
-        """Validate one contract row and queue it for writing; return its outcome."""
+        """Validate one contract row and queue it for writing; return its outcome, which is ignored if it has faults."""
         if books not in self.lookups:
             self.lookups[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)
 
@@ -170,14 +184,20 @@ class ContractsImport(CollectiveImport):
         if row.text("ended") and not row.faults:
             self._mark_contract_ended(row, contract)
         if row.faults:
-            return ""  # a row with faults has no outcome
+            return ""
 
-        identity = (leased_assets[0].pk, contract.tenant, contract.starts_on, contract.ends_on, contract.yearly)
+        # A contract is listed under each of its assets, so the first asset is enough to look it up.
+        first_asset = leased_assets[0]
+
+        # A dropped contract reserves no asset and is not in `leases_by_asset`, so it is looked for separately.
+        identity = (first_asset.pk, contract.tenant, contract.starts_on, contract.ends_on, contract.yearly)
         if contract.state == Contract.State.DROPPED and identity in self.ended_identities:
             return "same"
 
+        # These are the signed contracts, stored or queued by earlier rows. One with the same tenant and start is the
+        # row's contract, and must then agree with the row in its other assets and its terms.
         leases_by_asset = validator.leases_by_asset
-        for other_contract in leases_by_asset[leased_assets[0].pk]:
+        for other_contract in leases_by_asset[first_asset.pk]:
             is_same_tenant = build_name_key(other_contract.tenant) == build_name_key(contract.tenant)
             if is_same_tenant and other_contract.starts_on == contract.starts_on:
                 has_same_assets = all(other_contract in leases_by_asset[asset.pk] for asset in leased_assets)
@@ -191,16 +211,17 @@ class ContractsImport(CollectiveImport):
 
     def _set_rent_tracking(self, row: ImportRow, contract: Contract, paid_through: date | None, arrears: int) -> None:
         """Set the day from which a lease's rent is tracked, and the arrears from before that day."""
-        if contract.ground == Contract.Ground.BEFORE and contract.starts_on < contract.ends_on:
+        is_lease = contract.ground == Contract.Ground.BEFORE
+        if is_lease and contract.starts_on < contract.ends_on:
             contract.counts_from = row.parse_field(
                 "paid_through", None, contracts.compute_rent_tracking_start, contract, paid_through, self.today
             )
 
         if arrears and not row.faults:
-            require(
-                contract.counts_from and contract.state != Contract.State.DROPPED,
-                _("有欠租的合同须填写解除日期；家庭承包不登记欠租。"),
-            )
+            # Arrears need tracked rent. A household contract has none, as it gets no `counts_from`. Nor has a dropped
+            # contract, which is one that ended without a day of termination.
+            is_rent_tracked = contract.counts_from and contract.state != Contract.State.DROPPED
+            require(is_rent_tracked, _("有欠租的合同须填写解除日期；家庭承包不登记欠租。"))
             contract.arrears = row.parse_field(
                 "arrears", 0, contracts.compute_arrears_before_rent_tracking, contract, arrears, self.today
             )

@@ -117,7 +117,15 @@ def _ask_about_blank_households(draft: ImportDraft, column: str, rows: Sequence[
 
 
 def assign_row_households(draft: ImportDraft) -> None:
-    """Assign each row a household: by number, by the head's name, or from one head (户主) down to the next."""
+    """Set each row's "household" from the first of these columns that the list has.
+
+    - "household" holds a household's number. Number 12 in the team 一组 gives "一组-12".
+    - "head" holds the name of the household's head (户主). Consecutive rows with the same head are one household.
+    - "relation" holds the relation to the head. Each head's row starts a household, which runs to the next head.
+
+    Without a number, a household is named after its head: "王明", and "王明2" for a second head of that name. A row
+    that names no household joins the one above if it states a relation or the user has said so; otherwise it has none.
+    """
     column = next((column for column in ("household", "head", "relation") if column in draft.mapped), None)
     if column is None:
         return
@@ -133,7 +141,8 @@ def assign_row_households(draft: ImportDraft) -> None:
     for row in rows:
         is_head = _is_household_head(draft, row)
         team = draft.get_row_text(row, "team") or team
-        label = draft.get_row_text(row, column) if column != "relation" else ""  # a household's number or head's name
+        # The `label` is the household's number or its head's name, or "" if the row gives neither.
+        label = draft.get_row_text(row, column) if column != "relation" else ""
         if not label and is_head:
             label = draft.get_row_text(row, "name")
         starts_household = label != previous_label or (is_head and column == "relation")
@@ -254,10 +263,14 @@ class StakesImport(CollectiveImport):
             bare_name = members.NON_RESIDENT_SUFFIX.sub("", row.text("name"))
             name = row.parse_field("name", "", clean_place_name, bare_name, _MAX_TEXT_LENGTH)
 
-        # The row's status is `Stake.Kind.KEPT` for a member who has died, and empty for an ordinary member.
+        # An earlier step of the import puts the value of `Stake.Kind.KEPT` under ENDED_STATUS_KEY if the member has
+        # died. Otherwise that text is empty, which is the value of `Stake.Kind.MEMBER`.
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE_STAKE_NAME.fullmatch(name) else row.text(ENDED_STATUS_KEY)
         if not person and kind != Stake.Kind.COLLECTIVE:
-            row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}
+            row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}  # shown in the preview only
+
+        # A dead member's money goes to the household's payee, and the collective's own stays with the collective.
+        needs_no_account = bool(kind)
 
         shares_unit = row.text(format_measurement_unit_key("shares"))
         shares_text = append_column_measurement_unit(row.text("shares"), shares_unit)
@@ -271,7 +284,11 @@ class StakesImport(CollectiveImport):
             shares=row.parse_field("shares", 0, measures.parse_shares, shares_text),
             starts_on=parse_optional_cell(row, "starts_on", books.opened_on, self.day),
             why=row.parse_field("why", "", clean_cell_text, row.text("why"), _MAX_TEXT_LENGTH) or "成员名册",
-            account="" if kind else row.parse_field("account", "", members.parse_bank_account, row.text("account")),
+            account=(
+                ""
+                if needs_no_account
+                else row.parse_field("account", "", members.parse_bank_account, row.text("account"))
+            ),
         )
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:

@@ -30,7 +30,11 @@ def join_rows_sharing_rent(draft: ImportDraft, groups: RowGroups) -> RowGroups:
 
 
 def _are_rows_one_contract(draft: ImportDraft, group: Sequence[SheetRow]) -> bool:
-    """Return whether rows differ only in their assets; later rows may leave the terms empty."""
+    """Return whether rows differ only in their assets.
+
+    A later row may leave a term empty, which then means the same as in the first row. That does not hold for "ended",
+    the row's status: there an empty text means that the contract is still running, so all rows must agree.
+    """
     first_line = group[0]
     assets_column = draft.mapped["assets"]
     term_codes = [code for code in draft.mapped if code != "assets"]

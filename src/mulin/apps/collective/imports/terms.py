@@ -77,16 +77,19 @@ def parse_asset_kind(text: str, name: str) -> str:
     kind_words = build_name_key(text)
     if re.fullmatch(_ACCOUNTING_CLASS, kind_words):
         kind_words = build_name_key(name)[-3:]  # a Chinese name ends with the word for what the thing is
+    # The last word decides if it is known. `stem` lacks what may follow that word: 水泵（两台） gives 水泵.
     stem = _TRAILING_FILLER.sub("", kind_words[:40])
-
-    # The last word decides if it is known, then a keyword anywhere, then the kind's own label or code.
     for kind, pattern in _KIND_ENDINGS.items():
         if re.search(f"(?:{pattern})$", stem):
             return kind.value
+
+    # Next, a keyword anywhere decides, even one in brackets.
     for kind, pattern in _KIND_KEYWORDS.items():
         if re.search(pattern, kind_words):
             return kind.value
 
+    # Last, the cell may hold a kind's own label or code; otherwise it is refused. The keywords have failed already, and
+    # are passed only because `_match_text_to_choice_code` needs a pattern for each choice.
     patterns = {kind.value: pattern for kind, pattern in _KIND_KEYWORDS.items()}
     return _match_text_to_choice_code(text, patterns, Kind.choices)
 

@@ -35,6 +35,8 @@ class Contract(Decided):
     from the old books on `arrears_on`.
     """
 
+    # Each change writes a hash of these fields to the register (the audit log), so that a later edit of the row can be
+    # detected. `compute_digest` of the base class always hashes the `FACTS`, and an `OPTIONAL` field only if it is set.
     FACTS = (
         "books_id state ground code what kind area tenant insider found because starts_on ends_on yearly months rise "
         f"rise_years signed_on counts_from minutes why proposed_on {Decided.DECISION}"
@@ -122,6 +124,7 @@ class Amendment(Decided):
     Its entries are on the contract's thread. `was` is the agreed end date before it took effect.
     """
 
+    # The fields that are hashed into the register, as for `Contract`.
     FACTS = f"contract_id order kind state first fen ends_on was why dropped_why {Decided.DECISION}"
 
     class Kind(models.TextChoices):

@@ -15,6 +15,8 @@ class Stake(Entered):
     marked as `payee`.
     """
 
+    # Each change writes a hash of these fields to the register (the audit log), so that a later edit of the row can be
+    # detected. `compute_digest` of the base class always hashes the `FACTS`, and an `OPTIONAL` field only if it is set.
     FACTS = "books_id name shares starts_on ends_on why ended ended_why"
     OPTIONAL = "kind household payee"
 
@@ -58,6 +60,7 @@ class Payout(Decided):
     not received after payment has begun.
     """
 
+    # The fields that are hashed into the register, as for `Stake`.
     FACTS = f"books_id state title fen reserve welfare pay_on members shares odd proof why {Decided.DECISION}"
     OPTIONAL = "source retained unpaid"
 

@@ -15,13 +15,19 @@ TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year":
 _PERIOD = re.compile("|".join(TIMES_A_YEAR))
 # A payment interval or a calendar year is not the period that the amount covers: 年租金（按季支付）, 2026年月租金.
 _NOT_THE_COVERED_PERIOD = re.compile(r"[每按]?(?:半年|[季月年])度?(?:支付|缴纳|[交付缴结])|\d{4}年(?=月)")
-_SEVERAL_PERIODS = re.compile(r"(?<![\d第])(?:[2-9]|[1-9]\d) ?(?:个?[月季]|年|months|years)|half")  # 3年, 6个月
+# A count of periods, such as 3年 or 6个月, but not an ordinal (第2年) or the end of a calendar year (2026年). "half" is
+# included because `_PERIOD` would read "half a year" as a year.
+_SEVERAL_PERIODS = re.compile(r"(?<![\d第])(?:[2-9]|[1-9]\d) ?(?:个?[月季]|年|months|years)|half")
 MOST_RISE = 100 * 100  # 100 %, in hundredths of a percent
 _NO_RISE = {"", "0", "无", "否", "不递增", "无递增", "不涨", "不变", "none"}
-_APPROXIMATE_NUMBER = re.compile("(?<!点)[一二两三四五六七八九]{2}")  # such as 每两三年
+# Two numerals in a row are a rough figure, as in 每两三年 (every two or three years). This is searched for in the text
+# as it was typed, because the normalised text no longer has Chinese numerals.
+_APPROXIMATE_NUMBER = re.compile("(?<!点)[一二两三四五六七八九]{2}")
 _RISE_VERB = "(?:递增|上涨|上浮|上调|增加|增长|涨|增)"
 # The interval stands before the percentage (每3年递增5%) or after it (5%/3年).
 # 每隔一年 is refused: it means every year to some people, every other year to others.
+# The pattern reads normalised text, in which 一 has become 1. Its second line matches the words between the interval
+# and the percentage: 递增 in 每年递增5%, 一涨 in 三年一涨5%, 递增一次 in 每三年递增一次5%, or 按 in 每年按5%递增.
 _RISE_BY_PERCENT = re.compile(
     r"(?P<interval_before>(?:每隔(?=\d)(?!1年)|每|逐)?(?P<years_before>[1-9]\d?)?年)?"
     rf"(?:1?{_RISE_VERB}(?:1次,?)?|按)?"
@@ -51,12 +57,14 @@ def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
     """
     figure, _slash, after_slash = parsing.normalize_for_parsing(text).partition("/")
     period_text = (after_slash or head[: parsing.LONGEST]).lower()
-    if "/" in after_slash or parsing.find_area_unit(period_text):
+    is_price_per_unit = "/" in after_slash or parsing.find_area_unit(period_text)  # such as 800元/亩/年, per mu of land
+    if is_price_per_unit:
         raise parsing.build_invalid_input_refusal(_("“%(text)s”可能是单价，请填写该合同的年租金总额。"), text)
 
     covered_period = _NOT_THE_COVERED_PERIOD.sub("", period_text)
     periods_per_year = {TIMES_A_YEAR[word] for word in _PERIOD.findall(covered_period)}
     names_one_period = len(periods_per_year) == 1
+    # This searches the whole `period_text`, so a count is refused even in a payment interval: 年租金（3年付）.
     if not names_one_period or _SEVERAL_PERIODS.search(parsing.convert_chinese_numerals(period_text)):
         message = _("无法判断“%(text)s”是年租金还是月租金。请将列名改为“年租金”，或按“1500元/月”的格式填写。")
         raise parsing.build_invalid_input_refusal(message, text)
