@@ -74,7 +74,9 @@ def record_help_not_needed(*, person: Person, by: Viewer, now: datetime) -> None
 def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
     """Retire a helper and end the helper's pairs; return the pairing run that proposes successors, or None."""
     require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
-    with write_to_register(by=by, now=now):  # without pairs nothing is entered, so no thread may be opened
+    # `care_transaction` would create the community's care log if there is none yet. A helper without pairs causes
+    # no entry in that log, so a plain register transaction is used and no empty log is left behind.
+    with write_to_register(by=by, now=now):
         locked_helper = Helper.objects.select_for_update().get(pk=helper.pk)
         require(locked_helper.left_at is None, _("该居民已退出帮扶。"))
 
@@ -86,6 +88,7 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
             subdistrict_code, _slash, _below = helper.person.place_path.partition("/")
             path = f"{subdistrict_code}/"
 
+        # The run starts from the pairs that are open and repairs them, so it is computed before they are closed.
         run = None
         if pairs and by.can(CARE_PERMISSION, path):
             run = create_pairing_run(path=path, by=by, now=now, leaves=locked_helper)
@@ -171,7 +174,8 @@ def _on_person_left(event: PersonLeft) -> None:
 
 def _on_departure_undone(event: PersonStayed) -> None:
     """Restore care pairs ended by a wrongly recorded move or death, and their visits if the helper is free."""
-    # The wrong death closed an urgent follow-up, so nobody has seen the resident yet.
+    # A worker who is looking for a resident may close that urgent follow-up with the result DIED. If the death was
+    # a mistake, the resident is still unaccounted for, so the follow-up is opened again.
     closed_follow_ups = FollowUp.objects.filter(pair__person__uuid=event.person, result=FollowUp.Result.DIED)
     closed_follow_ups.update(done_at=None, done_by="", result="")
 
@@ -179,6 +183,7 @@ def _on_departure_undone(event: PersonStayed) -> None:
     has_departed = (
         Q(person__left_on__isnull=False) | Q(helper__person__left_on__isnull=False) | Q(helper__left_at__isnull=False)
     )
+    # `event.left_at` is when the departure was recorded. The pairs that it ended have that same time in `ended_at`.
     ended_pairs = Pair.objects.filter(
         involves_person, state=Pair.State.ENDED, ended_at=event.left_at, end__in=[Pair.End.HELPER, Pair.End.HOME]
     )

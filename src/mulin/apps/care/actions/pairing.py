@@ -1,7 +1,11 @@
 """Computing pairs, reviewing them, and asking both sides.
 
-A proposal has `lines`, its pairs, and `alone`, the households left without a helper. A pair with a `last_on` is
-a stand-in's.
+A `Run` stores a computed proposal. The proposal has `lines`, its pairs, and `alone`, the households left without a
+helper. In both, `home` is the uuid of the resident's needs assessment. A line's `helper` is the helper's uuid, and
+`stays` means that the household has this helper already.
+
+A stand-in visits a resident while the regular helper is away. Only a stand-in's pair has `first_on` and `last_on`
+(its period) and `covers` (the regular pair). It is `extra` if the stand-in's capacity was raised by one for it.
 """
 
 from __future__ import annotations
@@ -39,7 +43,10 @@ ANSWER_FIELDS = ["helper_yes_at", "home_yes_at"]
 
 
 def create_pairing_run(*, path: str, by: Viewer, now: datetime, leaves: Helper | None = None) -> Run:
-    """Compute and store the best pairs for everybody under a place path; nobody is asked yet."""
+    """Compute and store the best pairs for everybody under a place path; nobody is asked yet.
+
+    `leaves` is a helper who is retiring. If one is given, the run looks for that helper's successors.
+    """
     require_permission_at(by, CARE_PERMISSION, path)
     proposal = compute_pairing_proposal(path, now, leaves=leaves)
     return store_pairing_run(path=path, found=proposal, by=by, now=now, leaves=leaves)
@@ -48,7 +55,11 @@ def create_pairing_run(*, path: str, by: Viewer, now: datetime, leaves: Helper |
 def store_pairing_run(
     *, path: str, found: PairingProposal, by: Viewer, now: datetime, leaves: Helper | None = None, name: str = ""
 ) -> Run:
-    """Store a computed pairing proposal for a worker to review; `name` is a uuid chosen in advance."""
+    """Store a computed pairing proposal for a worker to review; `name` is a uuid chosen in advance.
+
+    `leaves` is the retiring helper, if any, for whom the run was made. An empty proposal is refused except in
+    that case, where the refusal would also stop the helper from retiring.
+    """
     if not (found.lines or found.alone or leaves):
         has_pairs = Pair.objects.filter(state=Pair.State.ACTIVE, person__place_path__startswith=path).exists()
         message = _("需要帮扶的居民均已结对。") if has_pairs else _("暂无已登记的帮扶对象。")
@@ -104,18 +115,21 @@ def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collectio
         person_ids = {str(uuid): person_id for uuid, person_id in assessments.values_list("uuid", "person")}
         helper_ids = {str(uuid): helper_id for uuid, helper_id in available_helpers.values_list("uuid", "pk")}
 
-        # The proposal may be older than a parting, or than another proposal, so neither a barred pair nor one that
-        # exists already is created.
-        pairs_to_replace: dict[int, Pair] = {}
+        # Things may have changed since the proposal was computed. A line is dropped if either side has left, if
+        # the two people have been barred from pairing, or if they have an open pair by now.
         barred_pairings = list_barred_pairings(person_ids.values())
-        open_pairs = Pair.objects.filter(state__in=OPEN, person__in=person_ids.values()).select_related("helper")
-        for pair in open_pairs.order_by("state", "pk"):  # "proposed" sorts after "active", so that one is replaced
-            barred_pairings.add((str(pair.helper.uuid), pair.person_id))
-            if pair.last_on is None:
-                pairs_to_replace[pair.person_id] = pair
-
+        open_pairs = list(
+            Pair.objects.filter(state__in=OPEN, person__in=person_ids.values())
+            .select_related("helper")
+            .order_by("state", "pk")
+        )
+        barred_pairings |= {(str(pair.helper.uuid), pair.person_id) for pair in open_pairs}
         current_lines = [line for line in chosen_lines if line.home in person_ids and line.helper in helper_ids]
         allowed_lines = [line for line in current_lines if (line.helper, person_ids[line.home]) not in barred_pairings]
+
+        # A new pair replaces the resident's regular pair. If the resident has both an active and a proposed one,
+        # it replaces the proposed one: "proposed" sorts after "active", and the last entry for a key wins.
+        pairs_to_replace = {pair.person_id: pair for pair in open_pairs if pair.last_on is None}
         new_pairs = Pair.objects.bulk_create(
             Pair(
                 helper_id=helper_ids[line.helper],
@@ -315,33 +329,49 @@ def _activate_pairs(pairs: list[Pair], interval_by_person: Mapping[int, int], no
 def _compute_pairs_to_be_replaced(
     ready_pairs: list[Pair], open_pairs: list[Pair], active_ids_by_helper: Mapping[int, set[int]]
 ) -> dict[int, dict[int, str]]:
-    """Return, for each pair about to begin, the pairs that end because of it, with the reason.
-
-    They are the household's earlier pairs, and a full helper's pairs with households that the run left out.
-    """
+    """Return `{new pair's pk: {old pair's pk: reason}}` for the pairs that end when each ready pair begins."""
     runs = Run.objects.filter(pk__in={pair.run_id for pair in ready_pairs})
     unpaired_by_run = {run.pk: _list_unpaired_people(run) for run in runs}
     regular_pairs = [pair for pair in open_pairs if pair.last_on is None]
+    # Each helper's number of households. It grows in the loop, as if every ready pair began in turn.
     load_by_helper = {helper_id: len(pair_ids) for helper_id, pair_ids in active_ids_by_helper.items()}
 
     replaced_by_new_pair: dict[int, dict[int, str]] = {}
     for new_pair in ready_pairs:
-        replaced_by_new_pair[new_pair.pk] = {}
         load_by_helper[new_pair.helper_id] = load_by_helper.get(new_pair.helper_id, 0) + 1
         is_over_capacity = load_by_helper[new_pair.helper_id] > new_pair.helper.capacity
-        if not (new_pair.replaces_id or is_over_capacity):
-            continue
-
         unpaired_ids = unpaired_by_run.get(new_pair.run_id, ()) if new_pair.run_id else ()
-        for old_pair in regular_pairs:
-            is_households_earlier_pair = old_pair.person_id == new_pair.person_id and old_pair.pk < new_pair.pk
-            is_left_out_by_run = old_pair.helper_id == new_pair.helper_id and old_pair.person_id in unpaired_ids
-            if new_pair.replaces_id and is_households_earlier_pair:
-                replaced_by_new_pair[new_pair.pk][old_pair.pk] = Pair.End.REPLACED
-            elif is_over_capacity and is_left_out_by_run:
-                replaced_by_new_pair[new_pair.pk][old_pair.pk] = Pair.End.URGENT
+        replaced_by_new_pair[new_pair.pk] = _find_pairs_ended_by(
+            new_pair, regular_pairs, unpaired_ids, is_over_capacity=is_over_capacity
+        )
 
     return replaced_by_new_pair
+
+
+def _find_pairs_ended_by(
+    new_pair: Pair, regular_pairs: list[Pair], unpaired_ids: Collection[int], *, is_over_capacity: bool
+) -> dict[int, str]:
+    """Return `{old pair's pk: reason}` for the pairs that end when `new_pair` begins.
+
+    If the household is changing its helper, its earlier pairs end as REPLACED.
+
+    When helpers are scarce, a run may move a helper to a household in more urgent need and leave the former
+    household without one. `unpaired_ids` are the residents whom the new pair's run left without a helper. If the
+    new pair takes the helper over capacity, the helper's pairs with those residents end as URGENT.
+    """
+    if not (new_pair.replaces_id or is_over_capacity):
+        return {}
+
+    end_reason_by_pair_id: dict[int, str] = {}
+    for old_pair in regular_pairs:
+        is_households_earlier_pair = old_pair.person_id == new_pair.person_id and old_pair.pk < new_pair.pk
+        is_left_out_by_run = old_pair.helper_id == new_pair.helper_id and old_pair.person_id in unpaired_ids
+        if new_pair.replaces_id and is_households_earlier_pair:
+            end_reason_by_pair_id[old_pair.pk] = Pair.End.REPLACED
+        elif is_over_capacity and is_left_out_by_run:
+            end_reason_by_pair_id[old_pair.pk] = Pair.End.URGENT
+
+    return end_reason_by_pair_id
 
 
 def _give_back_extra_capacity(pair: Pair) -> None:
@@ -356,7 +386,9 @@ def _give_back_extra_capacity(pair: Pair) -> None:
 def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> Pair:
     """End a pair, cancel its coming visits and notify both sides; the helper loses access to it at once.
 
-    The slip of an earlier visit may still be handed in. A stand-in who has begun keeps coming.
+    `parted` records that one side wanted the end, so that the two people are not proposed to each other again.
+    Planned visits whose time has passed are kept, because their paper report may still be handed in. Only this
+    pair ends: the pair of a stand-in who covers it stays open.
     """
     pair.state = Pair.State.ENDED
     pair.end = end
@@ -374,12 +406,14 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> 
     # The time marks these visits as cancelled by the end, so that undoing the end can restore them.
     upcoming_visits.update(state=Visit.State.CANCELLED, pair_ended_at=now)
 
-    # A stand-in's visits count for the regular pair, whose next visit is then due later.
+    # A stand-in's visits count for the regular pair, so a later due date is handed over to that pair. A stand-in's
+    # `next_due` starts at `first_on` at the earliest, even without a visit, so only a date beyond that counts.
     is_due_after_first_day = pair.first_on and pair.next_due and pair.next_due > pair.first_on
     if pair.covers_id and is_due_after_first_day:
         Pair.objects.filter(pk=pair.covers_id, next_due__lt=pair.next_due).update(next_due=pair.next_due)
 
-    if pair.began_at and end == Pair.End.COVERED:
+    is_stand_in_period_over = end == Pair.End.COVERED
+    if pair.began_at and is_stand_in_period_over:
         notices.notify_stand_in_ended(pair, now)
         return pair
 

@@ -1,4 +1,8 @@
-"""Entering home visits afterwards, booked or not. A helper's visit still waits for somebody else to confirm it."""
+"""Entering home visits afterwards, booked or not. A helper's visit still waits for somebody else to confirm it.
+
+A stored `Visit` has two periods: `starts_at` to `ends_at` is what was booked, and `began_at` to `ended_at` is what
+happened. A visit whose length is unknown has `minutes=0` and is stored with `began_at == ended_at`.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +10,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from django.db import transaction
-from django.db.models import F, Q
+from django.db.models import F, Q, QuerySet
 from django.utils import translation
 from django.utils.translation import gettext as _
 
@@ -74,28 +78,42 @@ def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: date
     return create_single_visit_pair(helper, visit.person, visit.began_at, visit.began_at, now)
 
 
+def _refuse_possible_duplicate(visit: PastVisit, visits_that_day: QuerySet[Visit]) -> None:
+    """Refuse a pair's second visit on one day if it might be the first one entered again.
+
+    If all the visits have a length, a repeated entry shows as an overlap, which `require_no_overlapping_visit`
+    refuses later. That check cannot be relied on when a length is unknown, so the second visit is refused here.
+    """
+    recorded_visits = visits_that_day.exclude(ended_at=None).exclude(state=State.DENIED).exclude(outcome=NOT_MET)
+    visits_without_length = recorded_visits.filter(began_at=F("ended_at"))
+    all_have_length = visit.minutes and not visits_without_length.exists()
+    require(all_have_length or not recorded_visits.exists(), _("当天已登记过这次走访。"))
+
+
 def _get_booked_or_new_visit(visit: PastVisit, pair: Pair, by: Viewer, now: datetime) -> Visit:
-    """Return the visit that was booked for that day and has no record yet, or else a new, unbooked one."""
+    """Return the row in which to record a past visit: that day's unused booking, or a new one. The caller saves it."""
     day = to_local_date(visit.began_at)
     visits_that_day = pair.visits.select_for_update().filter(
         starts_at__gte=start_of_day(day), starts_at__lt=end_of_day(day)
     )
+    _refuse_possible_duplicate(visit, visits_that_day)
 
-    recorded_visits = visits_that_day.exclude(ended_at=None).exclude(state=State.DENIED).exclude(outcome=NOT_MET)
-    visits_without_length = recorded_visits.filter(began_at=F("ended_at"))
-    can_be_told_apart = visit.minutes and not visits_without_length.exists()  # only if all of them have a length
-    require(can_be_told_apart or not recorded_visits.exists(), _("当天已登记过这次走访。"))
+    # A database constraint requires `ends_at` to be after `starts_at`, so an unknown length counts as one minute.
+    actual_start = visit.began_at
+    actual_end = actual_start + timedelta(minutes=visit.minutes or 1)
 
-    ends_at = visit.began_at + timedelta(minutes=visit.minutes or 1)
-    booked_visit = visits_that_day.filter(Q(state=State.PLANNED) | Q(lapsed=True)).first()
-    if booked_visit and booked_visit.starts_at < ends_at and visit.began_at < booked_visit.ends_at:
-        return booked_visit
+    # A `lapsed` booking was cancelled only because no report of the visit had come in.
+    booking = visits_that_day.filter(Q(state=State.PLANNED) | Q(lapsed=True)).first()
+    if booking and booking.starts_at < actual_end and actual_start < booking.ends_at:
+        return booking
 
-    # A booking caps the hours at its own times, so one that was not kept to gives way to what happened.
-    stored_visit = booked_visit or Visit(pair=pair, service="company", planned_at=now, planned_by=by.ref)
+    # The time bank credits a helper only for time in or close to the booked period. For example, a visit booked for
+    # 9:00-10:00 but made at 15:00-16:00 would earn nothing. A booking that the visit does not overlap is therefore
+    # given the actual times and marked `unbooked`, just like a new row.
+    stored_visit = booking or Visit(pair=pair, service="company", planned_at=now, planned_by=by.ref)
     stored_visit.unbooked = True
-    stored_visit.starts_at = visit.began_at
-    stored_visit.ends_at = ends_at
+    stored_visit.starts_at = actual_start
+    stored_visit.ends_at = actual_end
     return stored_visit
 
 

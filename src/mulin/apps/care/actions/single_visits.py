@@ -17,7 +17,7 @@ def create_single_visit_pair(
         person=person,
         state=Pair.State.ENDED,
         end=Pair.End.ONCE,
-        walk_guessed=True,
+        walk_guessed=True,  # the walking time between the two homes is not computed, so `walk` (0) is no real figure
         made_at=now,
         began_at=began_at,
         ended_at=ended_at,

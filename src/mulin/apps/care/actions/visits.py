@@ -1,4 +1,10 @@
-"""A home visit's steps: planned, begun, ended, and confirmed by somebody who neither made nor recorded it."""
+"""A home visit's steps: planned, begun, ended, and confirmed by somebody who neither made nor recorded it.
+
+A helper reports a visit by scanning the resident's door card, by telephone, or afterwards on a paper form (a "slip").
+
+A visit stores who entered the arrival (`began_by`), who entered the departure (`recorder`), and who first answered
+whether it took place (`confirmer`, which is also set when that answer was a denial).
+"""
 
 from __future__ import annotations
 
@@ -181,26 +187,31 @@ def record_door_code_scan(*, visit: Visit | None, outcome: str, by: Viewer, now:
 def cancel_lapsed_visits(*, now: datetime) -> int:
     """Cancel visits that were never begun or never ended, so they earn no hours. Run by the scheduler.
 
-    A planned visit waits a week for its slip; a later slip revives it. A helper who stays far longer than
-    agreed is telephoned first, and a worker can still record the departure (`end_visit_retroactively`).
+    Neither is final: a late slip revives a planned visit, and a worker can still record the departure from a
+    begun one (`end_visit_retroactively`). Follow-ups are first opened for helpers who have overstayed.
     """
+    _follow_up_overstayed_visits(now)
+
+    never_ended = Q(state=State.BEGUN, began_at__lt=now - CHECK_OUT_LIMIT)
+    never_begun = Q(state=State.PLANNED, starts_at__lt=now - SLIP_WAIT)
+    visits_to_cancel = list(Visit.objects.filter(never_ended | never_begun))
+    notices.withdraw_pending_notices(visits_to_cancel, now)
+    if not visits_to_cancel:
+        return 0
+
+    # `lapsed` marks a visit that was cancelled only because its slip has not come, so that a slip is still accepted.
+    lapsed_count = Visit.objects.filter(never_begun).update(state=State.CANCELLED, lapsed=True)
+    unended_count = Visit.objects.filter(never_ended).update(state=State.CANCELLED)
+    return lapsed_count + unended_count
+
+
+def _follow_up_overstayed_visits(now: datetime) -> None:
+    """Open one follow-up for each visit that has run far longer than agreed, so that a worker rings the helper."""
     open_visits = Visit.objects.filter(state=State.BEGUN).exclude(follow_ups__kind=FollowUp.Kind.LEFT_OPEN)
     for visit in open_visits.select_related("pair__person", "pair__helper__person"):
         agreed_length = visit.ends_at - visit.starts_at
         if visit.began_at and now > visit.began_at + agreed_length + OVERSTAYED:
             follow_ups.create_follow_up(FollowUp.Kind.LEFT_OPEN, visit.pair, now, visit)
-
-    overdue_visits = Visit.objects.filter(
-        Q(state=State.BEGUN, began_at__lt=now - CHECK_OUT_LIMIT) | Q(state=State.PLANNED, starts_at__lt=now - SLIP_WAIT)
-    )
-    visits_to_cancel = list(overdue_visits)
-    notices.withdraw_pending_notices(visits_to_cancel, now)
-    if not visits_to_cancel:
-        return 0
-
-    lapsed_count = overdue_visits.filter(state=State.PLANNED).update(state=State.CANCELLED, lapsed=True)
-    unended_count = overdue_visits.update(state=State.CANCELLED)  # only the begun ones still match
-    return lapsed_count + unended_count
 
 
 def cancel_visit(*, visit: Visit, by: Viewer, now: datetime) -> None:
@@ -291,21 +302,25 @@ def undo_visit_denial(*, visit: Visit, by: Viewer, now: datetime) -> None:
 
 
 def on_timebank_hours_reviewed(event: HelpReviewed) -> None:
-    """Confirm or deny a visit to match the result of a review of its time-bank hours."""
-    old_state = State.DENIED if event.happened else State.CONFIRMED
-    new_state = State.CONFIRMED if event.happened else State.DENIED
-    visit = Visit.objects.filter(uuid=event.help, state=old_state).first()
+    """Confirm or deny a visit to match the result of a review of its time-bank hours.
+
+    The visit changes only if its state contradicts the review.
+    """
+    contradicting_state = State.DENIED if event.happened else State.CONFIRMED
+    visit = Visit.objects.filter(uuid=event.help, state=contradicting_state).first()
     if visit is None or visit.began_at is None or visit.ended_at is None:
         return
 
-    if not event.happened:
-        _follow_up_denied_visit(visit, event.at)
-    else:
+    if event.happened:
         require_no_overlapping_visit(visit, visit.pair.helper_id, visit.began_at, visit.ended_at)
         follow_ups.close_obsolete_follow_ups(visit.follow_ups.filter(kind=FollowUp.Kind.DENIED), event.at)
-        # Whoever recorded a visit may note its denial but not confirm it, so it awaits confirmation again.
-        if visit.confirmer in {visit.recorder, visit.began_by}:
-            new_state = State.ENDED
+        # Whoever recorded a visit may enter its denial, and is then stored as `confirmer`. That person may not
+        # confirm the visit, so it goes back to ENDED, where it awaits somebody else's confirmation.
+        is_confirmer_a_recorder = visit.confirmer in {visit.recorder, visit.began_by}
+        new_state = State.ENDED if is_confirmer_a_recorder else State.CONFIRMED
+    else:
+        _follow_up_denied_visit(visit, event.at)
+        new_state = State.DENIED
 
     Visit.objects.filter(pk=visit.pk).update(state=new_state)
     update_visit_contacts([visit], event.at)

@@ -133,11 +133,14 @@ def _reassign_past_visit(visit: Visit, right_pair: Pair, recorder: str, now: dat
     if visit.state != State.CANCELLED:
         visit.state = State.ENDED
 
+    # A denial ("nobody came") was also about the wrong people, so its follow-up is closed whichever side changes.
     follow_ups.close_obsolete_follow_ups(visit.follow_ups.filter(kind=FollowUp.Kind.DENIED), now)
+
+    # The other follow-ups concern the resident. They stay if only the helper was wrong, and otherwise start anew.
     if old_pair.person_id == right_pair.person_id:
         visit.follow_ups.update(pair=right_pair)
     else:
-        visit.asked_at = None
+        visit.asked_at = None  # no worker has yet asked about the problem that was found at the right household
         follow_ups.close_obsolete_follow_ups(visit.follow_ups.all(), now)
         follow_ups.create_follow_up_for_outcome(visit, now)
 

@@ -56,10 +56,15 @@ def _find_emergency_contact(person: Person, viewer: Viewer, now: datetime) -> di
 
 
 def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form: FollowUpResultForm) -> str:
-    """Save a follow-up's result and return the next URL, whose page saves a hospital stay or death instead."""
+    """Save a follow-up's result and return the URL to go to next.
+
+    A hospital stay or a death needs a date, so nothing is saved for these two results. The worker is sent on to
+    the form that asks for the date and saves the result.
+    """
     result = form.cleaned_data["result"]
     by = request.viewer
     if result in {Result.HOSPITAL, Result.DIED}:
+        # `?do=` opens an action by its key. These two values are the keys in `_build_hospital_and_death_actions`.
         return reverse("care:follow_up", args=[row.uuid], query={"do": result})
 
     if result in {Result.MISSING, Result.ESCALATED}:
@@ -128,8 +133,11 @@ def _build_hospital_and_death_actions(
 
 
 def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetime) -> dict[str, Action]:
+    """Return the actions of a follow-up's page, by the key that selects each in `?do=`."""
     by = request.viewer
     visit = follow_up.visit
+    # Nobody may handle their own case. A viewer is involved as the resident, as the helper, or as somebody who
+    # recorded the visit that the resident has denied.
     is_uninvolved = not follow_ups.is_involved_in_follow_up(follow_up, by)
     may_handle = is_uninvolved and follow_up.done_at is None
     parent_url = _build_parent_link(follow_up).href
@@ -174,6 +182,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         return parent_url
 
     return actions | {
+        # The helper never checked out, so a worker enters the time at which the helper left.
         "left": Action(
             _("补记签退"),
             end_visit,
@@ -181,6 +190,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
             offered=is_uninvolved and visit.left_open,
             note=_("补记后须由其他同事核实。"),
         ),
+        # The resident said by mistake that nobody had come, so the visit is put up for confirmation again.
         "again": Action(
             _("重新核实"),
             undo_denial,
