@@ -71,8 +71,12 @@ def _list_unnotified_seat_offers(viewer: Viewer, _now: datetime) -> QuerySet[Sig
 
 
 def _list_activities_with_unverified_sign_ups(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
-    """Return activities with sign-ups to verify, due when sign-up closes if a lottery follows, else in a day."""
-    unverified_sign_ups = list_sign_ups_needing_verification(now).filter(activity=OuterRef("pk"))
+    """Return the activities with sign-ups whose identity a worker must verify, annotated with the deadline `check_by`.
+
+    An activity in the stage OPEN or CLOSED has not had its lottery yet, so its deadline is the close of sign-up.
+    For any other, the deadline is one day after its earliest unverified sign-up.
+    """
+    unverified_sign_ups = list_sign_ups_needing_verification(now).filter(activity=OuterRef("pk"))  # earliest first
     next_day = ExpressionWrapper(F("signed_at") + timedelta(days=1), DateTimeField())
     earliest_due = Subquery(unverified_sign_ups.annotate(at=next_day).values("at")[:1])
     before_draw = When(stage__in=(Activity.Stage.OPEN, Activity.Stage.CLOSED), then="closes_at")

@@ -41,9 +41,9 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal, require
 
 THREAD = "association"
-RUN = "activity.run"
-FILE = "association.file"
-KEEP = "keep"
+RUN = "activity.run"  # the permission of the community's workers
+FILE = "association.file"  # the permission of the sub-district's staff who file associations
+KEEP = "keep"  # granted to everybody with RUN at the place, and also to the association's own officers
 LEADER = "负责人"
 PROFILE_FIELDS = ("kind", "field", "purpose", "meets", "open_to")
 
@@ -170,7 +170,9 @@ def _record_change_of_filed_details(
 
     is_renamed = build_name_key(name, groups.LONGEST_NAME) != group.name_key
     if is_renamed:
-        associations.require_resident_founders(associations.NEIGHBOURS, name)  # only the name can fail here
+        # This refuses a name that ends like that of a committee or a business, such as 业委会 or 公司. The founders
+        # are not changing, so NEIGHBOURS, the only kind allowed, is passed for them.
+        associations.require_resident_founders(associations.NEIGHBOURS, name)
         require(not _find_unfiled_group_by_name(name, group.place_path), _("已有同名组织，请更换名称。"))
 
     writer.add_entry(association.thread, "association_changed", {"kind": about.kind, "field": about.field})
@@ -392,6 +394,7 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
             _("该社团还有 %(n)s 场活动未举办。请先取消这些场次，以便通知已报名的居民。") % {"n": upcoming_count},
         )
 
+        # Only a filed or registered association can become dormant, so a dormant one was filed too.
         was_filed = association.state != associations.IDEA
         association.why = collapse_whitespace(why)
         association.applied_at = None
@@ -400,6 +403,8 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
         if not for_good:
             return
 
+        # This follows the transition so that an association that is already closed gets the transition's refusal,
+        # which asks for the page to be refreshed. A refusal here rolls the transition back.
         require(not was_filed or by.can(FILE, association.group.place_path), _("已备案的社团须由街道办解散。"))
         _notify_officers_of_new_state(association, by, now)
         if was_filed:

@@ -1,4 +1,8 @@
-"""Recording attendance, confirming helpers' hours and issuing certificates; the register gets only totals."""
+"""Recording attendance, confirming helpers' hours and issuing certificates; the register gets only totals.
+
+An occasion is one date of an activity. A sign-up that has an `occasion` is a helper's shift on that date, and one
+without is a seat at the whole activity. A `Presence` records that one person came to one occasion.
+"""
 
 from __future__ import annotations
 
@@ -80,8 +84,9 @@ def _get_attendee_key(row: SignUp | Presence) -> int | str:
 def _build_attendance_records(
     occasion: Occasion, attendees: Sequence[Person | SignUp | str], expected: Sequence[SignUp]
 ) -> dict[int | str, Presence]:
-    """Build one attendance row per attendee, linked to the attendee's shift or else sign-up."""
-    # Read backwards, so that of an attendee's several sign-ups the first wins: a helper's shift takes precedence.
+    """Build one unsaved presence per attendee, linked to the attendee's shift or, without a shift, to their seat."""
+    # A person may have both a shift and a seat. `expected` lists the shifts first, so it is read backwards to let the
+    # shift overwrite the seat.
     sign_ups_by_attendee = {
         _get_attendee_key(expected_sign_up): expected_sign_up for expected_sign_up in reversed(expected)
     }
@@ -99,7 +104,8 @@ def _build_attendance_records(
         sign_up = sign_ups_by_attendee.get(_get_attendee_key(presence), presence.sign_up)
         if sign_up:
             presence.sign_up = sign_up
-            presence.helped = sign_up.occasion_id == occasion.pk
+            is_shift_on_this_date = sign_up.occasion_id == occasion.pk
+            presence.helped = is_shift_on_this_date
 
         presences[_get_attendee_key(presence)] = presence
 
@@ -149,13 +155,25 @@ def _confirm_shifts_signed_by_leader(
     *,
     is_correction: bool,
 ) -> None:
-    """Send the helpers' shifts to the time bank in the name of the leader, who signed the paper list."""
+    """Send the helpers' shifts to the time bank in the name of the leader, who signed the paper list.
+
+    At a first roll call, all of `presences` have just been saved and none is confirmed. At a correction, those of
+    people who were listed before are unsaved copies, and only the stored rows show which shifts are already confirmed.
+    """
     if is_correction:
         unconfirmed_shifts = list(attendance.list_occasion_unconfirmed_shifts(occasion))
     else:
         unconfirmed_shifts = [presence for presence in presences if presence.helped]
     vouched_shifts = [shift for shift in unconfirmed_shifts if shift.person not in (None, leader)]
     _send_shifts_to_timebank(locked, occasion, vouched_shifts, confirmer=str(leader.uuid))
+
+
+def _get_or_create_attendees(came: Sequence[Attendee], place_path: str, now: datetime) -> list[Person | SignUp | str]:
+    """Return the attendees, with each `GuestDetails` replaced by a person's record."""
+    return [
+        get_or_create_participant(attendee, place_path, now) if isinstance(attendee, GuestDetails) else attendee
+        for attendee in came
+    ]
 
 
 def record_attendance(
@@ -173,8 +191,9 @@ def record_attendance(
 ) -> Occasion:
     """Record who attended an occasion, replacing any earlier attendance list.
 
-    People who never signed up count like everybody else. `guests` were counted without names. With
-    `signed` the leader signed the paper list, which vouches for the helpers.
+    `came` lists the attendees known by name, whether or not they signed up. `guests` is the number of further people
+    who were only counted. The total of both is stored as `occasion.came`. With `signed` the leader signed the paper
+    list, which vouches for the helpers.
     """
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         occasion = locked.get_occasion(order)
@@ -188,25 +207,23 @@ def record_attendance(
         if based_on is not None and based_on != attendance.get_attendance_version(occasion):
             raise Changed(_("点名册已被他人修改，请刷新页面，核对后再保存。"))
 
+        # `names=False` only skips loading each sign-up's person.
         expected_sign_ups = attendance.list_expected_sign_ups(occasion, names=False)
-        attendees = [
-            get_or_create_participant(attendee, activity.place_path, now)
-            if isinstance(attendee, GuestDetails)
-            else attendee
-            for attendee in came
-        ]
+        attendees = _get_or_create_attendees(came, activity.place_path, now)
         new_presences = _build_attendance_records(occasion, attendees, expected_sign_ups)
 
+        # Erasing a person's data leaves their presence without a person or a name. It cannot be matched with the new
+        # list, so it is left alone and still counts towards the total.
         old_presences = list(occasion.presences.select_related("sign_up")) if occasion.came else []
-        # The presence of an erased person identifies nobody; it is left alone and still counts.
-        identified_presences = {
+        replaceable_presences = {
             _get_attendee_key(presence): presence for presence in old_presences if presence.person_id or presence.name
         }
-        _replace_presences(identified_presences, new_presences, now)
+        erased_count = len(old_presences) - len(replaceable_presences)
+        _replace_presences(replaceable_presences, new_presences, now)
 
         excused_ids = {sign_up.pk for sign_up in excused if _get_attendee_key(sign_up) not in new_presences}
         _update_excused_absences(expected_sign_ups, order, excused_ids)
-        erased_count = len(old_presences) - len(identified_presences)
+
         occasion.came = erased_count + len(new_presences) + guests
         occasion.guests = guests
         occasion.rolled_at = now
@@ -219,6 +236,7 @@ def record_attendance(
         )
 
         leader = activity.leader
+        # `traits.earns` says whether helping at this kind of activity earns hours in the time bank.
         has_shifts_to_confirm = helper_count and activity.traits.earns and occasion.ends_at <= now
         # A leader who records the list cannot also confirm it.
         if signed and has_shifts_to_confirm and leader and not _is_recorder(leader, occasion, by):

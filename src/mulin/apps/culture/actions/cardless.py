@@ -58,20 +58,25 @@ def find_sign_up_by_receipt(number: str, receipt: SignUpReceipt) -> SignUp | Non
 
 
 def choose_sign_up_state(locked: ActivityTransaction, shift: Occasion | None) -> str:
-    """Return the state that one more sign-up for the activity or shift would get now."""
+    """Return the state that one more sign-up for the activity or shift would get now.
+
+    Only an activity that sets a number of `places` allots them by lottery. Its stage is OPEN until sign-up ends, then
+    CLOSED until the draw, and DRAWN after it. If everybody fits, it goes from OPEN to FITS and has no draw.
+    """
     activity = locked.activity
-    if shift or activity.places is None:  # no lottery: first come, first served
+    is_first_come_first_served = bool(shift) or activity.places is None
+    if is_first_come_first_served:
+        # The limit is the number of helpers wanted for a shift, and otherwise the capacity of the room, if any.
         seat_count = cardless_review.count_public_seats(activity, shift, locked.writer.now)
         taken_count = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
         is_full = seat_count is not None and taken_count >= seat_count
         return State.FULL if is_full else State.IN
 
     if activity.stage == Stage.OPEN:
-        return State.ENTERED
-
-    if activity.stage != Stage.CLOSED and sign_up_lists.count_free_seats(activity) > 0:
-        return State.IN
-    return State.WAITING
+        return State.ENTERED  # in the lottery
+    if activity.stage == Stage.CLOSED:
+        return State.WAITING  # the seats are still empty, but they are for the winners of the draw
+    return State.IN if sign_up_lists.count_free_seats(activity) > 0 else State.WAITING
 
 
 def resolve_pending_sign_up(locked: ActivityTransaction, sign_up: SignUp, state: str) -> None:

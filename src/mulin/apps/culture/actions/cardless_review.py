@@ -1,4 +1,9 @@
-"""A worker's review of sign-ups made without a card: each is confirmed as a resident or guest, or declined."""
+"""A worker's review of sign-ups made without a card: each is confirmed as a resident or guest, or declined.
+
+Anybody can type such a sign-up, and each one creates a new guest record. It is PENDING if it has not been let onto
+the list yet. On the list, it is ENTERED in the lottery, WAITING for a seat, OFFERED one, or IN. A sign-up that has an
+`occasion` is a helper's shift on that date.
+"""
 
 from __future__ import annotations
 
@@ -56,33 +61,42 @@ def _find_matching_verified_guest(guest: Person) -> Person:
     return guest
 
 
-def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, person: Person) -> None:
-    """Drop one of a person's two sign-ups, normally the later one; the lottery rank plays no part.
+def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, twin: SignUp) -> None:
+    """Close either the `sign_up` under review or its `twin`, the same person's other sign-up on the list.
 
-    A sign-up made with a card or by a worker is never lost to one that anybody could have typed.
+    The earlier one normally stays, whatever their ranks in the lottery. In two cases the twin stays even if it is
+    the later one. A PENDING sign-up is not on the list, so keeping it would cost the person their place there. And a
+    twin made with a card or by a worker is preferred, provided that the person is no worse off with it: it has a
+    seat, or the offer of one, or the same state as `sign_up`.
     """
-    active_sign_ups = locked.activity.sign_ups.filter(person=person, occasion=sign_up.occasion, state__in=ACTIVE)
-    twin = active_sign_ups.exclude(pk=sign_up.pk).first()
-    shift = sign_up.occasion
-    if twin:
-        # Only a sign-up made without a card has a `secret_mac`.
-        twin_is_as_good = not twin.secret_mac and twin.state in (State.IN, State.OFFERED, sign_up.state)
-        keep_twin = sign_up.state == State.PENDING or twin.pk < sign_up.pk or twin_is_as_good
-        duplicate = sign_up if keep_twin else twin
-        _close_sign_up(locked, duplicate, State.DOUBLE)
-    elif shift and person != sign_up.person and shift.ends_at > locked.writer.now:
-        # The shift passes to another person, who must be free at that time.
-        availability.require_helpers_available([availability.BusyPeriod(person.pk, shift.starts_at, shift.ends_at)])
+    is_twin_earlier = twin.pk < sign_up.pk
+    is_twin_trusted = not twin.secret_mac  # only a sign-up made without a card has a `secret_mac`
+    is_twin_no_worse = twin.state in (State.IN, State.OFFERED, sign_up.state)
+    keep_twin = is_twin_earlier or sign_up.state == State.PENDING or (is_twin_trusted and is_twin_no_worse)
+    duplicate = sign_up if keep_twin else twin
+    _close_sign_up(locked, duplicate, State.DOUBLE)
 
 
 def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person, resident: Person | None) -> None:
     """Confirm the `guest` who was created for a sign-up as the `resident`, or with no resident as a guest."""
     person = resident or _find_matching_verified_guest(guest)
     require(not person.left_on, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
+    # If the guest's record has meanwhile been merged into a resident's, the sign-up belongs to that resident, and
+    # `guest` is the resident's record. It must not be merged again with somebody else.
     is_still_guest = guest.guest
     require(person == guest or is_still_guest, _("该报名已合并到居民档案，请刷新页面。"))
 
-    _drop_duplicate_sign_up(locked, sign_up, person)
+    shift = sign_up.occasion
+    active_sign_ups = locked.activity.sign_ups.filter(person=person, occasion=shift, state__in=ACTIVE)
+    twin = active_sign_ups.exclude(pk=sign_up.pk).first()
+    if twin:
+        _drop_duplicate_sign_up(locked, sign_up, twin)
+    elif shift and person != sign_up.person and shift.ends_at > locked.writer.now:
+        # The shift passes to another person, who must be free at that time.
+        availability.require_helpers_available([availability.BusyPeriod(person.pk, shift.starts_at, shift.ends_at)])
+
+    # Even if `sign_up` has just been closed as a duplicate, its guest must still be merged into the person. The two
+    # steps after that leave it alone, because they affect only a PENDING or a WAITING sign-up.
     _assign_sign_up_to_person(locked, sign_up, guest, person)
 
     if sign_up.state == State.PENDING:

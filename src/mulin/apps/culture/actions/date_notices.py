@@ -112,6 +112,8 @@ def notify_date_changes(locked: ActivityTransaction, changed: Sequence[tuple[Occ
 
     changes = {}
     for occasion, old_slot in changed:
+        # People were warned not to rely on a date in a closed room. Marking its change as `in_doubt` makes sure
+        # that they are told even if the date ends up with its old time and place.
         was_in_closed_room = bool(old_slot and old_slot.place.startswith(closed_rooms))
         new_slot = get_occasion_time_and_location(occasion)
         changes[occasion.pk] = DateChange(
@@ -123,8 +125,10 @@ def notify_date_changes(locked: ActivityTransaction, changed: Sequence[tuple[Occ
         recipients = [*everybody, *helpers.get(occasion_id, ())]
         notices += appointments.build_notices_for_people(recipients, subject, change)
 
-    bystanders = [(subject, change) for change in changes.values()]
-    appointments.announce_date_changes(notices, now=locked.writer.now, by=locked.writer.by, bystanders=bystanders)
+    # Somebody who is no longer a recipient may still have an unsent message about one of these dates. The changes
+    # passed as `bystanders` are applied to such messages too, so that none goes out with an outdated time or place.
+    all_changes = [(subject, change) for change in changes.values()]
+    appointments.announce_date_changes(notices, now=locked.writer.now, by=locked.writer.by, bystanders=all_changes)
 
 
 def format_leader_vacancy_message(title: str) -> str:
