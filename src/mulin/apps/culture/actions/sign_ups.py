@@ -1,6 +1,9 @@
 """Signing up to attend or help at an activity, and cancelling a sign-up.
 
 None of this writes a register entry, so that who signed up for what stays erasable.
+
+A party is the people who sign up together; their rows share one code. A participant is a `Person`, a guest's details
+or just a typed name. Somebody who matches no resident gets a guest record, and such a sign-up is called unlinked.
 """
 
 from __future__ import annotations
@@ -37,7 +40,9 @@ from mulin.core.refusals import Refusal, require
 
 Stage = Activity.Stage
 State = SignUp.State
-_MAX_STORED_CODES = 20  # that a repeated request gets back
+# A repeated submission of a form gets back the stored result of the first. That column holds only 200 characters,
+# so the codes of a longer list are cut off.
+_MAX_STORED_CODES = 20
 
 
 def _may_act_for_person(locked: ActivityTransaction, person: Person | None) -> bool:
@@ -56,6 +61,10 @@ def _may_act_for_participant(locked: ActivityTransaction, participant: Participa
 def _build_sign_up(
     locked: ActivityTransaction, participant: Participant, comes_with: Person | None = None, **fields: object
 ) -> SignUp:
+    """Build an unsaved sign-up; `comes_with` is the party's first person if this is a companion.
+
+    `SignUp.name` is filled only if the participant was given by name, and is empty if a `Person` was chosen.
+    """
     if comes_with is not None:
         person, name = resolve_sign_up_companion(participant, comes_with, locked.writer.now)
     else:
@@ -145,34 +154,43 @@ class _SignUpRoster:
         return code
 
 
-def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
+def _require_reserved_places_left(activity: Activity, size: int) -> None:
+    reserved_count = activity.kept
+    reserved_left = reserved_count - activity.sign_ups.filter(kept=True, state=State.IN).count()
+    require(size <= reserved_left, _("预留名额仅剩 %(n)s 个。") % {"n": reserved_left})
+
+
+def _choose_party_sign_up_state(
+    locked: ActivityTransaction, size: int, taken: int, *, gets_reserved_places: bool
+) -> str:
     """Return the sign-up state of `size` people who sign up together, with `taken` already on the list.
 
-    An activity without `places` has no draw and is limited only by its rooms. `kept` places are the reserved ones.
+    An activity without `places` has no draw and is limited only by its rooms. One with `places` is OPEN until its
+    deadline. It is then CLOSED until it is DRAWN, or goes straight to FITS if there are seats for everybody.
     """
     activity = locked.activity
     if activity.places is None:
         capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
     else:
-        capacity = activity.places - activity.kept
+        capacity = activity.places - activity.kept  # `Activity.kept` is the number of reserved places
 
-    if kept:
-        kept_left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
-        require(size <= kept_left, _("预留名额仅剩 %(n)s 个。") % {"n": kept_left})
+    if gets_reserved_places:
+        _require_reserved_places_left(activity, size)
         return State.IN
 
     details = {"size": size, "n": capacity}
     require(not capacity or size <= capacity, _("本次报名共 %(size)s 人，但只有 %(n)s 个名额。") % details)
     require(size <= LARGEST_PARTY, _("每次最多 %(n)s 人一起报名，请分开报名。") % {"n": LARGEST_PARTY})
 
-    if activity.places is None:
+    has_no_draw = activity.places is None
+    if has_no_draw:
         require(not capacity or taken + size <= capacity, _("场地最多容纳 %(n)s 人，报名已满。") % {"n": capacity})
         return State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED  # for the draw
-    if activity.stage != Stage.CLOSED and size <= sign_up_lists.count_free_seats(activity):
-        return State.IN
-    return State.WAITING
+    if activity.stage == Stage.CLOSED:  # the seats look free, but the coming draw gives them to those who entered
+        return State.WAITING
+    return State.IN if size <= sign_up_lists.count_free_seats(activity) else State.WAITING
 
 
 def _is_actor_or_household(sign_up: SignUp, by: Viewer) -> bool:
@@ -193,7 +211,9 @@ def _link_to_namesake(
 ) -> str:
     """Give a resident who comes alone the unlinked sign-up under their name; return its code, or "" if none.
 
-    `same` says that the actor has confirmed that the two are one person.
+    `same` says that the actor has confirmed that the two are one person. Without it, the sign-up is still linked in
+    the one clear case: it is a companion's without a telephone number, and only one resident of the community has
+    that name.
     """
     person, *companions = party
     if companions or not isinstance(person, Person) or not roster.has_unlinked_namesake(person):
@@ -239,6 +259,25 @@ def _build_party_sign_ups(
     return [first_sign_up, *companion_sign_ups]
 
 
+def _add_party_to_roster(
+    locked: ActivityTransaction,
+    roster: _SignUpRoster,
+    party: Sequence[Participant],
+    *,
+    by: Viewer,
+    kept: bool,
+    namesake: bool,
+) -> list[SignUp]:
+    """Check a new party and return its unsaved sign-ups, which all have the same state and code."""
+    state = _choose_party_sign_up_state(locked, len(party), roster.size, gets_reserved_places=kept)
+    party_sign_ups = _build_party_sign_ups(locked, party, state=state, kept=kept)
+    roster.add_party(party_sign_ups, namesake=namesake)
+
+    favours_own_household = kept and any(_is_actor_or_household(sign_up, by) for sign_up in party_sign_ups)
+    require(not favours_own_household, _("不能将预留名额给本人或家人，请交由他人办理。"))
+    return party_sign_ups
+
+
 def _notify_companions_signed_up_by_name(locked: ActivityTransaction, companion_sign_ups: Sequence[SignUp]) -> None:
     """Tell the residents whom somebody else signed up by writing their name."""
     text = "亲友已为您报名，报名号%s。如不参加，请告知社区。"
@@ -265,9 +304,14 @@ def sign_up_parties(
     The first person of a party speaks for it, and that person's lottery tickets count. A party that comes
     after the list was closed gets a free place or waits behind all who were in the draw.
 
-    `kept` gives reserved places. `namesake` says that a person of the same name on the list is somebody
-    else, and `same` that the two are one. Sign-ups collected `on_paper` in time, and typed by a worker on
-    the closing day, still join the draw.
+    A resident may be on the list already as a guest, for example because a neighbour typed the name as a companion.
+    That sign-up is then linked to the resident where possible, and its code is returned instead of a new one.
+
+    - `kept`: the parties get reserved places.
+    - `namesake`: the actor confirms that a person of the same name on the list is somebody else.
+    - `same`: the actor confirms that the two are one person.
+    - `on_paper`: the sign-ups were collected on paper in time. If a worker types them in on the closing day, they
+      still join the draw.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         _require_sign_up_permission(locked, parties, by=by, kept=kept, decides_namesake=namesake or same)
@@ -285,6 +329,7 @@ def sign_up_parties(
         draw_entrants = []
         companion_sign_ups = []
         linked_codes = set()
+        # A linked sign-up keeps the state that it has, so linking could not give the party a reserved place.
         may_link = not namesake and not kept
         for party in parties:
             linked_code = _link_to_namesake(locked, roster, party, same=same) if may_link else ""
@@ -293,15 +338,12 @@ def sign_up_parties(
                 linked_codes.add(linked_code)
                 continue
 
-            state = _choose_party_sign_up_state(locked, len(party), roster.size, kept=kept)
-            party_sign_ups = _build_party_sign_ups(locked, party, state=state, kept=kept)
-            companion_sign_ups += party_sign_ups[1:]
-            codes.append(roster.add_party(party_sign_ups, namesake=namesake))
+            party_sign_ups = _add_party_to_roster(locked, roster, party, by=by, kept=kept, namesake=namesake)
+            first_sign_up, *companions = party_sign_ups
+            codes.append(first_sign_up.code)
+            companion_sign_ups += companions
 
-            favours_own_household = kept and any(_is_actor_or_household(sign_up, by) for sign_up in party_sign_ups)
-            require(not favours_own_household, _("不能将预留名额给本人或家人，请交由他人办理。"))
-
-            if state == State.ENTERED:
+            if first_sign_up.state == State.ENTERED:  # it takes no seat yet, so it is saved after the loop
                 draw_entrants += party_sign_ups
             else:  # saved at once, because it takes seats that the next party cannot have
                 SignUp.objects.bulk_create(party_sign_ups)
@@ -309,7 +351,8 @@ def sign_up_parties(
         SignUp.objects.bulk_create(draw_entrants, batch_size=500)
         _notify_companions_signed_up_by_name(locked, companion_sign_ups)
         if on_paper:
-            paper_sign_ups.add_sign_ups_to_lottery(locked, [code for code in codes if code not in linked_codes])
+            new_codes = [code for code in codes if code not in linked_codes]
+            paper_sign_ups.add_sign_ups_to_lottery(locked, new_codes)
 
         locked.store_result(" ".join(codes[:_MAX_STORED_CODES]))
 
@@ -409,6 +452,7 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
 
 
 def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) -> None:
+    """Cancel some or all of the sign-ups of one party, notify those concerned, and pass the seats on."""
     activity = locked.activity
     now = locked.writer.now
     first_sign_up = sign_ups[0]
@@ -425,11 +469,12 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
             locked.notify_people([(leader, activity.number, text)])
 
     by = locked.writer.by
-    # The party's first person needs no message when present at the counter, nor when the system acts: it does so
-    # for a visitor who cancels on their own receipt page, and for a person whose data is being erased.
+    # The first of `sign_ups` is taken to be the person whom the cancellation is made for. That person gets no message
+    # if a worker cancels, which is taken to happen at the counter. Nor is one sent if the system cancels: it does so
+    # for a visitor on their own receipt page, and for a person whose data is being erased.
     is_by_system = by.ref == SYSTEM.ref
-    is_at_counter = by.can_somewhere(RUN_PERMISSION)
-    recipients = sign_ups[1:] if is_by_system or is_at_counter else sign_ups
+    is_by_worker = by.can_somewhere(RUN_PERMISSION)
+    recipients = sign_ups[1:] if is_by_system or is_by_worker else sign_ups
     locked.notify_people(
         (sign_up.person, format_sign_up_reference(sign_up), f"报名号{sign_up.code}已取消。") for sign_up in recipients
     )

@@ -166,7 +166,11 @@ def _has_undelivered_offer_message(sign_up: SignUp) -> bool:
 def _expire_or_renew_seat_offer(
     locked: ActivityTransaction, party: list[SignUp], last_start: datetime, new_deadline: datetime
 ) -> None:
-    """Let an offer of a seat lapse, or renew its deadline if the people are not yet told or the dates changed."""
+    """Let an offer of a seat lapse, or renew its deadline if the people are not yet told or the dates changed.
+
+    `last_start` is when the activity's last date begins. A deadline is never set later than that. If `last_start` now
+    lies before the offer's deadline, the activity's dates must have been cancelled or moved since the offer.
+    """
     now = locked.writer.now
     is_seat_of_use = now < last_start
     if party[0].untold:
@@ -177,7 +181,8 @@ def _expire_or_renew_seat_offer(
         return
 
     until = party[0].offer_until or last_start
-    if until <= now:
+    has_deadline_passed = until <= now
+    if has_deadline_passed:
         update_sign_ups(party, state=State.LAPSED)
         _cancel_pending_messages(party, now)
         if is_seat_of_use:
@@ -185,9 +190,12 @@ def _expire_or_renew_seat_offer(
                 (sign_up.person, format_sign_up_reference(sign_up), "因未按时收到您的答复，名额已顺延给下一位。")
                 for sign_up in party
             )
-    elif not is_seat_of_use:  # the last dates were cancelled, and may be put back
+    elif not is_seat_of_use:
+        # No date is left, although there was still time to answer. The party goes back on the waiting list and keeps
+        # its turn, in case the dates are put back.
         _withdraw_seat_offers(party, now)
-    elif last_start < until:  # the last date now begins before the time to answer ends
+    elif last_start < until:
+        # A date is left, but it begins before the deadline. The party must be told of an earlier deadline.
         update_sign_ups(party, untold=True, offer_until=new_deadline)
         _notify_of_seat_offer(locked, party, new_deadline)
     # Otherwise the offer stands as it is.
@@ -219,23 +227,25 @@ def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetim
 
 
 def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime | None:
-    """Offer free seats to the next waiting groups that fit; return when reserved seats will be released."""
+    """Offer free seats to the next waiting parties that fit, and unused reserved seats too once they are released.
+
+    Return the time of that release if it is still to come, and otherwise None.
+    """
     activity = locked.activity
     waiting_sign_ups = activity.sign_ups.filter(state=State.WAITING).select_related("person")
     parties = sign_up_lists.group_sign_ups_into_parties(waiting_sign_ups.order_by(F("rank").asc(nulls_last=True), "pk"))
     if not parties:
         return None
 
+    # This counts only unreserved seats. It is negative only if the activity is overbooked, which should not happen.
     free_seats = sign_up_lists.count_free_seats(activity)
-    seats_left = free_seats
     unused_kept = 0
     if activity.kept:
         unused_kept = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
 
     release_at = _compute_reserved_seats_release_time(locked) if unused_kept else None
-    if release_at and release_at <= locked.writer.now:
-        seats_left += unused_kept
-        release_at = None
+    are_kept_released = release_at is not None and release_at <= locked.writer.now
+    seats_left = free_seats + unused_kept if are_kept_released else free_seats
 
     offered_sign_ups: list[SignUp] = []
     for party in parties:
@@ -243,8 +253,9 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
             seats_left -= len(party)
             offered_sign_ups += party
 
-    # Offers beyond the free seats use up reserved ones, so the published number changes.
-    if len(offered_sign_ups) > max(free_seats, 0):
+    # Offers beyond the free seats use up reserved ones, so the published number changes. For example, 3 offers with
+    # 1 free seat use 2 reserved seats.
+    if offered_sign_ups and len(offered_sign_ups) > free_seats:
         reserved_seats_used = len(offered_sign_ups) - free_seats
         activity.kept -= reserved_seats_used
         activity.save(update_fields=["kept"])
@@ -254,7 +265,7 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
         update_sign_ups(offered_sign_ups, state=State.OFFERED, untold=True, offer_until=until)
         _notify_of_seat_offer(locked, offered_sign_ups, until)
 
-    return release_at
+    return None if are_kept_released else release_at
 
 
 def advance_waiting_list(locked: ActivityTransaction) -> datetime | None:

@@ -1,4 +1,9 @@
-"""Pages for managing activities, used by workers and by residents who hold an office or lead one."""
+"""Pages for managing activities, used by workers and by residents who hold an office or lead one.
+
+`details` (also reached as `desk.file`) is an activity with its programme. `details.row` is the `Activity`, and
+`details.open` says that one of its dates is neither over nor cancelled. Each of `details.slots` is one date, whose
+`row` is the `Occasion`.
+"""
 
 from __future__ import annotations
 
@@ -77,8 +82,11 @@ def _filter_activities_by_community(rows: QuerySet[Activity], paths: list[str]) 
 
 
 def _list_activities_run_by(viewer: Viewer, now: datetime, *, over: bool, is_searching: bool) -> QuerySet[Activity]:
+    """Return the activities that the viewer runs, annotated with `at`: the next date, or the last if `over`."""
     rows = activities.list_visible_activities(viewer, now, purpose="run", over=over).select_related("group")
-    if viewer.grants and not is_searching:  # a stall is found under its festival
+    # Staff find a stall under its festival, its `parent`. A resident may run only the stall, so it stays listed.
+    is_staff = bool(viewer.grants)
+    if is_staff and not is_searching:
         rows = rows.filter(parent=None)
 
     # An activity that is not public is listed only for staff who run activities in its place, and not if cancelled.
@@ -112,6 +120,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
         if activity.thread.public:
             url = reverse("culture:keep", args=[activity.number])
         else:
+            # An activity that was recorded afterwards is not public, and has its page in the work log.
             first_occasion = 1
             url = reverse("worklog:event", args=[activity.number, first_occasion])
         return Cell(activity.title, href=url, note=activity.number, tags=tags)
@@ -130,7 +139,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
             Column(_("状态"), partial(build_activity_state_cell, over=over)),
             Column(_("类别"), "traits__title", sort="kind"),
             Column(_("主办"), lambda activity: activity.group.title if activity.group else activity.place.title),
-            Column(_("最后一场") if over else _("下一场"), "at", sort="at"),
+            Column(_("最后一场") if over else _("下一场"), "at", sort="at"),  # see `_list_activities_run_by`
             Column(_("场次"), "dates", sort="dates", numeric=True),
             Column(_("报名人数"), lambda activity: activity.signed if activity.traits.signs_up else None, numeric=True),
             Column(pgettext_lazy("activity", "名额"), "places", numeric=True),
@@ -322,7 +331,10 @@ def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[Progra
 def _suggest_next_activity_step(
     desk: ActivityDesk, actions: dict[str, Action], slots_awaiting_roll: list[ProgrammeSlot]
 ) -> tuple[Text, str | Link]:
-    """Return a hint and the next step, which is the name of one of `actions` or a link to another page."""
+    """Return a hint and the next step, which is the name of one of `actions` or a link to another page.
+
+    The page shows the next step as its primary button. If the named action is not `offered`, it shows none.
+    """
     details = desk.file
     activity = details.row
 
@@ -346,9 +358,12 @@ def _suggest_next_activity_step(
         return text, build_occasion_link(
             details.slots_needing_helpers[0], _("登记志愿者"), action="help", icon="hand-heart"
         )
-    if not details.open and details.outcome.came and not activity.outcome:
+
+    attendance_count = details.outcome.came
+    has_written_report = bool(activity.outcome)
+    if not details.open and attendance_count and not has_written_report:
         return _("活动已结束，请填写总结。"), "report"
-    return "", "certify"
+    return "", "certify"  # offered only for a finished course, so other activities get no button
 
 
 @declare_page_access(signed_in=True, post=True)

@@ -1,4 +1,9 @@
-"""The staff list of associations, and the management page of one, for workers and its officers alike."""
+"""The staff list of associations, and the management page of one, for workers and its officers alike.
+
+Three permissions apply. `RUN` is held by the workers who run activities in a place. `FILE` is held by whoever approves
+an association's filing (备案), usually the sub-district office. `KEEP` opens the management page: it is given to the
+workers with `RUN` at the association's place, and to its own officers.
+"""
 
 from __future__ import annotations
 
@@ -318,6 +323,8 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         | _build_money_actions(association, viewer, lines, year_context)
         | _build_filing_actions(association, viewer, rules)
     )
+    # Changing the leader or closing can affect appointments that depend on the group. The pages of these two actions
+    # therefore list those appointments, and warn afterwards of any that no longer hold.
     for name in {"lead", "close"} & page_actions.keys():
         page_actions[name] = add_dependency_check(request, page_actions[name], association.group)
 
@@ -329,6 +336,8 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         may_file="file" in page_actions,
     )
 
+    # A term counts as held on its last day, so a leader who was replaced today would otherwise still be shown.
+    officers = list_office_holders(association.group, today).exclude(ends_on=today).select_related("person")
     is_staff = viewer.can_somewhere(RUN)
     context = {
         **year_context,
@@ -336,7 +345,7 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         "status": build_association_state_cell(association),
         "members": members,
         "admits": "admit" in page_actions,
-        "officers": list_office_holders(association.group, today).exclude(ends_on=today).select_related("person"),
+        "officers": officers,
         "terms": terms,
         "turn": hint,
         "table": money.build_money_table(lines, KINDS),
@@ -354,7 +363,7 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         parent=Link(pgettext_lazy("menu", "社团"), reverse(list_route)),
         template="culture/association_keep.html",
         facts="culture/association_facts.html",
-        dated=association,
+        dated=association,  # adds the action that corrects the association's mistyped dates
         context=lambda: context | {"history": build_register_timeline(association.thread, ENTRIES)},
         layout="desk.html" if is_staff else "base.html",
     )

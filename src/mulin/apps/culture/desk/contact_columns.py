@@ -23,6 +23,8 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
     def list_opted_out_people() -> set[int]:
         withdrawn = Consent.objects.filter(purpose=Purpose.CONTACT, withdrawn_at__isnull=False)
         participants_consents = withdrawn.filter(person__in=activity.sign_ups.values("person")).select_related("person")
+        # A consent's `subject` is the number of the one thing that it is for, or empty if it is general. A withdrawn
+        # row stays even if the person consents again, so `has_withdrawn_consent` checks that no valid one is left.
         return {
             consent.person_id
             for consent in participants_consents

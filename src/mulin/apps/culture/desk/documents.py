@@ -1,4 +1,7 @@
-"""PDF downloads of an activity's documents that name people."""
+"""PDF downloads of an activity's documents that name people.
+
+`print_context.file` holds the activity's details: its `row` is the `Activity`, and its `slots` are the dates.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +49,8 @@ def _serve_pdf_with_personal_names(
 def _serve_receipt(request: Request, print_context: ActivityPrintContext) -> HttpResponse:
     activity = print_context.file.row
     code = parse_sign_up_code(request.GET.get("code", ""))
+    # A party is the people who signed up together; they share one code, and `head` is one of their sign-ups. Besides
+    # the party with this code, the query returns the viewer's own parties, also those in sub-activities.
     for party in sign_up_lists.find_sign_up_parties_for_viewer(activity, request.viewer, code):
         is_requested = party.head.code == code and party.head.activity_id == activity.pk
         if is_requested and party.visible_sign_ups:
@@ -77,6 +82,7 @@ def _serve_certificates(request: Request, print_context: ActivityPrintContext, *
 
 def _serve_attendance_sheet(request: Request, print_context: ActivityPrintContext) -> HttpResponse:
     activity = print_context.file.row
+    # A festival's slots include the dates of its sub-activities, and each activity numbers its own dates.
     for slot in print_context.file.slots:
         occasion = slot.row
         if slot.activity == activity and str(occasion.order) == request.GET.get("order"):
