@@ -1,4 +1,11 @@
-"""Watching what coming activities depend on: their rooms, their seats and their leader's term of office."""
+"""Watching what coming activities depend on: their rooms, their seats and their leader's term of office.
+
+An activity's dates are its occasions. A sign-up with `occasion=None` is to attend the activity; one with an occasion
+is a helper's shift on that date. People who sign up together are a party and share a `code`.
+
+Of an activity's `places`, `kept` are reserved for people who cannot sign up themselves. The rest are given out by
+lottery (`drawn_seats`), and a party larger than that number can never be seated.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +68,7 @@ def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
 
 def _list_people_in_oversized_parties(activity: Activity) -> list[Person]:
     seatless_sign_ups = activity.sign_ups.filter(occasion=None, state__in=(State.ENTERED, State.WAITING))
-    drawn_seats = (activity.places or 0) - activity.kept  # `kept` places are reserved
+    drawn_seats = (activity.places or 0) - activity.kept
     oversized_parties = seatless_sign_ups.values("code").annotate(size=Count("pk")).filter(size__gt=drawn_seats)
     oversized_sign_ups = seatless_sign_ups.filter(code__in=oversized_parties.values("code"))
     return list(Person.with_guests.filter(pk__in=oversized_sign_ups.values("person")))
@@ -94,25 +101,34 @@ def _find_booked_room_problem(
     return None
 
 
-def _is_leaderless(activity: Activity, offices: Sequence[Office], day: date) -> bool:
-    """Return whether an activity's group is dissolved, or its organiser's office ended after the announcement.
+def _is_leaderless(activity: Activity, offices: Sequence[Office], checked_day: date) -> bool:
+    """Return whether an activity needs a new leader, because its group or its leader's offices end too soon.
 
-    For somebody who died or moved away, a successor is asked for when that is recorded.
+    `offices` are the leader's terms of office in the organising group, or all of the group's if no leader is named.
+    `checked_day` is two weeks ahead (`SUCCESSOR_LEAD_TIME`), or the activity's last date if that comes sooner.
     """
     group = activity.group
-    if group and group.ended_on and group.ended_on <= day:
+    if group and group.ended_on and group.ended_on <= checked_day:
         return True
 
     is_run_by_staff = group is not None and group.kind not in {GroupKind.ASSOCIATION, GroupKind.TEAM}
     if activity.leader_id is None and is_run_by_staff:
         return False
 
+    # A leader need not hold an office. If none has been held since the announcement, the activity never depended on
+    # one, so there is no office for it to lose.
     announced_on = to_local_date(activity.thread.opened_at)
-    relevant_offices = [office for office in offices if office.ends_on is None or office.ends_on >= announced_on]
-    if not relevant_offices or any(office.person and office.person.left_on for office in relevant_offices):
+    offices_since_announcement = [
+        office for office in offices if office.ends_on is None or office.ends_on >= announced_on
+    ]
+    if not offices_since_announcement:
         return False
 
-    return all(office.ends_on is not None and office.ends_on < day for office in relevant_offices)
+    # Recording that somebody died or moved away already asks staff for a successor, so do not ask a second time.
+    if any(office.person and office.person.left_on for office in offices_since_announcement):
+        return False
+
+    return all(office.ends_on is not None and office.ends_on < checked_day for office in offices_since_announcement)
 
 
 def _build_room_arrangement(
@@ -158,11 +174,11 @@ def _build_seats_arrangement(base: Arrangement, activity: Activity, *, has_overs
 
 
 def _build_leader_arrangement(
-    base: Arrangement, activity: Activity, group_id: int, group_offices: Sequence[Office], day: date
+    base: Arrangement, activity: Activity, group_id: int, group_offices: Sequence[Office], checked_day: date
 ) -> Arrangement:
     """Return an activity's dependence on its leader's offices or, if it names no leader, on all of its group's."""
     leading_offices = [office for office in group_offices if activity.leader_id in {None, office.person_id}]
-    is_leaderless = _is_leaderless(activity, leading_offices, day)
+    is_leaderless = _is_leaderless(activity, leading_offices, checked_day)
     return replace(
         base,
         key=f"{activity.number}/leader",

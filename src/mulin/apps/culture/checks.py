@@ -62,18 +62,27 @@ def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
 
 
 def _find_wrong_lottery_results(activity: Activity, tickets: Sequence[sample.Ticket]) -> Iterator[str]:
-    """Draw the lottery again and report each sign-up whose rank or state differs."""
+    """Draw the lottery again and report each sign-up whose rank or state differs.
+
+    The draw ranks the sign-ups from 1 and seats the winners. A loser waits, and gets a seat only through an offer when
+    one becomes free.
+    """
     lots = sign_up_lists.compute_lottery_result(activity, tickets)
     results = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lots, 1)}
 
     for sign_up in activity.sign_ups.filter(slips__gt=0):  # `slips` counts a sign-up's lottery tickets
-        rank, won = results[sign_up.code]
-        had_offer = sign_up.offer_until is not None
-        jumped_queue = not won and sign_up.state == State.IN and not had_offer
-        is_misplaced = sign_up.rank != rank or (won and sign_up.state == State.WAITING)
-        # A sign-up restored after a mistaken departure or merge may rightly stand first in line.
-        is_owed_seat = sign_up.rank == SignUp.FIRST_IN_LINE and (won or had_offer)
-        if jumped_queue or (is_misplaced and not is_owed_seat):
+        drawn_rank, won = results[sign_up.code]
+        was_offered_seat = sign_up.offer_until is not None
+        has_earned_seat = won or was_offered_seat
+
+        # If a seat was given away because its holder was wrongly recorded as departed or as a duplicate, the holder
+        # waits again with the rank FIRST_IN_LINE (0), ahead of every drawn rank. That rightly differs from the draw.
+        if has_earned_seat and sign_up.rank == SignUp.FIRST_IN_LINE:
+            continue
+
+        jumped_queue = sign_up.state == State.IN and not has_earned_seat
+        is_winner_waiting = won and sign_up.state == State.WAITING
+        if jumped_queue or is_winner_waiting or sign_up.rank != drawn_rank:
             yield f"报名号 {sign_up.code} 的结果与重新计算的不一致"
 
 

@@ -82,7 +82,7 @@ def _list_result_facts(activity: Activity, parties: Sequence[Party]) -> list[tup
 def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[GroupPost]:
     """Yield, for an organiser, the allotted places by the numbers and names that people wrote in the group."""
     activity = Activity.objects.select_related("thread", "leader", "parent__leader").get(thread=thread)
-    # In the stage CLOSED the draw is still to come.
+    # Sign-up ended on `closed_on`. The places are allotted after that, except while the stage CLOSED awaits the draw.
     is_allotted = bool(activity.closed_on) and activity.stage != Activity.Stage.CLOSED
     if not (is_allotted and policies.may_run_activity(viewer, activity, to_local_date(now))):
         return
@@ -91,10 +91,15 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
     sign_ups = activity.sign_ups.filter(occasion=None, kept=False, state__in=ACTIVE).select_related("person")
     parties = sign_up_lists.group_sign_ups_into_parties(sign_ups.order_by(F("rank").asc(nulls_last=True), "pk"))
     pasted_parties = [party for party in parties if _is_known_by_line(party)]
-    if not (pasted_parties and ActivityDetails(activity, now).open):
+    if not pasted_parties:
         return
 
-    if activity.day_code:
+    has_dates_to_come = ActivityDetails(activity, now).open
+    if not has_dates_to_come:
+        return
+
+    was_drawn = bool(activity.day_code)  # the lottery's seed, which is stored when lots are drawn
+    if was_drawn:
         entrant_count = activity.sign_ups.filter(slips__gt=0).count()  # those who had a slip in the draw
         counts = {"n": entrant_count, "places": activity.drawn_for}
         summary = _("共 %(n)s 人报名，抽取 %(places)s 个名额。") % counts
@@ -106,7 +111,7 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
 
     yield GroupPost(
         name="draw",
-        kind=_("抽签结果") if activity.day_code else _("报名结果"),
+        kind=_("抽签结果") if was_drawn else _("报名结果"),
         title=activity.title,
         text="\n".join(lines),
         facts=_list_result_facts(activity, parties),

@@ -1,4 +1,9 @@
-"""Detecting the parts of a festival that are still scheduled on a day or at hours the festival has dropped."""
+"""Detecting the parts of a festival that are still scheduled on a day or at hours the festival has dropped.
+
+A festival is an activity with sub-activities (parts), such as stalls. Each has its own occasions, which are stretches
+of time numbered by `order` within their activity. Every change to an occasion is an entry in the register, the
+append-only log, and an entry's `seq` is its position there: a lower `seq` happened earlier.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +32,7 @@ def _get_start_day(span: Span) -> date:
 
 
 def _is_time_span_within_hours(span: Span, hours: Iterable[Span]) -> bool:
-    """Return whether a time span lies wholly within the given time ranges; true for an empty span."""
+    """Return whether a time span lies wholly within the given time ranges; true if it ends at or before its start."""
     covered_until, end = span
     for starts, ends in sorted(hours):
         if starts <= covered_until:
@@ -36,17 +41,17 @@ def _is_time_span_within_hours(span: Span, hours: Iterable[Span]) -> bool:
 
 
 class _OccasionHistory:
-    """The history of an activity's dates, replayed from register entries; `seq` is an entry's position."""
+    """The history of an activity's occasions, replayed from register entries."""
 
     def __init__(self) -> None:
-        self.spans: dict[int, Span] = {}  # by occasion; a cancelled one is left out
+        self.spans: dict[int, Span] = {}  # by the occasion's `order`; a cancelled one is left out
         self.versions: dict[int, dict[int, Span]] = {}  # `spans` as it stood after each `seq`
-        self.last_change_seq: dict[int, int] = {}  # by occasion
-        # Days left without an occasion: the `seq`, and the last occasion to leave.
+        self.last_change_seq: dict[int, int] = {}  # by the occasion's `order`
+        # For each day left without an occasion: the `seq` of that change, and the `order` of the last one to leave.
         self.given_up: dict[date, tuple[int, int]] = {}
 
     def set_span(self, order: int, span: Span | None, seq: int) -> None:
-        """Record that one of the activity's dates was added, moved or cancelled."""
+        """Record that an occasion was added or moved to `span`, or was cancelled if `span` is None."""
         old_span = self.spans.pop(order, None)
         if span:
             self.spans[order] = span
@@ -60,11 +65,14 @@ class _OccasionHistory:
                 self.given_up[old_day] = seq, order
 
     def find_hours_as_arranged(self, day: date, seq: int) -> dict[int, Span]:
-        """Return a day's scheduled hours as of register entry `seq` or, if it had none, as first scheduled later."""
-        version_in_force = max((version_seq for version_seq in self.versions if version_seq < seq), default=0)
-        for version_seq, spans in self.versions.items():  # oldest first
-            if version_seq < version_in_force:
-                continue
+        """Return the spans, by `order`, that were scheduled on a day when the register entry `seq` was written.
+
+        A part may be put on a day before the festival itself has that day. The first spans that the festival later
+        scheduled on it are returned then.
+        """
+        in_force_seq = max((change_seq for change_seq in self.versions if change_seq < seq), default=0)
+        versions_from_then_on = (spans for change_seq, spans in self.versions.items() if change_seq >= in_force_seq)
+        for spans in versions_from_then_on:  # oldest first
             if hours := _select_time_spans_on_day(spans, day):
                 return hours
         return {}
@@ -91,9 +99,11 @@ def _load_occasion_histories(thread_ids: set[int]) -> dict[int, _OccasionHistory
 def _find_disruptive_festival_change(
     festival: _OccasionHistory, occasion: Occasion, arranged_seq: int
 ) -> tuple[Cause, int] | None:
-    """Return the cause and the festival's date if a festival dropped hours that a sub-activity needs.
+    """Return the cause and the `order` of the festival's changed occasion, if it dropped time that a part needs.
 
-    Time that lay outside the festival from the start, such as setting up or a dinner afterwards, is no loss.
+    `occasion` is the part's, and `arranged_seq` is the register entry that last set its time. Only time that it then
+    shared with the festival can be lost. For example, a stall from 8:00 to 12:00 at a festival that opened at 9:00
+    is disrupted if the opening moves to 10:00, but never by its hour of setting up.
     """
     day = to_local_date(occasion.starts_at)
     if day in festival.given_up:
@@ -102,6 +112,7 @@ def _find_disruptive_festival_change(
         return (Cause.FESTIVAL_DAY, order) if was_arranged_before else None
 
     for order, (starts, ends) in festival.find_hours_as_arranged(day, arranged_seq).items():
+        # If the two never overlapped, this span ends before it starts, which counts as within any hours.
         overlap = (max(starts, occasion.starts_at), min(ends, occasion.ends_at))
         if not _is_time_span_within_hours(overlap, festival.spans.values()):
             return Cause.FESTIVAL_HOURS, order
@@ -149,9 +160,13 @@ class FestivalDays:
         ]
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
-        """Yield, for each coming day of a festival's sub-activity, its dependence on the festival; else nothing.
+        """Yield one `Arrangement` for each coming day of a festival's part; nothing if `part` is in no festival.
 
-        Each is a copy of `whole` for one day, with an obstacle if the festival has dropped time that the part needs.
+        An arrangement is something that people were promised, here that the part takes place on that day. While it has
+        an `obstacle`, its `people` are warned, and they get the `all_clear` message once the obstacle is gone. `whole`
+        is an arrangement for the part as a whole, from which the title, place and links are copied.
+
+        `rests_on` names the rows that it depends on, so that it is checked again when one of them is changed.
         """
         festival = part.parent
         if festival is None:
@@ -171,6 +186,8 @@ class FestivalDays:
                 if loss:
                     cause, festival_order = loss
                     obstacle = _build_festival_change_warning(cause, part, festival, when)
+                    # A festival occasion that was cancelled or moved to another day is not among the day's ids. It must
+                    # be in `rests_on` too, or the check that follows its change would pass over this arrangement.
                     festival_occasion_ids.append(self._occasion_ids[festival.pk, festival_order])
                     stranded_occasions.append(occasion)
 

@@ -69,6 +69,11 @@ def _list_activity_date_lines(details: ActivityDetails) -> Iterator[tuple[str, s
 
 
 def _describe_how_to_sign_up(details: ActivityDetails) -> str:
+    """Return the notice's text on whether and how to sign up.
+
+    An activity with a limited number of `places` takes sign-ups until `closes_at`, and draws lots if there are too
+    many. Otherwise its kind (`traits`) says whether sign-up is needed.
+    """
     activity = details.row
     if activity.places and activity.closes_at and activity.closes_at <= details.now:
         return _("报名已截止。现在报名，有空位可直接参加，否则排在候补末位。")
@@ -81,6 +86,8 @@ def _describe_how_to_sign_up(details: ActivityDetails) -> str:
 
     if activity.traits.signs_up:
         return _("需提前报名")
+
+    # A festival that is open to all may have sub-activities that need sign-up. `signing_notes` has a sentence for each.
     if details.parts_to_sign_up:
         return shorten_text("\n".join([*details.signing_notes, _("其他项目可直接参加。")]))
 

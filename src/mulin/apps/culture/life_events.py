@@ -1,4 +1,12 @@
-"""Effects of departures and merges on activities: places and shifts are freed, and leaders need successors."""
+"""Effects of departures and merges on activities: places and shifts are freed, and leaders need successors.
+
+A departure is the record that a resident died or moved away, and a merge joins two records of one person. Both can
+be undone.
+
+A sign-up with an `occasion` is a helper's shift on that date; one without is to attend the activity. Its state is
+ENTERED while it awaits the lottery for places, then IN with a place or WAITING without one. It is OFFERED while a
+freed place awaits the person's answer, and GONE once cancelled.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +86,8 @@ def _notify_rest_of_party(work: DepartureContext, activity: Activity, sign_up: S
 def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
     """Cancel a departing person's coming sign-ups and notify those affected.
 
-    The person's own messages are kept on hold, and are pending again if the departure was a mistake.
+    The person's own pending messages are not cancelled. They are on hold, as nothing is sent to a departed person,
+    and go out after all if the departure was a mistake.
     """
     own_sign_ups = (
         list_upcoming_sign_ups(work.now).filter(person=work.person).select_related("activity__thread", "occasion")
@@ -89,6 +98,7 @@ def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
             open_offer_ids = activity.sign_ups.filter(state=State.OFFERED).order_by("pk").values_list("pk", flat=True)
             # The offers already open are remembered so that an undo withdraws only the later ones.
             work.add_undo_note([sign_up.pk, sign_up.state, list(open_offer_ids)])
+            # `untold` marks an offer that the person has yet to be told of, and any offer ends with the sign-up.
             SignUp.objects.filter(pk=sign_up.pk).update(state=State.GONE, untold=False)
             if sign_up.occasion:
                 _notify_leader_of_lost_helper(work, activity, sign_up, sign_up.occasion)
@@ -99,7 +109,11 @@ def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
 
 
 def _restore_sign_ups(work: DepartureUndoContext) -> None:
-    """Restore the sign-ups that a mistaken departure cancelled, unless the person has signed up again."""
+    """Restore the sign-ups that a mistaken departure cancelled, unless the person has signed up again.
+
+    This also runs, with `work.mistake` False, when somebody who really left moves back. A sign-up that is not restored
+    stays cancelled, so the messages about it that were on hold are cancelled too.
+    """
     for sign_up_id, former_state, open_offer_ids in work.notes:
         sign_up = (
             SignUp.objects.filter(pk=sign_up_id, state=State.GONE)
@@ -128,32 +142,47 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
             else:
                 private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
 
+            # This drops the person's unsent notices about the activity's dates only if they still take no part in it.
             date_notices.drop_date_notices_for_leavers(locked, [sign_up.person])
 
 
 def _report_restored_sign_up(
     work: DepartureUndoContext, locked: ActivityTransaction, sign_up: SignUp, former_state: str
 ) -> None:
-    """Tell the worker and the person if a restored sign-up differs from what it was before."""
-    details = {"title": locked.activity.title}
+    """Tell the worker and the person if a restored sign-up differs from what it was before.
+
+    `sign_up.state` is the state after the attempt to restore it, and `former_state` is the one before it was cancelled.
+    """
     awaited_draw = former_state == State.ENTERED
-    missed_draw = awaited_draw and sign_up.state not in (State.ENTERED, State.IN) and not sign_up.slips
+    # Lottery tickets (`slips`) are given out when sign-up closes, so a sign-up that was cancelled then has none.
+    was_in_draw = bool(sign_up.slips)
+
+    is_still_cancelled = sign_up.state == State.GONE
+    is_first_in_line = sign_up.state == State.WAITING and sign_up.rank == SignUp.FIRST_IN_LINE
+    was_place_given_away = is_first_in_line and former_state != State.WAITING
+    missed_draw = awaited_draw and not was_in_draw and sign_up.state not in (State.ENTERED, State.IN)
+    was_decided_meanwhile = awaited_draw and sign_up.state in (State.IN, State.WAITING)
+
+    details = {"title": locked.activity.title}
     text = ""  # for the person; it stays empty if there is nothing to tell
-    if sign_up.state == State.GONE:
+    if is_still_cancelled:
         work.replaced.add(str(sign_up.uuid))  # so that nobody is told that all is as before
         work.add_warning(_("“%(title)s”的报名未恢复：活动已满员或已结束。") % details)
         if locked.list_upcoming_occasions().exists():
             text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。"
-    elif sign_up.state == State.WAITING and sign_up.rank == SignUp.FIRST_IN_LINE and former_state != State.WAITING:
+    elif was_place_given_away:
         work.add_warning(_("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。") % details)
         text = "很抱歉，因登记有误，您的名额已给他人。您现排在候补第一位，有空位会立即通知您。"
     elif missed_draw:
         work.add_warning(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % details)
         text = "很抱歉，因登记有误，您未能参加抽签。您已列入候补，如有名额空出会通知您。"
-    elif awaited_draw and sign_up.state in (State.IN, State.WAITING):
+    elif was_decided_meanwhile:
         text = "您已获得名额。" if sign_up.state == State.IN else "本次未中签。如有名额空出会通知您。"
 
-    if sign_up.state != State.OFFERED and (text or sign_up.state == State.GONE):
+    # If the sign-up has changed, the unsent messages about it are out of date. But if it has just been offered a
+    # place, that offer is among them and must still be sent.
+    has_changed = bool(text) or is_still_cancelled
+    if has_changed and sign_up.state != State.OFFERED:
         private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
     if text:
         locked.notify_people([(sign_up.person, format_sign_up_reference(sign_up), text)])
@@ -204,6 +233,7 @@ def drop_merged_duplicate_sign_ups(work: MergeContext) -> None:
     seen_lists = set()
     for sign_up in sorted(sign_ups, key=_compute_sign_up_sort_key):
         if (sign_up.activity_id, sign_up.occasion_id) in seen_lists:
+            # A lost lottery (`lost`) earns an extra ticket in later ones. A duplicate must not earn the person one.
             work.update_rows(SignUp.objects.filter(pk=sign_up.pk), state=State.GONE.value, lost=False)
             private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
         seen_lists.add((sign_up.activity_id, sign_up.occasion_id))
@@ -218,7 +248,11 @@ def offer_seats_freed_by_merge(work: MergeContext) -> None:
 
 
 def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
-    """Restore both people's sign-ups after a merge is undone; the dropped one loses a seat that is now taken."""
+    """Restore both people's sign-ups after a merge is undone; the dropped one loses a seat that is now taken.
+
+    Where both were on one list, the merge cancelled the worse sign-up. By the time this runs, the undo has written its
+    old state back without checking that its seat is still free.
+    """
     sign_ups = list(
         list_upcoming_sign_ups(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread")
     )
@@ -229,12 +263,15 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
             continue
 
         with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
-            SignUp.objects.filter(pk=sign_up.pk).update(state=State.GONE)
-            sign_up_restoration.restore_sign_up(locked, sign_up, sign_up.state, since=work.since or work.now)
-            lottery.advance_lottery(locked)
+            # Cancel it again, so that it does not count as holding a seat, and restore it with the check for room.
             former_state = sign_up.state
+            SignUp.objects.filter(pk=sign_up.pk).update(state=State.GONE)
+            sign_up_restoration.restore_sign_up(locked, sign_up, former_state, since=work.since or work.now)
+            lottery.advance_lottery(locked)
             sign_up.refresh_from_db()
-            # The report is written for an undone departure; this stand-in passes its warnings on to the merge's.
+
+            # The report expects the context of an undone departure. This one has nothing to undo (`notes`, `steps`).
+            # It shares the merge's list of warnings for the worker (`said`), so that the report's warnings land there.
             undo_context = DepartureUndoContext(
                 since=work.now, notes=[], steps=[], by=work.by, now=work.now, said=work.said
             )

@@ -112,9 +112,12 @@ def _count_months_since_lease_start(terms: RentTerms, day: date) -> int:
 
 
 def compute_yearly_rent(terms: RentTerms, day: date) -> int:
-    """Return the yearly rent on a day, including the increases up to then."""
+    """Return the yearly rent on a day, including the increases up to then. The day may lie outside the lease."""
+    # The rent does not rise any more once the lease has ended.
     lease_year = _count_months_since_lease_start(terms, min(day, terms.ends_on)) // 12
-    return _compute_rent_for_year(terms, lease_year, max(day, terms.starts_on))
+    # Before the lease starts, give the first day's rent, which an adjustment may already have changed.
+    agreed_by = max(day, terms.starts_on)
+    return _compute_rent_for_year(terms, lease_year, agreed_by)
 
 
 def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterator[Instalment]:

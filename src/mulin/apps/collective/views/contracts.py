@@ -107,17 +107,20 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     lease = board.serialize_lease(contract, paid, comparison_prices, today)
     awaits_decision = contract.state == Contract.State.DRAFT and not contract.in_force_on
     undecided_draft = contract if awaits_decision else pending_amendment
+    decision_context = build_meeting_decision_context(contract.thread, undecided_draft)
+    # By `date.max` every instalment is due, so whatever is still paid ahead then has been overpaid.
+    overpaid_fen = rent.compute_rent_balance(queries.list_contract_instalments(contract), paid, date.max).paid_ahead
     context: dict[str, Any] = {
         "contract": contract,
         "books": contract.books,
         "said": board_text.build_lease_description(lease),
         "area": amounts.format_area(contract.area),
         "beside": comparable_leases,
-        **build_meeting_decision_context(contract.thread, undecided_draft),
+        **decision_context,
         "earlier": board_text.describe_untracked_rent(lease) if contract.earns_rent else "",
         "heads": [_("应交日期"), _("应交"), _("已交"), _("情况")],
         "dues": _build_instalment_rows(contract, paid, today, is_bookkeeper=is_bookkeeper),
-        "ahead": rent.compute_rent_balance(queries.list_contract_instalments(contract), paid, date.max).paid_ahead,
+        "ahead": overpaid_fen,
         "table": money.build_money_table(lines, KINDS),
     }
     if not is_bookkeeper:
@@ -127,14 +130,15 @@ def show_contract(request: Request, number: str) -> HttpResponse:
 
     actions = components.build_propose_to_meeting_action(request, pending_amendment or contract)
     actions = actions | build_contract_actions(request, contract, paid, lines)
-    actions |= build_contract_change_actions(request, contract, pending_amendment, context["ahead"])
+    actions |= build_contract_change_actions(request, contract, pending_amendment, overpaid_fen)
     if undecided_draft and not actions["sign"].offered:
-        hint, next_step = get_next_approval_step(undecided_draft, context["items"], by)
+        agenda_items = decision_context["items"]
+        hint, next_step = get_next_approval_step(undecided_draft, agenda_items, by)
     else:
         hint, next_step = suggest_next_contract_step(contract, actions)
 
     context |= {
-        "turn": hint,
+        "turn": hint,  # the sentence shown after "Next step:"
         "status": components.build_contract_state_cell(contract),
         "owed": queries.compute_rent_owed(contract, paid, today),
     }

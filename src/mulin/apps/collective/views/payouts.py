@@ -22,6 +22,7 @@ from mulin.apps.collective.desk.payouts import (
 from mulin.apps.collective.models import Payout
 from mulin.core import gate
 from mulin.core.exports.list_download import build_spreadsheet_response
+from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_record
 
@@ -35,18 +36,18 @@ def _build_payment_hint(payout: Payout, outstanding_count: int) -> str:
     return _("决议已生效，发放后请登记。")
 
 
-@declare_page_access(everybody=True, post=True)
-def show_payout(request: Request, number: str) -> HttpResponse:
-    """Show a payout plan and, once decided, how its portions add up; `?save` downloads the bank file."""
-    payout = get_payout_or_404(request, number)
-    by = request.viewer
-    if "save" in request.GET:
-        portions, discloses = load_portions_for_export(request, payout)
-        list_rows = partial(paper.list_bank_transfer_rows, payout, portions)
-        if response := build_spreadsheet_response(request, payout.title, list_rows, discloses=discloses):
-            return response
-        raise Http404
+def _download_bank_file(request: Request, payout: Payout) -> HttpResponse:
+    """Return the bank's transfer list in the format that `?save=` names (xlsx or csv); any other format is a 404."""
+    # The file holds personal data, so the access log records whose data it discloses.
+    portions, disclosure = load_portions_for_export(request, payout)
+    list_rows = partial(paper.list_bank_transfer_rows, payout, portions)
+    if response := build_spreadsheet_response(request, payout.title, list_rows, discloses=disclosure):
+        return response
+    raise Http404
 
+
+def _build_public_context(payout: Payout, by: Viewer) -> dict[str, Any]:
+    """Return the context that the public page and the bookkeeper's page share."""
     own_calculations = []
     if by.person:
         own_portions = payout.portions.filter(stake__person__uuid=by.person).select_related("stake")
@@ -55,25 +56,39 @@ def show_payout(request: Request, number: str) -> HttpResponse:
             for portion in gate.filter_visible(own_portions, by, "read")
         ]
 
-    is_draft = payout.state == Payout.State.DRAFT
     collective_shares = ""
     exclusions_summary = ""
-    if is_draft:
+    if payout.state == Payout.State.DRAFT:
         collective_shares = households.describe_collective_shares(payout.books, timezone.localdate())
         exclusions_summary = households.describe_payout_exclusions(payout.books, timezone.localdate())
 
-    undecided_payout = payout if is_draft else None
-    context: dict[str, Any] = {
+    # `members` counts those who get a portion. It is 0 until the resolution takes effect and the money is divided.
+    is_divided = bool(payout.members)
+    return {
         "payout": payout,
         "books": payout.books,
         "plan": board_text.describe_payout_plan(payout),
-        "proved": board_text.describe_payout_arithmetic(payout) if payout.members else [],
-        "hers": own_calculations,
+        "proved": board_text.describe_payout_arithmetic(payout) if is_divided else [],
+        "hers": own_calculations,  # how the viewer's own portions were worked out
         "own_shares": collective_shares,
         "left_out_summary": exclusions_summary,
-        **build_meeting_decision_context(payout.thread, undecided_payout),
     }
-    if not gate.has_permission(by, "keep", payout):
+
+
+@declare_page_access(everybody=True, post=True)
+def show_payout(request: Request, number: str) -> HttpResponse:
+    """Show a payout plan and, once decided, how its portions add up; `?save` downloads the bank file."""
+    payout = get_payout_or_404(request, number)
+    by = request.viewer
+    if "save" in request.GET:
+        return _download_bank_file(request, payout)
+
+    is_draft = payout.state == Payout.State.DRAFT
+    context = _build_public_context(payout, by)
+    decision_context = build_meeting_decision_context(payout.thread, pending_draft=payout if is_draft else None)
+    context |= decision_context
+    is_bookkeeper = gate.has_permission(by, "keep", payout)
+    if not is_bookkeeper:
         if request.method == "POST":
             raise Http404
         return render(request, "collective/payout.html", context)
@@ -81,13 +96,14 @@ def show_payout(request: Request, number: str) -> HttpResponse:
     payments = households.list_household_payments(payout)
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
     if is_draft:
-        hint, next_step = get_next_approval_step(payout, context["items"], by)
+        agenda_items = decision_context["items"]
+        hint, next_step = get_next_approval_step(payout, agenda_items, by)
     else:
         hint = _build_payment_hint(payout, len(outstanding_payments))
         next_step = "pay"
 
     context |= {
-        "turn": hint,
+        "turn": hint,  # the sentence shown after "Next step:"
         "status": components.build_payout_state_cell(payout),
         "no_account": sum(not payment.payee.account for payment in outstanding_payments),
         "unpaid": outstanding_payments if payout.unpaid else [],
