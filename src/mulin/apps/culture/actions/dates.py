@@ -109,6 +109,17 @@ def _is_within_booking(plan: OccasionPlan, room_id: int | None, starts: datetime
     return starts <= plan.starts <= plan.ends <= ends
 
 
+def _exclude_plans_within_festival_bookings(plans: Sequence[OccasionPlan], festival_id: int) -> list[OccasionPlan]:
+    """Return the plans that do not lie wholly within a time for which the festival has booked their room."""
+    festival_occasions = Occasion.objects.filter(activity=festival_id, cancelled=False)
+    festival_bookings = list(festival_occasions.values_list("room", "starts_at", "ends_at"))
+    return [
+        plan
+        for plan in plans
+        if not any(_is_within_booking(plan, room_id, starts, ends) for room_id, starts, ends in festival_bookings)
+    ]
+
+
 def _require_rooms_free(activity: Activity, plans: Sequence[OccasionPlan], other_occasions: Sequence[Occasion]) -> None:
     """Refuse occasions that clash with the activity's own dates or with other room bookings.
 
@@ -123,18 +134,20 @@ def _require_rooms_free(activity: Activity, plans: Sequence[OccasionPlan], other
     if not activity.traits.takes_room:
         return
 
-    festival_number = (activity.parent or activity).number
+    plans_to_check = plans
     if activity.parent_id:
         # While the festival has booked a room, nobody else can have it, so its parts need no check there.
-        festival_occasions = Occasion.objects.filter(activity=activity.parent_id, cancelled=False)
-        for room_id, starts, ends in festival_occasions.values_list("room", "starts_at", "ends_at"):
-            plans = [plan for plan in plans if not _is_within_booking(plan, room_id, starts, ends)]
+        plans_to_check = _exclude_plans_within_festival_bookings(plans, activity.parent_id)
+
+    # A room is booked under the activity's number, or under its festival's if it is a part of one. Passing that
+    # number as `instead_of` leaves those bookings out of the check.
+    booking_number = (activity.parent or activity).number
 
     # Several spots may share a room at one time, which `bookings` would take for a clash; so check each spot alone.
-    for spot in {collapse_whitespace(plan.spot) for plan in plans}:
-        spot_plans = [plan for plan in plans if collapse_whitespace(plan.spot) == spot]
+    for spot in {collapse_whitespace(plan.spot) for plan in plans_to_check}:
+        spot_plans = [plan for plan in plans_to_check if collapse_whitespace(plan.spot) == spot]
         spot_bookings = [bookings.Booking(plan.room.pk, plan.starts, plan.ends) for plan in spot_plans if plan.room]
-        bookings.require_rooms_free(spot_bookings, instead_of=festival_number, seats=activity.places or 0)
+        bookings.require_rooms_free(spot_bookings, instead_of=booking_number, seats=activity.places or 0)
 
 
 def create_activity_occasions(
@@ -342,6 +355,7 @@ def _move_occasions_and_notify(
 
 
 def _is_festival_held_on(locked: ActivityTransaction, day: date) -> bool:
+    """Return whether the locked activity is a festival (not one of its parts) with an upcoming date on that day."""
     is_festival = locked.activity.traits.has_parts
     return is_festival and locked.list_upcoming_occasions().filter(_build_day_filter(day)).exists()
 
@@ -361,6 +375,8 @@ def move_or_cancel_activity_day(
 
     They move to the day `to` or into `room`; with neither they are cancelled. Without `day`, everything
     still to come is cancelled. Occasions that have ended stay, even before their attendance is recorded.
+
+    A festival is an activity with dates of its own and with parts, such as stalls, which are activities too.
     """
     with activity_transaction(number, by=by, now=now, key=key) as locked_main:
         if locked_main.is_replay:
@@ -375,19 +391,21 @@ def move_or_cancel_activity_day(
             came=0,
             ends_at__gt=now,
         )
+        # The activities with occasions to change: the main one, its parts, or both.
         numbers = list(dict.fromkeys(occasions.order_by("activity").values_list("activity__thread__number", flat=True)))
         require(numbers, _("当天没有可调整的场次。"))
         offset = to - day if to and day else timedelta()
-        has_parts_to_move = len(numbers) > 1
+        includes_parts = len(numbers) > 1
 
-        for part_number in numbers:
-            with activity_transaction(part_number, by=by, now=now) as locked:
+        for activity_number in numbers:
+            with activity_transaction(activity_number, by=by, now=now) as locked:
                 own_occasions = list(
                     occasions.filter(activity=locked.activity).select_related("room").order_by("starts_at")
                 )
-                # If the festival already takes place on the new day, only its parts move there.
-                already_on_new_day = to and to != day and _is_festival_held_on(locked, to)
-                if not is_move or (already_on_new_day and has_parts_to_move):
+                # A festival that already has a date on the new day needs no second one. For example, when the
+                # Saturday of a weekend festival moves to Sunday, the stalls move and its own Saturday is cancelled.
+                is_festival_on_new_day = to and to != day and _is_festival_held_on(locked, to)
+                if not is_move or (is_festival_on_new_day and includes_parts):
                     _cancel_occasions_and_notify(locked, own_occasions, why)
                 else:
                     _move_occasions_and_notify(locked, own_occasions, offset=offset, room=room, reason=why)

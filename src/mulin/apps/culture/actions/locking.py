@@ -67,10 +67,16 @@ class ActivityTransaction(ActionTransaction):
 def activity_transaction(
     number: str, *, by: Viewer, now: datetime, key: str = "", check_permission: bool = True
 ) -> Iterator[ActivityTransaction]:
-    """Lock an activity for somebody who runs it; without `check_permission` the caller checks who may act."""
+    """Lock an activity for somebody who runs it; without `check_permission` the caller checks who may act.
+
+    `key` is the submitted form's one-time token. If it has been used before, the yielded transaction has
+    `is_replay` set, and the action must change nothing.
+    """
 
     def lock_activity(writer: RegisterWriter) -> ActivityTransaction:
-        return ActivityTransaction(writer, lock_row_or_404(Activity, "thread", "leader", thread__number=number))
+        select_related = ("thread", "leader")  # loaded with the activity, but not locked
+        activity = lock_row_or_404(Activity, *select_related, thread__number=number)
+        return ActivityTransaction(writer, activity)
 
     def require_organiser(locked: ActivityTransaction) -> None:
         if not locked.actor_is_organiser:

@@ -1,4 +1,8 @@
-"""Allotting places by lottery; a place given back goes to the next sign-up that fits."""
+"""Allotting places by lottery; a place given back goes to the next sign-up that fits.
+
+The register is the tamper-evident log of all actions. When a day has ended it is sealed with a checksum over its
+entries, the day's code (`Day.code`). The draw is seeded with the code of the day on which sign-up closed.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,8 @@ def _assign_lottery_slips(activity: Activity, entrants: list[SignUp]) -> None:
 def _close_sign_up_list(locked: ActivityTransaction) -> None:
     """Close the sign-up list and write its hash to the register.
 
-    The hash enters the register today, so today's code cannot be known before the list is fixed.
+    The hash is one of the entries that today's code will depend on. So nobody can work out the result of the draw
+    while the list can still change.
     """
     activity = locked.activity
     today = to_local_date(locked.writer.now)
@@ -51,7 +56,9 @@ def _close_sign_up_list(locked: ActivityTransaction) -> None:
     tickets = sign_up_lists.list_lottery_tickets(activity)
     activity.closed_on = today
     activity.drawn_for = (activity.places or 0) - activity.kept  # the public seats; `kept` are the reserved ones
-    pending_count = activity.sign_ups.filter(occasion=None, state=State.PENDING).count()  # they may still join today
+    # A pending sign-up awaits a worker's check and may still join today. One with an `occasion` is a helper's shift,
+    # which takes no seat.
+    pending_count = activity.sign_ups.filter(occasion=None, state=State.PENDING).count()
     everybody_fits = len(entrants) + pending_count <= activity.drawn_for
     activity.stage = Stage.FITS if everybody_fits else Stage.CLOSED
 

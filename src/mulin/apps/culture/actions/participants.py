@@ -1,4 +1,8 @@
-"""Resolving a name on a sign-up list to a record: the resident whom a relative named, or a guest."""
+"""Resolving a name on a sign-up list to a record: the resident whom a relative named, or a guest.
+
+A guest is a `Person` who is not a registered resident. Guests who share a name with a resident appear in the
+workers' task list, which is built elsewhere, so that somebody can merge the two records or mark them as different.
+"""
 
 from __future__ import annotations
 
@@ -36,11 +40,11 @@ def get_or_create_participant(participant: Participant, place_path: str, now: da
 
 
 def resolve_sign_up_companion(companion: Participant, first: Person, now: datetime) -> tuple[Person, str]:
-    """Return the person record of a companion in a sign-up, and the name if only a name was given.
+    """Return the person record of somebody who comes with `first`, and the value for `SignUp.name`.
 
-    A name that fits one resident of their community means that resident. Any other name creates a guest,
-    and if several residents share it a worker is asked. The neighbour who typed the name learns nothing
-    about who lives there.
+    That value is "" if a `Person` was passed, and the record's name otherwise. A typed name that fits exactly one
+    resident of `first`'s community means that resident. Any other name is taken as a guest rather than refused,
+    because a refusal would tell the neighbour who typed it who lives there.
     """
     if isinstance(companion, Person):
         return companion, ""
@@ -62,6 +66,8 @@ def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, sam
     Unless `same` confirms that the two are one person, only a companion's row is linked, and only to the
     sole resident of that name.
     """
+    # A sign-up with an `occasion` is a helper's shift rather than a seat. An `unchecked` one was made without a
+    # resident's card and has not been confirmed by a worker yet. Neither is linked.
     unlinked_sign_ups = locked.activity.sign_ups.filter(
         Q(person=None) | Q(person__guest=True), occasion=None, state__in=ACTIVE
     )
@@ -87,7 +93,7 @@ def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, sam
 
     SignUp.objects.filter(pk=sign_up.pk).update(person=person)
     _reassign_attendance(sign_up, person)
-    # A guest with other records stays, and a worker is asked whether to merge the two.
+    # The guest is deleted only if nothing but notifications still refers to it.
     if guest is not None and not find_referenced_rows([guest], but=("notifications.Notification",)):
         _readdress_guest_notifications(guest, person, locked.writer.now)
         guest.delete()

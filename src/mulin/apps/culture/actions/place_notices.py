@@ -63,7 +63,11 @@ def notify_admitted_people(locked: ActivityTransaction, sign_ups: Sequence[SignU
 
 
 def _refresh_admission_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
-    """Return each message's current wording by its key; None if the place or all coming dates are gone."""
+    """Return each queued message's current wording by its primary key; called just before delivery.
+
+    None drops the message: the person no longer has the place, or all dates of the activity are over. If dates
+    remain but all are cancelled, they may be put back, so the message is still sent and names no date.
+    """
     admitted_sign_ups = SignUp.objects.filter(
         person__in={message.person_id for message in messages}, state=SignUp.State.IN
     )
@@ -74,21 +78,19 @@ def _refresh_admission_messages(messages: Sequence[Notification], now: datetime)
     upcoming_occasions = Occasion.objects.filter(
         activity__in={sign_up.activity_id for sign_up in sign_ups_by_reference.values()}, ends_at__gt=now
     )
-    # The last one written wins: the nearest date that takes place, or else a cancelled one, which may be put back.
-    next_occasions = {
-        occasion.activity_id: occasion
-        for occasion in upcoming_occasions.select_related("room").order_by("-cancelled", "-starts_at")
-    }
+    latest_first = list(upcoming_occasions.select_related("room").order_by("-starts_at"))
+    unfinished_activity_ids = {occasion.activity_id for occasion in latest_first}
+    # An earlier date overwrites a later one, which leaves each activity's next date that takes place.
+    next_occasions = {occasion.activity_id: occasion for occasion in latest_first if not occasion.cancelled}
 
     wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
         sign_up = sign_ups_by_reference.get(message.about)
-        if sign_up is None or sign_up.activity_id not in next_occasions:
+        if sign_up is None or sign_up.activity_id not in unfinished_activity_ids:
             continue
 
-        next_occasion = next_occasions[sign_up.activity_id]
-        occasion_to_name = None if next_occasion.cancelled else next_occasion
-        wordings[message.pk] = _build_admission_message(sign_up.activity, sign_up, occasion_to_name)
+        next_occasion = next_occasions.get(sign_up.activity_id)
+        wordings[message.pk] = _build_admission_message(sign_up.activity, sign_up, next_occasion)
 
     return wordings
 

@@ -91,20 +91,26 @@ class PlaceSettings:
 def _open_sign_up_period(
     activity: Activity, seats: PlaceSettings, plans: Sequence[OccasionPlan], now: datetime
 ) -> None:
-    """Set an activity's places and sign-up deadline, without saving; one with no limit on places is left as it is."""
+    """Set an activity's places and sign-up deadline, without saving; one with no limit on places is left as it is.
+
+    The limit is the number that the organiser entered, or else the capacity of the smallest room. With neither,
+    the places are unlimited, and no other seat setting may be filled in.
+    """
     has_no_settings = seats == PlaceSettings()
     if not activity.traits.signs_up:
         require(has_no_settings, _("此类活动无需报名。请清空名额和截止时间，或更换类别。"))
         return
 
     first_start = min(plan.starts for plan in plans)
+    # The default is 17:00, one to three days before the first date. It is None if even the last of these times is
+    # less than six hours away.
     closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first_start, now)
     room_capacities = [plan.room.capacity for plan in plans if plan.room and plan.room.capacity]
     if seats.places:
         places = seats.places
     elif room_capacities and closes_at:  # a room limits the places only if there is time to sign up
         places = min(room_capacities)
-    else:
+    else:  # unlimited places
         require(has_no_settings, _("请填写名额总数。"))
         return
 
@@ -115,7 +121,7 @@ def _open_sign_up_period(
 
     activity.places = places
     activity.kept = seats.kept
-    activity.words = sign_up_period.normalize_lottery_seed_phrase(seats.words)
+    activity.words = sign_up_period.normalize_lottery_seed_phrase(seats.words)  # the seed phrase, not the description
     activity.stage = Activity.Stage.OPEN
     activity.closes_at = closes_at
     activity.look_at = closes_at  # when the periodic tick must next process it

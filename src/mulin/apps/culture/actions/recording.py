@@ -95,21 +95,24 @@ def _save_actual_time_and_spot(locked: ActivityTransaction, order: int, past: Pa
 
 
 def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity) -> None:
+    """Replace the attendance of date number `order` with the attendees and headcount of `past`."""
     occasion = locked.get_occasion(order)
     presences_without_person = occasion.presences.filter(person=None)
-    erased_count = presences_without_person.filter(name="").count()  # still part of the headcount
+    # Erasing somebody's personal data blanks both `person` and `name`. The row stays and counts in the headcount.
+    erased_count = presences_without_person.filter(name="").count()
 
-    # A name that stands for a sign-up is sent as that sign-up, so that its attendance row is kept.
-    sign_ups = {
+    # A person who signed up by name only appears in `past.attendees` as a plain name. The name is replaced by the
+    # sign-up, so that `record_attendance` recognises the existing attendance row and keeps it.
+    sign_ups_by_name = {
         presence.name: presence.sign_up
         for presence in presences_without_person.exclude(sign_up=None).select_related("sign_up")
     }
     came: list[Person | SignUp | str] = []
     for attendee in past.attendees:
-        sign_up = sign_ups.get(attendee) if isinstance(attendee, str) else None
+        sign_up = sign_ups_by_name.get(attendee) if isinstance(attendee, str) else None
         came.append(sign_up or attendee)
 
-    expected_sign_ups = list_expected_sign_ups(occasion, names=False)
+    expected_sign_ups = list_expected_sign_ups(occasion, names=False)  # without loading their `Person` rows
     # `excused` holds the numbers of the dates from which a person was excused, such as "1 3".
     excused = [expected for expected in expected_sign_ups if str(order) in expected.excused.split()]
     unnamed_count = max(past.headcount - len(came) - erased_count, 0)
@@ -128,7 +131,11 @@ def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity
 def record_past_activity(
     *, past: PastActivity, by: Viewer, now: datetime, number: str = "", order: int = 1
 ) -> Activity:
-    """Record an activity that was held without Mulin, which stays private, or finish or correct a date of `number`."""
+    """Record an activity after it took place, with who attended.
+
+    Without `number`, a new activity is created, which is never shown publicly. With `number`, the record of that
+    activity's date number `order` is completed or corrected.
+    """
     require_permission_at(by, RUN_PERMISSION, past.place.path)
     require(past.starts_at + timedelta(minutes=past.minutes) <= now, _("服务尚未结束，请在结束后登记。"))
 
@@ -137,7 +144,8 @@ def record_past_activity(
             number = _create_private_activity(past, writer).number
 
         with activity_transaction(number, by=by, now=now) as locked:
-            if locked.activity.thread.public:
+            was_announced = locked.activity.thread.public  # only an activity announced beforehand is public
+            if was_announced:
                 _save_actual_time_and_spot(locked, order, past)
             else:
                 _save_recorded_facts(locked, past)
@@ -150,7 +158,8 @@ def withdraw_recorded_activity(*, number: str, by: Viewer, now: datetime) -> Non
     """Take back an activity that was recorded afterwards by mistake."""
     with activity_transaction(number, by=by, now=now) as locked:
         thread = locked.activity.thread
-        require(not thread.public, _("该场次为事先安排，请在其详情页更正。"))
+        was_announced = thread.public
+        require(not was_announced, _("该场次为事先安排，请在其详情页更正。"))
 
         Presence.objects.filter(occasion__activity=locked.activity).delete()
         locked.activity.occasions.update(cancelled=True, came=0, guests=0, rolled_at=None, changed_at=now)

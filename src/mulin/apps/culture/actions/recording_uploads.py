@@ -1,4 +1,8 @@
-"""Chunked upload of a lesson's recording, the jobs that check or convert it, and copying it to the proxy."""
+"""Chunked upload of a lesson's recording, the jobs that check or convert it, and copying it to the proxy.
+
+Recordings are kept in the file store, which may be remote. If a folder is configured for the reverse proxy, published
+recordings are also copied there, so that the proxy can serve them itself.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +65,7 @@ def receive_upload_chunk(
         upload.whole = received_bytes == size
         upload.touched_at = now
         upload.save()
-        lesson.save()
+        lesson.save()  # locking the draft added `by` to its `writers`, and a new upload has cleared its `problem`
         if upload.whole:
             jobs.enqueue_job(CONVERT, by=by, now=now, facts={"upload": str(upload.uuid), "step": 0})
 
@@ -69,10 +73,18 @@ def receive_upload_chunk(
 
 
 def _start_upload(lesson: Lesson, size: int, mark: str, head: bytes, now: datetime) -> Upload:
+    """Replace the lesson's unfinished upload with a new one and clear its last `problem`; the caller saves the lesson.
+
+    `head` is the beginning of the file, from which its format is detected.
+    """
     kind = recordings.detect_container_format(head)
     require(kind, _("请选择录像或录音文件。"))
     require(kind != recordings.OTHER or ffmpeg.is_ffmpeg_installed(), Problem.FORMAT.label)
-    require(upload_parts.count_free_bytes() > 3 * size + SPARE_DISK_BYTES, _("磁盘空间不足，请联系系统管理员。"))
+    # During conversion the disk holds the upload, its converted segments and the joined video at the same time.
+    conversion_bytes = 3 * size
+    require(
+        upload_parts.count_free_bytes() > conversion_bytes + SPARE_DISK_BYTES, _("磁盘空间不足，请联系系统管理员。")
+    )
     lessons.discard_lesson_uploads(lesson)
     lesson.problem = ""
     return Upload.objects.create(lesson=lesson, size=size, mark=mark, touched_at=now)
@@ -114,7 +126,7 @@ def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
     for the caller to save.
     """
     temp_path = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
-    source = temp_path()
+    source = temp_path(upload_parts.SOURCE)
     probe = ffmpeg.probe_recording(source)
     segment_count = probe.spans
     upload.done = step + 1
@@ -136,17 +148,24 @@ def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
 def _store_converted_recording(upload: Upload, segment_count: int, *, has_sound: bool) -> dict[str, str]:
     """Store the converted audio and the joined video segments; return the lesson's new field values."""
     temp_path = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
+    # Returns the local path of an earlier step's output, after downloading it if the file store is remote.
     fetch_output = partial(upload_parts.fetch_conversion_step_output, upload.uuid)
     lesson_fields = {}
     if has_sound:
         lesson_fields["sound"] = recording_storage.store_recording(fetch_output("sound"), "mp3")
 
-    segment_names = [str(index) for index in range(segment_count)]
-    segments = [temp_path(name) for name in segment_names if _has_video_track(fetch_output(name))]
+    all_segments = [fetch_output(str(index)) for index in range(segment_count)]
+    # Segments cover the whole duration of the file, so if the sound runs longer, the last ones have no picture.
+    segments = [segment for segment in all_segments if _has_video_track(segment)]
     if segments:
-        temp_path("film").unlink(missing_ok=True)  # a run that was killed may have linked it already
-        ffmpeg.join_video_segments(segments, temp_path(), temp_path("list"), temp_path("film"))
-        lesson_fields["film"] = recording_storage.store_recording(temp_path("film"), "mp4")
+        joined_film = temp_path("film")
+        # `store_recording` hard-links the file into a local store. If an interrupted run got that far, writing to
+        # the same file again would overwrite the stored recording.
+        joined_film.unlink(missing_ok=True)
+        ffmpeg.join_video_segments(
+            segments, source=temp_path(upload_parts.SOURCE), listing=temp_path("list"), target=joined_film
+        )
+        lesson_fields["film"] = recording_storage.store_recording(joined_film, "mp4")
 
     return lesson_fields or {"problem": Problem.BROKEN}
 
@@ -182,7 +201,10 @@ def _run_conversion_job(work: JobRun) -> None:
             jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={**work.facts, "step": step + 1})
             return
 
-        transaction.on_commit(partial(lessons.delete_unused_recordings, lesson.film, lesson.sound), robust=True)
+        # The previous files are deleted only if no lesson refers to them after the update. So they stay when
+        # `lesson_fields` holds nothing but a problem.
+        previous_names = (lesson.film, lesson.sound)
+        transaction.on_commit(partial(lessons.delete_unused_recordings, *previous_names), robust=True)
         Lesson.objects.filter(pk=lesson.pk).update(**lesson_fields)
         lessons.discard_lesson_uploads(lesson)
 
@@ -205,6 +227,14 @@ def _run_proxy_copy_job(work: JobRun) -> None:
     lessons.withdraw_unpublished_recordings()
 
 
+def _is_missing_from_proxy(name: str) -> bool:
+    """Return whether a recording is in the file store but has no copy in the proxy's folder."""
+    is_served_by_proxy = bool(recording_storage.get_recording_url(name))
+    if is_served_by_proxy:
+        return False
+    return recording_storage.get_recording_size(name) > 0  # the size is 0 if the store has no such file
+
+
 def sweep_recordings(*, now: datetime) -> None:
     """Delete abandoned uploads and stray files, and bring the proxy's folder up to date, also after a restore."""
     published_names: set[str] = set()
@@ -215,18 +245,17 @@ def sweep_recordings(*, now: datetime) -> None:
     recording_storage.prune_proxy_folder(published_names)
 
     files = storage.list_files(recording_storage.get_recording_storage_name(""))  # the recordings' whole folder
+    # Unfinished uploads keep their parts in these folders too. With no files and no working folder there is nothing
+    # to clean up, so the periodic tick, which calls this, is spared the queries.
     if files or upload_parts.get_working_folder().is_dir():
         Upload.objects.filter(touched_at__lt=now - UPLOAD_EXPIRY).delete()
         upload_names = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}
         upload_parts.clear_working_folder(upload_names)
-        names_in_use = upload_names | lessons.list_recording_names(published=False)
-        recording_storage.remove_stray_files(files, names_in_use, now - timedelta(hours=1))
+        all_recording_names = lessons.list_recording_names(published=False)  # False means published or not
+        names_in_use = upload_names | all_recording_names
+        recording_storage.remove_stray_files(files, known=names_in_use, before=now - timedelta(hours=1))
 
-    missing_from_proxy = [
-        name
-        for name in published_names
-        if not recording_storage.get_recording_url(name) and recording_storage.get_recording_size(name)
-    ]
+    missing_from_proxy = [name for name in published_names if _is_missing_from_proxy(name)]
     if missing_from_proxy:
         server = servers.get_server_id()
         # The key allows one job an hour for each server and first missing file.

@@ -31,14 +31,18 @@ def _store_sign_up_deadline(locked: ActivityTransaction, closes_at: datetime) ->
 
 
 def bring_sign_up_deadline_forward(locked: ActivityTransaction, starts: datetime) -> None:
-    """Move the sign-up deadline to before a new first date, if enough time is left."""
+    """Move the sign-up deadline to before a new first date, if enough time is left.
+
+    The new deadline is the default one: 17:00, one to three days before `starts`. There is no default if even the
+    last of these times is less than six hours away, and the deadline is then 23:00 on the day before.
+    """
     activity = locked.activity
     now = locked.writer.now
     if activity.stage != Activity.Stage.OPEN or not activity.closes_at:
         return
 
     if to_local_date(starts) <= to_local_date(activity.closes_at):
-        late_on_day_before = start_of_day(to_local_date(starts)) - MINIMUM_NOTICE
+        late_on_day_before = start_of_day(to_local_date(starts)) - timedelta(hours=1)
         closes_at = sign_up_period.compute_default_sign_up_deadline(starts, now) or late_on_day_before
         if closes_at >= now + MINIMUM_NOTICE:
             _store_sign_up_deadline(locked, closes_at)

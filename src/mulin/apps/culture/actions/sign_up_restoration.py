@@ -1,4 +1,12 @@
-"""Restoring a person's place or waiting-list position after a mistaken departure or merge."""
+"""Restoring a person's place or waiting-list position after a mistaken departure or merge.
+
+An activity with limited places starts at the stage OPEN. At the deadline it moves to FITS if there are seats for
+everybody, and otherwise to CLOSED and then, after the lottery, to DRAWN.
+
+A sign-up is ENTERED until the seats are allotted. It is then IN if it has a seat and WAITING if it is on the waiting
+list. A waiting sign-up is OFFERED while it may accept a seat that became free. A cancelled one is GONE.
+A party is a group of people who signed up together.
+"""
 
 from __future__ import annotations
 
@@ -29,18 +37,16 @@ def restore_sign_up(
 ) -> str:
     """Put a cancelled sign-up back in its former state as far as possible; return its new state.
 
-    Offers made after `since`, except to the rows in `offered`, are withdrawn to make room. A place that
-    somebody has accepted stays that person's; the restored sign-up is then first in line. The caller
-    advances the list afterwards.
+    `state` is the former state, and `since` is when the sign-up was cancelled. `offered` holds the primary keys of
+    the sign-ups that already had an offer then. Their offers stay; later ones may be withdrawn to make room.
+    The caller advances the waiting list afterwards, which offers the free seats in order.
     """
     activity = locked.activity
-    if sign_up.occasion:
+    is_helper_shift = sign_up.occasion is not None  # a helper signs up for one date, a participant for all of them
+    if is_helper_shift:
         return _restore_helper_shift(locked, sign_up)
-
-    if activity.places is None:  # no lottery, so only the smallest room limits the seats
-        capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
-        is_full = capacity and sign_up_lists.compute_sign_up_totals(activity).all >= capacity
-        return _save_sign_up_state(sign_up, state=State.GONE if is_full else State.IN)
+    if activity.places is None:
+        return _restore_seat_without_lottery(locked, sign_up)
 
     had_reserved_place = sign_up.kept
     reserved_place_count = activity.kept
@@ -52,25 +58,52 @@ def restore_sign_up(
     if activity.stage == Stage.OPEN or is_in_closed_list:  # the draw is still to come
         return _save_sign_up_state(sign_up, state=State.ENTERED, kept=False)
 
-    # It was waiting for a draw, which it has lost or missed meanwhile. At the stage FITS no draw was needed.
-    if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, sign_up):
-        state = State.WAITING
+    # From here on there is no draw to come for this sign-up. One that was ENTERED has a claim to a seat only if
+    # there were seats for everybody or if its ticket won while it was cancelled.
+    is_left_without_seat = (
+        state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, sign_up)
+    )
+    if is_left_without_seat:
+        # `lost` earns an extra ticket in later lotteries, so it is set only for a sign-up that was in the draw.
         sign_up.lost = has_lottery_tickets
 
-    if state == State.WAITING:
-        for party in _list_parties_newly_offered_seats(activity, offered):
-            if not _was_seat_offer_delivered(party, since):
-                _withdraw_mistaken_seat_offer(locked, party, since)
-        return _save_sign_up_state(sign_up, state=State.WAITING, lost=sign_up.lost)
-
+    if state == State.WAITING or is_left_without_seat:
+        return _restore_waiting_list_position(locked, sign_up, since, offered)
     return _restore_activity_seat(locked, sign_up, state, since, offered)
+
+
+def _restore_seat_without_lottery(locked: ActivityTransaction, sign_up: SignUp) -> str:
+    """Readmit a sign-up to an activity that sets no number of places, unless its smallest room is full."""
+    capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
+    is_full = capacity and sign_up_lists.compute_sign_up_totals(locked.activity).all >= capacity
+    return _save_sign_up_state(sign_up, state=State.GONE if is_full else State.IN)
+
+
+def _restore_waiting_list_position(
+    locked: ActivityTransaction, sign_up: SignUp, since: datetime, offered: Collection[int]
+) -> str:
+    """Put a sign-up back on the waiting list at its own rank.
+
+    Offers made while it was cancelled may have gone to parties behind it. Those not yet delivered are withdrawn, so
+    that the seats are offered again in the right order. Delivered offers stay, as this sign-up had no seat to reclaim.
+    """
+    for party in _list_parties_newly_offered_seats(locked.activity, offered):
+        if not _was_seat_offer_delivered(party, since):
+            _withdraw_mistaken_seat_offer(locked, party, since)
+    return _save_sign_up_state(sign_up, state=State.WAITING, lost=sign_up.lost)
 
 
 def _restore_activity_seat(
     locked: ActivityTransaction, sign_up: SignUp, state: str, since: datetime, offered: Collection[int]
 ) -> str:
-    if locked.activity.stage != Stage.CLOSED and _try_to_free_seat(locked, since, offered):
-        # An offer is made again, because the time to answer it was cut short.
+    """Give a sign-up back the seat that it had, had won or had been offered, or else put it first in line.
+
+    To free a seat, even a delivered offer is withdrawn. A seat that somebody has accepted stays that person's.
+    """
+    are_seats_held_for_draw = locked.activity.stage == Stage.CLOSED
+    if not are_seats_held_for_draw and _try_to_free_seat(locked, since, offered):
+        # The cancellation cut short the time to answer an offer. Such a sign-up goes back to WAITING, so that it is
+        # offered the seat with a new deadline when the caller advances the list.
         new_state = State.WAITING if state == State.OFFERED else State.IN
         return _save_sign_up_state(sign_up, state=new_state, kept=False)
     return _save_sign_up_state(sign_up, state=State.WAITING, kept=False, rank=SignUp.FIRST_IN_LINE)
