@@ -77,7 +77,7 @@ def _list_selectable_courses(viewer: Viewer, current_course_id: int | None = Non
 
 def _build_lesson_state_cell(lesson: Lesson) -> Cell:
     label, style = STATES[lesson.state]
-    was_returned = lesson.state == State.DRAFT and lesson.note
+    was_returned = lesson.state == State.DRAFT and lesson.note  # `note` is the reviewer's request for changes
     tags = ((_("退回修改"), "gold"),) if was_returned else ()
     return Cell(label, style=style, tags=tags)
 
@@ -244,6 +244,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
 
 
 def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, may_publish: bool) -> tuple[Text, str]:
+    """Return a hint for the page and the name of the action that is due next; either is "" if there is none."""
     if lesson.state == State.REVIEW:
         if may_publish:
             return _("请查看讲义和录像，然后发布或退回修改。"), "publish"
@@ -253,10 +254,13 @@ def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, may_publ
         return "", ""
     if upload and upload.whole:  # fully received, and now being converted
         return _("请在录像或录音处理完成后提交审核。"), ""
-    if upload or lesson.problem:
+
+    was_upload_rejected = bool(lesson.problem)
+    if upload or was_upload_rejected:  # an `upload` that is still here has not fully arrived
         return _("请重新上传录像或录音。"), "upload"
 
-    hint = _("请按审核意见修改后重新提交。") if lesson.note else _("讲义和录像备齐后，请提交审核。")
+    has_reviewer_asked_for_changes = bool(lesson.note)
+    hint = _("请按审核意见修改后重新提交。") if has_reviewer_asked_for_changes else _("讲义和录像备齐后，请提交审核。")
     return hint, "send"
 
 

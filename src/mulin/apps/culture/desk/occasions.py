@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import date
 from typing import Any
 
 from django.http import HttpResponse
@@ -18,7 +19,7 @@ from mulin.apps.culture.desk.activity_desk import ActivityDesk, list_activity_hi
 from mulin.apps.culture.forms import planning as forms
 from mulin.apps.culture.forms.sign_ups import AttendanceForm, ShiftSignUpForm
 from mulin.apps.culture.forms.step_form import ActivityActionForm
-from mulin.apps.culture.models import Occasion
+from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import attendance as attendance_queries
 from mulin.core import gate
@@ -107,16 +108,26 @@ def _suggest_next_occasion_step(
     return "", ""
 
 
+def _choose_breadcrumb_activity(activity: Activity, viewer: Viewer, today: date) -> Activity:
+    """Return the festival that an activity is part of, if the viewer may run that, or else the activity itself."""
+    festival = activity.parent
+    if festival and policies.may_run_activity(viewer, festival, today):
+        return festival
+    return activity
+
+
 @declare_page_access(signed_in=True, post=True)
 def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     """Show who is expected at or attended one date of an activity, and the next step due."""
     viewer = request.viewer
     now = timezone.now()
     details = activities.get_activity_or_404(number, viewer, now, "run")
-    capped_order = min(order, dates.MAX_OCCASIONS + 1)  # any number above the limit finds nothing
-    occasion = gate.get_visible_or_404(details.row.occasions.select_related("room"), viewer, "read", order=capped_order)
+    activity = details.row
+    # The URL accepts any integer, so an oversized one is replaced by the first number that no occasion can have.
+    capped_order = min(order, dates.MAX_OCCASIONS + 1)
+    occasion = gate.get_visible_or_404(activity.occasions.select_related("room"), viewer, "read", order=capped_order)
     desk = ActivityDesk(request, details, occasion)
-    lines = attendance_queries.list_attendance_rows(details.row, occasion)
+    lines = attendance_queries.list_attendance_rows(activity, occasion)
 
     takes_place = not occasion.cancelled
     has_begun = takes_place and occasion.starts_at <= now
@@ -131,7 +142,8 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     open_places = occasion.helpers_wanted - len(helpers)
     is_understaffed = takes_place and open_places > 0
     missing_helpers = open_places if is_understaffed and not is_over else 0
-    accepts_paper_sign_ups = is_understaffed and paper_sign_ups.may_enter_paper_sign_ups(details.row, viewer)
+    # Helpers may have signed up on paper in time, so a worker can still enter them after the date is over.
+    accepts_paper_sign_ups = is_understaffed and paper_sign_ups.may_enter_paper_sign_ups(activity, viewer)
     is_recorder = _has_recorded_attendance(viewer, occasion)
 
     actions = _build_occasion_actions(
@@ -147,10 +159,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         missing_helpers=missing_helpers,
     )
 
-    festival = details.row.parent
-    parent_activity = details.row
-    if festival and policies.may_run_activity(viewer, festival, to_local_date(now)):
-        parent_activity = festival
+    parent_activity = _choose_breadcrumb_activity(activity, viewer, to_local_date(now))
 
     def build_context() -> dict[str, Any]:
         return {
@@ -161,11 +170,11 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
             "waiting": unconfirmed_shifts,
             "turn": hint,
             "stamp": attendance_queries.compute_attendance_checksum(lines),
-            "history": list_activity_history(details.row, occasion.order),
+            "history": list_activity_history(activity, occasion.order),
         }
 
     record = Record(
-        title=_("%(title)s · 第 %(n)s 场") % {"title": details.row.title, "n": occasion.order},
+        title=_("%(title)s · 第 %(n)s 场") % {"title": activity.title, "n": occasion.order},
         url=request.path,
         parent=Link(parent_activity.title, reverse("culture:keep", args=[parent_activity.number])),
         template="culture/occasion.html",
@@ -176,11 +185,15 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
 
     paste_links = desk.list_paste_links() if missing_helpers else []
     links = [*paste_links, *desk.list_sign_up_check_links()]
-    if has_begun and viewer.can(policies.RUN_PERMISSION, details.row.place_path):
+
+    # The occasion's photos and log are kept by the worklog app. The link to them leads to this view with `?do=log`,
+    # which redirects there.
+    may_open_work_log = has_begun and viewer.can(policies.RUN_PERMISSION, activity.place_path)
+    if may_open_work_log and request.GET.get("do") == "log":
+        query = {"do": "files"} if occasion.rolled_at else {}
+        return redirect(reverse("worklog:event", args=[number, occasion.order], query=query))
+    if may_open_work_log:
         label = _("照片和台账") if occasion.rolled_at else _("补记")
         links.append(Link(label, request.path + "?do=log", "camera", frequent=True))
-        if request.GET.get("do") == "log":  # the link above was followed
-            query = {"do": "files"} if occasion.rolled_at else {}
-            return redirect(reverse("worklog:event", args=[number, occasion.order], query=query))
 
     return serve_record(request, record, actions, next_step=next_step, links=links)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from django import forms
 from django.db.models import F, QuerySet
 from django.http import Http404, HttpResponse
 from django.utils import timezone
@@ -55,9 +54,11 @@ TITLE = _("报名名单")
 
 
 def _build_sign_up_state_cell(sign_up: SignUp) -> Cell:
+    # An attendee signs up for the whole activity, so only a helper's sign-up has an occasion.
     is_confirmed_helper = sign_up.occasion_id and sign_up.state == "in"
     label, style = (_("志愿者"), DONE) if is_confirmed_helper else STATES[sign_up.state]
-    note = _("预留名额") if sign_up.kept else ""
+    has_reserved_seat = sign_up.kept
+    note = _("预留名额") if has_reserved_seat else ""
     return Cell(label, style=style, note=note)
 
 
@@ -75,35 +76,39 @@ def _find_party_by_code(desk: ActivityDesk, typed: str) -> sign_up_lists.SignUpP
 
 
 def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> HttpResponse:
+    """Serve the page of a party: the people who signed up together and share one sign-up code."""
     request = desk.request
-    head = party.head
+    details = desk.file
+    activity = details.row
+    head = party.head  # the sign-up whose state stands for the whole party
+    has_seat_offer = head.state == SignUp.State.OFFERED  # a seat has become free for the party on the waiting list
     arguments: dict[str, Any] = {
-        "number": desk.file.row.number,
+        "number": activity.number,
         "code": head.code,
         "by": request.viewer,
-        "now": desk.file.now,
+        "now": details.now,
     }
+    # An action without a `form` only asks for confirmation.
     actions = {
         "accept": Action(
             _("确认递补"),
             lambda _form: sign_ups.accept_offered_seat(**arguments),
-            forms.Form,
-            offered=head.state == SignUp.State.OFFERED,
+            offered=has_seat_offer,
             note=_("请在本人答复参加后再确认。"),
             icon="check",
         ),
         "told": Action(
             _("已通知，待答复"),
             lambda _form: waiting_list_offers.record_seat_offer_notified(**arguments),
-            offered=head.state == SignUp.State.OFFERED and head.untold,
+            offered=has_seat_offer and head.untold,  # `untold`: nobody has told the party of the offer yet
             note=_("请告知本人在下一个工作日下班前答复，最迟不晚于活动开始。逾期名额将顺延给下一位。"),
             icon="phone",
         ),
         "give_back": Action(
             _("退出报名"),
             lambda form: sign_ups.cancel_sign_up(only=form.cleaned_data.get("only", ""), **arguments),
-            lambda *args: CancelSignUpForm(*args, party=party.active),
-            offered=bool(party.active) and desk.file.open,
+            form=lambda *args: CancelSignUpForm(*args, party=party.active),
+            offered=bool(party.active) and details.open,  # `open`: some date is neither over nor cancelled
             note=_("空出的名额将按候补顺序递补。此操作不可撤销。"),
             intro="culture/withdraw_intro.html",
             icon="log-out",
@@ -111,7 +116,7 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
     }
     parent = Link(TITLE, desk.build_page_url("sign_ups"))
     if head.occasion:
-        parent = Link(desk.file.row.title, desk.build_page_url("occasion", head.occasion.order))
+        parent = Link(activity.title, desk.build_page_url("occasion", head.occasion.order))
 
     members = [(sign_up, _build_sign_up_state_cell(sign_up)) for sign_up in party.visible_sign_ups]
     party_context = {

@@ -157,6 +157,7 @@ class FilingForm(forms.Form):
 
     def __init__(self, *args: Any, step: str, rules: Iterable[FilingRule], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        # `DayField.prepare_value` parses the submitted text, so this is a date unless the text is empty or unreadable.
         typed_day = self["on"].value()
         day = typed_day if isinstance(typed_day, date) else timezone.localdate()
         terms = queries.get_filing_requirements(step, day, rules)

@@ -1,4 +1,9 @@
-"""Forms for announcing and editing an activity: description, dates, places and money."""
+"""Forms for announcing and editing an activity: description, dates, places and money.
+
+A `place` is the community or street (sub-district) that holds the activity, whereas `places` is its number of seats.
+In an `ActivityActionForm`, `self.file` holds the activity's details: `file.row` is the `Activity`, and each of
+`file.slots` describes one date, whose `Occasion` is `slot.row`.
+"""
 
 from __future__ import annotations
 
@@ -143,6 +148,7 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
     )
     then_post = forms.BooleanField(label=_("发布后发到群里"), required=False, initial=True)
 
+    # "leader_is" is added by `resolve_leader` if the typed name is in doubt; it holds the resident who was chosen.
     PARTS = (
         (_("基本信息"), ("kind", "title", "text", "place", "group", "leader", "leader_is")),
         (_("时间和地点"), _ScheduleForm.WHEN),
@@ -203,8 +209,10 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
             return ""
 
         place_field: Any = self.fields["place"]
+        # In an installation that one community runs by itself, there are only the street and that community, so there
+        # is nothing to choose. The choices are ordered by path, which puts the community last.
         if is_community_alone():
-            community_path, community_title = choices[-1]  # the street comes first
+            community_path, community_title = choices[-1]
             choices = [(community_path, community_title)]
             place_field.widget = forms.HiddenInput()
             place_field.initial = community_path
@@ -232,13 +240,14 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
             "place": self.places_by_path[path],
             "when": self.list_planned_occasions(),
             "group": group,
+            # With `runs`, the viewer counts as the organiser, and may also name the leader by a neighbour card.
             "leader": NameResolver(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
             "parent": self.parent,
             "seats": PlaceSettings(
                 places=cleaned["places"],
-                kept=cleaned["kept"] or 0,
+                kept=cleaned["kept"] or 0,  # seats reserved for residents who cannot sign up
                 closes_at=cleaned["closes_at"],
-                words=cleaned["sentence"],
+                words=cleaned["sentence"],  # the published phrase that seeds the lottery
             ),
             "key": cleaned["key"],
         }
@@ -340,9 +349,10 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         self.order_fields(["day", "how", "to", "room", "why"])
         self.set_room_choices(self.file.rooms, self.file.row.place_path, nowhere=_("场地不变"))
 
-        days = dict.fromkeys(
-            to_local_date(slot.row.starts_at) for slot in self.file.coming_slots if slot.open and not slot.row.came
-        )
+        # A slot is `open` if it is neither over nor cancelled. `came` is its recorded number of attendees; an occasion
+        # that has any has taken place, even if its time is not over.
+        changeable_slots = (slot for slot in self.file.coming_slots if slot.open and not slot.row.came)
+        days = dict.fromkeys(to_local_date(slot.row.starts_at) for slot in changeable_slots)
         day_choices = [(str(day), formatting.format_day_with_weekday(day)) for day in days]
         self.set_choices("day", [*day_choices, (self.ALL, _("全部未举办的场次"))])
 

@@ -1,4 +1,14 @@
-"""Forms for signing up, taking a shift and recording attendance."""
+"""Forms for signing up, taking a shift and recording attendance.
+
+The base class `ActivityActionForm` sets these attributes, and then calls `adapt_fields`:
+
+- `self.file` holds the activity's details: `file.row` is the `Activity`, and each of `file.slots` describes one date,
+  whose `Occasion` is `slot.row`.
+- `self.occasion` is the date that the form is about, or None for the whole activity.
+- `self.runs` says whether the viewer organises this activity.
+- `self.names` resolves a typed name to a resident (`Person`) or a guest (`GuestDetails`). A name that matches nobody
+  is returned as a `str` if the viewer cannot search the residents' records, or if `strangers=True` is passed.
+"""
 
 from __future__ import annotations
 
@@ -58,7 +68,11 @@ class _ParticipantForm(ActivityActionForm):
             self.fields["who"].required = not self.viewer.person
 
     def resolve_participant(self) -> Person | GuestDetails | str:
-        """Return the person who signs up: the one named, or else the viewer."""
+        """Return the person who signs up: the one named, or else the viewer.
+
+        A name with a number in "phone" is taken for a guest, unless a neighbour card or the viewer's search finds a
+        resident.
+        """
         if self.cleaned_data.get("who"):
             participant = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
             is_in_scope = isinstance(participant, Person) and self.viewer.can(RUN_PERMISSION, participant.place_path)
@@ -90,7 +104,8 @@ class SignUpForm(_ParticipantForm):
     def adapt_fields(self) -> None:
         """Remove the fields that do not apply; ask about namesakes only after a first submission."""
         super().adapt_fields()
-        if not (self.runs and self.file.row.kept):
+        has_reserved_seats = self.file.row.kept > 0
+        if not (self.runs and has_reserved_seats):
             del self.fields["kept"]
         if not (self.for_others and self.is_bound):
             del self.fields["namesake"], self.fields["same"]
@@ -206,6 +221,8 @@ class AttendanceForm(ActivityActionForm):
         # Set on the field, so that a refused form that is shown again keeps the version it was based on.
         self.fields["based_on"].initial = attendance.get_attendance_version(self.occasion)
 
+        # At some kinds of activity, helpers earn hours in the time bank. Those must be confirmed by somebody other than
+        # the person who records attendance, so the leader's signature counts only if the viewer is not the leader.
         credits_helpers = activity.traits.earns and self.occasion.helpers_wanted
         if credits_helpers and activity.leader and str(activity.leader.uuid) != self.viewer.person:
             template = _("%(name)s已在纸质点名册上签名，证明志愿者均已到场")
@@ -213,7 +230,8 @@ class AttendanceForm(ActivityActionForm):
         else:
             del self.fields["signed"]
 
-        if self.occasion.rolled_at or not self.lines:
+        is_already_recorded = self.occasion.rolled_at is not None
+        if is_already_recorded or not self.lines:
             del self.fields["rest"]
 
         for line in self.lines:

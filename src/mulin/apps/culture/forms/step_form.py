@@ -71,10 +71,10 @@ class NameResolver:
         return list(people.list_current_residents().filter(is_findable).distinct())
 
     def resolve_name(self, typed: str, *, strangers: bool) -> Person | GuestDetails | str:
-        """Resolve a typed name to a resident or guest, or keep it if unknown people (`strangers`) are allowed.
+        """Resolve a typed name to a resident (`Person`) or a guest (`GuestDetails`), or return it as it was typed.
 
-        It is a guest if the text says so or gives a telephone number. A viewer who cannot search may always
-        type a name that is not found here; the action looks it up.
+        It is a guest if the text says so or gives a telephone number. A text that matches nobody is returned only if
+        `_refuse_unknown_name` lets it pass; `strangers` says that the caller accepts people known by a name alone.
         """
         name, phone = guests.split_name_and_phone(typed)
         if (guest_name := parse_unregistered_name(name)) is not None:
@@ -84,11 +84,8 @@ class NameResolver:
         if card:
             return card.person
 
-        if self.searches:
-            matches, is_certain = person_lookup.find_people_by_typed_text(typed, self.viewer)
-            if is_certain:
-                # With several matches, the second look-up refuses and asks for the door.
-                return matches[0] if len(matches) == 1 else people.get_person_by_typed_name(typed, self.viewer)
+        if self.searches and (resident := self._search_for_resident(typed)):
+            return resident
 
         if name and phone:
             return GuestDetails(name, phone)
@@ -103,15 +100,33 @@ class NameResolver:
         self._refuse_unknown_name(typed, strangers=strangers)
         return typed
 
+    def _search_for_resident(self, typed: str) -> Person | None:
+        """Return the resident who has exactly the typed name, card number or telephone; refuse if several have."""
+        matches, is_exact = person_lookup.find_people_by_typed_text(typed, self.viewer)
+        if not is_exact:
+            return None
+        if len(matches) == 1:
+            return matches[0]
+        # This is called for its refusal, which lists the doors of namesakes and asks for one of them.
+        return people.get_person_by_typed_name(typed, self.viewer)
+
     def _refuse_unknown_name(self, typed: str, *, strangers: bool) -> None:
         """Refuse a text that matched nobody, unless it may be kept as a bare name."""
-        # A resident who can search nobody may type a neighbour's name and door, which the action looks up.
-        is_plain_resident = not self.searches and not self.runs
-        starts_with_chinese = not typed[:1].isascii()
-        may_include_door = is_plain_resident and not strangers and starts_with_chinese
-        has_stray_digits = any(character.isdigit() for character in typed) and not may_include_door
-        should_have_been_found = self.searches and (typed.isascii() or not strangers)
-        if has_stray_digits or should_have_been_found:
+        # A name has no digits. With digits, the text is a door or a card number that has led to nobody.
+        has_digits = any(character.isdigit() for character in typed)
+        if self.searches:
+            # The search has covered the residents, so this can only be a stranger. A text that is all ASCII is taken
+            # for a failed search by initials or card number, not for a name.
+            is_refused = has_digits or typed.isascii() or not strangers
+        elif self.runs or strangers:
+            is_refused = has_digits
+        else:
+            # A resident who cannot search may name a neighbour with the door, as in "王芳 3-201", and the sign-up
+            # action looks that up. So digits are allowed after a Chinese name.
+            starts_with_chinese = not typed[:1].isascii()
+            is_refused = has_digits and not starts_with_chinese
+
+        if is_refused:
             message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
             raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
 
@@ -159,8 +174,11 @@ class NameResolver:
         bare_name = before_marker.rstrip("，,")
         require(not NAME_SEPARATORS.search(bare_name), _("此处只能填写一人。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
-            return GuestDetails(parse_unregistered_name(bare_name) or bare_name.rstrip(" （("), phone)
+            # Only the Chinese marker has been cut off; `parse_unregistered_name` also removes the English one.
+            guest_name = parse_unregistered_name(bare_name) or bare_name.rstrip(" （(")
+            return GuestDetails(guest_name, phone)
 
+        # `resolve_name` gets the whole text, because it reads the marker and a telephone number itself.
         return self.resolve_name(typed, strangers=False)
 
     def resolve_leader(self, form: forms.Form, name: str) -> Person | GuestDetails | None:
