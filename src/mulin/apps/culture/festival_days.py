@@ -166,7 +166,7 @@ class FestivalDays:
         an `obstacle`, its `people` are warned, and they get the `all_clear` message once the obstacle is gone. `whole`
         is an arrangement for the part as a whole, from which the title, place and links are copied.
 
-        `rests_on` names the rows that it depends on, so that it is checked again when one of them is changed.
+        `rests_on` names the rows that it depends on, so that staff who change one of them are warned of the effect.
         """
         festival = part.parent
         if festival is None:
@@ -187,7 +187,7 @@ class FestivalDays:
                     cause, festival_order = loss
                     obstacle = _build_festival_change_warning(cause, part, festival, when)
                     # A festival occasion that was cancelled or moved to another day is not among the day's ids. It must
-                    # be in `rests_on` too, or the check that follows its change would pass over this arrangement.
+                    # be in `rests_on` too, or whoever made that change would not be warned about this part.
                     festival_occasion_ids.append(self._occasion_ids[festival.pk, festival_order])
                     stranded_occasions.append(occasion)
 
