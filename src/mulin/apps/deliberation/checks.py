@@ -1,4 +1,8 @@
-"""Checks for `mulin verify`: the rows of every meeting room and resolution match their entries."""
+"""Checks for `mulin verify`: the rows of every meeting room and resolution match their entries.
+
+Each check yields a `Finding` for every difference, and the integer 1 after each meeting or resolution to report
+progress. Both come from `report_thread_differences`.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,11 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
 def _verify_meeting_proceedings() -> Iterator[int | Finding]:
-    """Replay each meeting's entries and compare its stored speeches, motions, counts and opinions."""
+    """Replay each meeting's entries and compare its stored speeches, motions, counts and opinions.
+
+    These proceedings are called the meeting's "room". The entries also say which series, if any, the meeting
+    belongs to. A series links a forum, a council meeting and an appraisal on the same matters.
+    """
     threads_with_proceedings = Entry.objects.filter(
         thread__kind="meeting", verb__in=room_rules.ROOM_EVENT_TYPES
     ).values("thread")

@@ -1,4 +1,8 @@
-"""PDFs of an activity that name people: sign-up receipt, attendance list, duty roster and certificate."""
+"""PDFs of an activity that name people: sign-up receipt, attendance list, duty roster and certificate.
+
+`print_context.file` is the `ActivityDetails`, whose `row` is the `Activity`. Each of its `slots` is one date, whose
+`row` is the `Occasion`. An activity such as a festival has sub-activities, and `slots` includes their dates too.
+"""
 
 from __future__ import annotations
 
@@ -23,15 +27,18 @@ _MAX_HELPERS_TEXT_LENGTH = 2000
 
 
 def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpParty) -> Poster:
-    """Build a party's printed receipt, with the sign-up code in the largest type and what happens next."""
+    """Build a party's printed receipt, with the sign-up code in the largest type and what happens next.
+
+    A party is the people who signed up together under one code. The state of its `head` stands for all of them.
+    """
     details = print_context.file
     head = party.head
     activity = details.row
     status = str(head.get_state_display())
-    own_slots = [slot for slot in details.slots if slot.activity == activity]
+    own_slots = [slot for slot in details.slots if slot.activity == activity]  # without sub-activities' dates
     if head.occasion_id is not None:  # a helper signs up for one shift
         own_slots = [slot for slot in own_slots if slot.row.pk == head.occasion_id]
-    open_slots = [slot for slot in own_slots if slot.open]
+    open_slots = [slot for slot in own_slots if slot.open]  # neither cancelled nor over
 
     note = _("如不能参加，请致电告知社区。")
     if head.occasion_id and head.state == State.IN:

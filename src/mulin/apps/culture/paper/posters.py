@@ -1,4 +1,9 @@
-"""Notice-board posters of an activity: programme, draw result and account, none naming a resident."""
+"""Notice-board posters of an activity: programme, draw result and account, none naming a resident.
+
+`frame.file` is the `ActivityDetails`, whose `row` is the `Activity`. Each of its `slots` is one date, whose `row` is
+the `Occasion`. An activity such as a festival has parts (a stall or a show, for example), which are activities of
+their own, and `slots` includes their dates too.
+"""
 
 from __future__ import annotations
 
@@ -43,13 +48,17 @@ def _describe_part_location(occasion: Occasion, festival_room_ids: Collection[in
 
 
 def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
-    """Yield the activity's own dates, then a table a day of its parts; past dates only if none is to come."""
-    own_slots = [slot for slot in details.slots if slot.activity == details.row]
+    """Yield a block with the activity's own dates, then one table for each day on which its parts take place.
+
+    Past dates are left out, unless all the dates are past.
+    """
+    activity = details.row
+    own_slots = [slot for slot in details.slots if slot.activity == activity]
     coming_slots = [slot for slot in own_slots if slot in details.coming_slots]
     shown_slots = coming_slots or own_slots
     yield build_dates_block(shown_slots)
 
-    part_slots = [slot for slot in (details.coming_slots or details.slots) if slot.activity != details.row]
+    part_slots = [slot for slot in (details.coming_slots or details.slots) if slot.activity != activity]
     festival_room_ids = {slot.row.room_id for slot in shown_slots}
     for day, slots in group_programme_by_day(part_slots):
         yield Heading(formatting.format_day_with_weekday(day))

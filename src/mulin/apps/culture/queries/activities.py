@@ -65,9 +65,13 @@ class ProgrammeSlot(NamedTuple):
 
     @property
     def awaits_roll_call(self) -> bool:
-        """Return whether attendance is still to be recorded; a festival counts people at its sub-activities."""
-        counted_here = self.activity.kind != "festival" or self.helpers_signed_up > 0
-        return counted_here and not (self.row.cancelled or self.row.rolled_at)
+        """Return whether attendance is still to be recorded for this date.
+
+        A festival's visitors are counted at its sub-activities. A date of the festival itself therefore needs a
+        roll call only if helpers signed up for it, to record which of them came.
+        """
+        needs_roll_call = self.activity.kind != "festival" or self.helpers_signed_up > 0
+        return needs_roll_call and not (self.row.cancelled or self.row.rolled_at)
 
 
 class AttendanceTotals(NamedTuple):

@@ -83,6 +83,8 @@ def _list_regular_attendees(activity: Activity, occasion: Occasion) -> QuerySet[
     day = to_local_date(occasion.starts_at)
     earlier_presences = Presence.objects.filter(occasion__activity=activity, occasion__starts_at__lt=occasion.starts_at)
     is_regular = Q(pk__in=earlier_presences.filter(helped=False).values("person"))
+    # Two kinds of activity are `regular`: a club's practice, which all members are expected at, and volunteer duty,
+    # for which people sign up shift by shift. Only the duty `earns` time-bank hours, which tells the two apart.
     if activity.group and activity.traits.regular and not activity.traits.earns:
         memberships = filter_memberships_on(activity.group.memberships.all(), day)
         is_regular |= Q(pk__in=memberships.values("person"))

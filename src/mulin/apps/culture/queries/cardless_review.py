@@ -81,7 +81,12 @@ class ResidentMatch(NamedTuple):
 
 
 def _check_match_by_phone(match: LineMatch, typed_phone: str) -> tuple[Person | None, str]:
-    """Return the resident matched by name and address if the telephone matches too, and the remark for the worker."""
+    """Return the resident matched by name and address if the telephone matches too, and the remark for the worker.
+
+    `match.candidates` are the residents who might be meant. `match.resident` is the one of them who clearly is, or
+    None; without candidates it is therefore None too. `match.question` tells the worker what is doubtful about the
+    sign-up, such as several residents with that name, and is empty if nothing is.
+    """
     resident = match.resident
     if resident and not resident.phone:
         return None, _("姓名和门牌一致，档案中无电话。")

@@ -1,4 +1,11 @@
-"""Queries of an activity's sign-up list: parties, lottery tickets, the draw and free places."""
+"""Queries of an activity's sign-up list: parties, lottery tickets, the draw and free places.
+
+A `SignUp` with `occasion=None` is for a seat at the activity. One with an occasion is a helper's shift on that date.
+A party is the people who signed up together and share one `code`.
+
+`Activity.places` is the number of seats, and `Activity.kept` is how many of them are reserved. `SignUp.kept` is a
+flag that says the person has one of the reserved seats.
+"""
 
 from __future__ import annotations
 
@@ -47,21 +54,32 @@ def _find_last_no_show_days(people: QuerySet[Any, Any]) -> dict[int, date]:
 
 
 def count_lost_seat_lotteries(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
-    """Count each person's lost seat lotteries since last winning a seat and missing every date unexcused."""
+    """Return the number of lost seat lotteries that count for each person; each gives an extra chance in a draw.
+
+    A person who wins a seat and then never comes, without being excused, forfeits the losses up to that time.
+    A person who has forfeited all of them is listed with 0.
+    """
     lost_sign_ups = SignUp.objects.filter(person__in=people, lost=True)
     last_no_show_on = _find_last_no_show_days(lost_sign_ups.values("person"))
 
-    losses_by_day = lost_sign_ups.values_list("person", "activity__closed_on").distinct()
+    # The losses are grouped by the day on which sign-up closed, so that each can be compared with the no-show's day.
+    losses_by_day = lost_sign_ups.values_list("person", "activity__closed_on").annotate(
+        n=Count("activity", distinct=True)
+    )
     loss_counts = Counter[int]()
-    for person_id, closed_on, times in losses_by_day.annotate(n=Count("activity", distinct=True)):
+    for person_id, closed_on, loss_count in losses_by_day:
         still_counts = person_id not in last_no_show_on or closed_on > last_no_show_on[person_id]
-        loss_counts[person_id] += times if still_counts else 0
+        loss_counts[person_id] += loss_count if still_counts else 0
 
     return loss_counts
 
 
 def list_lottery_tickets(activity: Activity) -> list[sample.Ticket]:
-    """Return the lottery tickets of the closed list, including people who have left or been erased since."""
+    """Return the lottery tickets of the closed list, including people who have left or been erased since.
+
+    Each party has one ticket, and `slips` is its number of chances in the draw. Everybody on the list is given at
+    least one slip when it closes, so a sign-up with `slips=0` is not in the draw.
+    """
     rows = activity.sign_ups.filter(slips__gt=0).values_list("code", "slips").annotate(people=Count("pk"))
     return sorted(sample.Ticket(code, people, slips) for code, slips, people in rows)
 
@@ -72,7 +90,10 @@ def find_sealed_sign_up_closing_day(activity: Activity) -> Day | None:
 
 
 def compute_lottery_result(activity: Activity, tickets: Iterable[sample.Ticket]) -> list[sample.Lot]:
-    """Compute an activity's seat lottery from its published tickets, seed phrase and the register's day code."""
+    """Compute an activity's seat lottery from its published tickets, seed phrase and the register's day code.
+
+    `drawn_for` is the number of seats in the draw: those that were not reserved when the list closed.
+    """
     return sample.draw_lots(tickets, activity.drawn_for, f"{activity.words}\n{activity.day_code}")
 
 
@@ -97,9 +118,9 @@ def compute_sign_up_totals(activity: Activity) -> SignUpTotals:
         listed=Count("pk"),
         placed=Count("pk", filter=Q(state__in=(State.IN, State.OFFERED))),
         waiting=Count("pk", filter=Q(state=State.WAITING)),
-        given=Count("pk", filter=Q(kept=True)),
+        reserved=Count("pk", filter=Q(kept=True)),
     )
-    return SignUpTotals(counts["listed"], counts["placed"], counts["waiting"], counts["given"])
+    return SignUpTotals(counts["listed"], counts["placed"], counts["waiting"], counts["reserved"])
 
 
 class SignUpParty(NamedTuple):

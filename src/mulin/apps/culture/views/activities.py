@@ -79,6 +79,8 @@ def list_activities(request: Request) -> HttpResponse:
     if viewer.person:
         context["hers"] = sign_up_lists.list_own_upcoming_sign_ups(viewer, now)[:ROWS]
 
+    # The template always shows the link to staff, who have `grants`. For anybody else it takes two queries to find
+    # out whether they run a group or an activity.
     if (viewer.person or viewer.groups) and not viewer.grants:
         context["runs"] = (
             list_groups_managed_by(viewer, to_local_date(now)).exists()
@@ -139,16 +141,35 @@ def _has_own_sign_up(parties: list[sign_up_lists.SignUpParty], viewer: Viewer) -
 
 
 def _get_cached_activity_sidebar(details: ActivityDetails, number: str) -> str:
-    register_hash = vars(details.row)["head"]  # annotated by `get_activity_or_404`
+    """Return the sidebar's HTML, which is the same for every viewer.
+
+    `get_cached_fragment` adds the hash of the register's latest entry to the key, so any new entry invalidates the
+    cache. That hash was loaded with the activity, and pinning it only saves querying for it again.
+    """
+    register_hash = vars(details.row)["head"]  # an annotation of `get_activity_or_404`, not declared on the model
     # The key holds what changes with the clock alone: the day, and whether any date is still to come.
     cache_key = f"activity.{number}.{to_local_date(details.now)}.{details.open}.{details.next is None}"
     with pin_latest_register_hash(register_hash):
         return get_cached_fragment(cache_key, partial(_render_activity_sidebar, details))
 
 
+def _build_cardless_context(request: Request, details: ActivityDetails, *, takes_sign_ups: bool) -> dict[str, Any]:
+    """Return the forms with which a visitor without a resident's card signs up by name, for a seat or a shift."""
+    context: dict[str, Any] = {"takes_names": details.open and (details.row.traits.signs_up or details.wants_helpers)}
+    if takes_sign_ups:
+        context["join"] = cardless.build_cardless_form_context(request, details, helping=False)
+    if details.slots_needing_helpers:
+        context["join_shift"] = cardless.build_cardless_form_context(request, details, helping=True)
+    return context
+
+
 @declare_page_access(everybody=True, post=True)
 def show_activity(request: Request, number: str) -> HttpResponse:
-    """Show an activity's public page: dates, sign-up forms, the draw, helpers wanted, money and outcome."""
+    """Show an activity's public page: dates, sign-up forms, the draw, helpers wanted, money and outcome.
+
+    There are three kinds of viewer. Organisers and workers may sign up other people, a signed-in resident may sign
+    up once, and anybody else gets the forms for signing up without a card.
+    """
     viewer = request.viewer
     now = timezone.now()
     details = activities.get_activity_or_404(number, viewer, now)
@@ -171,6 +192,8 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     # After a refused form, the previous sign-up's receipt must not be shown above the error.
     typed_code = "" if page_forms.posted_name else request.GET.get("code", "").strip()
     code = parse_sign_up_code(typed_code)
+    # A party is the people who signed up together under one code, and its `head` is the sign-up that stands for
+    # them. The page shows the viewer's own parties and the one whose code was typed.
     parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code)
     is_code_unknown = typed_code and not any(party.head.code == code for party in parties)
     is_signed_up = _has_own_sign_up(parties, viewer)
@@ -178,18 +201,19 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     sidebar_html = _get_cached_activity_sidebar(details, number)
 
     takes_sign_ups = activity.traits.signs_up and details.open
-    may_join = may_sign_up and takes_sign_ups and (may_sign_up_others or not is_signed_up)
-    may_help = may_sign_up and details.slots_needing_helpers
+    may_join = may_sign_up and takes_sign_ups and (may_sign_up_others or not is_signed_up)  # for a seat
+    may_help = may_sign_up and details.slots_needing_helpers  # for a shift as a helper
     context = {
         "file": details,
         "row": activity,
         "runs": is_organiser,
         "writes": may_sign_up_others,
+        # The telephone number to ring. If it is empty, the template shows the site's general number.
         "ring": choose_duty_phone(activity.place) if activity.place.phone else "",
         "beside": sidebar_html,
         "room_closed": has_closed_room(details),
         "parties": parties,
-        "asked": typed_code[:_MAX_ECHOED_CODE_LENGTH],
+        "asked": typed_code[:_MAX_ECHOED_CODE_LENGTH],  # quoted in the message about an unknown code
         "unknown": is_code_unknown,
         "forms": page_forms.get_shown_forms(come=may_join, help=may_help),
         "sums": sign_up_lists.compute_sign_up_totals(activity) if takes_sign_ups else None,
@@ -199,12 +223,8 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         "learnt": _can_request_certificate(details, viewer),
     }
     context["has_receipt"] = bool(cardless.read_receipt_cookie(request, number))
-    if not may_sign_up:  # anybody else gets the forms for signing up without a card
-        context["takes_names"] = details.open and (activity.traits.signs_up or details.wants_helpers)
-        if context["sums"]:
-            context["join"] = cardless.build_cardless_form_context(request, details, helping=False)
-        if details.slots_needing_helpers:
-            context["join_shift"] = cardless.build_cardless_form_context(request, details, helping=True)
+    if not may_sign_up:
+        context |= _build_cardless_context(request, details, takes_sign_ups=takes_sign_ups)
 
     return render(request, "culture/activity.html", context, status=get_form_status_code(request))
 

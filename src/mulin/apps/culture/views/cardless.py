@@ -1,4 +1,8 @@
-"""Pages for signing up without a card and for the receipts, which the browser keeps in a signed cookie."""
+"""Pages for signing up without a card and for the receipts, which the browser keeps in a signed cookie.
+
+An activity such as a festival has parts (a stall, for example), each an activity with its own number and page. The
+festival's page also offers the helpers' shifts of its parts.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +51,8 @@ def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
 def _redirect_setting_receipt_cookie(request: Request, number: str, receipts: Sequence[SignUpReceipt]) -> HttpResponse:
     response = redirect("culture:receipt", number)
     name = f"{COOKIE}_{number}"
-    # Covers all activities, because a part's shift is taken on its festival's page.
+    # A part's cookie is read under the part's URL, and also under the festival's when a shift is booked there. Its
+    # path therefore covers all activities, and its name says which activity it belongs to.
     path = reverse("culture:activities")
 
     latest_receipts = list(dict.fromkeys(receipts))[:MAX_RECEIPTS]
@@ -63,7 +68,11 @@ def _redirect_setting_receipt_cookie(request: Request, number: str, receipts: Se
 def build_cardless_form_context(
     request: Request, details: ActivityDetails, *data: Any, helping: bool
 ) -> dict[str, Any]:
-    """Return the context for `cardless_form.html`: the form, its URL, and the limit and consent texts."""
+    """Return the context for `cardless_form.html`: the form, its URL, and the limit and consent texts.
+
+    `data` is `request.POST` for a bound form, and is left out for a blank one. `helping` selects the form for a
+    helper's shift instead of the one for a seat.
+    """
     form_class: type[CardlessForm]
     if helping:
         form_class = CardlessHelpForm
@@ -79,8 +88,10 @@ def build_cardless_form_context(
         limit = cardless_review.find_unverified_sign_up_limit(details.row, shift=None, now=details.now)
         limit_text = formatting.describe_unverified_sign_up_limit(limit)
 
+    # `file` is the activity that the form is for, and `runs=False` says that the viewer does not act as its organiser.
+    form = form_class(*data, auto_id=f"{prefix}-%s", file=details, viewer=request.viewer, runs=False)
     return {
-        "form": form_class(*data, auto_id=f"{prefix}-%s", file=details, viewer=request.viewer, runs=False),
+        "form": form,
         "url": reverse(url_name, args=[details.row.number]),
         "label": label,
         "limit": limit_text,
@@ -189,6 +200,26 @@ def _build_receipt_buttons(
     return buttons
 
 
+def _build_receipt_rows(details: ActivityDetails, number: str, receipts: list[SignUpReceipt]) -> list[dict[str, Any]]:
+    """Return what the page shows for each receipt that still belongs to a sign-up."""
+    rows = []
+    for receipt in receipts:
+        if sign_up := cardless.find_sign_up_by_receipt(number, receipt):
+            occasion = sign_up.occasion or details.next  # a helper's shift, or else the activity's next date
+            is_upcoming = occasion is not None and not occasion.cancelled and occasion.ends_at > details.now
+            is_still_valid = is_upcoming and not sign_up.has_ended  # it was not cancelled or refused, nor has it lapsed
+            rows.append(
+                {
+                    "row": sign_up,
+                    "secret": receipt.secret,
+                    "date": occasion,
+                    "coming": is_upcoming,
+                    "running": is_still_valid,
+                }
+            )
+    return rows
+
+
 @declare_page_access(everybody=True, post=True)
 def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
     """Show the receipts that this browser keeps, and open another by its code and secret."""
@@ -204,24 +235,12 @@ def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
             receipt = _authenticate_receipt(request, details, form.cleaned_data)
             return _redirect_setting_receipt_cookie(request, number, [receipt, *kept_receipts])
 
-    receipts = []
-    for kept_receipt in kept_receipts:
-        if sign_up := cardless.find_sign_up_by_receipt(number, kept_receipt):
-            occasion = sign_up.occasion or details.next
-            is_upcoming = occasion is not None and not occasion.cancelled and occasion.ends_at > details.now
-            is_active = is_upcoming and not sign_up.has_ended
-            receipts.append(
-                {
-                    "row": sign_up,
-                    "secret": kept_receipt.secret,
-                    "date": occasion,
-                    "coming": is_upcoming,
-                    "running": is_active,
-                }
-            )
-
-    duty_phone = choose_duty_phone(details.row.place) if details.row.place.phone else ""
-    context = {"file": details, "row": details.row, "receipts": receipts, "form": form, "ring": duty_phone}
+    receipts = _build_receipt_rows(details, number, kept_receipts)
+    activity = details.row
+    # For a place without a telephone, `choose_duty_phone` would give the national hotline. The empty string makes
+    # the template show the site's general number instead.
+    duty_phone = choose_duty_phone(activity.place) if activity.place.phone else ""
+    context = {"file": details, "row": activity, "receipts": receipts, "form": form, "ring": duty_phone}
     response = render(request, "culture/receipt.html", context, status=get_form_status_code(request))
     # The page shows the receipts' secrets.
     add_never_cache_headers(response)
