@@ -71,6 +71,11 @@ def _build_meeting_story(page: MeetingPage) -> Story:
     for topic in page.topics:
         paragraphs.extend(_describe_agenda_item(number, topic))
 
+    # The newspaper drops a story as a duplicate if other stories cover every register number in its `about`. An agenda
+    # item has the number of its matter. One without a matter is given the meeting's own number instead, so that stories
+    # on the other items' matters are not enough to replace this story.
+    covered_numbers = tuple(dict.fromkeys(topic.item.about or number for topic in page.topics))
+
     return Story(
         key=f"meeting:{number}",
         section=TALKS,
@@ -82,8 +87,7 @@ def _build_meeting_story(page: MeetingPage) -> Story:
         number=number,
         link=reverse("deliberation:meeting", args=[number]),
         photo=str(photo or ""),
-        # An item that is about no matter is reported only in this story.
-        about=tuple(dict.fromkeys(topic.item.about or number for topic in page.topics)),
+        about=covered_numbers,
     )
 
 

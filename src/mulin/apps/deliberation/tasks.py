@@ -1,4 +1,16 @@
-"""Tasks with deadlines that arise from meetings and resolutions; a step without a set deadline gets a week."""
+"""Tasks with deadlines that arise from meetings and resolutions; a step without a set deadline gets a week.
+
+Each `TaskType` turns the rows of a query into tasks on a viewer's to-do list. Its options are:
+
+- `verb`: the permission that the viewer needs. It is "" where `rows` alone decides who gets the task.
+- `day` and `due`: `day` is the deadline, unless `due` is given, which then computes the deadline from `day`.
+- `timed`: `day` is the moment of an appointment, so its hour is shown.
+- `text`, `whom` and `place`: the columns that hold the task's subject, the party concerned and the place's path.
+- `key`: the column whose value is passed to `url`.
+- `pile_url`: returns the URL of the list page on which many tasks of this type can be done.
+- `covers`: the stored deadline fields that this type watches. It does not affect the tasks. A test checks that each
+  such field is named by some type, so a computed deadline, or one that another type names, needs no `covers`.
+"""
 
 from __future__ import annotations
 

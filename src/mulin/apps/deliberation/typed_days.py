@@ -29,13 +29,19 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 def _list_correctable_dates(resolution: Resolution) -> Iterator[CorrectableDate]:
     def derive_posting_period_end(posted_at: datetime) -> dict[str, str]:
+        """Validate a corrected posting time, and return the last day for objections that follows from it.
+
+        This is called when staff save a correction. The register entry of the correction then overrides both
+        `posted_at` and the returned `until` of the original "resolution_posted" entry.
+        """
         meeting, _room = room.compute_meeting_and_room_states(load_thread_entries(resolution.meeting.thread))
         procedure = vote_counts.get_meeting_procedure(meeting)
         require_no_blocking_violations(list_meeting_action_violations(procedure, meeting, "post_resolution", posted_at))
         return {"until": compute_resolution_posting_end(procedure, posted_at).isoformat()}
 
     entries = load_thread_entries(resolution.thread)
-    for day in list_entry_dates(entries, {"resolution_posted": ("posted_at", _("张贴时间"))}):
+    payload_key_and_label_by_entry_type = {"resolution_posted": ("posted_at", _("张贴时间"))}
+    for day in list_entry_dates(entries, payload_key_and_label_by_entry_type):
         yield replace(day, derive=derive_posting_period_end)
 
 

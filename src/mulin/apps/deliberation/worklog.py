@@ -94,13 +94,15 @@ def _list_events(query: EventQuery) -> Iterator[Event]:
     in_last_sitting = Q(attendance__came_at__gte=F("starts_at") - SIGN_IN_LEAD_TIME)
     meetings = meetings.annotate(seat_count=Count("attendance", filter=in_last_sitting))
 
+    # The work log looks a meeting up by number to show or edit it. Only then is the meeting's state loaded, which takes
+    # a replay of its entries, to see whether the log may change it. Other lists skip that check and keep every meeting.
+    is_lookup_by_number = query.numbers is not None
     for meeting in meetings.select_related("thread", "place", "convenor"):
         event = _build_event(meeting, meeting.seat_count)
-        # Only a look-up of particular meetings loads their state, to see whether they can still be edited.
-        if query.numbers is not None and not can_record_afterwards(load_meeting_state(meeting)):
-            event.fixed = ALL_FACTS  # the facts that the work log cannot change
+        if is_lookup_by_number and not can_record_afterwards(load_meeting_state(meeting)):
             if not event.is_held:
-                continue
+                continue  # there is nothing to show yet, and the log may not record it as held
+            event.fixed = ALL_FACTS  # the facts that the work log cannot change
         yield event
 
 
@@ -175,6 +177,8 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
     if event and event.fixed:
         return event.thread, _EVENT_ORDER
 
+    # The work log's own permission is enough to record an ordinary meeting. A Party meeting, or any meeting of a
+    # Party branch, may be recorded only by somebody who really holds "meeting.call".
     kind = KINDS[Category(facts.category)]
     is_of_party_branch = facts.group and facts.group.kind == GroupKind.BRANCH
     if kind == Meeting.Kind.PARTY or is_of_party_branch:
@@ -191,7 +195,7 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
         headcount=facts.headcount,
         results=facts.results,
     )
-    # A worker who records a meeting acts as its organiser; the work log has already checked the permission.
+    # `record_past_meeting` demands "meeting.call" for every meeting, so the worker is lent it for this one call.
     organiser = by.with_grant("meeting.call", facts.place.path)
 
     number = event.thread.number if event else ""

@@ -56,7 +56,11 @@ def record_duty_appraisal(
     act: UUID | None = None,
     at: datetime | None = None,
 ) -> Appraisal:
-    """Record an attendee's rating of a resolution's duty; from one who raised the matter, it rates that too."""
+    """Record how the attendee in `seat` rates a resolution's duty, at the meeting with this `number`.
+
+    `act` is the uuid of the submission, by which a repeated one is recognised. `at` is when the rating was given in
+    the room, if that was not `now`. Applying the entry creates the `Appraisal` row, with `room.act` as its uuid.
+    """
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if room.is_replay:
             return room.get_row(Appraisal, room.act)
@@ -65,13 +69,14 @@ def record_duty_appraisal(
         if appraised_duty is None:
             raise Refusal(_("该项承诺不存在。"))
 
+        matter_number = appraised_duty.number  # "" if the duty is about no matter
         room.apply_entry(
             "appraised",
             {
                 "item": item,
                 "seat": str(seat),
                 "duty": str(duty),
-                "number": appraised_duty.number,
+                "number": matter_number,
                 "heard": heard,
                 "solved": solved,
                 "satisfied": satisfied,
@@ -81,12 +86,14 @@ def record_duty_appraisal(
         appraiser_seat = room.get_row(Appraisal, room.act).seat
         _require_impartial_appraisal(appraised_duty, appraiser_seat, by)
 
-        if appraised_duty.number:
+        # The voice app handles this event. If the appraiser is one of the residents who raised the matter, it may
+        # also count the rating as their evaluation of the matter.
+        if matter_number:
             person_uuid = str(appraiser_seat.person.uuid) if appraiser_seat.person else ""
             publish_event(
                 CommitmentAppraised(
                     meeting=number,
-                    number=appraised_duty.number,
+                    number=matter_number,
                     person=person_uuid,
                     heard=heard,
                     solved=solved,

@@ -100,10 +100,14 @@ def on_matter_reopened(event: MatterReopened) -> None:
 
 def on_matter_verdict_undone(event: events.MatterVerdictUndone) -> None:
     """Return a matter's resolutions to where they stood before a resident's mistaken evaluation."""
+    # `event.explained` means that the matter had been explained as impossible. This entry stores that as `unfeasible`,
+    # so the "cannot be done" notification, which only the fact `explained` triggers, is not sent again.
     _record_matter_event_on_resolutions(
         event.number, "matter_verdict_undone", event.at, closed=event.closed, unfeasible=event.explained
     )
 
+    # The mistaken evaluation may have caused notifications about these resolutions, which are recognised by their time.
+    # They are retracted whatever state a resolution is in now, so this query is not limited to the active ones.
     resolved_matters = ResolvedMatter.objects.filter(number=event.number)
     for number in resolved_matters.values_list("resolution__thread__number", flat=True):
         announcements = retracting.list_notifications_created_at(number, event.decided_at)

@@ -1,6 +1,10 @@
 """Notifications about opinions and resolutions, and their recipients.
 
 The sentences are stored and read to residents, so they are Chinese whatever language the worker uses.
+
+A matter is an issue that residents raised, and its speakers are those residents. A duty's `number` is the register
+number of the matter that the duty is about, or "". In an `AgendaTopics`, `items` are agenda items as (meeting number,
+order on the agenda), and `numbers` are the register numbers of the matters that they are about.
 """
 
 from __future__ import annotations
@@ -8,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import date, datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db.models import Exists, OuterRef, Q
 from django.utils.translation import gettext as _
@@ -42,10 +46,22 @@ APP = "deliberation"
 POSTED = "resolution.posted"
 DUE = "resolution.due"
 MAX_TITLE_LENGTH = 20  # characters of a resolution that name it in a provider's template
-# Each row is (meeting number, order, meeting id, whether anybody attended).
+
+
+class _AgendaItemRow(NamedTuple):
+    meeting_number: str
+    order: int
+    meeting_id: int
+    was_attended: bool
+
+
 _AGENDA_ITEM_ROWS = AgendaItem.objects.values_list(
     "meeting__thread__number", "order", "meeting", Exists(Attendance.objects.filter(meeting=OuterRef("meeting")))
 )
+
+
+def _load_agenda_item_rows(condition: Q) -> list[_AgendaItemRow]:
+    return [_AgendaItemRow(*row) for row in _AGENDA_ITEM_ROWS.filter(condition)]
 
 
 def _list_recipients_for_attendee(seat: Attendance, place_path: str) -> Iterator[Recipient]:
@@ -134,19 +150,20 @@ def _list_objector_recipients(motion_ids: list[int]) -> Iterator[Recipient]:
 
 
 def _list_attended_agenda_items(topics: AgendaTopics) -> set[tuple[int, int]]:
-    """Return (meeting, order) of the given agenda items and others on the same matters, if anybody attended."""
-    rows = list(_AGENDA_ITEM_ROWS.filter(about__in=topics.numbers)) if topics.numbers else []
+    """Return the topics' agenda items, and all others on the same matters, of meetings that anybody attended.
+
+    Each is returned as (meeting id, order), which is how speeches and motions refer to their item.
+    """
+    rows = _load_agenda_item_rows(Q(about__in=topics.numbers)) if topics.numbers else []
 
     # A second query is needed only for given items that are about none of those matters.
-    loaded_items = {(meeting_number, order) for meeting_number, order, _meeting_id, _was_attended in rows}
+    loaded_items = {(row.meeting_number, row.order) for row in rows}
     if missing_items := set(topics.items) - loaded_items:
         meeting_numbers = {meeting_number for meeting_number, _order in missing_items}
-        for row in _AGENDA_ITEM_ROWS.filter(meeting__thread__number__in=meeting_numbers):
-            meeting_number, order, _meeting_id, _was_attended = row
-            if (meeting_number, order) in missing_items:
-                rows.append(row)
+        meeting_rows = _load_agenda_item_rows(Q(meeting__thread__number__in=meeting_numbers))
+        rows += [row for row in meeting_rows if (row.meeting_number, row.order) in missing_items]
 
-    return {(meeting_id, order) for _meeting_number, order, meeting_id, was_attended in rows if was_attended}
+    return {(row.meeting_id, row.order) for row in rows if row.was_attended}
 
 
 def _list_agenda_item_column_values(
@@ -169,19 +186,19 @@ def _notify_resolution_audience(
     news: str,
     short: ShortMessage,
     *,
-    on_matters: Iterable[str] = (),
+    skip_speakers_of: Iterable[str] = (),
     details: MessageDetails = NO_DETAILS,
 ) -> None:
     """Send news of a resolution to everyone concerned with its agenda item or its matters.
 
-    `on_matters` are matters on which the same news was just written: their speakers already hear of it
-    there and are skipped.
+    `skip_speakers_of` are the numbers of matters whose own notifications already carry this news. Their speakers
+    are left out, so that they do not hear it twice.
     """
     resolution = locked.row
     state = rules.replay_meeting_entries(locked.writer.list_thread_entries(resolution.meeting.thread))
     assert state is not None  # noqa: S101  a meeting always has its first entry
 
-    numbers = [number for number in on_matters if number]
+    numbers = [number for number in skip_speakers_of if number]
     already_told = set()
     if numbers:
         matter_recipients = audience.list_meeting_recipients(resolution.meeting, state, orders=(), numbers=numbers)
@@ -258,10 +275,11 @@ def notify_resolution_in_force(locked: ResolutionTransaction) -> None:
     _cancel_pending_resolution_notices(locked, POSTED)
     matter_numbers = {duty.number for duty in locked.state.duties.values()}
     duties = _describe_duties_with_deadlines(locked.row.duties.select_related("owner").order_by("due_on", "pk"))
-    # A matter's speakers hear only of its own duties there, which is the whole news only if there are no others.
-    on_matters = matter_numbers if len(matter_numbers) == 1 else ()
+    # Each matter notifies its own speakers, but only of the duties about that matter. If all duties are about one
+    # matter, its speakers have heard everything and are skipped. Otherwise everybody gets the full list.
+    fully_told_matters = matter_numbers if len(matter_numbers) == 1 else ()
     short = ShortMessage("决议已生效", note=duties)
-    _notify_resolution_audience(locked, f"已生效：{duties}。", short, on_matters=on_matters)
+    _notify_resolution_audience(locked, f"已生效：{duties}。", short, skip_speakers_of=fully_told_matters)
 
 
 def notify_duty_done(locked: ResolutionTransaction, name: str, result_note: str = "") -> None:
@@ -279,7 +297,7 @@ def notify_duty_done(locked: ResolutionTransaction, name: str, result_note: str 
         locked,
         f"中的“{shorten_title(duty.what)}”已办结。{format_for_quoting(result_note)}",
         short,
-        on_matters=[duty.number],
+        skip_speakers_of=[duty.number],
     )
 
 
@@ -293,18 +311,18 @@ def notify_duties_unfeasible(locked: ResolutionTransaction, number: str) -> None
             "决议中的这一项无法办理", title=shorten_title(undone_duties, MAX_TITLE_LENGTH), note=f"原因见{number}"
         )
         _notify_resolution_audience(
-            locked, f"中的“{undone_duties}”无法办理，原因详见 {number}。", short, on_matters=[number]
+            locked, f"中的“{undone_duties}”无法办理，原因详见 {number}。", short, skip_speakers_of=[number]
         )
 
 
 def notify_resolution_revoked(locked: ResolutionTransaction, on_matters: Iterable[str]) -> None:
-    """Notify the people concerned that a resolution was revoked, and why."""
+    """Notify the people concerned that a resolution was revoked, and why, except the speakers of `on_matters`."""
     _cancel_pending_resolution_notices(locked, POSTED, DUE)
     _notify_resolution_audience(
         locked,
         f"已撤销：{format_for_quoting(locked.state.why)}。",
         ShortMessage("决议已撤销", note=format_for_quoting(locked.state.why)),
-        on_matters=on_matters,
+        skip_speakers_of=on_matters,
     )
 
 

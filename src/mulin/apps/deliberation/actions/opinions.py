@@ -1,4 +1,8 @@
-"""Recording the opinions given at a hearing and the answer to each."""
+"""Recording the opinions given at a hearing and the answer to each.
+
+`number` is the meeting's register number. `act` is the uuid of the submission, by which a repeated one is recognised
+(`room.is_replay`). `at` is when the action took place in the room, if that was not `now`.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ def record_opinion(
                 "opinion_given",
                 {"item": item, "seat": str(seat), "side": side, "text": room.store_erasable_text(clean_text)},
             )
+        # Applying the entry creates the `Opinion` row, with `room.act` as its uuid.
         return Opinion.objects.get(uuid=room.act)
 
 

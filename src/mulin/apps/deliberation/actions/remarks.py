@@ -54,7 +54,11 @@ def record_meeting_remark(
     act: UUID | None = None,
     at: datetime | None = None,
 ) -> Remark:
-    """Record something said at a meeting as a remark and as a resident's report (voice) from its speaker."""
+    """Record something said at a meeting as a remark and as a resident's report (voice) from its speaker.
+
+    `act` is the uuid of the submission, by which a repeated one is recognised. `at` is when the words were said in
+    the room, and defaults to `now`, which is when they are recorded.
+    """
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if room.is_replay:
             return Remark.objects.get(uuid=room.act)
@@ -87,4 +91,5 @@ def record_meeting_remark(
 
         seat_uuid = str(seat) if seat else ""
         room.apply_entry("remark_noted", {"item": item, "seat": seat_uuid, "voice": reply.number, "text": reply.text})
+        # Applying the entry has created the `Remark` row, with `room.act` as its uuid.
         return Remark.objects.get(uuid=room.act)

@@ -1,4 +1,8 @@
-"""Actions on resolutions: create from a passed motion, assign duties, post, put in force, finish, revoke."""
+"""Actions on resolutions: create from a passed motion, assign duties, post, put in force, finish, revoke.
+
+A matter is an issue that residents raised. A duty's `number` is the register number of the matter that the duty is
+about, or "" if there is none.
+"""
 
 from __future__ import annotations
 
@@ -235,7 +239,13 @@ def _store_posting_photo(locked: ResolutionTransaction, photo: bytes, now: datet
 
 
 def postpone_duties_due_too_early(locked: ResolutionTransaction, first_day: date) -> None:
-    """Postpone duties due before a resolution takes effect, keeping the days each had after the notice period."""
+    """Postpone the duties that are due before `first_day`, the first day on which work on them can begin.
+
+    When a resolution is posted, or its posting date is corrected, `first_day` is the end of the notice period, and
+    these duties move to that day. When it is put in force, `first_day` is today, which may be later. A duty then
+    keeps the days that it had after the notice period. For example, if the period ended on 10 May and the resolution
+    is put in force on 20 May, a duty due on 13 May moves to 23 May.
+    """
     for duty_uuid, duty in locked.state.duties.items():
         if duty.due < first_day:
             posting_end = locked.state.posted_until or first_day
@@ -284,6 +294,8 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
             raise Refusal(_("本次表决须重新进行：%(why)s") % {"why": invalidity})
 
         postpone_duties_due_too_early(locked, to_local_date(now))
+        # The transaction saves the rows only when it ends, but the notification below reads the duties' deadlines
+        # from the database, and they may just have been postponed.
         save_resolution_rows(locked)
         _turn_duties_into_commitments(locked, number, by, now)
 

@@ -54,7 +54,12 @@ class RoomTransaction(FoldedTransaction[Room]):
         return rules.apply_meeting_room_entry(self.state, self.meeting_transaction.state, entry)
 
     def project_entry(self, entry: EntryData, before: Room, /) -> None:
-        """Update the meeting room's database rows after a register entry."""
+        """Save the speeches, motions and other rows that an entry has changed.
+
+        `apply_entry` calls this after writing the entry, when `self.state` is already the state after it.
+        """
+        # `lines` is the meeting's register entries in memory, from which a later action of the same batch computes
+        # its state. This entry was not applied through `meeting_transaction`, so it is not in that list yet.
         self.meeting_transaction.lines.append(entry)
         self.rows |= save_meeting_room_rows(self.meeting_transaction.meeting, before, self.state, self.rows)
 
