@@ -39,7 +39,11 @@ def _find_election_venue_facility(election: Election, facilities: Sequence[Facil
 
 
 def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
-    """Yield each coming election held in a known facility, with any closure of that facility that prevents it."""
+    """Yield each coming election held in a known facility, with any closure of that facility that prevents it.
+
+    `arrangement_checks` warns an arrangement's `people` and `others` when it has an `obstacle`. Once the obstacle
+    is gone it sends them `all_clear`, unless `all_clear_after` has a message for that obstacle's cause.
+    """
     coming_elections = Election.objects.filter(phase=Election.Phase.PREPARING, starts_at__gt=now, meeting=None)
     elections = list(coming_elections.select_related("thread", "place").order_by("starts_at", "pk"))
     facilities = list(Facility.objects.filter(name__in={election.room for election in elections}))
@@ -62,6 +66,7 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
         elif history.is_now_outside_hours(
             room, election.starts_at, election.starts_at + CHECKED_DURATION, arranged_at=election.thread.opened_at
         ):
+            # The vote lay within the room's opening hours when the election was created, but the hours have changed.
             obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
 
         yield Arrangement(
@@ -70,9 +75,9 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
             detail=_("选举"),
             day=day,
             place_path=election.place.path,
-            url=reverse("election:keep", args=[number]),
-            link=reverse("election:election", args=[number]),
-            rests_on={(Facility, room.pk)},
+            url=reverse("election:keep", args=[number]),  # the staff page on which the problem is fixed
+            link=reverse("election:election", args=[number]),  # the page to which the messages link
+            rests_on={(Facility, room.pk)},  # whoever changes this facility is shown that the election depends on it
             obstacle=obstacle,
             people=partial(list_people_affected_by_rescheduling, election),
             others=partial(list_addressees_without_person_record, election),

@@ -22,25 +22,31 @@ from mulin.core.refusals import Refusal
 
 
 def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator[str]:
-    """Yield where a vote's box handovers, counting tables and totals differ from what its entries recorded."""
+    """Yield where a vote's box handovers, counting tables and totals differ from what its entries recorded.
+
+    `vote` is computed from the entries in the tamper-evident register. It is compared with the ordinary database
+    rows, which are reached through the `Election` in `file.row`.
+    """
     handovers = Custody.objects.filter(box__election=file.row, vote=vote.number).select_related("box")
     handover_digests = tuple(map(compute_ballot_box_custody_digest, handovers))
     if handover_digests != vote.custody:
         yield f"第 {vote.number} 次投票的票箱交接记录和台账不一致"
 
-    tables = {table.order: table for table in file.row.tables.filter(vote=vote.number)}
+    stored_tables = {table.order: table for table in file.row.tables.filter(vote=vote.number)}
     changed_orders = []
-    for order, closed_table in vote.tables.items():
-        if order not in tables:
+    for order, recorded_table in vote.tables.items():
+        if order not in stored_tables:
             changed_orders.append(order)
             continue
-        if closed_table and closed_table.digest != compute_counting_table_digest(tables[order]):
+        # `recorded_table` is None while a table is still counting; its digest is recorded when it closes.
+        if recorded_table and recorded_table.digest != compute_counting_table_digest(stored_tables[order]):
             changed_orders.append(order)
 
     if changed_orders:
         yield from (f"第 {vote.number} 次投票第 {order} 桌录的票被改动过" for order in changed_orders)
         return
 
+    # A pile holds the published totals of one counting table, or of several small tables pooled.
     if any(count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles):
         yield f"第 {vote.number} 次投票重新合计，与公布的票数不一致"
 

@@ -19,12 +19,15 @@ def format_replacement_task_key(row: Candidate | Seat) -> str:
 
 
 def _handle_person_departure(work: DepartureContext) -> None:
+    """Ask staff to replace a candidate or vote counter who died or moved away, and tell voters who lose their proxy."""
+
     def open_replacement_task(row: Candidate | Seat, election: Election, role: str, url: str) -> None:
         title = f"{election.group.name}换届选举 {role}"
         work.open_vacancy(
             format_replacement_task_key(row), title, place_path=election.place.path, url=url, url_verb=RUN_PERMISSION
         )
 
+    # `office` is set once a candidate has been elected and has taken office.
     candidacies = Candidate.objects.filter(
         person=work.person, withdrawn=False, office=None, election__phase__in=RUNNING
     )
@@ -37,11 +40,12 @@ def _handle_person_departure(work: DepartureContext) -> None:
         election = seat.table.election
         open_replacement_task(seat, election, "计票人员", reverse("election:tables", args=[election.thread.number]))
 
+    # A voter's `holder` is the other voter who holds their proxy.
     proxy_givers = Voter.objects.filter(holder__person=work.person, election__phase__in=RUNNING)
     work.notify_affected(
         [voter.person for voter in proxy_givers.select_related("person").order_by("pk") if voter.person],
         "您的受托人已无法代您投票。请您本人投票，或另行委托。",
-        undone="此前通知有误，您的委托投票仍然有效。",
+        undone="此前通知有误，您的委托投票仍然有效。",  # sent if the record of the departure is undone
     )
 
 

@@ -33,27 +33,30 @@ def _build_election_rule_form_fields(rules: ElectionRules) -> dict[str, forms.Fi
             fields[name] = WholeNumberField(label=rules_text.LABELS[name], min_value=min_value, max_value=max_value)
 
     for name, choices in rules_text.CHOICES.items():
-        fields[name] = forms.ChoiceField(label=rules_text.LABELS[name], choices=choices, widget=forms.RadioSelect)
-
-    # This replaces the field made above with an optional one, because forms of earlier releases do not send it.
-    fields["nomination"] = forms.TypedChoiceField(
-        label=rules_text.LABELS["nomination"],
-        choices=rules_text.CHOICES["nomination"],
-        widget=forms.RadioSelect,
-        required=False,
-        empty_value=rules.nomination,
-    )
-    if rules.party:
-        del fields["nomination"]
+        label = rules_text.LABELS[name]
+        if name != "nomination":
+            fields[name] = forms.ChoiceField(label=label, choices=choices, widget=forms.RadioSelect)
+        elif not rules.party:  # a party election always begins with a round of recommendation, so it has no choice
+            # Forms of earlier releases do not send this field, so leaving it out keeps the current value.
+            fields[name] = forms.TypedChoiceField(
+                label=label, choices=choices, widget=forms.RadioSelect, required=False, empty_value=rules.nomination
+            )
 
     return fields
 
 
-def _is_laxer_than_mandatory_rule(above: ElectionRules, name: str, value: Any) -> bool:
-    """Return whether a value is laxer than one that the law or the sub-district has made binding."""
-    binding_value = getattr(above, name)
-    if above.get_legal_source(name) in {LOCAL, UNVERIFIED} or value == binding_value:
+def _is_laxer_than_mandatory_rule(superior_rules: ElectionRules, name: str, value: Any) -> bool:
+    """Return whether a proposed value for the rule `name` is laxer than a binding one in `superior_rules`.
+
+    These are the shipped rules when the sub-district proposes the value, and the sub-district's when a community does.
+    A rule binds if it cites a source: a law, or the decision that the sub-district named when it changed the rule.
+    It does not bind if it is a mere custom (LOCAL) or was never checked against the official text (UNVERIFIED).
+    """
+    binding_value = getattr(superior_rules, name)
+    is_binding = superior_rules.get_legal_source(name) not in {LOCAL, UNVERIFIED}
+    if not is_binding or value == binding_value:
         return False
+
     # More proxies are laxer; for the other figures, fewer is. Any change of a binding choice counts as laxer.
     if name not in RANGES:
         return True

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from copy import copy
 from datetime import datetime
 from functools import partial
@@ -44,6 +44,11 @@ def _pair_box_handovers_with_entries(election: Election, entries: list[EntryData
 
 
 def _compute_corrected_custody_digest(handover: Custody, at: datetime) -> dict[str, str]:
+    """Return the digest that a handover will have once its time is corrected to `at`.
+
+    A handover's entry holds a digest that covers its time. When the time is corrected, `day_corrections` calls this
+    as the date's `derive` and writes the returned key into the correcting entry, together with the new time.
+    """
     corrected_handover = copy(handover)
     corrected_handover.at = at
     return {"digest": compute_ballot_box_custody_digest(corrected_handover)}
@@ -60,6 +65,7 @@ def _save_corrected_custody_times(election: Election, entries: list[EntryData]) 
         box_and_vote = (handover.box_id, handover.vote)
         previous_time = previous_times.get(box_and_vote)
         require(previous_time is None or previous_time <= handover.at, _("时间不能早于上一次交接时间。"))
+        # A typed time has no seconds, so a handover typed as 10:05 may follow one that was recorded at 10:05:30.
         previous_times[box_and_vote] = handover.at.replace(second=0, microsecond=0)
 
 
@@ -78,15 +84,15 @@ def _list_correctable_days(election: Election) -> Iterator[CorrectableDate]:
             derive=partial(_compute_corrected_custody_digest, handover),
         )
 
-    yield from list_entry_dates(
-        entries,
-        {
-            "notice_hung": ("on", _get_notice_title),
-            "list_objected": ("on", _("收到名单申诉的日期")),
-            "result_objected": ("on", _("收到结果异议的日期")),
-            "work_handed_over": ("on", _("移交完成日期")),
-        },
-    )
+    # For each type of entry: the payload's key that holds the date, and the date's label in the form. There are
+    # several kinds of notice, so their label is a function of the entry.
+    key_and_label_by_verb: dict[str, tuple[str, Text | Callable[[EntryData], Text]]] = {
+        "notice_hung": ("on", _get_notice_title),
+        "list_objected": ("on", _("收到名单申诉的日期")),
+        "result_objected": ("on", _("收到结果异议的日期")),
+        "work_handed_over": ("on", _("移交完成日期")),
+    }
+    yield from list_entry_dates(entries, key_and_label_by_verb)
 
 
 def _update_election_after_date_correction(row: Election, _was: Mapping[str, Any], writer: RegisterWriter) -> None:

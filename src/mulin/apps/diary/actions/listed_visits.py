@@ -26,9 +26,14 @@ def _get_visit_result(event: events.HomeVisitNoted) -> str:
 
 
 def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
-    """Write a listed visit into its worker's diary, at the resident's door and about that resident."""
+    """Write a listed visit into its worker's diary, at the resident's door and about that resident.
+
+    The care app publishes the event after checking that the worker may record care visits to this resident.
+    """
     person = Person.objects.select_related("place").get(uuid=event.person)
     community = find_community_of_path(person.place_path) or person.place
+    # The same worker, resident and time always give the same uuid. A visit entered without a clock time is dated
+    # midnight, so it can be entered only once a day.
     entry_uuid = uuid5(NAMESPACE, f"{event.by} {event.person} {event.visited_at.isoformat()}")
     require(not DiaryEntry.objects.filter(uuid=entry_uuid).exists(), _("当天已登记过这次走访。"))
 
@@ -44,6 +49,8 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
         visit_result=_get_visit_result(event),
         visited=person,
     )
+    # `save_diary_entry` requires "voice.record". The event names the worker but carries no permissions, and the
+    # visit is already authorised, so the grant is supplied here.
     worker = Viewer(ref=event.by, grants=(Grant("voice.record", community.path),))
     entry = save_diary_entry(note=note, by=worker, now=event.at)
 

@@ -34,23 +34,27 @@ def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
 
 
 def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
-    """Write a contact for everybody whom a visit tags. Colleagues learn who, when and the result, never the words."""
+    """Write a contact for everybody whom a visit tags. Colleagues learn who, when and the result, never the words.
+
+    The finding NEEDS_HELP raises an alarm, and a household should raise only one. So the first person by year of
+    birth gets that finding, and the others count as reached.
+    """
     records = []
     if entry.visit_result:
-        channel, finding = CONTACTS[entry.visit_result]
-        for person in entry.people.order_by("birth_year", "pk"):
+        channel, visit_finding = CONTACTS[entry.visit_result]
+        finding_for_others = Finding.REACHED if visit_finding == Finding.NEEDS_HELP else visit_finding
+        oldest_first = entry.people.order_by("birth_year", "pk")
+        for index, person in enumerate(oldest_first):
             records.append(
                 ContactRecord(
                     person=person,
                     at=entry.heard_at,
                     channel=channel,
-                    finding=finding,
+                    finding=visit_finding if index == 0 else finding_for_others,
                     actor=entry.author,
                     source="diary",
                     source_uuid=entry.uuid,
                 )
             )
-            if finding == Finding.NEEDS_HELP:  # one alarm for a household: the others count as reached
-                finding = Finding.REACHED
 
     replace_contacts([entry.uuid], records, now)

@@ -82,9 +82,12 @@ def record_ballots_printed(*, number: str, printed: int, by: Viewer, now: dateti
         name_problems = list_ballot_candidate_name_problems(locked)
         require(not name_problems, "".join(name_problems))
 
-        listed_count, present_count = locked.headcount
+        # Normally every listed voter needs a ballot. At a meeting only those who attend get one, so once sign-in has
+        # begun, the minimum is the smallest turnout that makes the vote valid.
+        listed_count, present_count = locked.headcount  # `present_count` is None unless the election is at a meeting
+        has_meeting_sign_in_begun = bool(present_count)
         minimum_ballots = listed_count
-        if present_count:  # known only for an election at a meeting
+        if has_meeting_sign_in_begun:
             minimum_ballots = locked.state.rules.turnout.least(listed_count)
         require(printed >= minimum_ballots, _("至少需印制 %(n)s 张。") % {"n": minimum_ballots})
 
@@ -127,6 +130,7 @@ def record_ballot_box_custody(
         handed_at = at or now
         require(handed_at <= now + _MAX_CLOCK_LEAD, _("时间不能晚于当前时间。"))
         if previous_custody is not None:
+            # A typed time has no seconds, so it is compared with the minute of the previous handover.
             previous_minute = previous_custody.at.replace(second=0, microsecond=0)
             require(previous_minute <= handed_at, _("时间不能早于上一次交接时间。"))
 
@@ -197,10 +201,13 @@ def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, k
             return
 
         voting.get_running_vote(locked.state, "voting")  # refuses unless a vote is in that phase
+        # Applying this entry checks the figures and voids the vote if they are faulty, as with too low a turnout.
         locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
+        was_vote_voided = not locked.state.running_vote
 
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
-        is_mixing_needless = len(locked.state.boxes) == 1 or not locked.state.running_vote
+        # Only now is it known whether there will be a count. A refusal here rolls the entry back.
+        is_mixing_needless = len(locked.state.boxes) == 1 or was_vote_voided
         require(mixed or is_mixing_needless, _("请先将各票箱的选票混匀，再分到各计票桌，以免泄露选民的投票情况。"))
 
 

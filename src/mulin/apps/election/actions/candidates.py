@@ -97,7 +97,7 @@ def _cancel_conflicted_eligibility_checks(locked: ElectionTransaction, candidate
 
 
 def _enforce_candidate_conflict_rules(locked: ElectionTransaction, candidate: Candidate) -> None:
-    """Refuse a new candidate who holds a proxy, and bar the candidate's household from running the election."""
+    """Refuse a newly saved candidate who holds a proxy, or who is the acting user or in that user's household."""
     by = locked.writer.by
     election = locked.row
     if candidate.person:
@@ -109,7 +109,8 @@ def _enforce_candidate_conflict_rules(locked: ElectionTransaction, candidate: Ca
         not holds_proxy, _("%(name)s 已接受他人委托。候选人不得接受委托，请先撤回委托。") % {"name": candidate.name}
     )
 
-    # The new candidate is already saved, so the actor has lost this permission if they share a household.
+    # The "run" permission is denied to an election's candidates and their households. The actor had it when the
+    # transaction began, so it is checked again now that the new candidate is saved.
     message = _("本人或家庭成员成为候选人后，须回避本次选举的工作。请由街道办登记该候选人。")
     require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), message)
 

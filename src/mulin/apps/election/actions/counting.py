@@ -315,13 +315,16 @@ def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: 
     Until then the copy can be corrected.
     """
     with _lock_election_for_counting_seat(seat, TYPISTS, now) as locked:
+        # A `Sheet` is normally one ballot, numbered from 1. A table that counts on paper keeps its totals in a single
+        # `Sheet` with the reserved number 0, again with one column for each typist's role.
         sheet, _created = Sheet.objects.get_or_create(table=seat.table, number=paper_tallies.TOTALS_SHEET_NUMBER)
         if getattr(sheet, seat.role) == sums.text:
             return
 
         vote = voting.require_open_counting_table(locked.state, seat.table.order)
         require(seat.table.order in vote.on_paper, _("本桌采用逐张录入，无需录入合计。"))
-        counted_papers = sum(closed_table.papers for closed_table in vote.tables.values() if closed_table)
+        closed_tables = [table for table in vote.tables.values() if table is not None]  # a table still open is None
+        counted_papers = sum(table.papers for table in closed_tables)
         uncounted_papers = vote.papers.returned - counted_papers
         message = _("除去其他各桌已计的，收回的选票只剩 %(left)s 张，本桌填写了 %(papers)s 张，请核对。")
         require(sums.papers <= uncounted_papers, message % {"left": uncounted_papers, "papers": sums.papers})

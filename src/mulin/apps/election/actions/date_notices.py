@@ -18,15 +18,16 @@ from mulin.core.notifications.appointments import AppointmentSubject, DateChange
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.people.models import Person
 
+# Each phrase has a full sentence, a short form of it, and a name for the event in at most five characters.
 DATE_WORDING = DateWordingStyle(
     "election",
     heading="{title}：",
-    new=Phrase("定于{when}在{place}投票。", "定于{when}，{place}", "请您来投票"),
-    moved=Phrase("改为{when}在{place}投票。", "改在{when}，{place}", "安排有变"),
-    kept=Phrase("仍于{when}在{place}投票。", "仍在{when}，{place}", "安排不变"),
-    off=Phrase("已取消。", "已取消", "已取消"),
-    agreed=True,
-    digits=True,
+    new=Phrase(long="定于{when}在{place}投票。", short="定于{when}，{place}", event="请您来投票"),
+    moved=Phrase(long="改为{when}在{place}投票。", short="改在{when}，{place}", event="安排有变"),
+    kept=Phrase(long="仍于{when}在{place}投票。", short="仍在{when}，{place}", event="安排不变"),
+    off=Phrase(long="已取消。", short="已取消", event="已取消"),
+    agreed=True,  # people may know the date without having had a message, so a cancellation is always sent
+    digits=True,  # times are written as 14:00 rather than 下午2点
 )
 
 
@@ -82,4 +83,6 @@ def notify_election_date_change(
         DateChangeNotice(addressee, subject, change, app)
         for app, addressee in list_addressees_without_person_record(locked.row)
     ]
+    # Somebody who is no longer affected, such as a withdrawn candidate, may still have an undelivered message with
+    # the old date. Listing the change in `bystanders` corrects those messages too.
     appointments.announce_date_changes(notices, now=locked.writer.now, bystanders=[(subject, change)])

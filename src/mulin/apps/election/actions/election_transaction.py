@@ -70,8 +70,11 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
             setattr(self.row, name, value)
         self.row.save(update_fields=changed_values)
 
+        # `update_thread` also sets `changed_at` to the action's time. Every action must do that, but once is enough
+        # for an action that writes several entries.
         thread = self.row.thread
-        if thread.state != self.row.phase or thread.changed_at != self.writer.now:
+        is_thread_current = thread.state == self.row.phase and thread.changed_at == self.writer.now
+        if not is_thread_current:
             self.writer.update_thread(thread, state=self.row.phase)
 
     def _notify_candidates_of_void_vote(self) -> None:
