@@ -1,4 +1,12 @@
-"""The speaking queue: requesting the floor, recording a speech and withdrawing a request."""
+"""The speaking queue: requesting the floor, recording a speech and withdrawing a request.
+
+A recorder's device may work offline and send an action later, or twice. So `at` is when the action took place in the
+room, while `now` is when it is stored. `act` is the uuid of the submission, by which a repeat is recognised
+(`room.is_replay`).
+
+`room.apply_entry` adds an entry to the meeting's register and saves the rows that follow from it. A `Speech` that is
+created this way gets `room.act` as its uuid. `seat` is the uuid of the speaker's attendance.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Deliberation's part of a meeting's staff page: minutes, votes, opinions, follow-up meeting and printouts."""
+"""Deliberation's part of a meeting's staff page: minutes, votes, opinions, follow-up meeting and printouts.
+
+A `MeetingFollowUp` (`follow_up`) is not another meeting. It holds this meeting's state and what is left to do after it.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +43,8 @@ from mulin.core.meetings.views.record import MeetingNextStep, MeetingRecordExten
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, serve_action
 
+# A subject usually passes through three meetings: it is discussed at a talk or a hearing, decided at a council, and
+# the outcome is rated at an appraisal.
 NEXT_MEETING_KIND = {"talk": "council", "hearing": "council", "council": "appraisal"}
 NEXT_MEETING_NAME = {"talk": "恳谈会", "council": "议事会", "appraisal": "评议会"}
 MEETING_NAME = re.compile("恳谈会|听证会|议事会|评议会")
@@ -137,7 +142,11 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
 
 
 def _propose_follow_up(meeting: Meeting) -> dict[str, str]:
-    """Return the next step of the three meetings, for residents or for a branch, on the same subject and room."""
+    """Return the initial data of the form for the next meeting on the same subject: procedure, title and room.
+
+    For example, after 停车恳谈会 (a talk) it proposes 停车议事会 (a council). A Party branch has its own procedure for
+    each kind of meeting, whose code begins with "party_".
+    """
     next_kind = NEXT_MEETING_KIND.get(meeting.kind, "talk")
     if meeting.procedure:
         is_party_work = meeting.procedure.startswith("party_")
@@ -259,6 +268,8 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
     # Of the three suggestions for the next step, a later one replaces an earlier one.
     next_step = _find_post_meeting_step(follow_up, opinions_link) if follow_up.is_over else None
 
+    # Some kinds of meeting vote only on prepared drafts, so entering the vote from paper is suggested, unless a motion
+    # is still open in the live meeting room. `first` puts the suggestion before the meeting's own next step.
     decides_drafts = meeting.kind in DRAFT_MEETING_KINDS
     offers_vote = bool(vote_actions) and vote_actions["vote"].offered
     if decides_drafts and offers_vote and not follow_up.record.room_state.undecided:
@@ -269,7 +280,9 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
         next_step = MeetingNextStep("ratings", _("按评议票登记每人的评议意见。"))
 
     later_actions = _build_post_meeting_actions(follow_up, request.viewer) if follow_up.is_over else {}
-    if not meeting.thread.public:  # minutes are published, and a record that was entered afterwards is not
+    if not meeting.thread.public:
+        # A meeting that was recorded afterwards is not public. Minutes and resolutions are published, so such a
+        # meeting keeps only "carry", the action that arranges the next meeting.
         later_actions = {name: action for name, action in later_actions.items() if name == "carry"}
 
     opinion_links = [opinions_link] if follow_up.opinions else []

@@ -49,6 +49,11 @@ class OpenRating:
 
 
 def _list_open_ratings(meeting: Meeting, state: rules.MeetingState) -> list[OpenRating]:
+    """Return a rating for each attendee and duty that has none yet, from the opening until minutes are posted.
+
+    A duty is a task that a resolution gave to a unit. `Duty.number` and an agenda item's `about` both hold the
+    register number of a matter, which is how the duties that an item appraises are found.
+    """
     orders_by_matter = {
         item.about: order for order, item in state.items.items() if item.about and item.purpose == "evaluate"
     }
@@ -64,6 +69,8 @@ def _list_open_ratings(meeting: Meeting, state: rules.MeetingState) -> list[Open
     for duty in duties.select_related("owner").order_by("pk"):
         for seat in seats.order_by("pk"):
             if (duty.uuid, seat.pk) not in recorded_pairs:
+                # Ratings are typed in from paper later, but the rules accept one only for a time at which the meeting
+                # was sitting and the attendee was present. It is dated at the first such moment.
                 rated_at = max(begun_at, seat.came_at)
                 ratings.append(OpenRating(orders_by_matter[duty.number], duty, seat, rated_at))
     return ratings

@@ -71,9 +71,12 @@ def _get_default_speaking_kind(room: RoomPage) -> str:
     procedure = room.state.procedure
     if procedure is None:
         return "remark"
-    if procedure.answer_opinions:
+
+    is_hearing = procedure.answer_opinions  # a hearing must answer every opinion
+    if is_hearing:
         return "opinion"
-    return "remark" if procedure.majority is None else "speech"
+    is_debate = procedure.majority is not None  # only a meeting that votes has a required majority
+    return "speech" if is_debate else "remark"
 
 
 def _list_ballot_fields(typed_values: dict[str, str]) -> list[tuple[str, list[_CountField]]]:
@@ -163,7 +166,11 @@ def _join_form_errors(form: Any) -> str:
 
 
 def _build_refusal_response(refusal: Refusal) -> dict[str, Any]:
-    """Return a refusal's message, with any choices to pick from and any input left unprocessed."""
+    """Return a refusal as a dict with the message under "error".
+
+    "choices" holds the answers to pick from, if the refusal is a question. "rest" holds values that replace the typed
+    ones when the form is shown again, such as the lines of a sign-in sheet that could not be read.
+    """
     body: dict[str, Any] = {"error": str(refusal)}
     if isinstance(refusal, Choices):
         body["choices"] = refusal.choices
@@ -175,23 +182,31 @@ def _build_refusal_response(refusal: Refusal) -> dict[str, Any]:
 def _run_meeting_room_form_handler(
     request: Request, meeting: Meeting, viewer: Viewer, action_name: str
 ) -> RoomActionResult | dict[str, Any]:
-    """Validate a live meeting's form and run its handler; return the result, or a dict explaining the refusal."""
+    """Validate a live meeting's form and run its handler.
+
+    Return the handler's result or, on failure, a dict with the keys described in `_build_refusal_response`.
+    """
     form_class, handler = ROOM_HANDLERS[action_name]
-    if action_name == "options":
+    # Two recorders may edit the list of spending options at once. That form is therefore merged with the stored
+    # options, and after an error it is shown again with the merged values.
+    is_merged_form = action_name == "options"
+    if is_merged_form:
         form = bind_options_form(request, meeting, _parse_agenda_item_number(request.POST.get("item")))
     else:
         form = form_class(request.POST, request.FILES)
 
     if not form.is_valid():
-        if action_name == "options":
+        if is_merged_form:
             return {"error": _join_form_errors(form), "rest": read_merged_values(form)}
         return {"error": _join_form_errors(form)}
 
     now = timezone.now()
     data = form.cleaned_data
+    device_time = data["at"]  # an offline device sends its actions later, each with the time at which it took place
     try:
-        at = _get_action_time(meeting, data["at"], now)
-        submission = RoomSubmission(meeting, data, by=viewer, now=now, at=at, act=data["act"] or uuid4())
+        at = _get_action_time(meeting, device_time, now)
+        submission_uuid = data["act"] or uuid4()  # by which a submission that is sent twice is recognised
+        submission = RoomSubmission(meeting, data, by=viewer, now=now, at=at, act=submission_uuid)
         return handler(submission)
     except AlreadyThere as duplicate:
         # Two recorders signed in the same person. The device is told the existing seat, and uses it from now on.
@@ -243,8 +258,14 @@ def submit_meeting_room_action(request: Request, number: str, what: str) -> Http
 
 
 def _get_submitted_form_name(request: Request, action_name: str) -> str:
-    """Return the name of the form that sent an action, since some forms have several buttons."""
-    if action_name == "move" and request.POST.get("motion"):
+    """Return the name of the form that sent an action, so that an error is shown in that form.
+
+    A form is named after its main action, but may have further buttons. The form "went" signs an attendee out,
+    and also records a return ("back") or the chairperson ("chair"). The form "reword" changes a motion's text, and
+    also withdraws the motion ("withdraw") or proposes an amendment to it ("move").
+    """
+    is_amendment = action_name == "move" and request.POST.get("motion")  # a new main motion names no other motion
+    if is_amendment:
         return "reword"
     form_by_button = {"back": "went", "chair": "went", "withdraw": "reword"}
     return form_by_button.get(action_name, action_name)

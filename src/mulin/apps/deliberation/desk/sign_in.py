@@ -1,4 +1,7 @@
-"""Signing attendees in at a meeting: identifying them, choosing their capacity, entering a whole sheet."""
+"""Signing attendees in at a meeting: identifying them, choosing their capacity, entering a whole sheet.
+
+Some meetings have a roll, the list of those entitled to take part. `listed` is the uuid of a person's line on it.
+"""
 
 from __future__ import annotations
 
@@ -28,8 +31,14 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal
 
-# When a sign-in is unclear the form asks, and sends the answer as `pick`: for example "listed:<uuid>",
-# "adult:<uuid>+" or "name".
+# When a sign-in is unclear, a handler raises `Choices`. The form shows them and is sent again with the chosen key as
+# `pick`, which is empty the first time. A key has one of these forms:
+#
+#   "listed:<uuid>", "office:<uuid>", "person:<uuid>"   which of several matches is meant (`SignInMatch.key`)
+#   "adult:<uuid>", "guest:<uuid>"                      how the resident with that uuid attends
+#   "name"                                              none of the known people
+#
+# Any of them may end in `ANOTHER`, as in "adult:<uuid>+".
 NAME = "name"  # not a registered resident: signed in under the typed name
 # Answers to the question about a resident who may have no vote.
 ADULT = "adult"
@@ -48,7 +57,10 @@ CAPACITY_PRIORITY = (
 
 
 def _choose_attendee_role(submission: RoomSubmission, match: SignInMatch) -> str:
-    """Return the role in which somebody attends: by an office held, else by the procedure; "" if listed."""
+    """Return the role in which somebody attends: by an office held, else by the procedure.
+
+    For somebody on the roll it is "", which makes the sign-in action take the role from that person's line.
+    """
     if match.office is not None:
         return Capacity.OFFICE
     if match.listed is not None:
@@ -59,7 +71,7 @@ def _choose_attendee_role(submission: RoomSubmission, match: SignInMatch) -> str
 
 
 def _choose_role_by_procedure(submission: RoomSubmission, match: SignInMatch) -> str:
-    """Return the role of somebody who holds no office and was not matched to a line of the meeting's list."""
+    """Return the role of somebody who holds no office and was not matched to a line of the roll."""
     procedure = submission.state.procedure
     entitled_capacities = ELIGIBLE[procedure.eligible] if procedure else frozenset()
     if not entitled_capacities:
@@ -67,10 +79,10 @@ def _choose_role_by_procedure(submission: RoomSubmission, match: SignInMatch) ->
 
     name = match.person.name if match.person else match.name
     if submission.meeting.roll.filter(person=None, name=name).count() == 1:
-        return ""  # listed by name alone
+        return ""  # on the roll by name alone, so the role comes from that line
 
     if submission.state.roll:
-        return Capacity.GUEST  # the meeting has a list, and this person is not on it
+        return Capacity.GUEST  # the meeting has a roll, and this person is not on it
     return next(capacity for capacity in CAPACITY_PRIORITY if capacity in entitled_capacities)
 
 
@@ -160,20 +172,20 @@ def _build_voting_right_question(refusal: NoVote | AgeUnclear, person: Person, *
 def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
     """Sign an attendee in to a meeting; somebody already present keeps one record, whose id the device is told."""
     typed = submission.data["who"]
-    if submission.data["pick"]:
-        match = _parse_picked_attendee(submission, submission.data["pick"], typed)
-    else:
-        match = _identify_attendee(submission, typed)
+    pick = submission.data["pick"]
+    match = _parse_picked_attendee(submission, pick, typed) if pick else _identify_attendee(submission, typed)
 
     try:
         attendee = actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
         return _build_signed_in_result(attendee)
     except Namesake as refusal:
-        raise _build_same_name_attendee_question(refusal, submission.data["pick"] or match.key) from refusal
+        raise _build_same_name_attendee_question(refusal, pick or match.key) from refusal
     except (NoVote, AgeUnclear) as refusal:
+        # The question chooses a role for a resident's record. Somebody on the roll has the role of that line and
+        # counts as of age, so there is nothing to choose.
         if match.person is None or match.listed is not None:
             raise
-        raise _build_voting_right_question(refusal, match.person, previous_pick=submission.data["pick"]) from refusal
+        raise _build_voting_right_question(refusal, match.person, previous_pick=pick) from refusal
 
 
 def handle_card_sign_in(submission: RoomSubmission) -> RoomActionResult:
@@ -200,14 +212,14 @@ def handle_unit_sign_in(submission: RoomSubmission) -> RoomActionResult:
 
 
 def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
-    """Sign in an absent person on the meeting's list as represented by an attendee."""
+    """Sign in an absent person on the meeting's roll as represented by an attendee."""
     seat = submission.meeting.attendance.get(uuid=submission.resolve_seat_id())
     absent_key = build_name_key(submission.data["absent"])
     namesakes = [
         line for line in submission.meeting.roll.select_related("person") if build_name_key(line.name) == absent_key
     ]
 
-    # Among namesakes on the list, prefer the one who lives at the proxy's address.
+    # Among namesakes on the roll, prefer the one who lives at the proxy's address.
     housemates = [
         line for line in namesakes if line.person and seat.person and line.person.place_id == seat.person.place_id
     ]

@@ -41,6 +41,7 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
     now = timezone.now()
     attendees = Attendance.objects.select_related("meeting", "person__place")
     attendee = gate.get_visible_or_404(attendees, viewer, "read", uuid=seat, meeting__thread__number=number)
+    # The link below asks for the removal with `?do=strike`. An earlier version of the page posted a field "strike".
     wants_removal = "strike" in request.POST or get_requested_action(request) == "strike"
     if wants_removal:
         return _serve_sign_in_removal(request, attendee, number, now)
@@ -50,6 +51,9 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
         signed_in_as = f"{attendee.name} · {attendee.person.place.title}"
 
     subject = replace(build_meeting_subject(attendee.meeting), url=reverse("deliberation:meeting", args=[number]))
+    removal_link = Link(_("删除签到"), "?do=strike", icon="trash-2", group=_("实际无人到会？"))
+    # The page quotes the record (`what`), names who has it now (`was`) and lists the effects of the move (`then`).
+    # `instead` is offered as another remedy, under the heading of its `group`.
     return serve_record_reassignment_page(
         request,
         subject,
@@ -60,5 +64,5 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
         move=lambda person, _form: actions.reassign_meeting_sign_in(
             number=number, seat=seat, person=person, by=viewer, now=now
         ),
-        instead=Link(_("删除签到"), "?do=strike", "trash-2", _("实际无人到会？")),
+        instead=removal_link,
     )

@@ -1,4 +1,9 @@
-"""The meeting room's form for spending options, merged with what another recorder has listed since."""
+"""The meeting room's form for spending options, merged with what another recorder has listed since.
+
+The form carries a hidden snapshot of the values with which it was opened. `bind_edit_form` compares that snapshot
+with `initial`, the values stored now, to find the fields that a colleague has changed. It merges those into a copy of
+the POST data, and reports a conflict as the field's error.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,11 @@ def build_options_snapshot(ballot_summary: OptionBallotSummary | None) -> str:
 
 
 def bind_options_form(request: HttpRequest, meeting: Meeting, item: int) -> forms.Form:
-    """Bind the form to a POST; one that a device sends again is not merged, because it would conflict with itself."""
+    """Bind the form to a POST, merged with the agenda item's stored options.
+
+    A device may send a submission again that is already recorded. Its own earlier change would then look like a
+    colleague's, so it is bound without merging.
+    """
     entries = load_thread_entries(meeting.thread)
     action_id = request.POST.get("act", "")  # the uuid that the device gave this submission
     recorded_action_ids = {entry.payload.get("act") for entry in entries}
@@ -36,10 +45,15 @@ def bind_options_form(request: HttpRequest, meeting: Meeting, item: int) -> form
         return SpendingOptionsForm(request.POST)
 
     _state, room = compute_meeting_and_room_states(entries)
-    initial = _build_initial_values(find_option_ballots(room, item, title=""))
+    ballot_summary = find_option_ballots(room, item, title="")  # the title only heads the result, not used here
+    initial = _build_initial_values(ballot_summary)
     return bind_edit_form(partial(SpendingOptionsForm, initial=initial), request)
 
 
 def read_merged_values(form: forms.Form) -> dict[str, str]:
-    """Return the values with which a refused form is filled in again, so that sending it again succeeds."""
+    """Return the values with which a refused form is filled in again.
+
+    After `bind_edit_form`, `form.data` holds the merged values and a fresh snapshot instead of the raw POST. Sending
+    those again does not report the same conflict a second time.
+    """
     return {name: form.data.get(name, "") for name in ("money", "text", "most", SNAPSHOT)}

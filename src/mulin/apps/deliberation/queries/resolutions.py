@@ -71,9 +71,13 @@ def list_visible_resolutions(
     """Return visible resolutions, latest first; the state `late` selects those in force with an overdue duty."""
     resolutions = gate.filter_visible(Resolution.objects.filter(place_path__startswith=within), viewer, "list")
     if state == LATE:
+        # A duty is a task that the resolution gives a unit, and `Duty.number` is the register number of the matter
+        # that it settles. An "explained" matter was closed because it cannot be done, so its duties are not owed.
         explained_numbers = ResolvedMatter.objects.filter(state="explained").values("number")
-        is_unfinished = Q(duties__in=Duty.objects.filter(done_at=None).exclude(number__in=explained_numbers))
-        is_unfinished |= Q(matters__state="reopened")
+        owed_duties = Duty.objects.filter(done_at=None).exclude(number__in=explained_numbers)
+        # A matter is "reopened" when residents find it unsolved. Then even a duty that is done counts as overdue.
+        is_unfinished = Q(duties__in=owed_duties) | Q(matters__state="reopened")
+        # The conditions are in one `filter()` call, so the duty that is owed must also be the one that is past due.
         resolutions = resolutions.filter(
             is_unfinished, duties__due_on__lt=to_local_date(now), state=State.IN_FORCE
         ).distinct()

@@ -112,7 +112,12 @@ class RoomAgendaItem:
 
     @property
     def suggested_motion(self) -> str:
-        """Return a motion text suggested by a draft or the spending poll, as long as no motion has passed."""
+        """Return the text to suggest for a new motion, or "".
+
+        A draft's motion is suggested unless it is the one that passed last, so it is still suggested after another
+        motion has passed. The motion that funds the options chosen on `option_ballots` is suggested only while no
+        motion has passed at all.
+        """
         if self.draft_motion and self.draft_motion != self.passed:
             return self.draft_motion
         if self.option_ballots and not self.passed:
@@ -169,7 +174,10 @@ def compute_meeting_room_phase(state: meeting_rules.MeetingState, now: datetime)
 
 
 def build_meeting_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) -> RoomPage:
-    """Build the meeting room page, reading entries, names and texts once; `item` is the current agenda item."""
+    """Build the meeting room page, reading entries, names and texts once.
+
+    `item` is the number (`order`) of the agenda item to show. If no open item has it, the first open one is shown.
+    """
     entries = load_thread_entries(meeting.thread)
     state, room = rules.compute_meeting_and_room_states(entries)
     procedure = state.procedure or meeting_rules.NO_PROCEDURE
@@ -181,6 +189,7 @@ def build_meeting_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, 
     duties = _list_duties_to_appraise(state)
     items = [builder.build_item(order, duties) for order in state.items]
 
+    # An item's `disposition` is the text of its recorded result, and is empty while the item is open.
     open_items = [room_item for room_item in items if not room_item.item.disposition]
     first_open_item = open_items[0] if open_items else None
     current_item = next((room_item for room_item in open_items if room_item.order == item), first_open_item)
@@ -299,7 +308,8 @@ class _RoomItemBuilder:
         violations = meeting_rules.list_meeting_action_violations(procedure, self.state, "vote", self.now, order)
         # A missing quorum is shown once for the whole room, as `RoomPage.missing_quorum_text`.
         reasons_against_vote = [violation.words for violation in violations if violation.code != "quorum"]
-        draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
+        has_result = bool(item.disposition)
+        draft = None if has_result else drafts.find_undecided_draft(self.state.kind, item.about)
 
         return RoomAgendaItem(
             order=order,
