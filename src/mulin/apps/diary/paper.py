@@ -121,11 +121,10 @@ def _format_full_date(day: date) -> str:
 def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:
     heard_at = entry.heard_at.astimezone(ZONE)
     names = _("、").join(person.name for person in entry.people.all())
-    margin = [
-        names,
-        *map(_describe_diary_issue_resolution, entry.things.all()),
-        *(link.voice.thread.number for link in entry.drawn.all()),
-    ]
+    issue_lines = [_describe_diary_issue_resolution(issue) for issue in entry.things.all()]
+    # `drawn` links the entry to the residents' reports (voices) that were filed from it.
+    report_numbers = [link.voice.thread.number for link in entry.drawn.all()]
+    margin = [names, *issue_lines, *report_numbers]
     if entry.follow_on and entry.followed_at:
         margin.append(_("已跟进"))
     elif entry.follow_on:

@@ -66,14 +66,19 @@ def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureR
 
 
 def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
-    """Remove a person from a diary entry: the tag, household, name, address, photos and recording."""
+    """Remove a person from a diary entry: the tag, household, name, address, photos and recording.
+
+    The entry's household tag is always cleared. Its address is removed only if it is the person's own home, which
+    would identify them; the entry is then filed under the community instead.
+    """
     entry.photos.all().delete()  # nobody can tell whether the photos show the person
     DiaryRecording.objects.filter(entry=entry).delete()
     entry.people.remove(person)
     entry.household = None
 
     entry.text = entry.text.replace(person.name, REDACTED_NAME) or REDACTED_NAME  # a note of photos alone had no words
-    if entry.place_id == person.place_id:
+    is_at_own_home = entry.place_id == person.place_id
+    if is_at_own_home:
         text_without_door = entry.text.replace(entry.door, "") if entry.door else entry.text
         entry.text = text_without_door.strip() or REDACTED_NAME
         entry.door = ""
@@ -85,6 +90,7 @@ def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
         addition.text = addition.text.replace(person.name, REDACTED_NAME)
         addition.save(update_fields=["text"])
 
+    # `things` are the issues raised in the entry: `what` each is about, and with or by `whom` it is handled.
     for issue in entry.things.filter(Q(what__contains=person.name) | Q(whom__contains=person.name)):
         # The replacement may be longer than the name, so the texts are cut to their columns.
         issue.what = issue.what.replace(person.name, REDACTED_NAME)[:300]

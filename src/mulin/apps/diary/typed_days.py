@@ -20,7 +20,12 @@ from mulin.core.records.writing import RegisterWriter
 
 
 def _save_corrected_diary_entry_time(entry: DiaryEntry, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    # Compared with the entry's arrival, not with now: nothing is heard after it was written down.
+    """Check and save an entry's corrected time.
+
+    As the `follow` hook, this is called once the new `heard_at` has been set on the entry, but not yet saved.
+    """
+    # An entry may be written offline: `written_at` comes from the phone, and `received_at` is when it reached the
+    # server. Nothing in it can have been heard after that, so the time is checked against `received_at`, not now.
     rules.validate_diary_entry_time(entry.heard_at, entry.received_at)
     entry.save(update_fields=["heard_at"])
     if entry.visit_result:

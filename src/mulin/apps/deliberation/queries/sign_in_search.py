@@ -44,13 +44,18 @@ class SignInMatch:
 def _list_matches(
     query: str, meeting: Meeting, viewer: Viewer, residents: list[Person], day: date
 ) -> list[SignInMatch]:
-    """Return matches from the meeting's list, then office holders, then the other `residents`; each person once."""
+    """Return matches from the meeting's list, then office holders, then the other `residents`; each person once.
+
+    An office holder may also be on the meeting's list. One who is listed only because of that office is offered as
+    the office holder. One who is listed in any other capacity is offered from the list: for example, a Party branch's
+    secretary attends its meeting as a member, and counts towards the quorum.
+    """
     office_holders = _find_office_holders(query, meeting, day)
     roll_matches = _find_matches_on_meeting_list(query, meeting, viewer, residents, office_holders)
 
-    # A branch's secretary who is on the meeting's list attends as its member, and counts towards its quorum.
-    listed_people = {match.person for match in roll_matches if match.person}
-    matches = [*roll_matches, *(holder for holder in office_holders if holder.person not in listed_people)]
+    listed_in_own_right = {match.person for match in roll_matches if match.person}
+    other_office_holders = [holder for holder in office_holders if holder.person not in listed_in_own_right]
+    matches = [*roll_matches, *other_office_holders]
     matched_person_ids = {match.person.pk for match in matches if match.person}
     matches += [
         SignInMatch(resident.name, note=resident.place.title, person=resident)
@@ -60,18 +65,23 @@ def _list_matches(
     return matches
 
 
+def _match_card_holder(person: Person, meeting: Meeting, viewer: Viewer) -> SignInMatch:
+    roll_entry = meetings.list_visible_meeting_roll(meeting, viewer).filter(person=person).first()
+    if roll_entry:
+        return SignInMatch(roll_entry.name, note="", person=person, listed=roll_entry.uuid)
+    return SignInMatch(person.name, note="", person=person)
+
+
 def find_people_to_sign_in(
     query: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = ""
 ) -> list[SignInMatch]:
     """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
     card = find_scanned_or_typed_card(query)
     if card is not None:
-        roll_entry = meetings.list_visible_meeting_roll(meeting, viewer).filter(person=card.person).first()
-        if roll_entry:
-            return [SignInMatch(roll_entry.name, note="", person=card.person, listed=roll_entry.uuid)]
-        return [SignInMatch(card.person.name, note="", person=card.person)]
+        return [_match_card_holder(card.person, meeting, viewer)]
 
-    # A name with a door may identify one resident. This refuses a door where the named person does not live.
+    # A full name with a door may identify one resident. The lookup raises `Refusal` if the resident of that name lives
+    # elsewhere. It returns None if no resident has the name, as with initials or part of a name.
     today = to_local_date(now)
     identified_resident = find_resident_by_typed_name(f"{query} {door}", meeting, viewer) if door else None
     if identified_resident:
@@ -79,6 +89,7 @@ def find_people_to_sign_in(
         own_matches = [match for match in matches if match.person == identified_resident]
         return own_matches[:1]
 
+    # Otherwise search by the query alone, and use the door only to narrow the results.
     residents = meetings.search_possible_attendees(query, meeting, viewer)
     matches = _list_matches(query, meeting, viewer, residents, today)
     if door:
@@ -103,12 +114,17 @@ def describe_listed_person_address(roll_entry: Listed) -> str:
 def _find_matches_on_meeting_list(
     query: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[SignInMatch]
 ) -> list[SignInMatch]:
-    """Return matches from the meeting's list, leaving out people who are already offered as office holders."""
-    office_holder_lookups = {
+    """Return matches from the meeting's list, except the ex officio entries of people who are among `holders`.
+
+    Members of the residents' committee and of the supervisory committee are put on some meetings' lists because of
+    their office. Signing them in as office holders finds that entry again, so it is not offered separately. Names are
+    compared because an office holder need not have a resident's record.
+    """
+    ex_officio_lookups = {
         "capacity__in": (Capacity.COMMITTEE, Capacity.SUPERVISOR),
         "name__in": [holder.name for holder in holders],
     }
-    roll: list[Listed] = list(meetings.list_visible_meeting_roll(meeting, viewer).exclude(**office_holder_lookups))
+    roll: list[Listed] = list(meetings.list_visible_meeting_roll(meeting, viewer).exclude(**ex_officio_lookups))
     return [
         SignInMatch(
             roll_entry.name,

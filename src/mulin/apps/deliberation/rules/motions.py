@@ -37,7 +37,11 @@ def _require_voting_attendee(meeting: MeetingState, seat: str, entry: MeetingEnt
 
 
 def require_votable_agenda_item(meeting: MeetingState, item: int, at: datetime) -> None:
-    """Refuse unless the procedure lets the agenda item be voted on at this time, ignoring the quorum."""
+    """Refuse unless the procedure lets the agenda item be voted on at this time, ignoring the quorum.
+
+    A motion may be moved without a quorum. The quorum is required when the votes are counted, and is checked there by
+    `vote_counts.compute_motion_vote_result`.
+    """
     violations = list_meeting_action_violations(vote_counts.get_meeting_procedure(meeting), meeting, "vote", at, item)
     require_no_blocking_violations(violation for violation in violations if violation.code != "quorum")
 
@@ -202,13 +206,16 @@ def apply_motion_reopened(room: Room, meeting: MeetingState, entry: MeetingEntry
         _("本次表决有效，无需重新审议。"),
     )
 
-    new_state = "void" if meeting.items[motion.item].disposition else "moved"
+    is_item_settled = bool(meeting.items[motion.item].disposition)  # the agenda item's recorded result, or ""
+    is_main_motion_settled = False
     if motion.amends:
         main_motion = _get_motion(room, motion.amends)
-        if main_motion.state not in OPEN:
-            new_state = "void"
-        elif motion.state == "passed" and main_motion.text == motion.text:
-            # The amendment no longer counts, so the main motion gets back the text that it replaced.
+        is_main_motion_settled = main_motion.state not in OPEN
+        has_amended_text = motion.state == "passed" and main_motion.text == motion.text
+        if has_amended_text and not is_main_motion_settled:
+            # The amendment no longer counts, so the main motion gets back the text that it replaced. If its debate was
+            # closed, that was on the amended text, so it returns to debate too.
             room = _replace_motion(room, motion.amends, replace(main_motion, text=motion.replaces, state="moved"))
 
+    new_state = "void" if is_item_settled or is_main_motion_settled else "moved"
     return _replace_motion(room, motion_id, replace(_archive_superseded_motion_vote(motion), state=new_state))

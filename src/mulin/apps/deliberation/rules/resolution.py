@@ -207,7 +207,7 @@ def _apply_duty_done(state: Resolution, entry: MeetingEntry) -> Resolution:
 
 
 def _apply_commitment_delivered(state: Resolution, entry: MeetingEntry) -> Resolution:
-    """Mark a duty as done because its commitment was delivered; a later evaluation does not change the date."""
+    """Mark a duty as done because the commitment that was made from it, on its matter, has been delivered."""
     duty_id = entry.payload["duty"]
     require(duty_id in state.duties, _("该分工已办结或不存在。"))
     duties = {**state.duties, duty_id: replace(state.duties[duty_id], done=True)}
@@ -238,7 +238,11 @@ def _build_matter_state_recorder(reported_state: str) -> Callable[[Resolution, M
 
 
 def _apply_matter_verdict_undone(state: Resolution, entry: MeetingEntry) -> Resolution:
-    """Give a matter the standing that it had before a mistaken evaluation, and recompute the resolution's."""
+    """Give a matter the standing that it had before a mistaken evaluation, and recompute the resolution's.
+
+    Residents evaluate a matter only after it has been delivered, or after they were told why it cannot be done
+    (`unfeasible`). So a matter that was still open goes back to "delivered" or, if unfeasible, to no progress ("").
+    """
     payload = entry.payload
     require(payload["number"] in state.matters, _("该事项不在本决议范围内。"))
     if payload["closed"]:  # the matter had been closed before the evaluation

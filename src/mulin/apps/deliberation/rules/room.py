@@ -34,6 +34,12 @@ __all__ = [
 
 
 def _apply_attendee_remark_recorded(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+    """Add an attendee's remark to the room state.
+
+    The remark has already been filed as a resident's report (voice). `payload["voice"]` is that report's register
+    number, so a remark without one has no content, and `payload["text"]` only refers to the stored words. `seat` is
+    the speaker's attendance and `item` the agenda item; either may be empty. `act` is the submission's uuid.
+    """
     payload = entry.payload
     at = get_meeting_action_time(entry)
     if payload["item"]:

@@ -22,16 +22,21 @@ _SPOKEN_HOUR = rf"(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_CHINESE
 _MINUTE_NUMBER = rf"(?:\d{{1,2}}|{_CHINESE_NUMBER})"
 _SPOKEN_MINUTES = rf"半|[13一三]刻|{_MINUTE_NUMBER}(?:分)?|钟|整"  # 半, 一刻, 20分, 整
 _SPOKEN_TIME = rf"{_SPOKEN_HOUR}[点时](?:{_SPOKEN_MINUTES})?"  # 7点, 七点半
+# Straight after a door that is complete, such as "3-201 ", "12号 " or "201室 ".
 _AFTER_WHOLE_DOOR = r"(?:(?<=\d{3} )|(?<=[号室] ))"
-# 18.55 and 1855, only behind a whole door; 1944 and 2005 may be years of birth
+# 18.55 and 1855 are times only in that position, since elsewhere they may be part of a door. Four digits from 1900 to
+# 2029 are never a time, since they may be a year of birth.
 _BARE_TIME = rf"{_AFTER_WHOLE_DOOR}(?:\d{{1,2}}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号])"
 _CLOCK = rf"(?:{parsing.DAY_PART_PATTERN})?(?:{_COLON_TIME}|{_SPOKEN_TIME}|{_BARE_TIME})(?: ?[ap]m)?"
-# Finds a possible time and the words around it, as in 离开20:30, 20:30走 or 18:55到; `parsing` reads the time.
+# A leaving word marks the time after it if it starts a word and touches that time: in "18:55 离开20:30" it marks 20:30.
+_LEAVING_BEFORE = rf"(?P<leaving_before>(?<!\S)(?:{_LEAVING_WORDS}):?(?=\S))"
+# It marks the time before it, as in "20:30走" or "20:30 离开", unless it touches the digits of another time.
+_LEAVING_AFTER = rf"(?P<leaving_after>{_LEAVING_WORDS})(?!:?\d)"
+_ARRIVING_WORDS = "签到|[来到至]"  # matched only to remove them from the line
+_RANGE_DASH = r"[-–—~～ ]*"  # as in 18:55-20:30
+# Finds a possible time and the words around it; `parsing` reads the time.
 _TIME = re.compile(
-    rf"(?P<leaving_before>(?<!\S)(?:{_LEAVING_WORDS}):?(?=\S))?"
-    rf"(?P<clock>{_CLOCK})(?!\d) ?"
-    rf"(?:(?P<leaving_after>{_LEAVING_WORDS})(?!:?\d)|签到|[来到至])?"
-    r"[-–—~～ ]*",
+    rf"{_LEAVING_BEFORE}?(?P<clock>{_CLOCK})(?!\d) ?(?:{_LEAVING_AFTER}|{_ARRIVING_WORDS})?{_RANGE_DASH}",
     re.IGNORECASE,
 )
 _DIGIT = re.compile(r"\d")
@@ -69,7 +74,10 @@ def _split_name_and_door_number(words: str) -> tuple[str, str]:
 
 
 def _extract_arrival_departure_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
-    """Return a line without its times, and each time with whether it is marked as a departure."""
+    """Return a line without its times, and each time with whether it is marked as a departure.
+
+    For example, "王桂芳 3-201 18:55 离开20:30" leaves the name and door, and gives (18:55, False) and (20:30, True).
+    """
     times = []
 
     def collect_matched_clock_time(match: re.Match[str]) -> str:

@@ -93,28 +93,28 @@ class Remark:
 
 @dataclass(frozen=True)
 class Appraisal:
-    """An attendee's appraisal of a commitment."""
+    """An attendee's appraisal of how one of a resolution's duties was carried out."""
 
-    item: int
-    seat: str
-    duty: str
-    number: str
-    heard: bool
+    item: int  # the agenda item's number
+    seat: str  # the uuid of the attendee's `Attendance` row
+    duty: str  # the duty's uuid
+    number: str  # the register number of the matter that the duty is about, or ""
+    heard: bool  # the attendee feels that their views were listened to
     solved: bool
-    satisfied: int
+    satisfied: int  # from 1 to 5
     at: datetime
 
 
 @dataclass(frozen=True)
 class OptionPoll:
-    """A poll on spending options: budget and costs in fen, the time listed, and at most `voters` ballots."""
+    """A poll in which attendees tick, on paper ballots, the options on which a budget should be spent."""
 
-    money: int
-    options: tuple[tuple[str, int], ...]
+    money: int  # the budget, in fen
+    options: tuple[tuple[str, int], ...]  # each option's name and its cost in fen
     max_ticks: int  # on one ballot; 0 for any number
-    at: datetime
-    voters: int
-    slips: tuple[OptionBallot, ...] = ()
+    at: datetime  # when the options were listed
+    voters: int  # the number of attendees with a vote, which limits the number of ballots
+    slips: tuple[OptionBallot, ...] = ()  # the ballots entered so far
 
     @property
     def returned(self) -> int:
@@ -132,7 +132,7 @@ class Room:
     opinions: Mapping[str, Opinion] = field(default_factory=dict)
     remarks: Mapping[str, Remark] = field(default_factory=dict)
     appraisals: Mapping[str, Appraisal] = field(default_factory=dict)
-    series: str = ""
+    series: str = ""  # the uuid of the series of meetings on the same matters that this one belongs to, or ""
     option_polls: Mapping[int, OptionPoll] = field(default_factory=dict)  # by agenda item
 
     def find_pending_motion(self, item: int) -> str:

@@ -12,7 +12,11 @@ register = template.Library()
 
 @register.filter
 def duty_status(duty: Duty) -> str:
-    """Name the state of a resolved task on which nobody can work now."""
+    """Return the status of a duty (a task assigned by a resolution) that cannot be reported as done now.
+
+    An unfinished duty can be reported while its resolution is in force, and its page then shows the form instead. So
+    here an unfinished duty with `in_force_at` belongs to a resolution that has already moved past that state.
+    """
     if duty.done_at:
         return _("已办结")
     if duty.resolution.state == "revoked":

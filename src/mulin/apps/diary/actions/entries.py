@@ -199,11 +199,17 @@ def _create_resolution_unless_stored(entry: DiaryEntry, resolution: Resolution, 
 
 
 def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
-    """Let a new version replace the stored text if its writer had seen that; otherwise keep it as an addition."""
+    """Merge a note into the entry that is already stored under its uuid.
+
+    Both carry a list of the versions that they are based on, with their own version last. If [A, B] is stored:
+
+    - [A] or [A, B] is a repeat of something that has arrived before, and is ignored.
+    - [A, B, C] was written over the stored text, and replaces it if the entry may still be edited.
+    - [A, C] was written on another device without seeing B. It becomes an addition, so that neither text is lost.
+    """
     entry = lock_own_diary_entry(note.uuid, by=by)
     stored_versions = _list_stored_version_ids(entry)
     submitted_versions = _list_diary_entry_version_ids(note)
-    # In both lists the latest version is the last.
     is_already_stored = submitted_versions[-1] in stored_versions
     if is_already_stored:
         return entry
