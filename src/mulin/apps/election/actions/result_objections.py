@@ -83,6 +83,8 @@ def rule_on_result_objection(
         if objection is None:
             raise Http404
 
+        # The reason is stored twice. An objection's `ruling` is always a sealed text, which the objector's own page
+        # shows. The election's public state is rebuilt from the entries alone, and takes the reason from "reason".
         objection.ruling, sealed_payload = store_sealed_text(cleaned_reason)
         locked.apply_entry(
             "result_ruled",
@@ -103,7 +105,8 @@ def rule_on_result_objection(
 def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[int]:
     """End the newly elected's terms as of yesterday, and return the ids of their offices.
 
-    A term too recent to end then is deleted, unless a record refers to it.
+    A term must end after the day it starts, so one that began yesterday or today cannot end yesterday. It is deleted
+    instead. If another record refers to it, it stays, and ends on the day after its start.
     """
     offices = [candidate.office for candidate in locked.candidates.values() if candidate.office]
     office_ids = [office.pk for office in offices]
@@ -114,8 +117,8 @@ def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[i
             continue
 
         locked.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从今天起终止。")
-        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)  # a term must end after the day it starts
-        Office.objects.filter(pk=office.pk).update(ends_on=last_day)
+        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)
+        Office.objects.filter(pk=office.pk).update(ends_on=last_day)  # first, because the deletion may fail
         is_too_recent = last_day >= today
         if is_too_recent:
             with suppress(ProtectedError):
@@ -129,7 +132,8 @@ def _list_replaced_terms_of_office(
 ) -> list[tuple[Office, str]]:
     """Return the offices that were ended for the newly elected, each with its previous last day.
 
-    Older entries do not list these offices, so they are then found by their end date.
+    That day is an ISO date, or "" if the term had no fixed end or its end is unknown. Older entries do not list these
+    offices, so they are then found by their end date.
     """
     entries = locked.writer.list_thread_entries(locked.row.thread)
     installation_entry = next(entry for entry in reversed(entries) if entry.verb == "offices_begun")
@@ -169,12 +173,16 @@ def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: da
         except Refusal:
             continue
 
-        is_term_unexpired = previous_end >= today.isoformat()  # ISO dates compare as text; "" is an open term
-        ends_on = previous_end if is_term_unexpired else None
+        # A term that has time left gets its old end back. Any other has no end, so that its holder serves until a new
+        # body takes office. ISO dates compare correctly as text, and "" is less than any date.
+        has_time_left = previous_end >= today.isoformat()
+        ends_on = previous_end if has_time_left else None
         Office.objects.filter(pk=office.pk).update(ends_on=ends_on)
         locked.notify_people([office.person], f"选举结果已撤销，新一届任职前，请您继续担任{office.title}。")
 
-    if not locked.state.rules.party:  # a branch has kept its members
+    # When a new committee took office, the old one's memberships were ended. A Party branch (`rules.party`) elects its
+    # officers from members who all stay, so it has none to reinstate.
+    if not locked.state.rules.party:
         _reinstate_previous_members(group, begun_on, today)
 
 

@@ -1,4 +1,10 @@
-"""Announcing a vote's result, and the offices and matters that follow from it."""
+"""Announcing a vote's result, and the offices and matters that follow from it.
+
+Votes are counted by candidate key. A candidate's key is its `order` as text, such as "3". A name that voters wrote on
+their ballots (a write-in) and that belongs to no candidate has WRITE_IN_PREFIX and the normalised name as its key,
+such as "+王芳", until the announcement makes it a candidate. The `key` parameter of an action is unrelated: it is the
+form's one-time token.
+"""
 
 from __future__ import annotations
 
@@ -83,9 +89,13 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
 def _clean_write_in_spelling_merges(
     locked: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]
 ) -> dict[str, str]:
-    """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
+    """Validate the merges of misspelt write-ins, and return the target's candidate key by each spelling's digest.
+
+    Each of `joins` is a spelling and the key of a like-sounding name that is to get its votes, such as ("王方", "3").
+    The result goes into the public register, which stores a digest (hash) in place of the spelling itself.
+    """
     targets_by_spelling = dict(joins)
-    resolve_write_in = locked.build_write_in_resolver(vote)
+    find_candidate_key = locked.build_write_in_resolver(vote)
     suggestions = suggest_write_in_spelling_merges(locked, count.compute_vote_totals(locked, vote))
     allowed_joins = {(suggestion.name, suggestion.target) for suggestion in suggestions}
     require(allowed_joins.issuperset(joins), _("只能合并读音相近的另选人姓名。"))
@@ -93,16 +103,21 @@ def _clean_write_in_spelling_merges(
     message = _("一种写法只能计给一人；已合并给他人的写法，不能再作为合并对象。")
     has_one_target_each = len(targets_by_spelling) == len(joins)
     require(has_one_target_each, message)
-    merged_away_keys = {resolve_write_in(spelling) for spelling in targets_by_spelling}
+    merged_away_keys = {find_candidate_key(spelling) for spelling in targets_by_spelling}
     require(merged_away_keys.isdisjoint(targets_by_spelling.values()), message)
     return {compute_write_in_spelling_digest(name): target for name, target in targets_by_spelling.items()}
 
 
 def _store_tally_sheet_photos(locked: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
-    """Store the tally sheets' photos; a very small table's is for staff only, as it nearly reveals single ballots."""
+    """Store the photos of the counting tables' tally sheets, and return each photo's hash by its table's number.
+
+    The totals of a table with very few ballots nearly reveal single ballots, so they are published only pooled with
+    another table's. The photo of any table in such a pool would undo that, and is for staff only.
+    """
     digests_by_table = {}
     unpooled_tables = {tables[0] for tables in voting.pool_small_counting_tables(vote) if len(tables) == 1}
-    for table in sorted(vote.on_paper & photos.keys()):
+    tables_counted_on_paper = vote.on_paper
+    for table in sorted(tables_counted_on_paper & photos.keys()):
         audience = Attachment.PUBLIC if table in unpooled_tables else Attachment.STAFF
         attachment = create_attachment(
             locked.row.thread, photos[table], role="sheet", audience=audience, now=locked.writer.now
@@ -116,15 +131,15 @@ def _create_candidates_for_write_ins(
 ) -> dict[str, dict[str, Any]]:
     """Make a candidate of each name that was written in; return their payloads by the key that the name had so far."""
     total_lines = count.compute_vote_totals(locked, vote).lines
-    names = sorted(
-        {locked.get_candidate_name(line.name) for line in total_lines if line.name.startswith(WRITE_IN_PREFIX)}
-    )
-    spellings = count.list_write_in_spellings(locked, vote) if names else {}
+    write_in_keys = [line.name for line in total_lines if line.name.startswith(WRITE_IN_PREFIX)]
+    # Such a key holds the name without dots or spaces, but the candidate gets the name as it was typed.
+    normalized_names = sorted({locked.get_candidate_name(write_in_key) for write_in_key in write_in_keys})
+    typed_names = count.list_write_in_spellings(locked, vote) if normalized_names else {}
 
     payloads = {}
-    for name in names:
-        payloads[WRITE_IN_PREFIX + name] = _create_write_in_candidate(
-            locked, spellings[name], woman=name in women, barred=name in barred
+    for normalized_name in normalized_names:
+        payloads[WRITE_IN_PREFIX + normalized_name] = _create_write_in_candidate(
+            locked, typed_names[normalized_name], woman=normalized_name in women, barred=normalized_name in barred
         )
     return payloads
 
@@ -152,16 +167,15 @@ def announce_vote_result(
         vote = voting.get_running_vote(locked.state, "counting")
         obstacle = voting.describe_obstacle_to_announcing_result(vote)
         require(not obstacle, obstacle)
-        joined = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
-        vote = replace(vote, write_in_merges=joined)
-
+        # Apply the merges first, so that a spelling that is merged away does not become a candidate.
+        targets_by_digest = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
+        vote = replace(vote, write_in_merges=targets_by_digest)
         write_ins = _create_candidates_for_write_ins(locked, vote, women=women, barred=barred)
-        # A spelling that was merged into a write-in now points to that write-in's new candidate.
+
+        # A merge's target may be a write-in that has just become a candidate, so that "+王芳" must now be "7".
         new_keys = {old_key: write_in["key"] for old_key, write_in in write_ins.items()}
-        vote = replace(
-            vote,
-            write_in_merges={digest: new_keys.get(target, target) for digest, target in vote.write_in_merges.items()},
-        )
+        final_targets_by_digest = {digest: new_keys.get(target, target) for digest, target in targets_by_digest.items()}
+        vote = replace(vote, write_in_merges=final_targets_by_digest)
 
         pooled_totals = []
         for tables in voting.pool_small_counting_tables(vote):
@@ -175,6 +189,7 @@ def announce_vote_result(
             payload["photos"] = photo_digests
         locked.apply_entry("result_announced", payload)
 
+        # A `recommending` vote only helps to choose the candidates and elects nobody, so it leaves no seat unfilled.
         if locked.state.open_seats and not vote.recommending:
             next_ballot = ballots.build_next_ballot(locked.state)
             next_ballot_keys = {candidate_key for _post, candidate_key in next_ballot.lines}
@@ -266,7 +281,9 @@ def _appoint_winners(locked: ElectionTransaction, today: date, by: Viewer, now: 
             candidate = locked.candidates[key]
             has_elected_namesake = name_counts[build_name_key(candidate.name)] > 1
             note = candidate.note if has_elected_namesake else ""
-            # The voter register proves the membership.
+            # In a Party branch's election (`rules.party`), `appoint_to_office` refuses a non-member if the branch has
+            # recorded members. The winner counts as one and is added. If it has none, nobody is refused; adding the
+            # winner would then make an incomplete list of members look like the branch's whole list.
             if rules.party and candidate.person and group.memberships.exists():
                 add_group_member(group=group, person=candidate.person, by=SYSTEM, now=now)
 

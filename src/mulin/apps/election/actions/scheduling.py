@@ -134,12 +134,15 @@ def open_election(
     place = find_community_of_path(group.place_path)
     community_path = place.path if place else ""
     rules: ElectionRules = get_rules_in_force(code, to_local_date(starts_at), community_path)
+    # `rules.body` is the kind of group that the rules are for: a committee or a Party branch.
     fits_group = rules.body == group.kind and not group.ended_on
     if place is None or not fits_group or rules.held_in not in {"", place.kind}:  # "" is any kind of place
         raise Refusal(_("%(group)s不适用“%(rules)s”。") % {"group": group.title, "rules": rules.name})
 
     payload: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
     payload |= _clean_election_date_and_venue(starts_at, room, place.path, now)
+    # Under some rules, voters first recommend candidates in a round that elects nobody. "blank_lines" lets that round
+    # be held without printed names, as voters can write names in.
     if rules.recommends:
         payload["blank_lines"] = True
 
@@ -173,7 +176,7 @@ def open_election(
         writer.add_entry(election.thread, "election_opened", {**payload, "group": str(group.uuid)})
         locked = ElectionTransaction(writer, state, election)
 
-        if rules.in_hall:
+        if rules.in_hall:  # everybody votes in one room, into one box
             election.boxes.create(order=1, name="会场票箱")
             locked.apply_entry("box_added", {"box": 1, "mobile": False})
         if rules.by_meeting:
@@ -253,12 +256,14 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
 
         # Nominations, proxies and the mobile box end with the election.
         private_notices.cancel_pending_private_notices([number], now=now)
-        if locked.state.starts_at > now:
+        recorded_reason = locked.state.cancelled
+        if locked.state.starts_at > now:  # tell the candidates, and the voters with a proxy or a mobile box
             old_slot = get_election_time_and_room(locked)
-            notify_election_date_change(locked, before=old_slot, after=None, reason=locked.state.cancelled)
-        else:
+            notify_election_date_change(locked, before=old_slot, after=None, reason=recorded_reason)
+        else:  # there is no appointment left to call off, so only the candidates are told
             appointments.cancel_pending_date_messages([number], now=now)
-            locked.notify_people(locked.standing, f"已取消：{locked.state.cancelled}")
+            remaining_candidates = locked.standing
+            locked.notify_people(remaining_candidates, f"已取消：{recorded_reason}")
 
         meeting = locked.row.meeting
         if meeting and meeting.state == Meeting.State.NOTICED and meeting.agenda.count() == 1:

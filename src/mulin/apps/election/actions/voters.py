@@ -67,18 +67,23 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
 
 
 def find_already_registered_voters(locked: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
-    """Return a refusal text, by person id, for voters already in this election or one for a like body."""
+    """Return a refusal text, by person id, for those of `people` who are on a voter register already.
+
+    Nobody may be registered twice in this election, nor vote in one round for two groups of the same kind, such as the
+    committees of two communities. The same group's other elections do not count, as they have the same voters.
+    """
     election = locked.row
     person_ids = [person.pk for person in people]
     # Lock the people, in key order, so that two elections cannot register the same person at once.
     list(Person.objects.select_for_update().filter(pk__in=person_ids).order_by("pk").values_list("pk"))
 
-    elections = Election.objects.filter(
+    elections_of_round = Election.objects.filter(
         group__kind=election.group.kind,
         starts_at__range=(election.starts_at - SAME_ROUND, election.starts_at + SAME_ROUND),
     ).exclude(phase=Election.Phase.CANCELLED)
-    # The same body's other elections do not count.
-    elections = elections.exclude(group=election.group) | elections.filter(pk=election.pk)
+    other_groups_elections = elections_of_round.exclude(group=election.group)
+    this_election = elections_of_round.filter(pk=election.pk)
+    elections = other_groups_elections | this_election
     voters = Voter.objects.filter(election__in=elections, person__in=person_ids).select_related(
         "election__thread", "election__group"
     )
@@ -297,14 +302,17 @@ def object_to_voter_list(
         day = on or to_local_date(now)
         require(words, _("请填写具体内容。"))
         if is_own_objection:
+            # Objections to the list and to a result share one table and one series of numbers (`order`).
+            list_objection_numbers = list(locked.state.list_objections.keys())
             pending_objections = locked.row.objections.filter(
-                person=person, ruling=None, order__in=locked.state.list_objections
+                person=person, ruling=None, order__in=list_objection_numbers
             )
             require(not pending_objections.exists(), _("您有一件申诉正在处理，请等待处理结果。"))
 
         sealed_text, sealed_payload = store_sealed_text(words)
         locked.apply_entry("list_objected", {"text": sealed_payload, "on": day.isoformat()})
-        locked.row.objections.create(order=len(locked.state.objections), person=person, text=sealed_text, on=day)
+        new_order = len(locked.state.objections)  # `apply_entry` has just added this objection to `locked.state`
+        locked.row.objections.create(order=new_order, person=person, text=sealed_text, on=day)
 
 
 def rule_on_voter_list_objection(

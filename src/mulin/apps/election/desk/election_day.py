@@ -20,16 +20,22 @@ from mulin.core.web.pages import Request, declare_page_access
 
 
 def _list_ballot_box_rows(file: ElectionFile) -> list[tuple[Any, ...]]:
-    """Return a row for each box still in use: the box, its ballot figures, its handovers and its ballot count."""
+    """Return a row for each box in use: the box, its ballot figures, its handovers and its number of voters.
+
+    Three mappings are keyed by a box's number. `file.boxes` has every `Box` row, `state.boxes` only the boxes in use,
+    and `vote.boxes` the figures of those that have been opened: ballots issued, spoiled, left and returned.
+    """
+    election = file.row
     state = file.state
     vote = state.running_vote
     all_handovers: list[Custody] = []
     if vote and vote.custody:
-        all_handovers = list(Custody.objects.filter(box__election=file.row, vote=vote.number))
+        all_handovers = list(Custody.objects.filter(box__election=election, vote=vote.number))
 
-    ballots_by_box = None
+    # The page shows how many voters get their ballot at each box. A single box serves them all, so it has no number.
+    voter_counts_by_box = None
     if len(state.boxes) > 1:
-        ballots_by_box = voter_register.StationAssigner(file).count_ballots_by_box(file.row.voters.all())
+        voter_counts_by_box = voter_register.StationAssigner(file).count_ballots_by_box(election.voters.all())
 
     box_rows = []
     for order, box in file.boxes.items():
@@ -38,8 +44,8 @@ def _list_ballot_box_rows(file: ElectionFile) -> list[tuple[Any, ...]]:
 
         figures = vote.boxes.get(order) if vote else None
         handovers = [handover for handover in all_handovers if handover.box_id == box.pk]
-        ballot_count = None if ballots_by_box is None else ballots_by_box[box]
-        box_rows.append((box, figures, handovers, ballot_count))
+        voter_count = None if voter_counts_by_box is None else voter_counts_by_box[box]
+        box_rows.append((box, figures, handovers, voter_count))
 
     return box_rows
 

@@ -23,6 +23,7 @@ class NextStep:
 
 
 def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
+    """Return the next step while some problem with the voter list still prevents a vote."""
     file = desk.file
     state = desk.file.state
     has_open_objection = any(objection.upheld is None for objection in state.list_objections.values())
@@ -30,14 +31,19 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
         link = Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
         return NextStep(_("处理对选民名单的申诉。"), link)
 
+    # If representatives elect at a meeting, the voters are that meeting's roll. Nobody is registered here, so once the
+    # roll has names, posting it is the only step to suggest, even if it has been posted before.
+    is_elected_by_representatives = file.row.meeting is not None
     listed_count, _present_count = file.headcount
     has_current_posting = state.find_first_posting_date("list") and "list" not in state.outdated_notices
-    if listed_count and (file.row.meeting or not has_current_posting):
-        text = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记完成后打印张贴。")
+    if listed_count and (is_elected_by_representatives or not has_current_posting):
+        text = _("张贴选民名单。") if is_elected_by_representatives else _("核对“选民名单”，登记完成后打印张贴。")
         return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
 
-    # An empty list of residents is begun on the page that registers whole buildings at once ("many").
-    starts_by_building = not (listed_count or file.row.meeting or state.rules.party)
+    # The page "many" registers the residents of whole buildings at once. That suits an empty list, unless only
+    # representatives or the members of a Party branch (`rules.party`) vote.
+    is_elected_by_residents = not is_elected_by_representatives and not state.rules.party
+    starts_by_building = is_elected_by_residents and not listed_count
     page = "many" if starts_by_building else "register"
     return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
 
@@ -82,23 +88,27 @@ def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
 
 
 def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
-    # `vote.tables` has None for a table that is still counting.
+    """Return the next step of a count whose result cannot be announced yet."""
+    # `vote.tables` maps each counting table's number to its outcome, or to None while it is still counting. With all
+    # tables closed, the only remaining obstacle is that they counted another number of ballots than the boxes held.
     are_all_tables_closed = vote.tables and all(vote.tables.values())
     if are_all_tables_closed:
         return NextStep(_("还有选票未计。请增设计票桌，或由监票人重新开启计票有误的计票桌。"), "table")
 
-    text = _("唱票、计票，每桌计完由监票人确认。")
-    tables_page_link = Link(_("投屏"), desk.build_page_url("wall"), "monitor")
+    # `vote.on_paper` holds the numbers of the tables that tally on paper and enter only their totals.
     is_paper_table_open = any(vote.tables[order] is None for order in vote.on_paper)
     if is_paper_table_open:
         text = _("唱票、画“正”字，并在计票单上签字。两名计票人凭各自的口令，在本人手机上录入合计。")
-        tables_page_link = Link(_("口令单（每人一张）"), desk.build_page_url("paper", "seats"), "printer")
+    else:
+        text = _("唱票、计票，每桌计完由监票人确认。")
 
     if not vote.tables:
         return NextStep(text, "table")
-    if section == "tables":
-        return NextStep(text, tables_page_link)
-    return NextStep(text, Link(_("查看计票进度"), desk.build_page_url("tables"), "eye"))
+    if section != "tables":
+        return NextStep(text, Link(_("查看计票进度"), desk.build_page_url("tables"), "eye"))
+    if is_paper_table_open:
+        return NextStep(text, Link(_("口令单（每人一张）"), desk.build_page_url("paper", "seats"), "printer"))
+    return NextStep(text, Link(_("投屏"), desk.build_page_url("wall"), "monitor"))
 
 
 def _find_next_inauguration_step(desk: ElectionDesk) -> NextStep:
@@ -115,7 +125,9 @@ def _find_next_inauguration_step(desk: ElectionDesk) -> NextStep:
 
 
 def _find_next_objection_step(desk: ElectionDesk) -> NextStep:
-    if desk.file.state.begun_on and not may_oversee_election(desk.request.viewer, desk.file.row):
+    # Once the elected have taken office, only the higher body that oversees the election may rule on an objection.
+    have_elected_taken_office = desk.file.state.begun_on is not None
+    if have_elected_taken_office and not may_oversee_election(desk.request.viewer, desk.file.row):
         return NextStep(_("对结果的异议待街道（乡镇）答复。"))
     return NextStep(_("答复对结果的异议。如需重新计票，请在“更多操作”中办理。"), "answer")
 

@@ -18,6 +18,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.engines import typeset
 
+# By a printout's name in the URL: the kind of document as which it is typeset, and the function that builds it.
 STAFF_PRINTOUTS: PrintoutBuilders = {
     "list": ("list", notices.build_posted_voter_list),
     "rulings": ("record", notices.build_voter_list_rulings_notice),
@@ -36,6 +37,8 @@ def download_election_printout(request: Request, number: str, name: str) -> Http
     with refusal_as_message(request, messages.WARNING):
         file = get_election_file_or_404(number, request.viewer, "run")
         return render_election_pdf(request, file, PUBLIC_PRINTOUTS | STAFF_PRINTOUTS, name)
+
+    # Reached only if the printout was refused: `refusal_as_message` swallows a `Refusal` and flashes its text.
     return redirect("election:keep", number)
 
 
