@@ -1,4 +1,8 @@
-"""An election's staff page: its actions, its next step, and the header that its sections share."""
+"""An election's staff page: its actions, its next step, and the header that its sections share.
+
+In an `ElectionFile`, `row` is the `Election` and `state` is computed from its register entries. An election may
+take several votes. `state.running_vote` is the one being cast or counted, or None before and between votes.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +28,7 @@ from mulin.apps.election.queries.count import list_result_objections
 from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
 from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
 from mulin.apps.election.rules import ballots, result_text, rules_text, voting
+from mulin.apps.election.rules.state import ElectionState
 from mulin.core.meetings.models import Meeting
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
 
@@ -117,31 +122,43 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
     }
 
 
+def _can_arrange_boxes(state: ElectionState) -> bool:
+    """Return whether ballot boxes may still be added or removed; an election in one hall has a single fixed box."""
+    if state.rules.in_hall:
+        return False
+    if state.running_vote:
+        is_any_box_opened = bool(state.running_vote.boxes)
+        return not is_any_box_opened
+    # Before or between votes, boxes are needed only if there are still seats to vote on.
+    return not state.is_over and state.open_seats > 0
+
+
+def _may_declare_vote_void(desk: ElectionDesk) -> bool:
+    """Return whether a vote is running and the viewer may declare it void."""
+    vote = desk.file.state.running_vote
+    if vote is None:
+        return False
+
+    # A recount is a vote of its own that refers to the vote whose ballots it counts again. Only the higher body may
+    # void it, or else the organiser could annul a published result by ordering a recount first.
+    is_recount = bool(vote.original_vote_number)
+    return not is_recount or may_oversee_election(desk.request.viewer, desk.file.row)
+
+
 def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> dict[str, Action]:
     state = desk.file.state
     day_url = desk.build_page_url("day")
     tables_url = desk.build_page_url("tables")
     vote = state.running_vote
-    has_stations = not state.rules.in_hall
     is_voting = vote is not None and vote.phase == "voting"
     # `state.boxes` are all the ballot boxes; `vote.boxes` are those that have been opened.
     all_boxes_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
-    if vote:
-        can_arrange_boxes = has_stations and not vote.boxes
-    else:
-        can_arrange_boxes = has_stations and not state.is_over and state.open_seats > 0
 
     has_polling_station = any(not is_mobile for is_mobile in state.boxes.values())
     if state.recommending:
         printing_note = _("推荐票列出已报名人员，并留有空行供推荐他人。确定后即可打印。")
     else:
         printing_note = _("确定后即可打印。如需再修改选票，须先宣布本次投票作废。")
-
-    if vote and vote.original_vote_number:
-        # Otherwise the organiser could annul a published result by ordering a recount first.
-        may_declare_void = may_oversee_election(desk.request.viewer, desk.file.row)
-    else:
-        may_declare_void = vote is not None
 
     def choose_url_after_box_opened() -> str:
         fresh_file = get_election_file_or_404(desk.file.number, desk.request.viewer)
@@ -155,7 +172,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("新增投票站或流动票箱"),
             election_day_forms.BoxForm,
             ballot_boxes.add_ballot_box,
-            offered=can_arrange_boxes,
+            offered=_can_arrange_boxes(state),
             note=_("投票站会印在投票公告上。"),
             icon="plus",
         ),
@@ -163,7 +180,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("撤销票箱"),
             election_day_forms.BoxChoiceForm,
             ballot_boxes.remove_ballot_box,
-            offered=can_arrange_boxes and bool(state.boxes),
+            offered=_can_arrange_boxes(state) and bool(state.boxes),
             note=_("已安排使用该流动票箱的选民将改到投票站投票，并会收到通知。"),
             icon="minus",
         ),
@@ -180,7 +197,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("登记封箱或交接"),
             election_day_forms.CustodyForm,
             ballot_boxes.record_ballot_box_custody,
-            offered=has_stations and is_voting and not all_boxes_open,
+            offered=not state.rules.in_hall and is_voting and not all_boxes_open,
             note=_("封条号记入公开台账，开箱时须一致。"),
             icon="lock",
         ),
@@ -226,7 +243,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("宣布本次推荐作废") if state.recommending else _("宣布本次投票作废"),
             ReasonForm,
             ballot_boxes.declare_running_vote_void,
-            offered=may_declare_void,
+            offered=_may_declare_vote_void(desk),
             note=_("原因公开，候选人会收到通知。作废后须重新印票、重新投票，不能撤回。"),
             icon="circle-x",
         ),
@@ -245,12 +262,15 @@ def _list_election_step_obstacles(file: ElectionFile, plan: schedule.ElectionPla
 
     all_boxes_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
     if all_boxes_open:
-        checked_vote = voting.compute_turnout_and_faults(state, vote, *file.headcount)
+        entitled_count, signed_in_count = file.headcount  # the second is None unless the vote is held at a meeting
+        checked_vote = voting.compute_turnout_and_faults(state, vote, entitled_count, signed_in_count)
         if checked_vote.faults:
             description = result_text.describe_void_vote(state, checked_vote)
             obstacles.append(description + _("如清点有误，请重新登记开箱票数；如无误，请点击“确认票数”。"))
 
-    if file.row.meeting and file.row.meeting.state == Meeting.State.NOTICED:
+    # Only an election by the residents' representatives has a meeting. NOTICED means announced but not yet opened.
+    representatives_meeting = file.row.meeting
+    if representatives_meeting and representatives_meeting.state == Meeting.State.NOTICED:
         obstacles.append(_("代表会议尚未开始。请进入会场，签到后点击“宣布开会”。"))
 
     return obstacles

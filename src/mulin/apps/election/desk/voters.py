@@ -1,4 +1,8 @@
-"""Staff pages for the register of voters and the objections to it."""
+"""Staff pages for the register of voters and the objections to it.
+
+Under rules that are `by_meeting`, the residents' representatives elect. Such an election has a meeting
+(`file.row.meeting`), and that meeting's roll takes the place of the register of voters.
+"""
 
 from __future__ import annotations
 
@@ -197,7 +201,10 @@ def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
 def _choose_primary_button_and_links(
     desk: ElectionDesk, actions: dict[str, Action], listed_count: int
 ) -> tuple[str | Link, list[Link]]:
-    """Return the voter list's main button, as an action's name or a link, and its further links."""
+    """Return the voter list's main button and its further links.
+
+    The button is the key of one of the `actions`, a `Link` to another page, or "" for no button.
+    """
     file = desk.file
     primary = ""
     if actions["ruling"].offered:
@@ -208,8 +215,9 @@ def _choose_primary_button_and_links(
     if file.row.meeting:  # the voters are the representatives on the meeting's roll
         roll_url = reverse("meetings:roll", args=[file.row.meeting.thread.number])
         roll_link = Link(_("维护代表名单"), roll_url, "users-round")
-        if not listed_count:
+        if not listed_count:  # the roll has to be filled in first
             return roll_link, []
+        # No voters are registered on this page, so without an objection to rule on, what is left is to post the list.
         return primary or "notice", [roll_link]
 
     if _is_voter_register_open(file):
@@ -308,6 +316,8 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     for place, title in titled_places:
         if place.path == request.GET.get("place"):
             return _serve_place_registration(desk, place, title, parent)
+    # A form posted without a known place has no residents to choose from. It registers nobody and is shown again
+    # with an error.
     if request.method == "POST":
         return _serve_place_registration(desk, place=None, place_title="", parent=parent)
 

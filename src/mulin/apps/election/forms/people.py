@@ -1,4 +1,14 @@
-"""Forms for voters and candidates; `about` is the voter, candidate or place that a form concerns."""
+"""Forms for voters and candidates.
+
+`StepForm` gives each form `file`, which holds the `Election` (`file.row`) and its current state (`file.state`), and
+`about`, the voter, candidate or place that the form concerns. It calls `adapt_fields` at the end of `__init__`.
+
+`people` names the text fields in which a person is typed. `StepForm.build_action_arguments` replaces each with a
+`Person`, or with the bare name if it was marked as that of somebody without a resident's record.
+
+Under rules with `recommends`, a first vote elects nobody and only recommends candidates. The official candidates are
+chosen from the nominees after that vote, and their eligibility is checked then (`ConfirmCandidatesForm`).
+"""
 
 from __future__ import annotations
 
@@ -111,7 +121,7 @@ class ProxyForm(VoterStepForm):
         voters = self.file.row.voters
         if isinstance(holder, Person):
             voter = voters.filter(person=holder).first()
-        else:
+        else:  # the name of somebody without a resident's record
             voter = voters.filter(name=holder, person=None).first()
 
         if voter is None:
@@ -220,6 +230,8 @@ class NominationForm(_CandidateForm):
         self.set_choices(
             "proposer", [(proposer.value, proposer.label) for proposer in list_allowed_nominator_types(rules)]
         )
+        # `checker` is who found the nominee eligible, and `proposers` is how many people signed the nomination.
+        # Neither is asked for if the candidates are only chosen after a recommendation vote.
         if rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
 
@@ -240,7 +252,7 @@ class NominationsForm(StepForm):
         self.set_choices(
             "proposer", [(proposer.value, proposer.label) for proposer in list_allowed_nominator_types(state.rules)]
         )
-        if state.rules.recommends:
+        if state.rules.recommends:  # the candidates are only chosen and checked after the recommendation vote
             del self.fields["checker"], self.fields["proposers"]
 
         self.common = list(self.fields)  # the fields that apply to all nominees
@@ -297,24 +309,26 @@ class ConfirmCandidatesForm(StepForm):
     def adapt_fields(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
         state = self.file.state
-        candidates = [
-            candidate
-            for candidate in schedule.list_candidate_rows(self.file)
-            if not (candidate.checked or candidate.withdrawn)
+        unchecked_rows = [
+            listed
+            for listed in schedule.list_candidate_rows(self.file)  # each has its `Candidate` in `row`
+            if not (listed.checked or listed.withdrawn)
         ]
         votes_by_order = {}  # `order` is a candidate's number
-        for candidate in candidates:
-            votes, _post = preparation.count_best_recommendation_votes(state, str(candidate.row.order))
-            votes_by_order[candidate.row.order] = votes
+        for listed in unchecked_rows:
+            votes, _post = preparation.count_best_recommendation_votes(state, str(listed.row.order))
+            votes_by_order[listed.row.order] = votes
 
+        # Without a recommendation vote everybody has 0 votes, so the number is not shown.
         label = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
         choices = []
-        for candidate in sorted(candidates, key=lambda candidate: -votes_by_order[candidate.row.order]):
-            order = candidate.row.order
-            text = label % {"name": candidate.row, "posts": candidate.posts, "n": votes_by_order[order]}
-            choices.append((order, text))
+        for listed in sorted(unchecked_rows, key=lambda listed: -votes_by_order[listed.row.order]):
+            candidate = listed.row
+            text = label % {"name": candidate, "posts": listed.posts, "n": votes_by_order[candidate.order]}
+            choices.append((candidate.order, text))
         self.set_choices("orders", choices)
 
+        # In the election of a Party branch, the higher Party committee approves the candidates in a numbered document.
         if state.rules.party:
             self.fields["checker"].label = _("批准单位和文号（公开）")
             self.fields["checker"].help_text = _("例如：街道党工委〔2027〕3 号")
@@ -391,14 +405,18 @@ class EligibilityCheckForm(CandidateStepForm):
     )
 
     def adapt_fields(self) -> None:
-        """Offer the other candidates as close relatives, for a write-in only."""
+        """Ask about close relatives among the other candidates, but only for a write-in.
+
+        A write-in is somebody whose name voters wrote on the ballot. A write-in `stands` as a candidate only after
+        this check. A nominee `stands` from the start and has relatives entered in the nomination or the profile.
+        """
         other_candidates = [
             listed_candidate.row
             for listed_candidate in schedule.list_candidate_rows(self.file)
             if listed_candidate.row != self.about and not listed_candidate.withdrawn
         ]
-        if self.about.stands:  # a write-in stands only once it is checked
-            other_candidates = []
+        if self.about.stands:
+            other_candidates = []  # `set_choices` removes an optional field that has no choices
         self.set_choices("kin", [(candidate.order, str(candidate)) for candidate in other_candidates])
 
 

@@ -255,7 +255,8 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     blocks.append(Paragraph(rules_text.describe_how_to_object(state.rules)))
     blocks.append(Signing([_("监票人"), _("主持人")]))
 
-    dated_frame = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day of posting
+    # `begun_on` is the day on which the winners took office. A copy printed after that keeps this date.
+    dated_frame = replace(frame, day=state.begun_on or frame.day)
     return [dated_frame.build_poster(NOTICES["result"], blocks, paper="A3")]
 
 
@@ -277,17 +278,17 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build the voter list for posting, several neighbours to a line so that thousands fit a notice board."""
     file = frame.file
     rules = frame.file.state.rules
-    if file.row.meeting:
-        homes_and_names = [
-            ("", representative.name)
-            for representative in file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE).order_by("pk")
-        ]
+    # Only an election by the residents' representatives has a meeting. Its voters are on that meeting's roll.
+    representatives_meeting = file.row.meeting
+    if representatives_meeting:
+        representatives = representatives_meeting.roll.filter(capacity=Capacity.REPRESENTATIVE).order_by("pk")
+        homes_and_names = [("", representative.name) for representative in representatives]
     else:
         homes_and_names = _list_voters_with_buildings(file)
 
     require(homes_and_names, _("名单中暂无人员。"))
 
-    shows_homes = not file.row.meeting  # representatives are listed without one
+    shows_homes = not representatives_meeting  # representatives are listed without an address
     columns = [Column(_("姓名"), share=4)] * NAMES_PER_LINE
     if shows_homes:
         columns.insert(0, Column(_("住址"), share=7))

@@ -27,7 +27,7 @@ def format_long_date(day: date) -> str:
 class ElectionLetterhead:
     """The shared data of an election's printouts."""
 
-    file: ElectionFile
+    file: ElectionFile  # the `Election` (`file.row`) with its current state and rules (`file.state`)
     link: str  # the URL of the election's public page
     counting_url: str  # the URL at which the counting staff enter their codes
     day: date
@@ -53,7 +53,9 @@ class ElectionLetterhead:
     def build_poster(self, kind: object, blocks: Sequence[Block], **options: Any) -> Poster:
         """Build a wall notice, set on one page if it stays legible."""
         election = self.file.row
-        if self.file.state.rules.party:
+        # A Party branch (the election's `group`) signs for its own election. Any other has an election committee.
+        is_party_branch_election = self.file.state.rules.party
+        if is_party_branch_election:
             signer = election.group.title
         else:
             signer = _("%(place)s选举委员会") % {"place": election.place.title}
@@ -63,7 +65,7 @@ class ElectionLetterhead:
 
     def build_record_sheet(self, title: object, blocks: Sequence[Block], **options: Any) -> Record:
         """Build an election printout that is to be filled in by hand or filed."""
-        options.setdefault("standing", str(self.file.row))
+        options.setdefault("standing", str(self.file.row))  # the line below the title; by default the election's name
         return Record(title=str(title), number=self.file.number, blocks=blocks, **self.head, **options)
 
     def build_list_sheet(
