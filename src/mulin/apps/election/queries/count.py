@@ -1,4 +1,8 @@
-"""Queries for the progress of a ballot count and for its published result."""
+"""Queries for the progress of a ballot count and for its published result.
+
+`vote.tables` maps the number (`order`) of each counting table to None while the table is open, and to its closing
+figures once it is closed.
+"""
 
 from __future__ import annotations
 
@@ -19,9 +23,11 @@ from mulin.core.records.models import Attachment
 from mulin.engines import tally
 
 BOTH_TYPED = ~Q(first="") & ~Q(second="")
-STROKES = ((3, 3, "h14"), (10, 3, "v14"), (10, 10, "h6"), (5, 8, "v9"), (2, 17, "h16"))  # of 正, as it is written
-GLYPH = 20  # the side length of one 正
-ACROSS = 20  # how many fill a line of the wall at full size
+
+# Votes are drawn as they are tallied by hand in China: the character 正 has five strokes, and each stroke is one vote.
+STROKES = ((3, 3, "h14"), (10, 3, "v14"), (10, 10, "h6"), (5, 8, "v9"), (2, 17, "h16"))  # (x, y, SVG line command)
+GLYPH = 20  # the width and height of one 正, in SVG units
+ACROSS = 20  # how many 正 fit side by side in a candidate's row at full size
 
 
 def compute_vote_totals(file: ElectionFile, vote: Vote, tables: Iterable[int] | None = None) -> tally.Sums:
@@ -120,7 +126,8 @@ def list_counting_table_progress(file: ElectionFile, vote: Vote, order: int | No
 
     progress_rows = []
     for table_order, last_of_first, last_of_second, settled, disputed in figures.order_by("order"):
-        is_closed = vote.tables.get(table_order) is not None
+        closing_figures = vote.tables.get(table_order)
+        is_closed = closing_figures is not None
         progress = TableProgress(table_order, last_of_first, last_of_second, settled, disputed, closed=is_closed)
         if table_order in vote.on_paper:
             progress = _adjust_progress_for_paper_tally(vote, progress)
@@ -136,9 +143,14 @@ def _adjust_progress_for_paper_tally(vote: Vote, progress: TableProgress) -> Tab
 
 
 def _format_whole_ballot_mark(mark: str) -> str:
-    """Return the label for a typist's mark on the ballot as a whole, where `FOR` means that it is void."""
-    key = ballot_marks.VOID if mark == tally.FOR else ""
-    return str(ballot_marks.WHOLE[key])
+    """Return the label that says whether a typist took a whole ballot for void or for valid.
+
+    `tally.differences` reports a disagreement on this like one on a line that reads "this ballot is void". The typist
+    who voided the ballot therefore has the mark `FOR`.
+    """
+    is_void = mark == tally.FOR
+    valid_ballot_key = ""
+    return str(ballot_marks.WHOLE[ballot_marks.VOID if is_void else valid_ballot_key])
 
 
 def list_typist_differences_on_ballot(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
@@ -183,10 +195,15 @@ class CandidateResultRow:
 
     @property
     def strokes(self) -> str:
-        """Return an SVG path with one stroke of the tally mark 正 per vote, `stack_height` marks to a column."""
+        """Return an SVG path that draws the candidate's votes as tally marks.
+
+        Each vote is one of the five `STROKES` of a 正, which fills a square of side `GLYPH`. The squares fill a column
+        of `stack_height` from the top, and then the next column. For example, 12 votes are two whole 正 and two
+        strokes of a third, which with a `stack_height` of 2 stands at the top of the second column.
+        """
         path = ""
-        for vote in range(self.line.yes):
-            glyph_index, stroke_index = divmod(vote, len(STROKES))
+        for vote_index in range(self.line.yes):
+            glyph_index, stroke_index = divmod(vote_index, len(STROKES))
             column, row = divmod(glyph_index, self.stack_height)
             x, y, stroke = STROKES[stroke_index]
             path += f"M{column * GLYPH + x} {row * GLYPH + y}{stroke}"
@@ -253,12 +270,15 @@ def _get_candidate_table_group_totals(sums: tally.Sums, line: tally.Line) -> tal
 
 
 def _compute_tally_mark_stack_height(total: tally.Sums) -> int:
-    """Return how many tally marks must stand above each other for the most votes to fit on one line."""
+    """Return how many tally marks must stand above each other for the most votes to fit in a candidate's row.
+
+    The drawing keeps its size on the page. Stacking n marks therefore shrinks each to 1/n, and n times as many also
+    fit side by side. A height of 1 holds 100 votes, a height of 2 holds 400, and a height of 3 holds 900.
+    """
     most_votes = max((line.yes for line in total.lines), default=0)
-    votes_per_line = len(STROKES) * ACROSS
-    # Stacking n high also shrinks the marks to 1/n, so the line holds n * n times as many votes.
-    # This is the smallest n, at least 1, with n * n * votes_per_line >= most_votes.
-    return isqrt(max(0, most_votes - 1) // votes_per_line) + 1
+    votes_at_full_size = len(STROKES) * ACROSS
+    # The smallest n, at least 1, with n * n * votes_at_full_size >= most_votes.
+    return isqrt(max(0, most_votes - 1) // votes_at_full_size) + 1
 
 
 def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:

@@ -81,7 +81,12 @@ class ElectionFile:
         return candidates
 
     def build_write_in_resolver(self, vote: Vote) -> Callable[[str], str]:
-        """Return a function from a name written in at a vote to a candidate key; a shared name matches nobody."""
+        """Return a function that says for which candidate key a name written in at this vote is counted.
+
+        A name that matches no candidate gives `WRITE_IN_PREFIX` followed by the name. So does a name that several
+        nominated candidates share, because nobody can tell which was meant. Announcing the result creates a new
+        candidate for such a name, and from then on the name matches that candidate.
+        """
         candidates = self._list_write_in_candidates(vote)
 
         # A candidate is found by the name followed by the note that tells namesakes apart.
@@ -100,6 +105,8 @@ class ElectionFile:
                 keys_by_name[name_key] = key
 
         def find_candidate_key_for_write_in(name: str) -> str:
+            # When the result is announced, a misspelt name can be merged into the candidate who was meant. The
+            # register stores only a digest of the misspelling, so `write_in_merges` maps digests to candidate keys.
             merge_target = (
                 vote.write_in_merges.get(compute_write_in_spelling_digest(name)) if vote.write_in_merges else None
             )

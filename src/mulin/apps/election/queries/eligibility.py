@@ -26,6 +26,7 @@ def is_party_branch_member(file: ElectionFile, candidate: Candidate) -> bool:
 def list_obstacles_to_taking_office(file: ElectionFile, today: date) -> Iterator[str]:
     """Yield each reason why an elected person cannot take office yet, naming the person."""
     state = file.state
+    # `state.seated` holds the winners' keys by post. A candidate's key is their `order` number as a string.
     seated_keys = [key for keys in state.seated.values() for key in keys]
     winners = list(file.row.candidates.filter(order__in=seated_keys).select_related("person__place"))
 
@@ -35,7 +36,7 @@ def list_obstacles_to_taking_office(file: ElectionFile, today: date) -> Iterator
             yield ineligibility
         elif state.rules.party and not is_party_branch_member(file, winner):
             yield _("%(name)s 不在本支部的党员名单上，不能任职。") % message_values
-        elif not winner.stands:
+        elif not winner.stands:  # a write-in `stands` only once their eligibility has been checked
             yield _("%(name)s 是另选人，任职前须审查资格。请在“候选人”中点击姓名办理。") % message_values
 
     related_pairs = {frozenset(pair) for pair in state.relatives}

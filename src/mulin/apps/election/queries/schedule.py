@@ -59,8 +59,9 @@ def describe_ambiguous_names(file: ElectionFile) -> list[str]:
 def list_ballot_candidate_name_problems(file: ElectionFile) -> list[str]:
     """Return the reasons why the names on the next ballot cannot be printed yet.
 
-    A write-in who stands again must first pass the eligibility check, because only a checked write-in is
-    barred from the count.
+    Candidates and their households may not run the election. A write-in is exempt until their eligibility has been
+    checked, which is when `stands` becomes true. One who goes on to the next ballot must therefore be checked first,
+    or they could help to count their own votes.
     """
     keys = dict.fromkeys(key for _post, key in ballots.build_next_ballot(file.state).lines)
     message = _("%(name)s 是另选人，将参加下一次投票。请先在“候选人”中点击姓名，登记资格审查或退出。")
@@ -72,13 +73,17 @@ def list_ballot_candidate_name_problems(file: ElectionFile) -> list[str]:
 
 def _compute_next_running_vote_step(file: ElectionFile, vote: Vote) -> tuple[str, list[str]]:
     if vote.phase == "voting":
+        # The voter list is checked again before counting begins, so its problems block this step too.
         listed_count, _present_count = file.headcount
         return "boxes", list(ballots.list_voter_list_obstacles(file.state, listed_count))
 
     obstacle = voting.describe_obstacle_to_announcing_result(vote)
     if not obstacle:
         return "result", []
-    return "count", ([obstacle] if vote.tables else [])
+
+    # Before the first counting table is set up, the obstacle would only say that no ballots have been counted.
+    has_count_begun = bool(vote.tables)
+    return "count", ([obstacle] if has_count_begun else [])
 
 
 def _compute_next_election_step(file: ElectionFile) -> tuple[str, list[str]]:
@@ -158,12 +163,14 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     """Return an election's deadlines and notice dates, in order."""
     rules = state.rules
     election_day = state.day
+    # Rules with `list_days` of 0 set no deadline for the voter list. It is then posted with the notice of voting.
     list_day = election_day - timedelta(days=rules.list_days or VOTING_DAYS)
     objection_deadline = state.objections_until or list_day + timedelta(days=rules.objection_days)
-    has_proxy_notice = state.proxies or state.find_first_posting_date("proxies")
+    given_proxy_count = state.proxies
+    has_proxy_notice = given_proxy_count or state.find_first_posting_date("proxies")
 
     notice_days = {}
-    if not rules.party:
+    if not rules.party:  # a Party branch's election has no election committee to announce
         notice_days["committee"] = list_day - timedelta(days=COMMITTEE_DAYS)
     notice_days["day"] = list_day - timedelta(days=EARLIER)
     notice_days["list"] = list_day
@@ -172,14 +179,16 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     for kind in ("audit", "candidates", "meeting"):
         notice_days[kind] = election_day - timedelta(days=CANDIDATES_DAYS)
     if has_proxy_notice:
-        # The eve of the election, or the day itself where proxies may still be given on it.
+        # Proxies can be given until `proxy_days` before the election. Their list is posted on the eve, or on
+        # election day itself if `proxy_days` is 0.
         notice_days["proxies"] = election_day - timedelta(days=min(1, rules.proxy_days))
     notice_days["voting"] = election_day - timedelta(days=VOTING_DAYS)
 
     rows = [_build_notice_row(state, kind, notice_day) for kind, notice_day in notice_days.items()]
     if rules.objection_days:
         rows.append(ElectionCalendarRow(objection_deadline, _("选民名单申诉截止")))
-    if rules.proxies:
+    max_proxies_per_holder = rules.proxies
+    if max_proxies_per_holder:
         rows.append(ElectionCalendarRow(election_day - timedelta(days=rules.proxy_days), _("委托投票办理截止")))
 
     rows.append(ElectionCalendarRow(election_day, _("投票并当场计票")))

@@ -77,6 +77,8 @@ class StationAssigner:
     """A lookup of each voter's ballot box: the mobile box, else the nearest place's station, else the first."""
 
     def __init__(self, file: ElectionFile) -> None:
+        # Both are keyed by `order`, a box's number within the election. `file.boxes` has the rows of all boxes, also of
+        # removed ones, and `file.state.boxes` has only the boxes in use.
         self.boxes = [file.boxes[order] for order in file.state.boxes]
         stations = Box.objects.filter(pk__in=[box.pk for box in self.boxes], places__isnull=False)
         # In reverse order a place precedes its ancestors, so the first match is the most specific.

@@ -41,12 +41,15 @@ def suggest_write_in_spelling_merges(file: ElectionFile, sums: tally.Sums) -> li
     for line in sums.lines:
         votes[line.name] += line.yes
 
+    # A key is either a candidate's number, or `WRITE_IN_PREFIX` and a name that belongs to no candidate yet. For a
+    # candidate, `get_candidate_name` would add the note that tells namesakes apart, so the bare name is used.
     names = {
         key: file.get_candidate_name(key) if key.startswith(WRITE_IN_PREFIX) else file.candidates[key].name
         for key in votes
     }
     merges = []
     for key, name in names.items():
+        # A name written in at an earlier vote has become a candidate, who `stands` only after an eligibility check.
         is_write_in = key.startswith(WRITE_IN_PREFIX) or not file.candidates[key].stands
         if not is_write_in:
             continue

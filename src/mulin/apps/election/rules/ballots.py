@@ -1,4 +1,8 @@
-"""The candidates on an election's next ballot, and the obstacles to printing it."""
+"""The candidates on an election's next ballot, and the obstacles to printing it.
+
+Under some rules (`rules.recommends`) an election opens with a recommendation round. This is a vote that elects nobody
+and shows whom the voters want as candidates. `state.recommending` is true until that round has been counted.
+"""
 
 from __future__ import annotations
 
@@ -66,15 +70,17 @@ def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, 
     """Return the keys of a post's runoff candidates: the engine's choice, less withdrawals, plus later nominees.
 
     If these are too few, the next best fill up: first those who stood for this post, then those who lost
-    another.
+    another. Later nominees are added last, so that a new nomination never costs anybody else their place.
     """
     assert last_vote.result is not None  # noqa: S101  only counted votes are passed
     second_ballot = tally.second_vote(last_vote.ballot, state.rules.counting, last_vote.result, women=state.women)
     proposed_keys = _find_names_for_post(second_ballot, post) if second_ballot else ()
     chosen_keys = [key for key in proposed_keys if not state.candidates[key].withdrawn]
 
-    # A seat that is kept for a woman belongs to the lowest post, which is the last on the ballot.
-    women_only = last_vote.result.kept_for_women >= seats and post == last_vote.posts[-1].key
+    # `kept_for_women` is how many open seats only a woman can take. They belong to the lowest post, which is the last
+    # on the ballot. If they are all of that post's open seats, only women can fill up.
+    are_all_seats_kept = last_vote.result.kept_for_women >= seats
+    women_only = are_all_seats_kept and post == last_vote.posts[-1].key
     reserves = _list_runoff_reserves(state, chosen_keys, women_only=women_only)
 
     # Reserves of equal rank join together, until there are more candidates than seats.
@@ -104,16 +110,21 @@ def build_next_ballot(state: ElectionState) -> tally.Ballot:
 
 
 def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> Iterator[str]:
-    """Yield the reasons why a ballot's remaining candidates are too few."""
+    """Yield the reasons why a ballot's remaining candidates are too few.
+
+    A ballot needs at least one candidate more than it has seats. For the first vote only, `rules.surplus` can
+    demand a share more instead: with a fifth, 7 seats need 9 candidates. `rules.margin` applies to every vote.
+    """
     is_first_vote = ballot.vote == 1
-    if state.recommending and state.blank_lines:  # a recommendation needs no printed names
+    # With `blank_lines`, voters write in whom they recommend, so that ballot needs no printed names.
+    if state.recommending and state.blank_lines:
         return
     if state.rules.nomination == "self" and is_first_vote:  # candidates sign up, and voters may write in others
         return
 
     rules = state.rules
     seats = sum(post.seats for post in ballot.posts)
-    standing_keys = {key for _post, key in ballot.lines} - ballot.struck
+    standing_keys = {key for _post, key in ballot.lines} - ballot.struck  # `struck` withdrew after printing
     surplus = rules.surplus if is_first_vote else None
     minimum = tally.fewest_standing(seats, surplus)
     if len(standing_keys) < minimum:
@@ -149,11 +160,14 @@ def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]
         not (candidate.checked or candidate.withdrawn or candidate.is_write_in)
         for candidate in state.candidates.values()
     )
+    # With a recommendation round, only the nominees chosen after it are checked. The rest stay unchecked and off the
+    # ballot, so they do not block the vote.
     if unchecked_count and not state.rules.recommends:
         yield _("还有 %(n)s 名候选人未审查资格。") % {"n": unchecked_count}
         return
 
     shortages = list(describe_candidate_shortages(state, build_next_ballot(state)))
+    # `vote.piles` are a vote's published totals, and are empty until its result is announced.
     has_recommendation_result = any(vote.recommending and vote.piles for vote in state.votes)
     if shortages and unchecked_count and has_recommendation_result:
         if state.rules.party:

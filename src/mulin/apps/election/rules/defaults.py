@@ -31,8 +31,7 @@ class ElectionRules:
 
     `base` says of whom the majority is counted: those who `voted`, or all `entitled`. `second` is the least
     share of the ballots in a further vote; without it the first majority applies again. `surplus` is the
-    share by which candidates must outnumber seats, beyond the one extra that is always needed. The choices
-    are explained in `rules_text.CHOICES`.
+    share by which candidates must outnumber seats, beyond the one extra that is always needed.
     """
 
     code: str
@@ -55,11 +54,18 @@ class ElectionRules:
     handover_days: int = 10
     proxy_days: int = 1
     mobile_keepers: int = 3
+    # Where candidates must outnumber seats: over all posts together ("total"), or for "each" post.
     margin: str = "total"
+    # What counts when one ballot chooses the same person for two posts: only the vote for the "higher" post, or
+    # neither ("void"). "down" is like "higher", but a person who loses the higher post gets those votes for the lower.
     two_posts: str = "higher"
+    # If near relatives are both elected, the higher "post" and then more votes decide, or they "agree" who withdraws.
     relatives: str = "post"
+    # If no woman is elected, the last seat is "reserved" for one. With "free" it is not.
     woman: str = "reserved"
+    # What too many marks under one post make void: that "post" only, or the "whole" ballot.
     void: str = "post"
+    # How candidates are found: "named" by proposers, chosen by a nominating "vote", or by signing up ("self").
     nomination: str = "named"
     sources: Mapping[str, str] = field(default_factory=dict, compare=False)
 
@@ -91,14 +97,27 @@ class ElectionRules:
     @property
     def counting(self) -> tally.Rules:
         """Return these rules in the form that the tally engine takes."""
+        if self.base == "entitled":
+            # The turnout is that of the voters in the room, and a winner needs a majority of all who may vote.
+            turnout_of = tally.Base.PRESENT
+            majority_of = tally.Base.DUE
+        else:
+            # "Those who voted" are counted by the ballots returned, both for the turnout and for the majority.
+            turnout_of = tally.Base.RETURNED
+            majority_of = tally.Base.RETURNED
+
+        # For a person chosen for two posts, `LINES` voids both votes, and `HIGHER` keeps the one for the higher post.
+        # "down" starts out as `HIGHER`, and `carry_down` then moves a loser's votes to the lower post.
+        twice = tally.Twice.LINES if self.two_posts == "void" else tally.Twice.HIGHER
+
         return tally.Rules(
             turnout=self.turnout,
-            turnout_of=tally.Base.PRESENT if self.base == "entitled" else tally.Base.RETURNED,
+            turnout_of=turnout_of,
             majority=self.majority,
-            base=tally.Base.DUE if self.base == "entitled" else tally.Base.RETURNED,
+            base=majority_of,
             second_majority=self.second,
             too_many=tally.Voids.BALLOT if self.void == "whole" else tally.Voids.POST,
-            twice=tally.Twice.LINES if self.two_posts == "void" else tally.Twice.HIGHER,
+            twice=twice,
             carry_down=self.two_posts == "down",
             women=int(self.woman == "reserved"),
         )
@@ -110,7 +129,9 @@ class ElectionRules:
     def facts(self) -> dict[str, Any]:
         """Return the election rules and their legal sources for the register entry, so no rules table is needed."""
         values = {rule_field.name: getattr(self, rule_field.name) for rule_field in fields(self)}
-        if self.nomination == "named":  # as earlier releases wrote them
+        # Earlier releases had no `nomination`. Its default is left out, so that the same rules keep the same stored
+        # form. `parse_election_rules` falls back on the default when it reads them.
+        if self.nomination == "named":
             del values["nomination"]
         shares = {
             name: [share.of, share.out_of, share.strictly] for name, share in values.items() if isinstance(share, Share)

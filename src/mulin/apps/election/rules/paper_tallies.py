@@ -65,6 +65,15 @@ def _require_votes_fit_seats(*, seats: int, valid_count: int, votes: int) -> Non
     require(votes <= seats * valid_count, message % {"seats": seats, "valid": valid_count, "votes": votes})
 
 
+def _count_votes_for(ballot: tally.Ballot, sums: PaperSums, key_of: Callable[[str], str]) -> Counter[tuple[str, str]]:
+    """Count the votes in favour by (post, candidate key), those on printed lines together with those written in."""
+    votes_for = Counter(dict(zip(ballot.lines, sums.yes, strict=True)))
+    for post, names in sums.written.items():
+        for name, votes in names.items():
+            votes_for[post, key_of(name)] += votes
+    return votes_for
+
+
 def convert_tally_sheet_to_sums(
     ballot: tally.Ballot, sums: PaperSums, key_of: Callable[[str], str], name_of: Callable[[str], str]
 ) -> tally.Sums:
@@ -72,12 +81,8 @@ def convert_tally_sheet_to_sums(
 
     `key_of` turns a name written in into a candidate key, and `name_of` turns a key into the name to show.
     """
-    # Both are counted by (post, candidate key).
-    votes_for = Counter(dict(zip(ballot.lines, sums.yes, strict=True)))
+    votes_for = _count_votes_for(ballot, sums, key_of)
     votes_against = Counter(dict(zip(ballot.lines, sums.no, strict=True)))
-    for post, names in sums.written.items():
-        for name, votes in names.items():
-            votes_for[post, key_of(name)] += votes
 
     void_by_post = {post.key: sums.void + sums.spoiled.get(post.key, 0) for post in ballot.posts}
     require(max(void_by_post.values()) <= sums.papers, _("无效票多于本桌选票总数，请核对。"))
@@ -95,6 +100,8 @@ def convert_tally_sheet_to_sums(
         votes_by_candidate[key] += votes
         message = _("%(name)s的票数多于有效票 %(valid)s 张，请核对。") % {"name": name_of(key), "valid": valid_count}
         fits_post = votes + against <= valid_count
+        # A ballot counts at most once for a person, even one who stands for several posts. So their votes under all
+        # the posts seen so far cannot exceed the number of ballots that are not void as a whole.
         fits_all_posts = votes_by_candidate[key] <= sums.papers - sums.void
         require(fits_post and fits_all_posts, message)
 
@@ -105,4 +112,6 @@ def convert_tally_sheet_to_sums(
         valid_count = sums.papers - void_by_post[ballot_post.key]
         _require_votes_fit_seats(seats=ballot_post.seats, valid_count=valid_count, votes=votes_by_post[ballot_post.key])
 
-    return tally.total(ballot, [tally.Sums(sums.papers, sums.void, void_by_post, tuple(lines))])
+    # Totalling this one table puts its lines in the engine's order, marks the write-ins and restores the struck lines.
+    table_sums = tally.Sums(sums.papers, sums.void, void_by_post, tuple(lines))
+    return tally.total(ballot, [table_sums])
