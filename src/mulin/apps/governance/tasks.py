@@ -67,20 +67,34 @@ def _build_meeting_interval_subquery(versions: QuerySet[Any], column: str) -> Su
     return Subquery(newest.values(n=KT("json__every_months"))[:1])
 
 
-def _compute_regular_meeting_task_deadline(task: tasks.Task, today: date) -> tasks.Task | None:
-    """Replace a task's last-meeting date with the next meeting's deadline; None if this period has had one."""
-    # The key is "6,3:<place code>" for intervals of 6 and 3 months; an interval that is not set is empty.
-    intervals, _colon, code = task.key.partition(":")
+def _parse_meeting_interval_key(key: str) -> tuple[int, str]:
+    """Return the months between meetings (0 if there is no such rule) and the place code from a task's key.
+
+    For example, "6,3:<place code>" says that the sub-district requires a meeting every 6 months and the community
+    every 3. An interval that is not set is empty. Where both are set, the stricter one applies, here 3.
+    """
+    intervals, _colon, place_code = key.partition(":")
     months = min((int(interval) for interval in intervals.split(",") if interval), default=0)
+    return months, place_code
+
+
+def _compute_regular_meeting_task_deadline(task: tasks.Task, today: date) -> tasks.Task | None:
+    """Turn the query's raw task into the one to show, or return None if no meeting is due in this period.
+
+    The to-do list calls this as the task type's `refine` hook. The query cannot compute the deadline, so the raw task
+    carries its inputs: `due` is the day of the last meeting, and `key` holds the intervals. In the returned task,
+    `due` is the next meeting's deadline and `key` is the place code.
+    """
+    months, place_code = _parse_meeting_interval_key(task.key)
     if not months:
         return None
 
     since = get_feature_switches().get_enabled_since("governance", task.place)
     last_meeting_day = None if task.due == NEVER.date() else task.due
-    due = rules.compute_next_meeting_deadline(last_meeting_day, months, today, since=since)
-    if due > rules.compute_period_end(today, months):
+    deadline = rules.compute_next_meeting_deadline(last_meeting_day, months, today, since=since)
+    if deadline > rules.compute_period_end(today, months):
         return None
-    return replace(task, key=code, due=due)
+    return replace(task, key=place_code, due=deadline)
 
 
 def register_tasks() -> None:

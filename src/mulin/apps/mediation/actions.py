@@ -143,15 +143,21 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         action_arguments: dict[str, Any] = {"number": meeting.thread.number, "by": SYSTEM, "now": self.writer.now}
         record_mediation_consent(given=self.state.public, **action_arguments)
 
-        has_private_consent = self.state.agreed != self.state.agreed_to_public
-        is_declined = self.state.outcome == "ended" or has_private_consent
-        if is_declined and meeting.state != Meeting.State.OPEN:
+        # `agreed` is the set of parties who consent to mediation, and `agreed_to_public` those of them who also
+        # consent to a public meeting.
+        has_private_only_consent = self.state.agreed != self.state.agreed_to_public
+        is_declined = self.state.outcome == "ended" or has_private_only_consent
+        # A meeting that is already in session is not cancelled. It has only been told, above, that consent is gone.
+        is_in_session = meeting.state == Meeting.State.OPEN
+        if is_declined and not is_in_session:
             meetings.cancel_meeting(reason="不公开调解", **action_arguments)
 
     def _cancel_outdated_notifications(self, text: str, *, everybody: bool) -> None:
         """Cancel the pending notifications with this text: all of them, or else only those that no longer apply.
 
-        A consent request no longer applies once its party has agreed, nor the promise of a session once one was held.
+        In the phase "asking", the text requests consent, so it is outdated for each party who has agreed. In the phase
+        "talking", it promises a session, so it is outdated once one was held. That phase begins only when all parties
+        have agreed, so the same filter on `agreed` then selects all of them.
         """
         notifications = Notification.objects.filter(about=self.case.thread.number, text=text)
         if everybody:

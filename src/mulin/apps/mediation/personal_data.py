@@ -1,6 +1,8 @@
 """Mediation cases as personal data: export, erasure and merging of person records.
 
-An open case and a signed agreement are the other side's evidence too, so erasure leaves them.
+An open case and a signed agreement are the other side's evidence too, so erasure leaves them. It removes only a case
+in the phase "ended", which means that the mediation stopped without an agreement. A case with a signed agreement never
+has that phase: it closes as "kept" or "broken".
 """
 
 from __future__ import annotations
@@ -70,7 +72,8 @@ def register_personal_data() -> None:
         erase=_erase_party_data,
         covers=["mediation.Case", "mediation.Party", "mediation.Note"],
         rank=47,
-        # These people are not erased merely because a retention period has passed.
+        # A party to any case, even an ended one, is not erased merely because the person's own retention period has
+        # passed. Case files have a period of their own, in `retention.py`.
         busy=lambda: Party.objects.exclude(person=None).values("person"),
     )
     merging.register(

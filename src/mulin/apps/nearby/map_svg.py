@@ -2,6 +2,9 @@
 
 Every colour is an attribute, so a map looks the same inline, as an image of its own and on paper. The
 marker numbers also appear in the list beside the map, for readers who cannot see it.
+
+Positions come in three units. `lon7` and `lat7` are degrees times 10^7. `Metres` are (x, y) on the map's local plane.
+A spot is (x, y) in drawing units, from 0 to `SIZE` with y downwards; a `Frame` converts metres to spots.
 """
 
 from __future__ import annotations
@@ -52,6 +55,7 @@ LINE_STYLES = {  # what lies lower is drawn first
     "path": _LineStyle("#d8cdb9", width=9, ends="round"),
     "steps": _LineStyle(WARM, width=9, dashes="5 5"),
 }
+_LINE_REACH = 1.05  # a line is drawn if one of its nodes lies in the frame, or up to 5% beyond its edge
 
 _SCALE_STEP_E7 = 100_000  # 0.01 degree
 
@@ -138,9 +142,11 @@ def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     network = walking_map.net.raw
     xy = walking_map.net.xy
     offsets_from_centre = np.abs(xy - (frame.x, frame.y))  # a row (x, y) for each node, in metres
-    is_node_visible: NDArray[np.bool_] = np.all(offsets_from_centre <= frame.half_width * 1.05, axis=1)
+    is_node_visible: NDArray[np.bool_] = np.all(offsets_from_centre <= frame.half_width * _LINE_REACH, axis=1)
 
-    # `refs` lists the nodes of all ways in a row, and `start` says where each way begins in it.
+    # A way is one line of the map. `refs` lists the nodes of all ways in a row, and `start` says where each way begins
+    # in it. For example, with `start` = [0, 3, 5], way 0 has the positions 0 to 2 and way 1 the positions 3 and 4.
+    # If the nodes at positions 1, 2 and 4 are visible, they belong to the ways [0, 0, 1], so ways 0 and 1 are drawn.
     visible_positions = np.flatnonzero(is_node_visible[network.refs])
     way_of_each_position = np.searchsorted(network.start, visible_positions, side="right") - 1
     visible_ways = np.unique(way_of_each_position)
@@ -406,9 +412,12 @@ def draw_siting_study_map(
     ]
     pin = f'<circle cx="{{}}" cy="{{}}" r="13" fill="#fff" stroke="{INK}" stroke-width="7"/>'
 
+    # The drawing is square, and the frame is centred on these points. The empty strip above the highest of them is
+    # therefore as tall as the one below the lowest, and both can be cropped. Room for a marker is left.
     framed_points = [*layout.sites, *layout.unserved_houses, *layout.newly_served_houses]
-    highest_y = min(y for _x, y in map(frame.to_drawing_units, framed_points))
-    cropped_margin = max(0, highest_y - 2 * RADIUS)  # the empty strip above the highest marker
+    framed_spots = map(frame.to_drawing_units, framed_points)
+    highest_y = min(y for _x, y in framed_spots)
+    cropped_margin = max(0, highest_y - 2 * RADIUS)
     # The chosen sites come first and are filled; the alternatives are hollow.
     markers = _draw_numbered_markers(
         frame, enumerate(layout.sites, 1), facility_spots, last_filled=len(content.chosen_sites)

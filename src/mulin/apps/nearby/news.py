@@ -35,6 +35,8 @@ def _build_facility_changes_news_piece(span: NewsPeriod) -> Iterator[Story]:
     opened_facilities = list(
         entered_by_hand.filter(starts_on__gt=first_day, starts_on__lte=last_day).order_by("starts_on", "pk")[:MAX_LINES]
     )
+    # A facility that was already closed when it was imported (`LISTED_AS_CLOSED`) has an `ends_on` too, but the day on
+    # which it really closed is unknown, so it is not news.
     ended_in_period = facilities.filter(ends_on__gt=first_day, ends_on__lte=last_day).exclude(LISTED_AS_CLOSED)
     closed_facilities = list(ended_in_period.order_by("ends_on", "pk")[:MAX_LINES])
 

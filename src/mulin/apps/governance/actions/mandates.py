@@ -137,6 +137,9 @@ def set_agenda_item_topic_category(
     key: str = "",
 ) -> None:
     """Set an agenda item's topic category and prior party discussion, and attach any mandate that covers it."""
+    # `meeting_transaction` locks the meeting and checks the permission. It must end before `classify_agenda_item`,
+    # which opens its own and saves the meeting. The outer block makes both one database transaction, so the lock is
+    # held from finding the mandate until it is attached.
     with write_to_register(by=by, now=now):
         with meeting_transaction(number, by=by, now=now) as locked:
             mandate = _find_mandate_covering_agenda_item(locked.meeting, subject, now)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from functools import reduce
 from operator import or_
@@ -21,6 +21,7 @@ from mulin.apps.governance.models import Demand, Registered
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
+from mulin.core.groups.models import Group
 from mulin.core.laws import Provision
 from mulin.core.meetings.views.history import Heading, build_thread_timeline
 from mulin.core.places.models import Place
@@ -69,6 +70,14 @@ class RegularMeetingRow(NamedTuple):
     months: int
     last: date | None
     due: date
+
+
+class _RegularMeetingStatus(NamedTuple):
+    """A regular meeting as a community's staff page shows it; `number_under_way` is "" if none is planned."""
+
+    meeting: queries.RegularMeeting
+    due_cell: Cell
+    number_under_way: str
 
 
 def build_community_link(place: Place) -> Link:
@@ -165,8 +174,12 @@ def _build_demands_listing(demands: QuerySet[Demand]) -> dict[str, Any]:
 
 
 def serve_governance_staff_overview(request: Request) -> HttpResponse:
-    """List the regular meetings of the viewer's communities, or with `?list=demands` their demands."""
+    """List the regular meetings of the viewer's communities, or with `?list=demands` their demands.
+
+    The caller has checked that the viewer holds one of the `STAFF_PERMISSIONS` somewhere, so `paths` is not empty.
+    """
     viewer = request.viewer
+    # Communities are public, so the gate lets all of them through. Only those where the viewer works are listed.
     paths = {grant.path for grant in viewer.grants if grant.verb in STAFF_PERMISSIONS}
     in_own_scope = reduce(or_, (Q(path__startswith=path) for path in paths))
     places = gate.filter_visible(list_communities(), viewer, "list").filter(in_own_scope)
@@ -195,7 +208,7 @@ def serve_governance_staff_overview(request: Request) -> HttpResponse:
         views=[ListTab(_("例会")), ListTab(_("联名"), "?list=demands", demands.count())],
         primary=start_link,
         links=links,
-        export=Export(NOBODY),
+        export=Export(discloses=NOBODY),  # the exported rows hold no personal data
         **listing_options,
     )
     return serve_list(request, listing)
@@ -206,26 +219,35 @@ def _build_start_demand_link(place: Place) -> Link:
 
 
 def serve_community_staff_page(request: Request, place: Place, context: Mapping[str, Any]) -> HttpResponse:
-    """Show a community's regular meetings, demands, mandates and appraisals to staff, using the public `context`."""
+    """Show a community's regular meetings, demands, mandates and appraisals to staff.
+
+    `context` is that of the public page. The staff template gets all of it, with a status added to each regular
+    meeting and each demand.
+    """
+    groups_by_kind: Mapping[str, Group] = context["bodies"]
+    regular_meetings: Iterable[queries.RegularMeeting] = context["regular"]
+    page_of_demands: Iterable[Demand] = context["page"]
+    today: date = context["today"]
+
     viewer = request.viewer
     links = [build_public_page_link(request)]
     may_call = viewer.can("meeting.call", place.path)
     if may_call:
         links.append(Link(_("登记授权"), reverse("governance:grant", args=[place.code]), "scale"))
         for kind, label in (("delegates", _("登记代表")), ("supervisors", _("登记监督委员会"))):
-            group = context["bodies"].get(kind)
+            group = groups_by_kind.get(kind)
             url = reverse("group", args=[group.uuid]) if group else reverse("group-new")
             links.append(Link(label, url, "users-round"))
 
-    def list_regular_meeting_rows() -> list[tuple[queries.RegularMeeting, Cell, str]]:
+    def list_regular_meeting_statuses() -> list[_RegularMeetingStatus]:
         numbers_under_way = queries.find_meetings_under_way(place) if may_call else {}
         return [
-            (
-                regular_meeting,
-                build_due_cell(regular_meeting.due, context["today"]),
-                numbers_under_way.get(regular_meeting.procedure.code, ""),
+            _RegularMeetingStatus(
+                meeting=meeting,
+                due_cell=build_due_cell(meeting.due, today),
+                number_under_way=numbers_under_way.get(meeting.procedure.code, ""),
             )
-            for regular_meeting in context["regular"]
+            for meeting in regular_meetings
         ]
 
     record = Record(
@@ -236,8 +258,8 @@ def serve_community_staff_page(request: Request, place: Place, context: Mapping[
         context=lambda: {
             **context,
             "may_call": may_call,
-            "regular": list_regular_meeting_rows(),
-            "demands": [(demand, build_demand_status_cell(demand)) for demand in context["page"]],
+            "regular": list_regular_meeting_statuses(),
+            "demands": [(demand, build_demand_status_cell(demand)) for demand in page_of_demands],
         },
     )
     start_link = _build_start_demand_link(place) if viewer.can("voice.record", place.path) else ""

@@ -169,7 +169,10 @@ def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
 
 
 def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
-    """Replace the addresses typed into a form by map points, also in the picker; return the error message, or ""."""
+    """Replace the addresses typed into a form by map points, also in the picker; return the error message, or "".
+
+    If an address is refused, the form keeps the typed text and the picker is left without points.
+    """
     field_name = "community" if "community" in form.fields else "place"
     place_code = form.data.get(field_name, "").replace("\x00", "")
     place = form.fields[field_name].queryset.filter(code=place_code).first()
@@ -191,6 +194,10 @@ def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
 def handle_map_click(request: Request, form: Any, picker: MapPicker | None) -> bool:
     """Return whether a POST was only a click on the map; if so, update the points and clear form errors.
 
+    The map is an image button, so a click on it (or on its zoom and undo buttons) submits the form. The caller must
+    then show the form again instead of saving it. The `picker` holds the chosen points, and `form.data["points"]` is
+    rewritten to match them.
+
     On any POST, addresses typed into the `points` field are replaced by their points or reported as its error.
     """
     if request.method != "POST" or picker is None:
@@ -208,9 +215,14 @@ def handle_map_click(request: Request, form: Any, picker: MapPicker | None) -> b
 
 
 def _redisplay_after_map_click(form: Any, picker: MapPicker, address_error: str) -> None:
-    form.errors.clear()  # the form has not been submitted yet, so it shows no errors
+    """Prepare a form to be shown again with the picker's points, as one that the user has not finished."""
+    # Reading `errors` validates the form. Neither the errors nor the cleaned values of an unfinished form are wanted.
+    form.errors.clear()
     form.cleaned_data = {}
-    if address_error and not picker.points:  # a door that was not found stays as it was typed
+
+    # A refused address emptied `picker.points`, so any point there now comes from this click and replaces the address.
+    has_clicked_point = bool(picker.points)
+    if address_error and not has_clicked_point:  # the address stays as it was typed
         form.add_error("points", address_error)
     else:
         form.data["points"] = picker.points_text
