@@ -1,4 +1,9 @@
-"""State transitions before and after voting: date, notices, voter list, objections, candidates, boxes, offices."""
+"""State transitions before and after voting: date, notices, voter list, objections, candidates, boxes, offices.
+
+Each `apply_` function takes the state and the payload (`fact`) of one register entry, and returns the next state.
+`state.boxes` maps the number of every ballot box to whether it is mobile, whereas `Vote.boxes` holds only the boxes
+that have been opened in that vote. The running vote, if there is one, is always the last of `state.votes`.
+"""
 
 from __future__ import annotations
 
@@ -258,12 +263,14 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
     if vote is None:
         return new_state
 
+    # `post.held` are the winners of earlier votes. The printed ballot offers only the seats that they left open, so
+    # one of them cannot give up a seat until this vote has ended.
     was_elected_earlier = any(fact["key"] in post.held for post in vote.ballot.posts)
     require(not was_elected_earlier, _("请在本次投票产生结果后再登记。"))
 
     ballot = replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]})
     vote = replace(vote, ballot=ballot)
-    if not vote.boxes and any(ballots.describe_candidate_shortages(new_state, ballot)):
+    if not _is_any_box_open(state) and any(ballots.describe_candidate_shortages(new_state, ballot)):
         vote = replace(vote, phase="void", ended_at=at)
 
     return replace(new_state, votes=(*state.votes[:-1], vote))
@@ -273,7 +280,9 @@ def apply_ballot_box_added(state: ElectionState, fact: Fact, _at: datetime) -> E
     """Add a polling station or a mobile box to an election's state."""
     require(not _is_any_box_open(state), _("票箱已开启，不能再新增。"))
     require(len(state.boxes) < MAX_BOXES, _("票箱数量已达上限。"))
-    return replace(state, boxes={**state.boxes, fact["box"]: fact["mobile"]})
+    box_number = fact["box"]
+    is_mobile = fact["mobile"]
+    return replace(state, boxes={**state.boxes, box_number: is_mobile})
 
 
 def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:

@@ -73,8 +73,14 @@ def describe_counting_method(vote: Vote) -> str:
 
 def describe_void_vote(state: ElectionState, vote: Vote) -> str:
     """Explain why a vote is void."""
-    # In the texts, `due` is the number of people entitled to vote, and `least` how many of them must take part.
-    counts = {**vars(vote.turnout), "least": state.rules.turnout.least(vote.entitled)}
+    # `due` is the number of people entitled to vote, and `least` how many of them must take part.
+    turnout = vote.turnout
+    counts = {
+        "due": turnout.due,
+        "least": state.rules.turnout.least(vote.entitled),
+        "issued": turnout.issued,
+        "returned": turnout.returned,
+    }
     if vote.reason:
         return _("宣布作废：%(reason)s") % {"reason": vote.reason}
     if Fault.MORE_THAN_ISSUED in vote.faults:
@@ -82,11 +88,13 @@ def describe_void_vote(state: ElectionState, vote: Vote) -> str:
     if Fault.MORE_THAN_DUE in vote.faults:
         return _("发出 %(issued)s 张，多于有选举权的 %(due)s 人，本次投票无效。") % counts
 
-    if vote.faults:
-        counts["voted"] = getattr(vote.turnout, state.rules.counting.turnout_of)
+    if vote.faults:  # the only other fault that voids a vote is too low a turnout
+        # The rules say which figure counts as taking part: the voters "present" or the ballots "returned".
+        counts["voted"] = getattr(turnout, state.rules.counting.turnout_of)
         sentence = _("%(due)s 人中至少需 %(least)s 人参加，实际参加 %(voted)s 人，本次投票无效。") % counts
         return sentence + rules_text.format_rule_citation(state.rules, "turnout")
 
+    # A vote is void with neither a reason nor a fault only when a withdrawal has left too few candidates.
     return _("有候选人退出，候选人数不足，本批选票作废。")
 
 
@@ -100,7 +108,10 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
 
     counts = {"due": vote.entitled, "least": rules.turnout.least(vote.entitled), "needed": vote.result.needed}
     turnout_rule = rules_text.get_election_rule_description(rules, "turnout")
-    majority_name = "second" if vote.ballot.vote > 1 else "majority"  # later votes have their own majority
+    # `ballot.vote` is 1 until a vote has produced a result; unlike `vote.number`, it skips void votes and
+    # recommendation rounds. A further vote for seats left open has its own majority rule, which is named "second".
+    is_further_vote = vote.ballot.vote > 1
+    majority_name = "second" if is_further_vote else "majority"
     majority_rule = rules_text.get_election_rule_description(rules, majority_name)
     turnout_sentence = _("本次投票有效：%(due)s 人中至少需 %(least)s 人参加，即%(words)s（%(ground)s）。")
     majority_sentence = _("当选至少需 %(needed)s 票：%(words)s（%(ground)s）。")

@@ -121,7 +121,7 @@ def format_required_vote_share(share: Share) -> str:
 
 
 def _describe_proposers(rules: ElectionRules) -> str:
-    if rules.body == "branch":
+    if rules.party:
         return _("本人自荐，或由党员、居民、党组织推荐")
     if rules.proposers == 1:
         return _("党组织或登记参加选举的人员")
@@ -183,16 +183,21 @@ def _describe_each_election_rule(rules: ElectionRules) -> dict[str, str]:
         descriptions["mobile_keepers"] = ngettext("%(n)s 人", "%(n)s 人", keepers) % {"n": keepers}
 
     descriptions |= {name: str(choices[getattr(rules, name)]) for name, choices in CHOICES.items()}
-    if rules.nomination == "named":
+    if rules.nomination == "named":  # the default way of nominating; only a departure from it gets a line
         descriptions["nomination"] = ""
-    if rules.nomination == "self":
+    if rules.nomination == "self":  # candidates who sign up themselves need not outnumber the seats
         descriptions["margin"] = ""
 
     return descriptions
 
 
 def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureFigure]:
-    """Yield every rule of this kind of election, in words and with its legal source."""
+    """Yield every rule of this kind of election, in words and with its legal source.
+
+    A rule's source is a citation of a law, UNVERIFIED, "" for a custom, or the free text that a place gave when it
+    changed the rule. Where the shipped rule cites a law, a place may only make it stricter. That law still applies
+    then, so it is shown after the place's text, and `binds` and `since` always come from the shipped rule.
+    """
     descriptions = _describe_each_election_rule(rules)
     for name, title in LABELS.items():
         if not descriptions.get(name):
@@ -201,14 +206,14 @@ def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureF
         source = rules.sources.get(name, "")
         is_verified = source != UNVERIFIED
         citation = parse_citation(source)
-        default_citation = parse_citation(SHIPPED[rules.code].get_legal_source(name))
+        shipped_citation = parse_citation(SHIPPED[rules.code].get_legal_source(name))
 
         if citation:
             source_text = str(citation)
         else:
             source_text = source if is_verified else ""
-            if default_citation:  # a stricter local figure
-                source_text = f"{source_text} · {default_citation}"
+            if shipped_citation:
+                source_text = f"{source_text} · {shipped_citation}"
 
         yield ProcedureFigure(
             name=name,
@@ -216,8 +221,8 @@ def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureF
             words=descriptions[name],
             source=source_text,
             checked=is_verified,
-            binds=bool(default_citation),
-            since=default_citation.law.since if default_citation else None,
+            binds=bool(shipped_citation),
+            since=shipped_citation.law.since if shipped_citation else None,
         )
 
 

@@ -230,15 +230,20 @@ class ElectionState:
 
     @property
     def may_leave_vacant(self) -> bool:
-        """Return whether seats may stay vacant, because a further vote was counted or failed for low turnout."""
-        decided_votes = self.decided_votes
-        if not decided_votes:
+        """Return whether seats that are still open may stay vacant.
+
+        When the first result leaves seats open, one further vote must be tried. It counts as tried if it had a
+        result too, or if it was void because too few voted.
+        """
+        if not self.decided_votes:
             return False
-        if len(decided_votes) > 1:
+
+        first_decided_vote, *further_decided_votes = self.decided_votes
+        if further_decided_votes:
             return True
 
-        later_votes = self.votes[decided_votes[-1].number :]  # votes are numbered from 1
-        return any(tally.Fault.TOO_FEW in vote.faults for vote in later_votes)
+        further_votes = [vote for vote in self.votes if vote.number > first_decided_vote.number]
+        return any(tally.Fault.TOO_FEW in vote.faults for vote in further_votes)
 
     @property
     def awaits_handover(self) -> bool:
@@ -254,6 +259,7 @@ class ElectionState:
     def seated(self) -> dict[str, tuple[str, ...]]:
         """Return the keys of the candidates elected so far, by post."""
         results = [vote.result for vote in self.decided_votes if vote.result]  # the condition is for the type checker
+        # A result's `seated` includes the winners of earlier votes, so the last result has them all.
         winners = results[-1].seated if results else {}
 
         keys_by_post = {}
@@ -303,14 +309,19 @@ class ElectionState:
     def due_on(self) -> date | None:
         """Return the next deadline for the staff who run the election."""
         rules = self.rules
+        # Once the election is over, objections to the voter list can no longer be ruled on; those to a result can.
         objections = self.result_objections.values() if self.is_over else self.objections
         deadlines = [
             objection.on + timedelta(days=rules.ruling_days) for objection in objections if objection.upheld is None
         ]
 
-        if not self.is_over:  # the day by which the voter list must be posted; once it is, election day
-            lead_days = 0 if self.find_first_posting_date("list") else rules.list_days
-            deadlines.append(self.day - timedelta(days=lead_days))
+        if not self.is_over:
+            is_voter_list_posted = self.find_first_posting_date("list") is not None
+            if is_voter_list_posted:
+                deadlines.append(self.day)
+            else:
+                voter_list_deadline = self.day - timedelta(days=rules.list_days)
+                deadlines.append(voter_list_deadline)
         elif self.awaits_handover:
             deadlines.append(self.day + timedelta(days=rules.handover_days))
 

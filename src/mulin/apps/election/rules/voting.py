@@ -1,4 +1,14 @@
-"""State transitions of one vote: ballots printed, boxes sealed and opened, counting tables, and the result."""
+"""State transitions of one vote: ballots printed, boxes sealed and opened, counting tables, and the result.
+
+Each `apply_` function takes the state and the payload (`fact`) of one register entry, and returns the next state.
+
+An election may take several votes. A `recommending` vote comes before the others and only ranks possible candidates;
+it elects nobody. A vote is "decided" once it has a result that still stands. `Vote.number` counts every vote, void
+ones too, whereas `Ballot.vote` is one more than the number of decided votes before it.
+
+`state.boxes` maps the number of every ballot box to whether it is mobile. `vote.boxes` holds the ballot figures of
+the boxes that have been opened in that vote.
+"""
 
 from __future__ import annotations
 
@@ -47,8 +57,9 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
     # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
     require(not all(state.boxes.values()), _("请先设置投票站。"))
 
+    voter_count = fact["listed"]
     obstacles = [
-        *ballots.list_voter_list_obstacles(state, fact["listed"]),
+        *ballots.list_voter_list_obstacles(state, voter_count),
         *ballots.list_candidate_problems_blocking_vote(state),
     ]
     require(not obstacles, "".join(obstacles))
@@ -67,9 +78,11 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
         recommending=state.recommending,
     )
 
-    # If one of the votes that were decided before a candidate's nomination has been set aside, the
-    # count is lowered: the candidate is on this ballot, and must not pass for somebody nominated after it.
-    decided_count = ballot.vote - 1
+    # The ballot of a further vote takes in everybody nominated since the last decided vote, who is recognised by
+    # `votes_before_nomination`. That number is too high if a decided vote has since been set aside. For example,
+    # somebody nominated after a first vote has 1. If that vote is annulled, they stand in the new first vote like
+    # everybody else, so their number is lowered to 0.
+    decided_count = len(state.decided_votes)
     candidates = {
         key: replace(candidate, votes_before_nomination=min(candidate.votes_before_nomination, decided_count))
         for key, candidate in state.candidates.items()
@@ -87,7 +100,8 @@ def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: date
     """Record that a ballot box was sealed empty, or changed hands under the same seal."""
     vote = get_running_vote(state, "voting")
     box = fact["box"]
-    require(box in state.boxes and box not in vote.boxes, _("该票箱已开启。"))
+    is_opened = box in vote.boxes
+    require(box in state.boxes and not is_opened, _("该票箱已开启。"))
     if box in vote.seals:
         _require_matching_ballot_box_seal(vote, box, fact["seal"])
     else:
@@ -118,32 +132,42 @@ def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> E
     """Record how many ballots an opened box holds, before they are read; correctable until there is a result."""
     vote = get_running_vote(state, "voting", "counting")
     box = fact["box"]
-    known_boxes = (
-        vote.boxes if vote.original_vote_number else state.boxes
-    )  # a recount has the boxes of the original vote
+    is_recount = bool(vote.original_vote_number)
+    known_boxes = vote.boxes if is_recount else state.boxes  # a recount has the boxes of the original vote
     require(box in known_boxes, _("该票箱不存在。"))
+    # A recommendation round prepares the choice of candidates, so it may be held before election day.
     require(vote.recommending or to_local_date(at) >= state.day, _("尚未到选举日。"))
-    if not state.rules.in_hall:
+    needs_seal = not state.rules.in_hall  # in a hall, everybody votes into one box that stays in sight
+    if needs_seal:
         require(box in vote.seals, _("该票箱没有封箱记录，请先登记封条号和保管人员。"))
         _require_matching_ballot_box_seal(vote, box, fact["seal"])
 
     figures = BallotFigures(*fact["papers"])  # issued, spoiled, left and returned
     vote = replace(vote, boxes={**vote.boxes, box: figures})
+    # The ballots printed are known only as a total for all boxes. With several, the sum is checked when the count
+    # begins; with one, it can be checked at once.
     if len(state.boxes) == 1:
         _require_ballots_accounted_for(vote)
 
     new_state = _replace_last_vote(state, vote)
     if vote.phase == "counting":
-        # Figures corrected during the count are judged again, and may void the vote.
+        # Figures corrected during the count are judged again, and may void the vote. For this purpose the entry
+        # also carries the "due" and "present" of an entry that begins the count.
         return apply_ballot_count_begun(new_state, fact, at)
     return new_state
 
 
 def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, present: int | None) -> Vote:
-    """Return a vote with its turnout and faults; without a meeting's sign-in, ballots issued count as attendance."""
+    """Return the vote with its turnout figures set, and with the faults in them that would make it void.
+
+    `due` is the number of people entitled to vote, and `present` the number who signed in at the election's meeting.
+    Without a meeting `present` is None, and the ballots issued count as the attendance.
+    """
     issued = vote.papers.issued
+    # A party branch is elected by its members, but any resident may take part in its recommendation round. Residents
+    # are on no list, so whoever got a ballot counts as entitled, and no minimum turnout applies.
     open_to_all = vote.recommending and state.rules.party
-    if open_to_all:  # residents take part too, and they are on no list
+    if open_to_all:
         due = issued
         present = issued
     elif present is None:
@@ -155,13 +179,20 @@ def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, prese
 
 
 def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
-    """Start the count once all boxes are open, or void the vote if its turnout figures are faulty."""
+    """Start the count once all boxes are open, or void the vote if its turnout figures are faulty.
+
+    `fact["due"]` is the number of people entitled to vote. `fact["present"]` is the number signed in at the
+    election's meeting, or None if the election is not held at a meeting.
+    """
     vote = get_running_vote(state, "voting", "counting")
-    require(vote.original_vote_number or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
+    is_recount = bool(vote.original_vote_number)
+    require(is_recount or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
     _require_ballots_accounted_for(vote)
-    if vote.original_vote_number:  # a recount keeps the number of voters of the original vote
-        present = None if fact["present"] is None else vote.present
-        vote = compute_turnout_and_faults(state, vote, vote.entitled, present)
+    if is_recount:
+        # The entry has today's numbers of voters, but a recount is judged by those of the original vote.
+        is_at_meeting = fact["present"] is not None
+        original_present = vote.present if is_at_meeting else None
+        vote = compute_turnout_and_faults(state, vote, due=vote.entitled, present=original_present)
     else:
         obstacles = list(ballots.list_voter_list_obstacles(state, fact["due"]))
         require(not obstacles, "".join(obstacles))
@@ -172,16 +203,18 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
         message = _("发出 %(issued)s 张，但可领票的只有 %(most)s 人。请核对签到和名单。")
         raise Refusal(message % {"issued": vote.papers.issued, "most": eligible_count})
     if vote.faults:
-        state = replace(
-            state, outdated_notices=state.outdated_notices | {"result"}
-        )  # the result's notice is now to be posted
+        # A vote that fails on its figures is an outcome, so a result notice is due, as it is after a count.
+        state = replace(state, outdated_notices=state.outdated_notices | {"result"})
         return _replace_last_vote(state, vote, phase="void", ended_at=at)
 
     return _replace_last_vote(state, vote, phase="counting")
 
 
 def apply_vote_voided(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
-    """Mark the running vote as void, with the election committee's reason."""
+    """Mark the running vote as void, with the election committee's reason.
+
+    The vote is abandoned before it has an outcome, so no result notice becomes due.
+    """
     vote = get_running_vote(state, "voting", "counting")
     return _replace_last_vote(state, vote, phase="void", reason=fact["reason"], ended_at=at)
 
@@ -312,16 +345,20 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
         candidates[write_in["key"]] = _parse_write_in_candidate(vote, write_in)
 
     state = replace(state, candidates=candidates, outdated_notices=state.outdated_notices | {"result"})
-    result = None
+    result = None  # stays None for a recommendation round, which has totals but no winners
     if not vote.recommending:
+        # Two close relatives may not both serve. Under the rule "post", the tally seats only the one with the higher
+        # post, or with more votes for the same post. Otherwise both can win, and one must withdraw afterwards.
+        conflicting_relatives = state.relatives if state.rules.relatives == "post" else ()
         result = tally.decide(
             vote.ballot,
             state.rules.counting,
             vote.sums,
             vote.turnout,
             women=state.women,
-            relatives=state.relatives if state.rules.relatives == "post" else (),
+            relatives=conflicting_relatives,
             ineligible=[key for key, candidate in candidates.items() if candidate.withdrawn],
         )
 
+    # `candidate_count` is kept so that this vote's write-ins are never matched to somebody nominated later.
     return _replace_last_vote(state, vote, phase="counted", result=result, candidate_count=len(candidates), ended_at=at)

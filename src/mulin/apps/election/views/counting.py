@@ -140,7 +140,8 @@ def _find_counting_seat_on_device(request: Request, uuid: UUID) -> Seat | None:
         .select_related("table__election__thread", "table__election__group")
         .filter(uuid=uuid)
     )
-    return next(iter(seats), None)  # as in `gate.get_visible_or_404`: an ordered query with joins is slow to compile
+    # `.first()` would add an ORDER BY, which makes this query with its joins slow to compile.
+    return next(iter(seats), None)
 
 
 def _parse_ballot_number(text: str) -> int:
@@ -277,13 +278,14 @@ def _render_ballot_entry_form(form: BallotEntryForm) -> SafeString:
 
 def _serve_ballot_form(request: Request, seat: Seat, file: ElectionFile, vote: Vote) -> HttpResponse:
     """Show or process the form for one ballot, answering a device's queued submission in JSON."""
-    form = BallotEntryForm(request.POST, file=file, vote=vote) if request.method == "POST" else None
-    if form is None:  # a blank ballot is the same at every seat
+    form = None
+    if request.method != "POST":  # a blank ballot is the same at every seat, so its HTML is cached
         ballot_html = get_cached_fragment(
             f"ballot.{file.number}.{vote.number}.{sorted(vote.ballot.struck)}",
             lambda: _render_ballot_entry_form(BallotEntryForm(file=file, vote=vote)),
         )
     else:
+        form = BallotEntryForm(request.POST, file=file, vote=vote)
         is_saved = _save_ballot_form(seat, form)
         if request.headers.get("Accept") == "application/json":
             error_text = "".join(str(error) for errors in form.errors.values() for error in errors)
@@ -294,14 +296,15 @@ def _serve_ballot_form(request: Request, seat: Seat, file: ElectionFile, vote: V
 
     context = _build_counting_page_refresh_context(seat, file, vote)
     requested_number = _parse_ballot_number(request.POST.get("number") or request.GET.get("number", ""))
-    # A typist goes on with the next ballot; the scrutineer, who `judges`, has no next one.
-    next_number = 0 if context["judges"] else context["last"] + 1
+    # A typist goes on with the ballot after the last one typed. The scrutineer has no next ballot, and 0 shows none.
+    last_typed_number = context["last"]
+    next_number = 0 if seat.role == Seat.Role.SCRUTINEER else last_typed_number + 1
     number = requested_number or next_number
     context |= {
         "form": form,
         "ballot": ballot_html,
-        "number": number,
-        "asked": requested_number,
+        "number": number,  # the ballot to show
+        "asked": requested_number,  # not 0 if that ballot was asked for by number, as when correcting one
         "title": result_text.format_vote_title(file.state, vote),
         "marks": ballot_marks,
         "tabs": "",  # a phone needs the room for the ballot

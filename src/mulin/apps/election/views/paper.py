@@ -40,8 +40,14 @@ def build_letterhead(request: Request, file: ElectionFile) -> ElectionLetterhead
 
 
 def _build_printout_disclosure(file: ElectionFile, name: str) -> Disclosure:
-    """Return the people whom a printout names; candidates and box custodians are exempt as public roles."""
+    """Return the people whom a printout names, for the access log; candidates and box custodians are exempt.
+
+    `name` may also be one of the staff's printouts, which are defined in `desk.printouts`: "list" is the voter list,
+    "signing" the sheet on which voters sign, "proxies" the list of proxies, and "seats" the slips with the access
+    codes of the counting tables' members.
+    """
     voters = file.row.voters.all()
+    # An election held at a meeting has no voter rows: its voters are the representatives on the meeting's roll.
     if name == "list" and file.row.meeting:
         people = iter_column_uuids(file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE), "person__uuid")
         return Disclosure(people, "name", gettext_noop("打印选民名单"))
