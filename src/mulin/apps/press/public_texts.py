@@ -12,8 +12,13 @@ from mulin.core.takedowns import registry
 
 
 def _iter_printed_texts(thread: Thread) -> Iterator[str]:
-    """Yield the texts of a place's printed issues, latest first; they may differ from their sources."""
-    if thread.kind != KIND:
+    """Yield the texts that can be taken down under a thread, if it is a newspaper's.
+
+    All issues of a place share one thread, so these are the texts of every printed issue, latest first. They may
+    differ from the articles that they were taken from.
+    """
+    is_newspaper_thread = thread.kind == KIND
+    if not is_newspaper_thread:
         return
 
     issues = Issue.objects.filter(place_path=thread.place_path).exclude(printed_at=None).defer("sheet")

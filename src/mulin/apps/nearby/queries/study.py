@@ -1,4 +1,14 @@
-"""A siting study prepared for its page: names of its sites, a map, and its inputs."""
+"""A siting study prepared for its page: names of its sites, a map, and its inputs.
+
+A study's `answer` is JSON, and is empty until the study has been computed. This module reads these keys:
+
+- "sites" are the chosen sites, each with its coordinates ("at") and the path of the nearest building ("near").
+- "others" are alternative sites. Each also has "instead", the index in "sites" of the site that it would replace, and
+  "after", the walking times with that swap.
+- "before" and "after" summarise the walking times, in seconds, without and with the chosen sites.
+- "communities" has each community's path, its people, and how many are within ten minutes before and after.
+- "gained" and "still" are the paths of the buildings that come within ten minutes, and of those that stay beyond.
+"""
 
 from __future__ import annotations
 
@@ -48,15 +58,15 @@ def _format_site_name(place: Place | None) -> str:
 
 
 def _label_answer_sites(answer: dict[str, Any], places_by_path: dict[str, Place]) -> None:
-    """Add titles to the chosen sites and the alternatives (`others`) of a stored answer, and number the latter."""
+    """Prepare an answer's sites for display, in place: add titles, and give alternatives numbers and minutes."""
     for site in [*answer["sites"], *answer["others"]]:
         site["title"] = _format_site_name(places_by_path.get(site["near"]))
 
-    # The alternatives are numbered on from the chosen sites; `instead` turns from an index into such a number.
+    # The page numbers the chosen sites from 1, and goes on counting with the alternatives.
     for number, site in enumerate(answer["others"], start=len(answer["sites"]) + 1):
         site["after"] = convert_walking_times_to_minutes(site["after"])
         site["number"] = number
-        site["instead"] = site["instead"] + 1
+        site["instead"] = site["instead"] + 1  # from the replaced site's index to its number
 
 
 def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, Any], now: datetime) -> dict[str, Any]:
@@ -110,7 +120,7 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
     sites = [*answer["sites"], *answer["others"]]
     paths = {site["near"] for site in sites} | {path for path, *_more in answer["communities"]}
     places_by_path = {place.path: place for place in Place.objects.filter(path__in=paths).select_related("parent")}
-    _label_answer_sites(answer, places_by_path)
+    _label_answer_sites(answer, places_by_path)  # the template sees these changes through "found"
 
     min_people = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
     context |= {
@@ -121,6 +131,6 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
             for path, people, before, after in answer["communities"]
             if people >= min_people and path in places_by_path
         ],
-        "checked": None,
+        "checked": None,  # the report's view sets this to True or False when asked to verify the proof again
     }
     return context | _build_study_map_context(question, answer, now)

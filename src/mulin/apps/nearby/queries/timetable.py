@@ -1,4 +1,12 @@
-"""A room plan prepared for its page: how each room is used in the morning, the evening and at the weekend."""
+"""A room plan prepared for its page: how each room is used in the morning, the evening and at the weekend.
+
+A plan's `answer` is JSON, and is empty until the plan has been computed. This module reads these keys:
+
+- "usable" is the centre's usable area, and "area" the area of each shared space, by its code (`share`).
+- "open" has [room code, time slot, area, people served] for each room and slot in which the room is open.
+- "wanted" has [room code, time slot, people expected].
+- "after" summarises the residents' walking times to the planned centre, in seconds.
+"""
 
 from __future__ import annotations
 
@@ -99,12 +107,12 @@ def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
     used_area = sum(answer["area"].values())
     return context | {
         "slots": rules.SLOTS,
-        "walls": _build_shared_space_timetable_rows(answer),
+        "walls": _build_shared_space_timetable_rows(answer),  # the timetable, with one row for each shared space
         "wishes": _build_room_demand_rows(question, answer),
         "used": used_area,
         "left": answer["usable"] - used_area,
         "after": convert_walking_times_to_minutes(answer["after"]),
         "map": picture,
         "credit": walking_map.credit if walking_map else "",
-        "checked": None,
+        "checked": None,  # the report's view sets this to True or False when asked to verify the proof again
     }

@@ -131,16 +131,18 @@ def compute_walking_times(walking_map: WalkingMap, pace: str, *, open_at: dateti
         local_time = timezone.localtime(open_at)
         minute = minute_of_week(local_time)
         is_holiday = is_public_holiday(local_time)
+        # Unlike with access, doubt excludes here: a facility whose hours are unknown is not shown as open.
         usable_indexes = [
             index
             for index in usable_indexes
-            if is_facility_open(walking_map.facilities[index], local_time, holiday=is_holiday)
+            if is_facility_open(walking_map.facilities[index], local_time, holiday=is_holiday) is True
         ]
         shut_gates = _list_shut_gates(walking_map, minute)
 
+    # The map has one cache for several kinds of result; "circle" only tells these keys from the others.
+    cache_key = ("circle", pace, tuple(usable_indexes), shut_gates)
     return walking_map.memoize(
-        ("circle", pace, tuple(usable_indexes), shut_gates),
-        lambda: _search_nearest_facilities(walking_map, walker, tuple(usable_indexes), minute),
+        cache_key, lambda: _search_nearest_facilities(walking_map, walker, tuple(usable_indexes), minute)
     )
 
 

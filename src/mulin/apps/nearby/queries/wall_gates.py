@@ -47,11 +47,15 @@ def _measure_passages(walking_map: WalkingMap, doors: reach.Snap, places: reach.
 def _find_gained_needs(times: WalkingTimes, door: reach.Snap, place: reach.Snap) -> NDArray[np.bool_]:
     """Return, as (buildings, scored needs), what a passage from a door to a place brings within ten minutes."""
     walking_map = times.walking_map
-    cost_with_gate = reach.link(times.reach.cost, door, place)
-    reach_with_gate = reach.what_if(times.reach, cost=cost_with_gate).reach()
+    # A `Reach` holds the walking times from everywhere to each need. `what_if` computes only the times that change.
+    reach_today = times.reach
+    cost_with_gate = reach.link(reach_today.cost, door, place)
+    changed_times = reach.what_if(reach_today, cost=cost_with_gate)
+    reach_with_gate = changed_times.reach()
     time_after, _facility_indexes = reach_with_gate.at(walking_map.doors)
     seconds_after = round_up_to_seconds(time_after)
 
+    # Only a need with the flag `counts` is required to be within a ten-minute walk, so only those are scored.
     scored_columns = [column for column, mapped_need in enumerate(walking_map.needs) if mapped_need.counts]
     seconds_before = times.nearest_by_building.seconds
     is_reached_before = _is_within_ten_minutes(seconds_before[:, scored_columns])

@@ -65,7 +65,7 @@ def _build_facility_list_context(community: Place) -> dict[str, object]:
         "home": community,
         "offers": list_community_facilities(community.path, now),
         "why": NO_MAP,
-        "coming": home_services.list_home_services(community.path, to_local_date(now)),
+        "coming": home_services.list_home_services(community.path, to_local_date(now)),  # services that visit homes
     }
 
 
@@ -77,6 +77,7 @@ def choose_home_building(request: Request) -> HttpResponse:
     if not has_map:
         form.fields["door"].help_text = _("如 3幢")
 
+    # `viewer.home` is the path of a resident's community, such as "BG/GH/", and is empty for anybody else.
     *_enclosing_codes, home_code = request.viewer.home.strip("/").split("/")
     form.initial["community"] = home_code
     houses = None
@@ -103,10 +104,10 @@ def choose_home_building(request: Request) -> HttpResponse:
     context = {
         "form": form,
         "houses": houses,
-        "known": has_map,
+        "known": has_map,  # whether walking times can be shown
         "studies": attach_siting_study_titles(public_studies.order_by("-found_at")[:MAX_STUDIES]),
         **facility_context,
-        "hers": _find_viewer_building(request) if has_map else None,
+        "hers": _find_viewer_building(request) if has_map else None,  # for the shortcut "start from my home"
     }
     return render(request, "nearby/where.html", context)
 

@@ -1,4 +1,8 @@
-"""Reviewing and publishing an article: checked by somebody who did not write it, published now or on a day."""
+"""Reviewing and publishing an article: checked by somebody who did not write it, published now or on a day.
+
+`apply_article_transition(writer, article, verb, payload, *fields)` records the event `verb` in the register, and moves
+the article to the state that follows from it. It saves that state, and any further `fields` that the caller has set.
+"""
 
 from __future__ import annotations
 
@@ -64,6 +68,7 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
         require(not returning_reviews.exclude(by__in=authors).exists(), _("该稿件已被退回，请先修改。"))
 
         article.publish_at = now
+        # "article_hung" is the event of a notice being put up before its review.
         apply_article_transition(writer, article, "article_hung", {"content": article.digest}, "publish_at")
         mark_article_unreviewed(article, authors, now)
         search.reindex_article(article)

@@ -136,9 +136,12 @@ def sync_newspaper_piece_slots(issue: Issue, pieces: list[news.Story]) -> None:
             new_slots.append(Slot(issue=issue, key=piece.key, **offered_values))
         elif any(getattr(slot, name) != value for name, value in offered_values.items()):
             source_changed = (slot.offered_deck, slot.offered_text) != (piece.deck, offered_values["offered_text"])
-            # An editor's rewrite goes stale when its source changes; printing is refused until it is saved again.
+            # An editor's rewrite goes stale when its source changes; printing is refused until it is saved again. This
+            # applies only to a story about one record, such as a matter or an article, whose register number it has.
+            # A round-up, such as the list of new books, has no number.
+            is_about_one_record = bool(piece.number)
             is_rewritten = bool(slot.title or slot.deck or slot.text)
-            is_stale = slot.stale or bool(source_changed and piece.number and is_rewritten)
+            is_stale = slot.stale or (source_changed and is_about_one_record and is_rewritten)
             Slot.objects.filter(pk=slot.pk).update(stale=is_stale, **offered_values)
 
     Slot.objects.bulk_create(new_slots)

@@ -78,16 +78,19 @@ def record_people_on_photo(
 ) -> Photo:
     """Record who is on a photo that a newspaper story took from the matter it reports; earlier names are kept.
 
-    `shown` are the recognisable people, and `people` is the `Photo.People` code that says whether they agreed.
+    `key` identifies the story among the issue's pieces. `shown` are the recognisable people, and `people` is the
+    `Photo.People` code that says whether they agreed.
     """
     gate.require_permission(by, PUBLISH, issue)
     _require_pictured_people_named(people, shown)
     photo_files = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]
     with transaction.atomic():
+        # An article's photo is left out, because its people were recorded when it was added to the article.
         file = Attachment.objects.select_for_update().filter(uuid__in=photo_files).exclude(role="article").first()
         if file is None:
             raise Refusal(_("该稿件没有照片。"))
 
+        # `number` counts an article's photos from 1. This photo belongs to no article.
         defaults = {"number": 0, "alt": file.caption[:_MAX_ALT_LENGTH], "people": people, "by": by.ref, "at": now}
         photo, _created = Photo.objects.get_or_create(file=file, defaults=defaults)
         recorded_people = list(photo.shown.order_by("pk"))
@@ -212,12 +215,14 @@ def remove_person_photos(person: Person, photos: Sequence[Photo], *, by: Viewer,
 
 
 def remove_person_name_from_articles(person: Person, *, now: datetime, subject: str = "") -> None:
-    """Remove a person's name from the thanks and articles that rested on their consent."""
+    """Remove a person's name from the thanks and articles that rested on their consent.
+
+    A stored consent's subject is an article's number, or "" for the thanks in the newspaper. If `subject` is given,
+    only the consent to that article is acted on; otherwise all of them are.
+    """
     consent_subjects = set(person.consents.filter(purpose=Purpose.NEWS).values_list("subject", flat=True))
-    # With a `subject`, only the consent to that one article counts.
-    numbers = consent_subjects & {subject} if subject else consent_subjects
+    numbers = {number for number in consent_subjects if not subject or number == subject}
     if numbers:
-        # A consent's subject is an article's number; one without a subject covers the newspaper's thanks.
         piece_keys = [f"article:{number}" if number else news.THANKS for number in numbers]
         redact_newspaper_issues(names=[person.name], keys=piece_keys, now=now)
 
