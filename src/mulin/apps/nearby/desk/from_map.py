@@ -60,6 +60,35 @@ def _redirect_with_message(request: Request, message: str) -> HttpResponse:
     return redirect("nearby:overview")
 
 
+def _import_facilities_once(
+    request: Request, candidates: Sequence[map_matching.FacilityCandidate], community: Place, form_token: str
+) -> None:
+    """Import map facilities as if from an uploaded sheet, and report the counts; a repeated submission does nothing."""
+    by = request.viewer
+    sheet = map_matching.build_facilities_sheet(candidates, community)
+    now = timezone.now()
+    column_indexes = {code: index for index, code in enumerate(sheet.head)}
+    with transaction.atomic():
+        was_submitted_before = idempotency.claim_form_token(form_token, now=now) is not None
+        if was_submitted_before:
+            return
+
+        data = repr(sheet.lines).encode()  # stands in for the content of an uploaded file
+        source = history.create_import_record(kind="facilities", name=_("地图中的设施"), data=data, by=by, now=now)
+        plan = import_list(IMPORT_TYPES["facilities"], sheet, column_indexes, by=by, now=now, source=source)
+        if plan.problems:
+            first_problem = plan.problems[0]
+            refused_facility = candidates[first_problem.line - 1]  # the sheet's lines count from 1
+            description = map_matching.describe_map_facility(refused_facility)
+            raise Refusal(f"{description} · {first_problem.what}")
+
+        history.mark_import_done(source)
+        idempotency.store_form_token_result(form_token, str(source.uuid))
+
+    counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
+    messages.success(request, _("已导入：新增 %(new)s，更新 %(changed)s，无变化 %(same)s。") % counts)
+
+
 @declare_page_access(verb=MAP_PERMISSION, post=True)
 def import_map_facilities(request: Request) -> HttpResponse:
     """Register the ticked map facilities for one community, as an import that can be undone."""
@@ -73,31 +102,13 @@ def import_map_facilities(request: Request) -> HttpResponse:
         )
 
     def import_ticked_facilities(form: MapSelectionForm) -> str:
+        """Import the valid form's selection, and return the URL to redirect to."""
         ticked_facilities = [
             map_facility for map_facility in unregistered if map_facility.facility.key in form.cleaned_data["ticked"]
         ]
         require(ticked_facilities, _("所选设施均已登记。"))
-        sheet = map_matching.build_facilities_sheet(ticked_facilities, communities[form.cleaned_data["community"]])
-        now = timezone.now()
-        column_indexes = {code: index for index, code in enumerate(sheet.head)}
-        with transaction.atomic():
-            if idempotency.claim_form_token(form.cleaned_data["key"], now=now) is not None:
-                return reverse("nearby:facilities")
-
-            data = repr(sheet.lines).encode()  # stands in for the content of an uploaded file
-            source = history.create_import_record(kind="facilities", name=_("地图中的设施"), data=data, by=by, now=now)
-            plan = import_list(IMPORT_TYPES["facilities"], sheet, column_indexes, by=by, now=now, source=source)
-            if plan.problems:
-                first_problem = plan.problems[0]
-                refused_facility = ticked_facilities[first_problem.line - 1]  # the sheet's lines count from 1
-                description = map_matching.describe_map_facility(refused_facility)
-                raise Refusal(f"{description} · {first_problem.what}")
-
-            history.mark_import_done(source)
-            idempotency.store_form_token_result(form.cleaned_data["key"], str(source.uuid))
-
-        counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
-        messages.success(request, _("已导入：新增 %(new)s，更新 %(changed)s，无变化 %(same)s。") % counts)
+        community = communities[form.cleaned_data["community"]]
+        _import_facilities_once(request, ticked_facilities, community, form_token=form.cleaned_data["key"])
         return reverse("nearby:facilities")
 
     choices = [
@@ -113,7 +124,7 @@ def import_map_facilities(request: Request) -> HttpResponse:
             "设施信息全部公开，来源记为 OpenStreetMap。已登记的同名设施仅补充位置。如有误选，可在“导入记录”中撤销。"
         ),
         button=_("保存"),
-        success="",
+        success="",  # no default message, as the import reports its own counts
     )
     return serve_action(request, _build_facility_overview_page_link(), action)
 

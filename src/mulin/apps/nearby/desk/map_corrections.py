@@ -134,26 +134,31 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
         if field_kind != kind:
             del form.fields[name]
 
-    status = 200
     effect = None
+    # A click on the map also submits the form. `handle_map_click` then updates the form's `points` and clears its
+    # errors, and the page is only shown again.
     is_map_click = handle_map_click(request, form, picker)
+    is_submitted = request.method == "POST" and not is_map_click
+
     # The save button sends what was previewed as `seen`, so a point or hour changed afterwards is previewed again.
-    # The preview button sends a value that never matches.
+    # The preview button sends a value that never matches. The preview is optional: a POST without `seen` is saved.
     current_values = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
     is_confirmed = "seen" not in request.POST or request.POST["seen"] == current_values
-    if not is_map_click and request.method == "POST":
-        status = INVALID_FORM_STATUS
-        if form.is_valid():
-            data = form.cleaned_data
-            community = data.pop("community")  # the other fields are named like the action's parameters
-            with refusal_as_form_error(form):
-                effect = _preview_typed_correction(walking_map, kind, data, now)
-                if is_confirmed:
-                    map_corrections.add_map_correction(kind=kind, place_path=community.path, by=viewer, now=now, **data)
-                    messages.success(request, _("已保存标注，步行时间已重新计算。"))
-                    return redirect("nearby:marks")
 
-                status = 200  # nothing is wrong: the page shows the preview
+    is_preview = False
+    if is_submitted and form.is_valid():
+        data = form.cleaned_data
+        community = data.pop("community")  # the other fields are named like the action's parameters
+        with refusal_as_form_error(form):
+            effect = _preview_typed_correction(walking_map, kind, data, now)
+            if is_confirmed:
+                map_corrections.add_map_correction(kind=kind, place_path=community.path, by=viewer, now=now, **data)
+                messages.success(request, _("已保存标注，步行时间已重新计算。"))
+                return redirect("nearby:marks")
+
+            is_preview = True
+
+    status = INVALID_FORM_STATUS if is_submitted and not is_preview else 200
 
     context = {
         "form": form,

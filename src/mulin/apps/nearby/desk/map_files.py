@@ -1,4 +1,8 @@
-"""Staff pages for map files: upload, preview, adoption and undoing it."""
+"""Staff pages for map files: upload, preview, adoption and undoing it.
+
+Adopting a map file creates a `Survey`, the walking network, and the latest survey is the map in use. A `VersionForm`
+sends back in `seen` the version that the page showed, so that the action can tell if it has changed since.
+"""
 
 from __future__ import annotations
 
@@ -105,9 +109,14 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     list_url = reverse("nearby:maps")
     map_file = gate.get_visible_or_404(MapFile.objects.all(), viewer, "read", uuid=uuid)
     action_arguments: dict[str, Any] = {"row": map_file, "by": viewer, "now": timezone.now()}
-    is_unused = map_file.survey_id is None
+    is_unused = map_file.survey_id is None  # it has not been adopted
+    # `where` is a place name or a point. A point was converted to WGS-84 when it was saved, whatever system it was
+    # typed in, so the form must offer it again in that system.
+    is_point = bool(parse_map_points(map_file.where))
     area_initial = {"where": map_file.where, "radius_km": map_file.radius_km}
-    area_initial["coordinates"] = CoordinateSystem.WGS84 if parse_map_points(map_file.where) else ""
+    area_initial["coordinates"] = CoordinateSystem.WGS84 if is_point else ""
+    # The file is read again whenever its area is changed, so the number of readings identifies this preview.
+    preview_version = map_file.readings
 
     def adopt_previewed_map(form: VersionForm) -> str:
         map_files.activate_uploaded_map(based_on=form.cleaned_data["seen"], **action_arguments)
@@ -125,7 +134,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         "adopt": Action(
             _("启用地图"),
             adopt_previewed_map,
-            partial(VersionForm, initial={"seen": map_file.readings}),
+            partial(VersionForm, initial={"seen": preview_version}),
             offered=is_unused and map_file.state == MapFile.READY,
             note=_("所有步行时间将按该地图重新计算，并记入公开台账。启用后可撤销。"),
             success=_("已启用。请继续为楼栋和设施定位。"),

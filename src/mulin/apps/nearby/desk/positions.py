@@ -128,6 +128,8 @@ def _clear_position(request: Request, row: Row, picker: MapPicker) -> HttpRespon
 
 def _save_position_and_go_on(request: Request, row: Row, picker: MapPicker, next_row: Row | None) -> HttpResponse:
     """Save the pin as a row's position, then show the next row with the map centred on that pin."""
+    # The picker holds the posted points, but falls back to the row's stored position if the field is missing. So the
+    # POST itself is checked; if it passes, `picker.points[0]` is that same point.
     posted_points = parse_map_points(request.POST.get("points", "")) or []
     require(len(posted_points) == 1, _("请先在地图上点选位置，再保存。"))
     _save_building_or_facility_position(row, picker.points[0], request.viewer)

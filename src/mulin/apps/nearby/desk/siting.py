@@ -151,10 +151,11 @@ def redirect_to_siting_study_progress(request: Request, study: Study) -> HttpRes
 
 def build_wide_map_picker(request: Request, walking_map: WalkingMap, place: Place | None, *, many: bool) -> MapPicker:
     """Build a map picker that starts zoomed out to 3 km across."""
-    data = request.POST.dict()
+    # The picker's field `half` is the zoom: the metres from the centre to the edge. A posted value replaces this one.
+    picker_data = {"half": str(OVERVIEW_HALF_WIDTH), **request.POST.dict()}
     return build_map_picker(
         walking_map,
-        {"half": str(OVERVIEW_HALF_WIDTH), **data},
+        picker_data,
         start=compute_map_centre(walking_map, place),
         points=[],
         many=many,
@@ -212,7 +213,8 @@ def _build_siting_study_staff_page(study: Study) -> Record:
     number = study.thread.number
 
     def build_context() -> dict[str, Any]:
-        # `everybody=False`: for staff, so small communities are not left out.
+        # `everybody` says whether the page is for the public, which is not shown the figures of communities with very
+        # few people. This page is for staff, who see them all.
         return build_siting_study_context(study, timezone.now(), everybody=False) | {
             "job": None if study.answer else _find_siting_study_job(number),
             "key": _get_form_token_maker(),

@@ -85,10 +85,13 @@ def _find_nearest_point(facility: MapFacility, points: Sequence[tuple[int, int]]
 def build_facilities_sheet(candidates: Sequence[FacilityCandidate], community: Place) -> Sheet:
     """Build an import sheet from map facilities; one already registered without a point gets only the point."""
     registered_facilities = Facility.objects.filter(place_path=community.path, ends_on=None)
-    # By category and name: True if the name is taken, False if it is registered without a point, absent if it is new.
-    has_point = {
+    # Facilities are identified by category and name.
+    has_point_by_key = {
         (stored.need, build_name_key(stored.name)): stored.point is not None for stored in registered_facilities
     }
+    registered_keys = set(has_point_by_key)
+    # The name of a facility without a point is not taken: the first map facility of that name supplies its point.
+    taken_keys = {key for key, has_point in has_point_by_key.items() if has_point}
 
     sheet_rows = []
     for number, offer in enumerate(candidates, 1):
@@ -97,9 +100,12 @@ def build_facilities_sheet(candidates: Sequence[FacilityCandidate], community: P
         name = base_name
         count = 1
         # Number the namesakes, such as a stop on each side of the road or two branches of a shop.
-        while has_point.get((facility.need, build_name_key(name))):
+        while (facility.need, build_name_key(name)) in taken_keys:
             count += 1
             name = f"{base_name}（{count}）"
+
+        key = (facility.need, build_name_key(name))
+        taken_keys.add(key)
 
         cells = [
             name,
@@ -108,13 +114,12 @@ def build_facilities_sheet(candidates: Sequence[FacilityCandidate], community: P
             geometry.format_degrees(facility.lat7),
             geometry.format_degrees(facility.lon7),
         ]
-        is_new = (facility.need, build_name_key(name)) not in has_point
+        is_new = key not in registered_keys
         if is_new:
             cells += [facility.hours, _clean_phone_or_blank(facility.phone), facility.step_free, SOURCE]
         else:
             cells += [""] * (len(COLUMNS) - len(cells))
 
-        has_point[facility.need, build_name_key(name)] = True
         sheet_rows.append(SheetRow(number, tuple(map(SheetCell, cells))))
 
     return Sheet(COLUMNS, tuple(sheet_rows), answers={})
@@ -140,7 +145,9 @@ def match_map_buildings(map_buildings: Iterable[MapBuilding]) -> list[tuple[Plac
     map_buildings_by_key = defaultdict(list)
     for map_building in map_buildings:
         name = f"{map_building.name}幢" if map_building.name.isdecimal() else map_building.name
-        home = parse_home_address(name, [SOURCE])  # no name starts with SOURCE, so no place name is stripped
+        # The parser strips the given names of enclosing places, and needs at least one, as the village's name for a
+        # bare house number. There is nothing to strip here, so SOURCE serves as a name that no building starts with.
+        home = parse_home_address(name, [SOURCE])
         if not home or not home.number or home.is_group:
             continue
 

@@ -67,9 +67,11 @@ def count_unserved_people_per_service(times: WalkingTimes, people: Ints, paths: 
     """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
     residents_in_places = people.sum(axis=1) * select_buildings_within(times, paths)  # 0 for a building outside
     door_seconds = times.nearest_by_building.seconds
-    reached = reach.circle(door_seconds, residents_in_places, WALK_LIMIT_SECONDS)
+    coverage = reach.circle(door_seconds, residents_in_places, WALK_LIMIT_SECONDS)
+    resident_count = coverage.total
+    served_by_need = coverage.people  # for each need, the residents who can walk to it within the limit
     return [
-        NeedShortfall(need, people=reached.total - int(reached.people[column]), total=reached.total)
+        NeedShortfall(need, people=resident_count - int(served_by_need[column]), total=resident_count)
         for column, need in enumerate(times.walking_map.needs)
         if need.counts  # it is scored
     ]

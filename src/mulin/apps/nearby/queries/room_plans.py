@@ -58,6 +58,19 @@ def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting
     return [wish for wish in wishes if wish.people]
 
 
+def _compute_seconds_to_centre(walking_map: WalkingMap, question: RoomPlanQuestion) -> Ints:
+    """Return each building's walking seconds to the planned centre; refuse a centre that nobody can walk to."""
+    lon, lat = question.at
+    centre = reach.snap(walking_map.net, np.array([lon], np.int64), np.array([lat], np.int64))
+    is_near_a_way = centre.edge[0] >= 0  # -1 if no way is near enough
+    is_cut_off = centre.island[0]  # its way is not joined to the main network
+    require(is_near_a_way and not is_cut_off, _("该位置无路可达，请在道路旁点选。"))
+
+    # The time that each segment of the path network takes at this pace.
+    segment_times = walking_times.compute_walking_times(walking_map, question.pace).reach.cost
+    return compute_walking_seconds(walking_map, segment_times, centre)[:, 0]  # the centre is the only destination
+
+
 def compute_community_centre_room_plan(
     walking_map: WalkingMap, people: Ints, place_path: str, question: RoomPlanQuestion
 ) -> tuple[dict[str, Any], bytes]:
@@ -65,24 +78,17 @@ def compute_community_centre_room_plan(
 
     `people` has a row for each building and a column for each age group.
     """
-    lon, lat = question.at
-    centre = reach.snap(walking_map.net, np.array([lon], np.int64), np.array([lat], np.int64))
-    is_near_a_way = centre.edge[0] >= 0  # -1 if no way is near enough
-    is_cut_off = centre.island[0]  # its way is not joined to the main network
-    require(is_near_a_way and not is_cut_off, _("该位置无路可达，请在道路旁点选。"))
-
-    cost = walking_times.compute_walking_times(walking_map, question.pace).reach.cost
-    seconds = compute_walking_seconds(walking_map, cost, centre)[:, 0]  # from each building to the one destination
+    seconds = _compute_seconds_to_centre(walking_map, question)
     in_place = np.array([path.startswith(place_path) for path in walking_map.buildings], bool)
     in_catchment = in_place & (seconds <= CATCHMENT_SECONDS)
-    visitors: Ints = people[in_catchment].sum(axis=0)  # by age group
+    catchment_by_age: Ints = people[in_catchment].sum(axis=0)
     registered_count = int(people[in_place].sum())
-    # Where not everybody is registered, scale the counts up to the population that was entered.
-    if question.people:
-        visitors = visitors * question.people // max(registered_count, 1)
+    # Where not everybody is registered, staff enter the real population, and the counts are scaled to it.
+    if real_population := question.people:
+        catchment_by_age = catchment_by_age * real_population // max(registered_count, 1)
 
     rooms = _convert_wanted_rooms_for_solver(question)
-    wishes = _estimate_room_demand(rooms, visitors)
+    wishes = _estimate_room_demand(rooms, catchment_by_age)
     require(bool(wishes), _("步行 15 分钟范围内的居民过少，无法测算。"))
 
     sites = {SITE: question.area_m2 * USABLE_AREA_PERCENT // 100}
@@ -98,12 +104,12 @@ def compute_community_centre_room_plan(
     )
     answer = {
         "value": plan.unmet,  # the people not served, weighted by priority
-        "bound": plan.lower_bound,
+        "bound": plan.lower_bound,  # no plan has a lower value
         "proven": plan.proven,
         "usable": sites[SITE],
-        "comers": int(visitors.sum()),
+        "comers": int(catchment_by_age.sum()),  # the residents within walking distance
         "registered": registered_count,
-        "after": walk_summary,
+        "after": walk_summary,  # the residents' walks to the centre, once it exists
         # Rooms with the same `share` take turns in one space.
         "area": {share: area for (_site, share), area in plan.area.items()},
         "open": [

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -123,6 +124,25 @@ def compute_siting_baseline(
     return SitingBaseline(cost, seconds_today, seconds_to_kept, weight, len(existing_numbers), in_place)
 
 
+def _summarize_chosen_sites(
+    walking_map: WalkingMap,
+    sites: _CandidateSites,
+    columns: Sequence[int],
+    baseline: SitingBaseline,
+    seconds_after: Ints,
+) -> list[dict[str, Any]]:
+    """Return a summary of each chosen site, with the number of people for whom it becomes the nearest facility."""
+    # The comparison is with the facilities that stay, not with today's. Somebody whose facility is removed uses the new
+    # site even if it is farther away than the old one.
+    uses_new_site = seconds_after < baseline.remaining_seconds
+    summaries = []
+    for column in columns:
+        is_nearest_site = sites.seconds[:, column] == seconds_after
+        people_served = int(baseline.weight[uses_new_site & is_nearest_site].sum())
+        summaries.append(_build_site_summary(walking_map, sites, column, people=people_served))
+    return summaries
+
+
 def compute_best_sites(
     walking_map: WalkingMap, people: Ints, place_path: str, question: SitingQuestion
 ) -> SitingResult:
@@ -152,28 +172,26 @@ def compute_best_sites(
     plan = problem.solve()
     seconds_after = seconds_per_site[:, list(plan.sites)].min(axis=1)  # per building, with all the chosen sites open
 
-    is_walk_shortened = seconds_after < baseline.remaining_seconds
-    site_summaries = []
-    for column in plan.sites:
-        is_nearest_site = seconds_per_site[:, column] == seconds_after
-        people_served = int(weight[is_walk_shortened & is_nearest_site].sum())
-        site_summaries.append(_build_site_summary(walking_map, sites, column, people=people_served))
+    site_summaries = _summarize_chosen_sites(walking_map, sites, plan.sites, baseline, seconds_after)
 
-    counted_weight = weight[is_counted]
+    # These two are drawn on the map, which shows what changes from today for every building in the place, whether or
+    # not its residents are counted.
     newly_served = in_place & (seconds_today > WALK_LIMIT_SECONDS) & (seconds_after <= WALK_LIMIT_SECONDS)
     still_unserved = in_place & (seconds_after > WALK_LIMIT_SECONDS)
+
+    counted_weight = weight[is_counted]
     summary_before = None
     if baseline.facility_count:
         summary_before = summarize_walking_times(seconds_today[is_counted], counted_weight)
 
     answer = {
-        "value": plan.value,
-        "bound": plan.lower_bound,
+        "value": plan.value,  # the cost that the solver minimised
+        "bound": plan.lower_bound,  # no plan costs less
         "proven": plan.proven and problem.verify(plan),
-        "cases": plan.certificate.cases if plan.certificate else 0,
+        "cases": plan.certificate.cases if plan.certificate else 0,  # the branches in the proof that it is the best
         "sites": site_summaries,
         "choices": len(sites.keys),
-        "there": baseline.facility_count,
+        "there": baseline.facility_count,  # the facilities that exist today
         "left_out": int(weight.sum() - counted_weight.sum()),
         "before": summary_before,
         "after": summarize_walking_times(seconds_after[is_counted], counted_weight),
@@ -240,13 +258,15 @@ def _list_alternative_sites(
     walking_map: WalkingMap, sites: _CandidateSites, problem: SitingProblem, plan: siting.Siting
 ) -> list[dict[str, Any]]:
     """Return the best single-site alternative of each compound or hamlet, unless it is much worse."""
+    # The solver always minimises, so for ten-minute coverage its value is the people not covered. The margin applies to
+    # the figure that is shown, the people covered. A worse plan has fewer of those but a longer walk, hence `abs`.
     best_value = problem.to_comparable_value(plan.value)
     seen_compounds = {
         _get_parent_path(_build_site_summary(walking_map, sites, column)["near"]) for column in plan.sites
     }
 
     alternatives: list[dict[str, Any]] = []
-    for swap in problem.list_site_swaps(plan.sites):
+    for swap in problem.list_site_swaps(plan.sites):  # best first
         loss = abs(problem.to_comparable_value(swap.value) - best_value)
         is_much_worse = loss * 100 > best_value * ALTERNATIVE_MARGIN_PERCENT
         if is_much_worse or len(alternatives) == MAX_ALTERNATIVES:
