@@ -217,6 +217,9 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
         ),
     }
 
+    # `default_post` is the action for a form that is posted without naming one, as older pages did. Approving an
+    # audit makes it `unfiled`, so a decision that is sent again must be recognised by its field and not taken for
+    # the filing.
     posts_decision = "approved" in request.POST  # a field of `SheetDecisionForm`
     is_filing = sheet.unfiled and not posts_decision
     default_post = "file" if is_filing else "decide"

@@ -37,26 +37,32 @@ def _list_missing_audits(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
     return subdistricts.annotate(year=Value(str(year)), last_day=Value(f"{year}-12-31"))
 
 
-def build_returned_compliance_filter(viewer: Viewer) -> Q:
-    """Return the condition for the viewer's returned compliance sheets that no newer sheet has replaced.
+def _select_earlier_sheets_on_subject() -> QuerySet[Sheet]:
+    """Return a subquery of the earlier sheets with the same kind and subject as the outer query's sheet."""
+    return Sheet.objects.filter(kind=OuterRef("kind"), subject=OuterRef("subject"), pk__lt=OuterRef("pk"))
+
+
+def _select_replacing_sheets(viewer: Viewer) -> QuerySet[Sheet]:
+    """Return a subquery of the newer sheets that replace a returned sheet, to which each `OuterRef` refers.
 
     A newer sheet on the same subject replaces one, and so does a newer audit of its year. The author may
     have been asked to change the subject, so a sheet with a new subject that the same author submits after
     the return counts too.
     """
-    # Three queries are nested, and an `OuterRef` points one level out. From the innermost it means the newer sheet.
-    older_sheets_on_subject = Sheet.objects.filter(
-        kind=OuterRef("kind"), subject=OuterRef("subject"), pk__lt=OuterRef("pk")
-    )
-    has_new_subject = ~Exists(older_sheets_on_subject)
-
-    # These are conditions on the newer sheet, in which an `OuterRef` means the returned one.
+    has_new_subject = ~Exists(_select_earlier_sheets_on_subject())
     resubmitted_with_new_subject = Q(has_new_subject, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
     same_subject = Q(subject=OuterRef("subject")) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))
-    replacing_sheets = Sheet.objects.filter(
+    return Sheet.objects.filter(
         same_subject | resubmitted_with_new_subject, kind=OuterRef("kind"), pk__gt=OuterRef("pk")
     )
-    return Q(~Exists(replacing_sheets), approved=False, made_by=viewer.ref)
+
+
+def build_returned_compliance_filter(viewer: Viewer) -> Q:
+    """Return the condition for the viewer's returned compliance sheets that no newer sheet has replaced.
+
+    A sheet that was returned to its author for changes has `approved=False`; an undecided one has None.
+    """
+    return Q(~Exists(_select_replacing_sheets(viewer)), approved=False, made_by=viewer.ref)
 
 
 def _list_pending_compliance_sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:

@@ -16,27 +16,32 @@ CARE_WORK_PERMISSION = "care.work"
 
 
 def _build_own_reports_filter(viewer: Viewer) -> Q:
-    """Build the filter for the reports that the viewer recorded.
+    """Build the filter for the reports that the viewer recorded and may still read as their author.
 
-    Reports recorded at work are left out once the viewer has left that place or given up every role.
+    A report that somebody recorded as a private person, such as a volunteer helper, stays visible to them. One
+    that they recorded in a staff role belongs to the job, and is hidden from them when they leave it.
     """
     day = OuterRef("noted_at__date")
-    grants_at_the_time = RoleGrant.objects.filter(
+    roles_when_recorded = RoleGrant.objects.filter(
         Q(ends_on=None) | Q(ends_on__gte=day),
         Q(ended_at=None) | Q(ended_at__gte=OuterRef("noted_at")),
         login__uuid__in=parse_ref_uuids([viewer.ref], "login:"),
         starts_on__lte=day,
     )
-    # For somebody who still has a role, only one at the report's community or street made it a report at work.
-    if viewer.grants:
-        grants_at_the_time = grants_at_the_time.filter(Q(place=OuterRef("place")) | Q(place=OuterRef("place__parent")))
+    recorded_by_viewer = Q(noted_by=viewer.ref)
 
-    # Either it was not recorded at work, or the viewer still has a role at its place.
-    allowed = Q(~Exists(grants_at_the_time))
+    # Somebody who is no longer staff at all keeps only the reports that they recorded while holding no role.
+    if not viewer.grants:
+        return recorded_by_viewer & Q(~Exists(roles_when_recorded))
+
+    # Somebody who is still staff loses a report only by leaving its place: they held a role at the report's community
+    # or its sub-district (the parent) when they recorded it, and none of their present roles covers that community.
+    local_roles = roles_when_recorded.filter(Q(place=OuterRef("place")) | Q(place=OuterRef("place__parent")))
+    allowed = Q(~Exists(local_roles))
     for path in {grant.path for grant in viewer.grants}:
         allowed |= Q(place__in=Place.objects.filter(path__startswith=path))
 
-    return Q(noted_by=viewer.ref) & allowed
+    return recorded_by_viewer & allowed
 
 
 class ReportPolicy:

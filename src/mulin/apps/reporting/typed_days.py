@@ -19,6 +19,7 @@ from mulin.core.refusals import require
 
 
 def _apply_date_correction(report: Report, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+    """Check and save a corrected time; the correction action calls this after setting `reported_at` on the report."""
     require(report.reported_at and report.reported_at.year >= report.noted_at.year - 1, _("报告时间过早，请核对年份。"))
     report.save(update_fields=["reported_at"])
 

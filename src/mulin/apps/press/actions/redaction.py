@@ -1,5 +1,9 @@
 """Taking photos, their captions and names out of the newspaper.
 
+An issue holds its text twice. Its `slots` are the stories on offer, with the editors' changes. Its `content` is the
+JSON of the pieces as they were last laid out, which `issue.pieces` parses. An issue that is not yet printed is laid
+out again from the current news and its slots. For a printed issue, `content` itself is changed.
+
 A PDF holds a caption as glyphs and again as alternative text, so a printed issue is set anew from its stored pieces.
 """
 
@@ -72,7 +76,8 @@ def redact_newspaper_issues(
         Slot.objects.filter(key__in=keys).update(**masked_texts)
         Correction.objects.filter(key__in=keys).update(text=masked_texts["text"])
 
-    # An issue whose layout is pending may be about to show them; `laid` is the version that its pages show.
+    # `version` counts an issue's changes and `laid` is the version last laid out. While they differ a layout is
+    # pending, which may already have read the photos or names although they are not in `content` yet.
     affected = Q(printed_at=None) & ~Q(laid=F("version"))
     for text in (*files, *names):
         affected |= Q(content__contains=text)
@@ -82,17 +87,24 @@ def redact_newspaper_issues(
         if issue is None:
             continue
 
+        if issue.printed_at is None:
+            # The new layout starts again from the current photos and texts, so `content` need not be edited.
+            request_new_newspaper_layout(issue, by=SYSTEM, now=now)
+            continue
+
         pieces = [_remove_photo(piece, files) for piece in issue.pieces]
         pieces = [mask_names(piece, names) if piece.key in keys else piece for piece in pieces]
-        if issue.printed_at is None:
-            request_new_newspaper_layout(issue, by=SYSTEM, now=now)
-        elif pieces != issue.pieces:
+        if pieces != issue.pieces:
             issue.content = issue_composition.dump_newspaper_pieces(pieces)
             _recall_printed_newspaper_issue(issue, now)
 
 
 def _choose_rewrite(change: TextChange, key: str, *, is_about_newspaper: bool) -> Rewrite:
-    """Return how a take-down changes a piece: fully if it is about the thread, else only where it quotes it."""
+    """Return the function that applies a take-down to the texts of the piece with this key.
+
+    `change.rewrite` is for a text about a thread that was taken down. `change.rewrite_copy` is for any other text,
+    in which it changes only quotations from that thread.
+    """
     _kind, _colon, thread_number = key.partition(":")  # the key of a piece about a thread is "kind:number"
     if is_about_newspaper or thread_number in change.numbers:
         return change.rewrite
@@ -116,19 +128,22 @@ def _rewrite_row_texts(row: Slot | Correction, fields: Collection[str], rewrite:
 
 
 def _rewrite_issue_pieces(
-    issue: Issue, choose_rewrite: Callable[[str], Rewrite], hidden_files: Collection[str]
+    issue: Issue, get_rewrite_for_key: Callable[[str], Rewrite], hidden_files: Collection[str]
 ) -> list[ComposedPiece]:
     """Return an issue's pieces with their texts rewritten and hidden photos removed; the issue is not changed."""
     stored_pieces = json.loads(issue.content)
     rewritten_pieces = [
-        rewrite_value(piece, choose_rewrite(piece["key"]), fixed_keys=PIECE_REFERENCES) for piece in stored_pieces
+        rewrite_value(piece, get_rewrite_for_key(piece["key"]), fixed_keys=PIECE_REFERENCES) for piece in stored_pieces
     ]
     pieces = issue_composition.load_newspaper_pieces(json.dumps(rewritten_pieces))
     return [_remove_photo(piece, hidden_files) for piece in pieces]
 
 
 def rewrite_newspaper_issues(change: TextChange) -> None:
-    """Carry a take-down, or its way back, into the community's issues; a printed one that changes is set anew."""
+    """Apply a take-down of public text, or its restoration, to the community's issues.
+
+    A printed issue that changes is set anew.
+    """
     issues = Issue.objects.filter(place_path__startswith=get_community_path(change.place_path))
     # The places whose newspaper is itself what was taken down.
     newspaper_paths = set(
@@ -139,15 +154,15 @@ def rewrite_newspaper_issues(change: TextChange) -> None:
         if issue is None:
             continue
 
-        choose_rewrite = partial(_choose_rewrite, change, is_about_newspaper=issue.place_path in newspaper_paths)
+        get_rewrite_for_key = partial(_choose_rewrite, change, is_about_newspaper=issue.place_path in newspaper_paths)
         any_slot_changed = False
         for slot in issue.slots.all():
-            if _rewrite_row_texts(slot, SLOT_TEXTS, choose_rewrite(slot.key)):
+            if _rewrite_row_texts(slot, SLOT_TEXTS, get_rewrite_for_key(slot.key)):
                 any_slot_changed = True
         for correction in Correction.objects.filter(issue=issue):
-            _rewrite_row_texts(correction, ["text"], choose_rewrite(correction.key))
+            _rewrite_row_texts(correction, ["text"], get_rewrite_for_key(correction.key))
 
-        pieces = _rewrite_issue_pieces(issue, choose_rewrite, change.hidden_files)
+        pieces = _rewrite_issue_pieces(issue, get_rewrite_for_key, change.hidden_files)
         if issue.printed_at is None:
             if any_slot_changed or pieces != issue.pieces:
                 request_new_newspaper_layout(issue, by=SYSTEM, now=change.now)
@@ -191,7 +206,11 @@ def _recall_printed_newspaper_issue(issue: Issue, now: datetime) -> None:
 
     The files go whether or not new ones can be made. The web edition remains.
     """
-    pages = max(issue.pictures.count(), *(piece.page for piece in issue.pieces))
+    # `pictures` holds one image for each printed page, but is empty if an earlier recall still awaits its reprint.
+    # The pages on which the pieces start then give the best count available.
+    page_image_count = issue.pictures.count()
+    start_pages = [piece.page for piece in issue.pieces]
+    pages = max(page_image_count, *start_pages)
     issue.remarks = "[]"  # they quote headlines
     issue.save(update_fields=["content", "remarks"])
     replace_page_images(issue, [])

@@ -99,17 +99,21 @@ def list_community_logos(request: Request) -> HttpResponse:
 
 @declare_page_access(verb=PUBLISH_PERMISSION, post=True)
 def edit_community_logo(request: Request, code: str) -> HttpResponse:
-    """Show, preview or save a community's logo choices; a preview stores nothing."""
+    """Show, preview or save a community's logo choices; a preview stores nothing.
+
+    A plain GET shows the stored choices. A GET with the choices in its query is the live preview. A POST by the
+    preview button, named "look", is a preview too, and any other POST saves.
+    """
     place = _get_managed_community_or_404(request, code)
     logo = find_chosen_logo(place)
     current_face = logo.face if logo else build_default_logo(place)  # a face is the set of choices that make a logo
     current_values = {name: getattr(current_face, name) for name in LOGO_FIELDS}
 
-    # The live preview sends the choices by GET; the preview button, named "look", posts them.
     is_preview = "motif" in request.GET or "look" in request.POST
     is_saving = request.method == "POST" and not is_preview
-    based_on = logo.version if logo else 0
+    based_on = logo.version if logo else 0  # the version that the form shows, for the conflict check on saving
     build_form = partial(LogoForm, initial={**current_values, "based_on": based_on})
+    # `bind_edit_form` returns an unbound form for a GET, and merges a POST with colleagues' changes.
     form = build_form(request.POST or request.GET) if is_preview else bind_edit_form(build_form, request)
 
     if is_saving and form.is_valid():
@@ -120,16 +124,17 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
 
     has_valid_input = form.is_bound and form.is_valid()
     shown_values = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if has_valid_input else current_values
-    # The snapshot of the stored values comes back with a POST; otherwise it is taken from an unbound form.
+    # The snapshot is a hidden input with hashes of the values as they were when the page was opened, from which
+    # `bind_edit_form` tells which fields a colleague has changed. A POST carries it along; a GET takes a new one.
     snapshot_form = form if request.method == "POST" else build_form()
     context = {
         "place": place,
         "form": form,
         "snapshot": get_form_snapshot(snapshot_form),
-        "row": logo,
-        "seen": shown_values,
+        "row": logo,  # the stored choices, or None
+        "seen": shown_values,  # the choices that the picture shows
         "query": urlencode(shown_values),
-        "trying": has_valid_input,
+        "trying": has_valid_input,  # whether the picture is labelled as an unsaved preview
     }
     is_fragment = is_preview and request.method == "GET" and request.headers.get("HX-Request")
     template = "press/face_seen.html" if is_fragment else "press/face.html"

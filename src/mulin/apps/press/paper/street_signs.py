@@ -17,9 +17,12 @@ from mulin.core.refusals import Refusal
 from mulin.engines import identity
 
 
-def _format_walking_pace_note(day: str, credit: str = "") -> str:
-    """Format a sign's footnote on the walking pace, in Chinese whatever the interface language."""
-    return "　".join(filter(None, (f"按老年人步速计算，{day}", "Minutes at the pace of older people", credit)))
+def _format_walking_pace_note(detail: str, credit: str = "") -> str:
+    """Format a sign's footnote on the walking pace, in Chinese whatever the interface language.
+
+    `detail` is the date, followed on a map by its legend. `credit` names the source of the map data.
+    """
+    return "　".join(filter(None, (f"按老年人步速计算，{detail}", "Minutes at the pace of older people", credit)))
 
 
 def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
@@ -28,7 +31,7 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
     if walking_map is None:
         raise Refusal(_("尚未导入路网，无法计算步行时间。"))
 
-    face = get_community_logo(sign.place)
+    logo = get_community_logo(sign.place)
     arrows = compute_current_sign_arrows(walking_map, sign)
     day = to_local_date(now)
     date_text = f"{day.year}年{day.month}月{day.day}日"
@@ -37,12 +40,12 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
         surroundings = build_sign_surroundings(walking_map, position, arrows)
         note = _format_walking_pace_note(f"{date_text}。浅色：步行五分钟可达", walking_map.credit)
         # `heads_up` draws a map that is turned the way its reader faces.
-        return identity.heads_up(face, load_logo_fonts(), surroundings, sign.heading, note)
+        return identity.heads_up(logo, load_logo_fonts(), surroundings, sign.heading, note)
 
     pointers = [
         identity.Pointer(
             turn=arrow.turn,
-            symbol=arrow.need,
+            symbol=arrow.need,  # the code of the need that the facility serves also names its pictogram
             name=arrow.name,
             name_en=arrow.name_en,
             minutes=arrow.minutes,
@@ -50,4 +53,5 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
         )
         for arrow in arrows
     ]
-    return identity.post(face, load_logo_fonts(), identity.in_order(pointers), _format_walking_pace_note(date_text))
+    # `post` draws a signpost's panel, with one line for each pointer.
+    return identity.post(logo, load_logo_fonts(), identity.in_order(pointers), _format_walking_pace_note(date_text))

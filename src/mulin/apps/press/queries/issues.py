@@ -43,7 +43,8 @@ _MAX_FILLER_LENGTH = 60
 
 def list_candidate_newspaper_pieces(issue: Issue, now: datetime) -> list[Story]:
     """Return all candidate pieces for an issue: news since the last issue, check code and corrections."""
-    # If the register has entries from more than a day after `now`, the period is being reported long afterwards.
+    # The demo data prints issues with a `now` in the past, when the register already has later entries. With `past`,
+    # the stories leave out what is known only of the present, such as how many matters are overdue.
     is_backdated = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
     stories = news.collect_stories(NewsPeriod(issue.place_path, since=issue.since, until=now, past=is_backdated))
     return [
@@ -198,6 +199,8 @@ def build_masthead(issue: Issue, now: datetime) -> Newspaper:
     if issue.site:
         link = issue.site + reverse("press:issue", args=[issue.place.code, issue.number])
 
+    # Laying out an issue always sets `licence`, the legal line on its front page: the permit's number or, without a
+    # permit, a line that calls it a free leaflet. An empty `licence` means that no layout has set it.
     is_leaflet = issue.permit is None and bool(issue.licence)
     theme = find_print_theme(issue.place_path)
     return Newspaper(

@@ -178,14 +178,15 @@ def export_working_method_file(method: Method, today: date) -> bytes:
     return working_method_file.dump_working_method_file(exported_methods, exported_on=today)
 
 
-def _build_exported_working_method(method: Method, original: Method | None, today: date) -> ExportedMethod:
+def _build_exported_working_method(method: Method, source_method: Method | None, today: date) -> ExportedMethod:
+    """Return a method as the file holds it; `source_method` is the one it was copied from, if that is exported too."""
     return ExportedMethod(
         uuid=str(method.uuid),
         revision=method.revision,
-        came_from=str(original.uuid) if original else "",
-        home=method.address,
+        came_from=str(source_method.uuid) if source_method else "",
+        home=method.address,  # `method.home` is empty for a local method, whereas `address` always names the place
         card=method.card,
-        copied=method.original,
+        copied=method.original,  # the source's card as it was on the day of copying
         figures=tuple(
             working_method_file.ExportedFigure(figure.key, str(figure.title), figure.value, figure.until.isoformat())
             for figure in list_working_method_statistics(method, today)

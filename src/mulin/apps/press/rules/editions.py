@@ -13,11 +13,19 @@ from mulin.engines.typeset.large_print import Heading, LargePrint, Paragraph
 
 DIGITS = "零一二三四五六七八九"
 PHONE_DIGITS = "零幺二三四五六七八九"  # as one reads a telephone number aloud
+# The ways of writing a number, each of which is read aloud differently. The first alternative that matches wins.
 NUMBER = re.compile(
-    r"(?P<code>[A-Z]{2,}(?:-[0-9A-Z]+)+)"  # GH-2026-000020-3
-    r"|(?P<phone>\d{3,4}(?:[- ]\d{3,4}){1,3}|\d{7,}"
-    r"|(?<=[打话线])(?:1[12]\d|12\d{3})(?![\d次个米]))"  # a service number, as in 打110 or 热线12345
-    r"|(?<=\d)\.(?P<fraction>\d+)|(?P<year>\d{4})(?=年)|(?P<plain>\d+)"
+    r"(?P<code>[A-Z]{2,}(?:-[0-9A-Z]+)+)"  # a register number: GH-2026-000020-3
+    r"|(?P<phone>"
+    r"\d{3,4}(?:[- ]\d{3,4}){1,3}"  # in groups: 0571-8800 1234
+    r"|\d{7,}"  # seven or more digits in a row
+    # A service number (110 to 129, or 12xxx) looks like any other. It counts as one only after 打 (dial), 电话
+    # (telephone) or 热线 (hotline), and not before a further digit or a unit: 打110 is one, but 打120次 is "120 times".
+    r"|(?<=[打话线])(?:1[12]\d|12\d{3})(?![\d次个米])"
+    r")"
+    r"|(?<=\d)\.(?P<fraction>\d+)"  # the .25 of 12.25
+    r"|(?P<year>\d{4})(?=年)"  # 2026年
+    r"|(?P<plain>\d+)"
 )
 # Sixteen hexadecimal digits, or a check code of four characters.
 HASH = re.compile(r"(?=[0-9a-f]*[a-f])[0-9a-f]{16}|(?:校验码|末尾是)\W*[0-9A-Z]{4}")

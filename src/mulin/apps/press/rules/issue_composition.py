@@ -177,7 +177,12 @@ def _find_replacing_piece(
     articles: Sequence[news.Story],
     text_by_key: Mapping[str, str],
 ) -> news.Story | None:
-    """Return the piece that covers a story's first matter, or None unless every one of its matters is covered."""
+    """Return the piece that covers a story's first matter, or None unless every one of its matters is covered.
+
+    A matter is covered by a story that is already kept, or by an article that quotes its number. An article that
+    quotes the story's own number, such as that of the meeting it reports on, covers all of the story's matters.
+    """
+    # An article that is less than half as long as the story only mentions the subject, so it cannot replace it.
     story_length = len(text_by_key[story.key])
     long_articles = [article for article in articles if 2 * len(text_by_key[article.key]) >= story_length]
 
@@ -195,11 +200,15 @@ def _find_replacing_piece(
 def drop_duplicate_stories(
     pieces: Sequence[news.Story], edits: Mapping[str, PieceEdit]
 ) -> tuple[list[news.Story], dict[str, str]]:
-    """Drop stories that repeat a matter or meeting; also return, for each, the title of the story kept.
+    """Return the pieces without those that repeat another, and `{dropped key: title of the piece that replaces it}`.
 
-    An article that quotes the number wins, unless it is less than half as long: then it only mentions it. Among the
-    rest, the story that covers more matters wins, then the one of higher weight. The story kept takes the weight of
-    one it replaces, if that is higher. Articles, and stories that an editor wants, are never dropped.
+    A piece's key says what it is. An article ("article:") is written by a person, whereas a story is generated from
+    the records of a matter ("matter:") or a meeting ("meeting:"). Only stories are dropped, and never one that an
+    editor has prioritized.
+
+    A story gives way to an article that quotes its register number and is at least half as long. Between stories,
+    the one that covers more matters wins, then the one of higher weight. The piece that is kept takes the weight of
+    the one it replaces, if that is higher.
 
     >>> lamp = news.Story(key="matter:7", section="", title="灯", text=("修好了。",), number="GH-7", weight=8)
     >>> story = news.Story(key="article:9", section="", title="灯亮了", text=("见 GH-7。",), number="GH-9")
@@ -221,7 +230,8 @@ def drop_duplicate_stories(
 
     stories.sort(key=rank_story, reverse=True)
 
-    kept_by_number: dict[str, news.Story] = {}
+    # The best stories come first, so each story is compared only with the articles and with better stories.
+    kept_by_number: dict[str, news.Story] = {}  # for each matter's register number, the kept story that covers it
     duplicate_titles = {}
     weights = {piece.key: piece.weight for piece in pieces}
     for story in stories:
