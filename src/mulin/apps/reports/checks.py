@@ -12,11 +12,15 @@ from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import load_thread_entries
 
+_ONE_BRIEF_CHECKED = 1
 CHECKED_ENTRY_TYPES = ("brief_published", "brief_answered")
 
 
 def _verify_briefs() -> Iterator[int | Finding]:
-    """Compare every brief with its register entries."""
+    """Compare every brief with its register entries.
+
+    A check yields a `Finding` for each fault, and a number for the rows just examined, which advances the progress.
+    """
     # A brief's `head` is the register's latest hash at the time of publication.
     heads = {*Brief.objects.values_list("head", flat=True)}
     known_heads = {canon.GENESIS, *Entry.objects.filter(hash__in=heads).values_list("hash", flat=True)}
@@ -29,7 +33,7 @@ def _verify_briefs() -> Iterator[int | Finding]:
         }
         for mismatch in _list_brief_mismatches(brief, payload_by_verb, known_heads):
             yield Finding(brief.thread.number, mismatch)
-        yield 1
+        yield _ONE_BRIEF_CHECKED
 
 
 def _list_brief_mismatches(

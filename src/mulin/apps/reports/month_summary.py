@@ -50,12 +50,12 @@ def format_rate_for_table(rate: Rate) -> str:
 
 def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]]]:
     """Return each rate's name and its formatted value this month, last month and a year ago."""
-    names = (_("按时答复率"), _("解决率"), _("满意率"))
-    this_month = report.rates
-    rows = []
-    for name, *rates_by_month in zip(names, this_month, *report.compared_rates, strict=True):
-        rows.append((name, [format_rate_for_table(rate) for rate in rates_by_month]))
-    return rows
+    months = (report.rates, *report.compared_rates)
+    return [
+        (_("按时答复率"), [format_rate_for_table(rates.answered) for rates in months]),
+        (_("解决率"), [format_rate_for_table(rates.solved) for rates in months]),
+        (_("满意率"), [format_rate_for_table(rates.satisfied) for rates in months]),
+    ]
 
 
 def describe_office_follow_up(matter: Matter) -> str:

@@ -20,7 +20,11 @@ class OverviewLinks:
         self.rows = reverse("reports:figure_rows", args=["name"]).removesuffix("name/")
 
     def _build_query(self, group: str, **more: str | Sequence[str]) -> str:
-        """Return the query for a table row; `group` is a community's path, or within one community a category."""
+        """Return the query string for a table row, leaving out empty parameters.
+
+        `group` is a community's path, or within one community a category. For the row of totals it is `TOTAL`, which
+        is "" and so filters nothing.
+        """
         scope = {"place": self.place, "category": group} if self.place else {"place": group}
         filled_parameters = {name: value for name, value in (more | scope).items() if value}
         return urlencode(filled_parameters, doseq=True)
@@ -32,6 +36,8 @@ class OverviewLinks:
     def build_figure_url(self, name: str, period: Period, group: str = TOTAL) -> str:
         """Return the URL of the list of records that an overview statistic counts in a period."""
         days = {"from": str(period.first_day), "to": str(period.last_day)}
+        # "opened" counts matters, which the desk's own list of matters shows for a range of days. The other figures,
+        # such as commitments or handling rounds, are listed on a page of the reports app.
         path = self.matters if name == "opened" else f"{self.rows}{name}/"
         return f"{path}?{self._build_query(group, **days)}"
 

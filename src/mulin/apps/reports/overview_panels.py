@@ -101,10 +101,12 @@ class OverviewPanels:
         ]
 
     def _describe_longest_delay(self, units: Sequence[LateUnit]) -> str:
-        since = to_last_second(min((unit.since for unit in units), default=None))
-        if since is None:
+        # `unit.since` is the first moment of being overdue, so a matter due on 5 May has the midnight that begins
+        # 6 May. Going back one second gives the day on which it was due, from which the days are counted.
+        last_second_in_time = to_last_second(min((unit.since for unit in units), default=None))
+        if last_second_in_time is None:
             return ""
-        days = (to_local_date(self.now) - to_local_date(since)).days
+        days = (to_local_date(self.now) - to_local_date(last_second_in_time)).days
         if not days:
             return _("不到 1 天")
         return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days}
@@ -213,6 +215,8 @@ class OverviewPanels:
         meeting_count = self.overview.counts["meeting", TOTAL]
         if not meeting_count and not get_feature_switches().is_on_within("meetings", self.place):
             states.remove("meeting")
+        # "watched" counts the matters that the sub-district's office supervises. An installation that one community
+        # runs by itself has no such office.
         if is_community_alone():
             states.remove("watched")
 

@@ -81,7 +81,10 @@ class Round(models.Model):
 
     @property
     def purpose_text(self) -> str:
-        """The round's purpose in the reader's language, if it is ready-made."""
+        """The round's purpose, or the label of its kind if it has none.
+
+        A purpose that Mulin supplies is translated into the reader's language. A typed one is returned as it is.
+        """
         return translate_wording(self.purpose) or self.get_kind_display()
 
     @property
@@ -138,7 +141,12 @@ class Stop(models.Model):
 
     @property
     def asked_questions(self) -> list[RoundQuestion]:
-        """The questions for this target; what the roll knows is shown to be confirmed, even if the form has it."""
+        """The round's questions that are put to this target.
+
+        A question is left out if the superior's form has already answered it for this target (`prefilled`). The
+        exception is a question with a `fact`, which asks for a detail kept in the residents' records (the roll).
+        It is always shown, so that the recorded value can be confirmed.
+        """
         prefilled = self.prefilled.split()
         return [question for question in self.round.questions if question.fact or question.key not in prefilled]
 

@@ -1,4 +1,15 @@
-"""Tasks of rounds: open stops, answers that differ from the roll, and residents' own answers."""
+"""Tasks of rounds: open stops, answers that differ from the roll, and residents' own answers.
+
+A `TaskType` takes a name, a title, the permission needed, and a function that returns one row for each task.
+
+These options are ORM lookups or expressions on those rows: `text` (the subject), `key` (the value passed to `url`),
+`by` (who arranged it), `place`, `person` and `day`. `day` is the deadline, unless `due` is given, which then computes
+the deadline from `day`.
+
+The others are not lookups. `sensitive` is the name under which the access log records that the person was shown.
+`pile_url` returns the page on which many such tasks can be done. `covers` names the stored deadline field that the
+type watches, for a test that checks that none is forgotten.
+"""
 
 from __future__ import annotations
 

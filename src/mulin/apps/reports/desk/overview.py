@@ -62,7 +62,13 @@ def _list_visible_hot_topics(viewer: Viewer, place: str = "") -> list[Topic]:
 def _list_communities_or_categories(
     overview: Overview, places: Sequence[Place], home: Place | None
 ) -> list[tuple[str, Text]]:
-    """Return all communities, or the categories used in one community, most overdue matters first."""
+    """Return the key and title of each row of the overview's table, most overdue matters first.
+
+    The sub-district's overview (`home` is None) has a row for each community, keyed by its place path. A community's
+    overview has one for each category in use, keyed by its code. `overview.counts` is indexed by (figure, row key),
+    and `overview.monthly` by (figure, row key, month). The figure "running" counts the open matters, "late" the overdue
+    matters, and "due" the commitments that fell due in the period.
+    """
     if home is None:
         groups: list[tuple[str, Text]] = [(place.path, place.title) for place in places]
     else:

@@ -17,9 +17,12 @@ from mulin.apps.reports.queries.brief import BriefEvidence
 from mulin.apps.voice.rules.rates import Rate, RateKind
 from mulin.core.dates import to_local_date
 
+# The three counts of a rate. `GOOD` out of `ALL` gives its percentage. `SILENT` counts the cases without any response:
+# the unit never answered, or no resident gave an evaluation.
 GOOD = "good"
 ALL = "all"
 SILENT = "silent"
+_PUBLISHED_RATE_PARTS = (GOOD, ALL, SILENT)  # a published brief stores each rate as a list in this order
 
 
 @dataclass(frozen=True)
@@ -63,82 +66,114 @@ class Sentence:
         return _("，").join([self.first_clause.text, *(clause.text for clause in self.other_clauses)]) + _("。")
 
 
+class _ClauseBuilder:
+    """A builder of one brief's clauses, each with its count now and, if the brief is published, at publication."""
+
+    def __init__(self, brief: Brief, evidence: BriefEvidence) -> None:
+        self.counts = evidence.figures
+        self.rate_by_kind = dict(evidence.rates.list_rates_with_kinds())
+        self.published_counts = brief.counted.get("figures", {})
+        self.published_rates = brief.counted.get("rates", {})
+
+    def build(self, words: str, figure_name: str) -> Clause:
+        return Clause(words, figure_name, self.counts[figure_name], self.published_counts.get(figure_name))
+
+    def build_from_template(self, template: str, figure_name: str) -> Clause:
+        return self.build(template % {"n": self.counts[figure_name]}, figure_name)
+
+    def build_for_rate(self, kind: RateKind, words: str, part: str) -> Clause:
+        rate = self.rate_by_kind[kind]
+        count_by_part = {GOOD: rate.good, ALL: rate.n, SILENT: rate.silent}
+
+        published_count = None
+        if kind in self.published_rates:
+            published_count = self.published_rates[kind][_PUBLISHED_RATE_PARTS.index(part)]
+
+        return Clause(words, figure_name=f"{kind}-{part}", n=count_by_part[part], published_n=published_count)
+
+
 def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentence]:
     """Build a brief's non-empty sentences on reports, commitments, results, timeliness and satisfaction."""
-    published_figures = brief.counted.get("figures", {})
-    published_rates = brief.counted.get("rates", {})
-    counts = evidence.figures
+    clauses = _ClauseBuilder(brief, evidence)
+    reports_sentence = _build_reports_sentence(clauses, evidence)
+    optional = (
+        _build_promises_sentence(clauses),
+        _build_results_sentence(clauses),
+        _build_timeliness_sentence(clauses),
+        _build_satisfaction_sentence(clauses),
+    )
+    return [reports_sentence, *(sentence for sentence in optional if _has_something_to_say(sentence))]
 
-    def build_clause(words: str, figure_name: str) -> Clause:
-        return Clause(words, figure_name, counts[figure_name], published_figures.get(figure_name))
 
-    def build_clause_from_template(template: str, figure_name: str) -> Clause:
-        return build_clause(template % {"n": counts[figure_name]}, figure_name)
-
-    def build_rate_clause(kind: RateKind, words: str, part: str) -> Clause:
-        rate = dict(evidence.rates.list_rates_with_kinds())[kind]
-        index = (GOOD, ALL, SILENT).index(part)  # the order in which a published brief stores them
-        published_count = published_rates[kind][index] if kind in published_rates else None
-        count = (rate.good, rate.n, rate.silent)[index]
-        return Clause(words, figure_name=f"{kind}-{part}", n=count, published_n=published_count)
-
-    answered, solved, satisfied = evidence.rates
-    reports_sentence = _build_sentence(
-        build_clause(ngettext("件事项", "件事项", counts["matters"]), "matters"),
+def _build_reports_sentence(clauses: _ClauseBuilder, evidence: BriefEvidence) -> Sentence:
+    counts = clauses.counts
+    return _build_sentence(
+        clauses.build(ngettext("件事项", "件事项", counts["matters"]), "matters"),
         [
-            build_clause_from_template(
+            clauses.build_from_template(
                 ngettext("共收到反映 %(n)d 次", "共收到反映 %(n)d 次", counts["voices"]), "voices"
             ),
-            build_clause_from_template(
+            clauses.build_from_template(
                 ngettext("来自 %(n)d 位已登记的居民", "来自 %(n)d 位已登记的居民", counts["people"]), "people"
             ),
-            build_clause_from_template(
+            clauses.build_from_template(
                 ngettext("身份未确认的反映 %(n)d 次", "身份未确认的反映 %(n)d 次", counts["nameless"]), "nameless"
             ),
             *_build_earliest_voice_date_clause(evidence),
         ],
     )
 
-    promises_sentence = _build_sentence(
-        build_clause(ngettext("次承诺办理", "次承诺办理", counts["promised"]), "promised"),
+
+def _build_promises_sentence(clauses: _ClauseBuilder) -> Sentence:
+    return _build_sentence(
+        clauses.build(ngettext("次承诺办理", "次承诺办理", clauses.counts["promised"]), "promised"),
         [
-            build_clause_from_template(_("办结 %(n)d 次"), "delivered"),
-            build_clause_from_template(_("逾期办结 %(n)d 次"), "late"),
-            build_clause_from_template(_("承诺后未办理 %(n)d 次"), "dropped"),
+            clauses.build_from_template(_("办结 %(n)d 次"), "delivered"),
+            clauses.build_from_template(_("逾期办结 %(n)d 次"), "late"),
+            clauses.build_from_template(_("承诺后未办理 %(n)d 次"), "dropped"),
         ],
     )
 
-    judged_words = _append_percentage(_("有评价的共 %(n)s 次") % {"n": solved.n}, solved)
-    results_sentence = _build_sentence(
-        build_rate_clause(RateKind.SOLVED, ngettext("次评为已解决", "次评为已解决", solved.good), GOOD),
+
+def _build_results_sentence(clauses: _ClauseBuilder) -> Sentence:
+    kind = RateKind.SOLVED
+    rate = clauses.rate_by_kind[kind]
+    judged_words = _append_percentage(_("有评价的共 %(n)s 次") % {"n": rate.n}, rate)
+    return _build_sentence(
+        clauses.build_for_rate(kind, ngettext("次评为已解决", "次评为已解决", rate.good), GOOD),
         [
-            build_rate_clause(RateKind.SOLVED, judged_words, ALL),
-            build_clause_from_template(_("未解决 %(n)d 次"), "not_solved"),
-            build_clause_from_template(_("未评价 %(n)d 次"), "unjudged"),
-            build_clause_from_template(_("办理中 %(n)d 次"), "running"),
+            clauses.build_for_rate(kind, judged_words, ALL),
+            clauses.build_from_template(_("未解决 %(n)d 次"), "not_solved"),
+            clauses.build_from_template(_("未评价 %(n)d 次"), "unjudged"),
+            clauses.build_from_template(_("办理中 %(n)d 次"), "running"),
         ],
     )
 
-    due_words = _append_percentage(_("应答复的共 %(n)s 次") % {"n": answered.n}, answered)
-    timeliness_sentence = _build_sentence(
-        build_rate_clause(RateKind.ANSWERED, ngettext("次按时答复", "次按时答复", answered.good), GOOD),
+
+def _build_timeliness_sentence(clauses: _ClauseBuilder) -> Sentence:
+    kind = RateKind.ANSWERED
+    rate = clauses.rate_by_kind[kind]
+    due_words = _append_percentage(_("应答复的共 %(n)s 次") % {"n": rate.n}, rate)
+    return _build_sentence(
+        clauses.build_for_rate(kind, ngettext("次按时答复", "次按时答复", rate.good), GOOD),
         [
-            build_rate_clause(RateKind.ANSWERED, due_words, ALL),
-            build_rate_clause(RateKind.ANSWERED, _("始终未答复 %(n)d 次") % {"n": answered.silent}, SILENT),
+            clauses.build_for_rate(kind, due_words, ALL),
+            clauses.build_for_rate(kind, _("始终未答复 %(n)d 次") % {"n": rate.silent}, SILENT),
         ],
     )
 
-    rated_words = _append_percentage(_("有满意度评价的共 %(n)s 次") % {"n": satisfied.n}, satisfied)
-    satisfaction_sentence = _build_sentence(
-        build_rate_clause(RateKind.SATISFIED, ngettext("次获过半数满意", "次获过半数满意", satisfied.good), GOOD),
+
+def _build_satisfaction_sentence(clauses: _ClauseBuilder) -> Sentence:
+    kind = RateKind.SATISFIED
+    rate = clauses.rate_by_kind[kind]
+    rated_words = _append_percentage(_("有满意度评价的共 %(n)s 次") % {"n": rate.n}, rate)
+    return _build_sentence(
+        clauses.build_for_rate(kind, ngettext("次获过半数满意", "次获过半数满意", rate.good), GOOD),
         [
-            build_rate_clause(RateKind.SATISFIED, rated_words, ALL),
-            build_rate_clause(RateKind.SATISFIED, _("未评满意度 %(n)d 次") % {"n": satisfied.silent}, SILENT),
+            clauses.build_for_rate(kind, rated_words, ALL),
+            clauses.build_for_rate(kind, _("未评满意度 %(n)d 次") % {"n": rate.silent}, SILENT),
         ],
     )
-
-    optional = (promises_sentence, results_sentence, timeliness_sentence, satisfaction_sentence)
-    return [reports_sentence, *(sentence for sentence in optional if _has_something_to_say(sentence))]
 
 
 def _has_something_to_say(sentence: Sentence) -> bool:

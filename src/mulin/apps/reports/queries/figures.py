@@ -15,7 +15,8 @@ from mulin.core.places.models import Kind
 
 # A pin would reveal the home of somebody who is ill, frail or in a quarrel.
 PRIVATE_CATEGORIES = ("care", "health", "noise")
-# The first part is implied by the second. It spares SQLite most conversions to local days, which it does in Python.
+# A commitment is on time if it was delivered on or before its due day, and the second condition alone says that. The
+# first adds no rows, but is cheap and settles most of them, so SQLite need not convert those to local days in Python.
 ON_TIME = Q(delivered_at__lt=F("due_on")) | Q(delivered_at__date__lte=F("due_on"))
 
 
@@ -34,6 +35,7 @@ def _build_matter_count_query(matters: QuerySet[Matter]) -> FigureQuery:
 
 
 def _build_commitment_count_query(condition: Q, day: str) -> FigureQuery:
+    # The default manager leaves out work that a unit finished without promising it first. These figures count it too.
     commitments = Commitment.with_unpromised.filter(condition)
     return FigureQuery(commitments, day=day, path="matter__place_path", category="matter__category", unit="owner")
 

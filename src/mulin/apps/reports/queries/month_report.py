@@ -15,7 +15,7 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reports.models import MonthNote, Topic
-from mulin.apps.reports.queries import month
+from mulin.apps.reports.queries import month as month_queries
 from mulin.apps.reports.queries.month import MonthFigures
 from mulin.apps.reports.queries.topics import annotate_public_title
 from mulin.apps.reports.rules.month import SECTIONS
@@ -252,7 +252,7 @@ def _list_overdue_with_follow_up(report_month: Month, now: datetime) -> list[Mat
     reminder_entries = Entry.objects.filter(thread=OuterRef("thread"), verb="urged", at__lt=report_month.end)
     reminder_count = reminder_entries.values("thread").annotate(n=Count("pk")).values("n")
     matters = (
-        month.list_records_counted_in_month("late", report_month, key="", now=now)
+        month_queries.list_records_counted_in_month("late", report_month, key="", now=now)
         .select_related("thread", "holder")
         .defer("description")
         .annotate(
@@ -290,6 +290,14 @@ def _list_report_hot_topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
     return topics[:TOPICS]
 
 
+def _list_decided_items(report_month: Month, now: datetime) -> list[AgendaItem]:
+    """Return the latest `DECIDED` agenda items that got a result in a month, oldest first."""
+    newest_first = month_queries.list_records_counted_in_month("decided", report_month, key="", now=now)
+    items = list(newest_first.select_related("meeting__thread")[:DECIDED])
+    items.reverse()
+    return items
+
+
 def _count_figures_and_rates(
     report_month: Month, now: datetime
 ) -> tuple[list[MonthFigures], list[RateSet], list[AgendaItem]]:
@@ -300,20 +308,16 @@ def _count_figures_and_rates(
         until = period.end if period.end <= now else None
         scopes.append(RateScope((period.number,), place=period.place, until=until))
 
-    # Look up all past months at once, so that counting below does not query for each.
+    # This is called only to fill its cache. It reads the register once for all the months that have ended, whereas
+    # `count_month_figures` would otherwise read it once for each.
     as_of.find_matters_overdue_at_times([period.end for period in months if period.end <= now])
-    monthly_figures = month.count_month_figures(months, month.FIGURE_TYPES, now)
+    monthly_figures = month_queries.count_month_figures(months, month_queries.FIGURE_TYPES, now)
 
-    decided = month.list_records_counted_in_month("decided", report_month, key="", now=now)
-    decided = decided.select_related("meeting__thread")
     minimum_sample_size = rates.get_minimum_sample_size(to_local_date(now))
     monthly_rates = rates.compute_rates_for_scopes(scopes, now=now, least=minimum_sample_size)
 
-    decided_items = []
-    if monthly_figures[0].get_count("decided"):
-        decided_items = list(decided[:DECIDED])
-        decided_items.reverse()  # the latest items, shown oldest first
-
+    has_decided_items = monthly_figures[0].get_count("decided") > 0
+    decided_items = _list_decided_items(report_month, now) if has_decided_items else []
     return monthly_figures, monthly_rates, decided_items
 
 

@@ -43,7 +43,10 @@ def compare_figures_with_published(published: Mapping[str, int], current: Mappin
 def serialize_brief_content(
     *, number: str, title: str, asked: str, ask: str, place: str, head: str, counted: str
 ) -> str:
-    """Return a published brief's content, with its already canonical figures, as canonical JSON for hashing.
+    """Return a published brief's content as canonical JSON, for hashing.
+
+    `asked` is the authority to which the brief is addressed, and `ask` is what it proposes. `head` is the register's
+    latest hash at publication. `counted` holds the figures frozen at that time, already as canonical JSON text.
 
     >>> typed = {"title": "灯", "asked": "局", "ask": "换"}
     >>> serialize_brief_content(number="BG-1", **typed, place="BG/", head="0", counted="{}")[:42]
