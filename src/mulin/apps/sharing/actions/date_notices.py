@@ -1,4 +1,8 @@
-"""Notifications to a borrower about the days for which a room or thing is reserved."""
+"""Notifications to a borrower about the days for which a room or thing is reserved.
+
+Each date of a request is its own `Loan`, and they share a `series`. A date is READY once approved, MISSED if it was
+declined or is taken, and DROPPED if it was cancelled.
+"""
 
 from __future__ import annotations
 
@@ -18,9 +22,12 @@ from mulin.core.publications.news import ensure_full_stop, format_chinese_date
 State = Loan.State
 STYLE = DateWordingStyle(
     "loan",
-    new=Phrase("{place}已同意您的预约：{when}，{title}。", "{when}预约成功，{place}", "预约成功"),
-    moved=Phrase("您预约的{title}，原定{was}，改在{when}，{place}。", "{was}改在{when}，{place}", "已改期"),
-    off=Phrase("您在{old_place}预约的{title}（{was}）已取消。", "{was}的预约已取消", "已取消"),
+    new=Phrase(long="{place}已同意您的预约：{when}，{title}。", short="{when}预约成功，{place}", event="预约成功"),
+    moved=Phrase(
+        long="您预约的{title}，原定{was}，改在{when}，{place}。", short="{was}改在{when}，{place}", event="已改期"
+    ),
+    off=Phrase(long="您在{old_place}预约的{title}（{was}）已取消。", short="{was}的预约已取消", event="已取消"),
+    # The borrower chose the dates and knows them without any message, so a cancellation is always sent.
     agreed=True,
 )
 PARTLY = "部分日期未约上，请查看“我的借用”或来电咨询。"
@@ -51,6 +58,9 @@ def notify_reservation_date_outcomes(
     loan: Loan, about: str, now: datetime, *, by: Viewer, agreed: bool, partly: bool = False
 ) -> bool:
     """Tell the borrower which requested dates were just declined or cancelled and, with `agreed`, approved.
+
+    `about` is the reference under which the request's notifications are stored. `partly` adds to each approval that
+    some of the other dates were not granted.
 
     Returns False if none of those days is still to come.
     """

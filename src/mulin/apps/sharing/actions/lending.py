@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
+from typing import NamedTuple
 
 from django.db import transaction
 from django.db.models import Q
@@ -34,6 +35,7 @@ from mulin.core.refusals import Refusal, require
 
 State = Loan.State
 DAY = timedelta(days=1)
+_KINDS_RESERVED_BY_DAY = (ItemKind.TOOL, ItemKind.VEHICLE)
 # A copy lent this recently has not been brought back: two counters scanned it at the same time.
 SIMULTANEOUS_SCAN_WINDOW = timedelta(seconds=5)
 
@@ -79,7 +81,10 @@ def _lock_scanned_copy(copy: Copy, station: Station) -> Copy:
 def _put_copy_on_shelf(copy: Copy, station: Station, now: datetime) -> None:
     if copy.state == Copy.State.LOST:  # found again, so its loan no longer counts as a loss
         copy.loans.filter(state=State.LOST).update(state=State.BACK)
-    if copy.station_id != station.pk or copy.state == Copy.State.TRAVELLING:
+    # Books move between stations in boxes. A copy that turns up at another station, or while its box is on the way, has
+    # been taken out of that box.
+    has_left_its_box = copy.station_id != station.pk or copy.state == Copy.State.TRAVELLING
+    if has_left_its_box:
         copy.box = None
     if copy.state != Copy.State.BROKEN:
         copy.state = Copy.State.KEPT  # in stock and in good order
@@ -285,6 +290,42 @@ def _save_as_checked_out(
     loan.save()
 
 
+class _LoanPeriod(NamedTuple):
+    """How long a new loan runs."""
+
+    last_day: date  # the last day of the lending period
+    due_on: date  # the day of return, which also allows for the station's opening days
+    is_taken_today: bool = False  # somebody else has reserved the item for today
+
+
+def _plan_loan_period(
+    item: Item,
+    station: Station,
+    terms: LendingTerms,
+    now: datetime,
+    *,
+    reservation: Loan | None,
+    other_loans: list[Loan],
+) -> _LoanPeriod:
+    """Return the period of a new loan: the one that was reserved, or else the usual one under the lending terms."""
+    today = to_local_date(now)
+    last_day = _get_last_reserved_day(reservation) if reservation else terms.compute_last_day(today)
+    due_on = compute_due_date(station, last_day, now)
+    if item.kind not in _KINDS_RESERVED_BY_DAY:
+        return _LoanPeriod(last_day, due_on)
+
+    # The loan is shortened to end before somebody else's next reservation.
+    if fitted_dates := fit_due_date_around_reservations(item, station, other_loans, last_day, now):
+        fitted_due_on, fitted_last_day = fitted_dates
+        return _LoanPeriod(fitted_last_day, fitted_due_on)
+
+    # Not even today is free, but a keeper may lend the item anyway. A borrower whose own reservation was approved then
+    # keeps the approved period, and anybody else has it for today only.
+    if reservation:
+        return _LoanPeriod(last_day, due_on, is_taken_today=True)
+    return _LoanPeriod(last_day=today, due_on=today, is_taken_today=True)
+
+
 def _check_out_copy(
     copy: Copy,
     person: Person,
@@ -295,7 +336,11 @@ def _check_out_copy(
     override: bool,
     condition_note: str,
 ) -> LendResult:
-    """Check the lending rules, then turn the borrower's request, or a new one, into a current loan."""
+    """Check the lending rules, then turn the borrower's request, or a new one, into a current loan.
+
+    A request and the loan that it becomes are the same `Loan` row. For a book, the request is the borrower's place in
+    its queue. For anything else, it is a `reservation`: an approved request for certain dates.
+    """
     item = copy.item
     today = to_local_date(now)
     terms = get_lending_terms(item, station, today)
@@ -320,27 +365,21 @@ def _check_out_copy(
     loan = existing_request or build_loan_request(item, person, station, now)
     other_loans = [other for other in open_loans if other.item_id == item.pk and other is not loan]
 
-    # `last_day` is the last day of the lending period; `due_on` also allows for the station's opening days.
-    last_day = _get_last_reserved_day(reservation) if reservation else terms.compute_last_day(today)
-    due_on = compute_due_date(station, last_day, now)
-    # Tools and vehicles are reserved by date, so the loan is shortened to end before the next reservation.
-    if item.kind in (ItemKind.TOOL, ItemKind.VEHICLE):
-        if fitted_dates := fit_due_date_around_reservations(item, station, other_loans, last_day, now):
-            due_on, last_day = fitted_dates
-        else:
-            objections.append(_("今天已被他人预约。"))
-            if not reservation:  # if the keeper overrides, it is lent for today only
-                due_on = today
-                last_day = today
+    period = _plan_loan_period(item, station, terms, now, reservation=reservation, other_loans=other_loans)
+    if period.is_taken_today:
+        objections.append(_("今天已被他人预约。"))
+    if item.kind in _KINDS_RESERVED_BY_DAY:
         loan.starts_at = now
-        loan.ends_at = end_of_day(last_day)
+        loan.ends_at = end_of_day(period.last_day)
 
     if objections and not override:
         return LendResult(objections=objections)
 
     _save_as_checked_out(
-        loan, copy, station, now, due_on=due_on, condition_note=condition_note, overruled=bool(objections)
+        loan, copy, station, now, due_on=period.due_on, condition_note=condition_note, overruled=bool(objections)
     )
+    # A notice that the book awaits collection is out of date now. A reservation's notices are kept, because all the
+    # dates of its request share them.
     if existing_request and item.is_book:
         notices.withdraw_loan_notices(loan, now)
     if any(other.state in WAITING_STATES for other in other_loans):
@@ -361,7 +400,11 @@ def _is_awaited_by_other_readers(loan: Loan, other_loans: list[Loan]) -> bool:
 
 
 def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]:
-    """Restart a loan's period from today, or return the objections; a second renewal that day does nothing."""
+    """Restart a loan's period from today, or return the objections to that.
+
+    An empty list means only that nothing objects. The loan may be unchanged: a room, a loan made today, and one whose
+    due day would not move later (as on a second renewal that day) are not renewed.
+    """
     item = loan.item
     today = to_local_date(now)
     terms = get_lending_terms(item, loan.station, today)
@@ -381,12 +424,11 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
         objections.append(_("已有其他读者预约此书。"))
 
     if not item.is_book:
+        # The period is shortened to end before the next reservation, and must still gain at least a day.
+        # `fitted_dates` is the new `(due_on, last_day)`, or None if not even today is free.
         fitted_dates = fit_due_date_around_reservations(item, loan.station, other_loans, last_day, now)
-        # If no day is free, the present due date stands in, which gains nothing.
-        fitted_due_on, fitted_last_day = fitted_dates or (loan.due_on, last_day)
-        if fitted_due_on > loan.due_on:
-            due_on = fitted_due_on
-            last_day = fitted_last_day
+        if fitted_dates and fitted_dates[0] > loan.due_on:
+            due_on, last_day = fitted_dates
         else:
             objections.append(_("后续时段已被他人预约。"))
 

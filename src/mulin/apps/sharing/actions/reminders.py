@@ -150,7 +150,12 @@ def withdraw_loan_reminder(loan: Loan, now: datetime) -> None:
 
 
 def delete_loan_reminders(loans: Sequence[Loan]) -> None:
-    """Delete the reminders of loans that are being anonymised."""
+    """Delete the reminders of loans that are being anonymised.
+
+    A reminder refers to a station and a due day, and a loan's due day may have changed since, so its own reminders
+    cannot be picked out. All of the borrower's reminders that were finished with when the loan closed are deleted
+    instead. A loan that was never handed out (no `out_at`) has had none.
+    """
     for loan in loans:
         if loan.person_id and loan.out_at and loan.closed_at:
             Notification.objects.filter(kind=DUE, person=loan.person_id, done_at__lte=loan.closed_at).delete()
@@ -173,7 +178,11 @@ def _get_due_reminder_stage(loan: Loan, today: date, open_days: OpenDays) -> int
 
 
 def send_loan_reminders(now: datetime, open_days: OpenDays) -> None:
-    """Remind borrowers shortly before the due day, on the day after it, and once more two weeks later."""
+    """Remind borrowers shortly before the due day, on the day after it, and once more two weeks later.
+
+    `loan.reminder` is the last stage reached, in the order NONE < MOVED < BEFORE < AFTER < AGAIN. MOVED means that the
+    due day was moved, after which all three reminders are still to come.
+    """
     today = to_local_date(now)
     may_need_reminder = (
         Q(reminder__lt=Reminder.BEFORE, due_on__lte=today + LONGEST_BREAK)
@@ -202,8 +211,12 @@ def _select_loan_if_unchanged(loan: Loan) -> QuerySet[Loan]:
 
 
 def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
-    """Return the loans whose due or collection day falls on a day when their station is shut."""
-    # Books held for collection by a reader who has been told; until then, the time to collect has not begun.
+    """Return the loans whose due or collection day falls on a day when their station is shut.
+
+    Reservations of tools and vehicles that have no collection day (`fetch_on`) yet are returned too, to be given one.
+    """
+    # Books held for collection with a running deadline. There is none while the reader has yet to be told (`untold`),
+    # or if a neighbour delivers the book (`to_door`).
     held_books = Q(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
     # A day that has just passed counts too: the hours may have been put right only afterwards.
     loans = Loan.objects.filter(
@@ -218,11 +231,12 @@ def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
     for station_id, due_on, fetch_on in loan_days:
         station_days.update((station_id, day) for day in (due_on, fetch_on) if day)
 
-    needs_new_days = DAILY_RESERVATIONS & Q(fetch_on=None)  # these still need a collection day
+    needs_new_days = DAILY_RESERVATIONS & Q(fetch_on=None)
     for station_id, day in station_days:
         if open_days.is_open_on(facilities[station_id], day):
             continue
         next_open_day = open_days.find_next_open_day(facilities[station_id], day) or day
+        # If the station has been open again since, moving the day would only give another day in the past.
         if next_open_day >= today:
             needs_new_days |= Q(Q(due_on=day) | Q(fetch_on=day), station=station_id)
 
@@ -322,6 +336,8 @@ def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due_on: dat
     if loan.state == State.OUT:
         withdraw_loan_reminder(loan, now)
         loan.reminder = Reminder.MOVED
+        # A tool or vehicle cannot be reserved by others until `ends_at`, so that must reach the new due day. A room's
+        # `ends_at` is the end of the booked hours, and only its key comes back later.
         if loan.ends_at and loan.item.kind != ItemKind.ROOM:
             loan.ends_at = max(loan.ends_at, start_of_day(due_on))
     elif loan.item.is_book:

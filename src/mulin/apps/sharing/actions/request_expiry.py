@@ -1,4 +1,8 @@
-"""Expiring loan requests when their time is over or the borrower leaves."""
+"""Expiring loan requests when their time is over or the borrower leaves.
+
+Each date of a request is its own `Loan`, and they share a `series`. While a loan is waiting, `due_on` is the last day
+of its place in a book's queue, of the time to collect a held book, or of the reserved period.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +27,8 @@ Why = Loan.Why
 
 
 def _build_expiry_filter(today: date) -> Q:
+    # A weekly reservation must be confirmed by `confirm_by`. That concerns only its dates after that day, since the
+    # earlier ones are approved already.
     confirmation_is_over = Q(confirm_by__lt=today)
     reminder_is_due = Q(confirm_by__lte=today + CONFIRMATION_NOTICE, reminded=False)
     unconfirmed = (confirmation_is_over | reminder_is_due) & Q(due_on__gt=F("confirm_by"))
@@ -47,17 +53,17 @@ def expire_loan_requests(*, now: datetime) -> None:
     for item_id in sorted(set(expiring_loans.values_list("item", flat=True))):
         with transaction.atomic():
             item = lock_item(item_id)
+            # One message per request (`series`) and outcome, however many of its dates are affected.
             loans_to_notify: dict[tuple[object, str | Promise], Loan] = {}
             for loan in expiring_loans.filter(item=item).select_related(*JOINS).order_by("due_on"):
-                if text := _advance_waiting_loan_request(loan, today, now):
-                    # One message per request, however many of its dates end.
-                    loans_to_notify.setdefault((loan.series, text), loan)
+                if outcome := _advance_waiting_loan_request(loan, today, now):
+                    loans_to_notify.setdefault((loan.series, outcome), loan)
 
-            for (_series, text), loan in loans_to_notify.items():
-                if text == response_deadlines.CONFIRM:
+            for (_series, outcome), loan in loans_to_notify.items():
+                if outcome == response_deadlines.CONFIRM:
                     response_deadlines.notify_of_deadline(loan, now)
                 else:
-                    notices.notify_borrower(loan, text, now)
+                    notices.notify_borrower(loan, text=outcome, now=now)
 
             assign_free_copies(item, now)
 
@@ -91,7 +97,11 @@ def _does_room_close_before_loan(loan: Loan) -> bool:
 
 
 def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str | Promise:
-    """Close or advance a waiting loan request as is now due; return the message for the borrower, if any."""
+    """Close or advance a waiting loan request as is now due, and return what the borrower must be told.
+
+    That is a message from `notices`, or "" for nothing. The exception is the code `response_deadlines.CONFIRM`, which
+    means that the borrower must be asked to confirm; that message is worded separately, as it names the deadline.
+    """
     if loan.person and loan.person.left_on:
         close_loan(loan, State.DROPPED, now, Why.LEFT)
         return ""

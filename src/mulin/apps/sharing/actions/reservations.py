@@ -8,8 +8,8 @@ from uuid import uuid4
 
 from django.db import transaction
 from django.db.models import QuerySet
+from django.utils import translation
 from django.utils.translation import gettext as _
-from django.utils.translation import override
 
 from mulin.apps.sharing.actions import notices
 from mulin.apps.sharing.actions.waiting_list import (
@@ -106,7 +106,7 @@ def list_unavailable_reservation_dates(
     loan_by_booking = {
         bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan for loan in requested_loans
     }
-    with override("zh-hans"):  # the description is stored as the loan's answer
+    with translation.override("zh-hans"):  # the description is stored as the loan's answer
         return [
             (loan_by_booking[booking], bookings.describe_booking(clashing_booking)[:_MAX_ANSWER_LENGTH])
             for booking, clashing_booking in bookings.find_booking_conflicts(list(loan_by_booking)).items()
@@ -153,6 +153,13 @@ def _count_open_requests(person: Person, kind: str) -> int:
     return open_loans.values("series").distinct().count()
 
 
+def _list_spans_not_yet_requested(
+    spans: list[tuple[datetime, datetime]], person: Person, open_loans: list[Loan]
+) -> list[tuple[datetime, datetime]]:
+    own_periods = {get_requested_loan_period(loan) for loan in open_loans if loan.person_id == person.pk}
+    return [span for span in spans if span not in own_periods]
+
+
 def _save_requested_dates(
     new_loans: list[Loan], item: Item, person: Person, open_loans: list[Loan], now: datetime
 ) -> None:
@@ -183,7 +190,8 @@ def reserve_item(
 ) -> list[Loan]:
     """Request a tool, vehicle or room, and return one loan for each date.
 
-    Dates that are already taken are marked as missed at once, and count as such.
+    Dates that are already taken are saved as MISSED at once, so that the yearly totals count them as unmet requests.
+    With `override`, a keeper sets aside objections to the borrower's age, the length or the number of requests.
     """
     station = item.station
     today = to_local_date(now)
@@ -206,10 +214,7 @@ def reserve_item(
         if item.kind == ItemKind.VEHICLE:  # for a vehicle, not even a keeper may override the age limit
             require(not age_objection, age_objection)
 
-        own_periods = {
-            get_requested_loan_period(open_loan) for open_loan in open_loans if open_loan.person_id == person.pk
-        }
-        new_spans = [span for span in spans if span not in own_periods]
+        new_spans = _list_spans_not_yet_requested(spans, person, open_loans)
         require(new_spans, _("该时段已预约过，请勿重复提交。"))
 
         day_count = (wish.last - wish.first).days + 1
@@ -234,12 +239,13 @@ def reserve_item(
             loan.starts_at = starts_at
             loan.ends_at = ends_at
             loan.due_on = to_local_date(ends_at - timedelta(seconds=1))  # an end at midnight belongs to the day before
-            if group:
+            if group:  # the borrowing community (`to_path`) is then the group's, not the person's
                 loan.to_path = get_community_path(group.place_path)
             _fit_loan_to_opening_days(loan, open_days, today, at_counter=is_keeper)
             new_loans.append(loan)
 
         _save_requested_dates(new_loans, item, person, open_loans, now)
+        # When the person who borrowed for a group leaves, staff are asked to find another. This request settles that.
         if group:
             fill_vacancy(format_replacement_borrower_key(group.pk, item.pk))
 
@@ -299,6 +305,7 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
         item = loan.item
         today = to_local_date(now)
         open_loans = loans.list_open_loans(item)
+        # These are the same objects as in `open_loans`, so the counts below see each change of state at once.
         requested_dates = _list_dates_to_approve(loan, open_loans, now)
         stock = loans.count_lendable_copies(item)
         use_counts = loans.count_item_uses_per_borrower(item, today.year)
@@ -331,7 +338,10 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
         }
         for competitor in competitors:
             if _count_copies_left_for(competitor, stock, open_loans, now) <= 0:
-                why = Why.TURN if use_counts[competitor.taker] > use_counts[loan.taker] else Why.EARLIER
+                # Tell the competitor which rule it lost by: more uses this year (TURN), or a later request (EARLIER).
+                # A loan's `taker` is whose use it counts as: its group if it has one, else its person.
+                had_more_turns = use_counts[competitor.taker] > use_counts[loan.taker]
+                why = Why.TURN if had_more_turns else Why.EARLIER
                 close_loan(competitor, State.MISSED, now, why)
                 notices.notify_borrower(competitor, notices.MISSED, now)
 
@@ -352,6 +362,7 @@ def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -
         require(not loan.item.is_book, _("图书预约无需审核。"))
 
         declined_dates = list(_list_waiting_reservation_dates(loan).filter(state=loan.state))
+        # A keeper who has asked for the same dates personally must not be the one to turn a rival down.
         require_no_competing_request(declined_dates, by, now)
         for declined in declined_dates:
             declined.answer = collapse_whitespace(answer)

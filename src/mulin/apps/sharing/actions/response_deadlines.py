@@ -2,6 +2,9 @@
 
 Each period starts when the borrower has been told of it; until then the loan is `untold`. A weekly booking keeps its
 deadline in `confirm_by`; a held book has none there, and keeps it in `due_on`.
+
+A weekly booking is one request with a `Loan` for each date, and those share a `series`. A held book is a single loan
+with a series of its own.
 """
 
 from __future__ import annotations
@@ -106,7 +109,7 @@ def _index_unnotified_loans() -> dict[str, Loan]:
 
 
 def _store_deadline(loan: Loan, last_day: date, *, untold: bool) -> None:
-    """Set the deadline on this loan object, and store it for all the untold dates of its request."""
+    """Set the deadline on this loan object, and store it for all the untold loans of its series."""
     column = "due_on" if loan.confirm_by is None else "confirm_by"
     setattr(loan, column, last_day)
     _list_unnotified_loans().filter(series=loan.series).update(untold=untold, **{column: last_day})
@@ -134,6 +137,11 @@ def _start_borrower_response_period(message: Notification, now: datetime) -> Non
 
 
 def _mark_books_at_closed_stations_untold(today: date) -> None:
+    """Stop the clock for books held at a station that has closed for good, where they cannot be collected.
+
+    The deadline of an `untold` loan keeps being extended, so they are marked as such even if the reader was told. A
+    book that a neighbour delivers (`to_door`) never lapses anyway.
+    """
     held_books = Loan.objects.filter(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
     stranded_books = held_books.filter(station__facility__ends_on__lt=today)
     if stranded_books.exists():

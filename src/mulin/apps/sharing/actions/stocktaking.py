@@ -36,15 +36,14 @@ def _record_scan(stocktake: Stocktake, text: str, station: Station, by: Viewer, 
     """Record one scan; return the copy if it was thought to be away and has now been taken back."""
     copies = scanning.find_copies_by_code(text, station)
     code = codes.normalize_code(text)[: codes.LONGEST]
-    # The copies already seen under this code; an earlier scan that matched no copy gives None.
-    seen_ids = set(stocktake.sightings.filter(barcode=code).values_list("copy", flat=True))
     if not copies:
-        is_first_scan = not seen_ids
+        is_first_scan = not stocktake.sightings.filter(barcode=code).exists()
         if is_first_scan and _is_unknown_barcode(text):
             Sighting.objects.create(stocktake=stocktake, barcode=code)
         return None
 
-    seen_ids |= set(stocktake.sightings.filter(copy__in=copies).values_list("copy", flat=True))
+    # A copy may have been seen under another code, as it can be scanned by its barcode or by its ISBN.
+    seen_ids = set(stocktake.sightings.filter(copy__in=copies).values_list("copy", flat=True))
     lent_ids = set(Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).values_list("copy", flat=True))
     candidates = [copy for copy in copies if copy.pk not in seen_ids]
     if len(copies) > 1:
@@ -54,6 +53,7 @@ def _record_scan(stocktake: Stocktake, text: str, station: Station, by: Viewer, 
         return None
 
     copy = candidates[0]
+    # Books circulate between stations and may be returned at any. Other items are lent and returned only at home.
     can_return_here = copy.item.is_book or copy.home_id == station.pk
     was_thought_away = copy.pk in lent_ids or copy.state in ABSENT_STATES
     returned_copy = None
