@@ -1,5 +1,9 @@
 """Doors without a connection: what a phone may keep of a walk, and receiving the answers that waited on it.
 
+A round is a list of targets to visit, with questions for them. A stop is one target of one round, so a door can have
+several stops, and its page has a section for each. A walk is the list of doors that a worker goes through. The roll
+is the residents' records.
+
 A phone keeps door numbers, purposes and questions. It keeps no name, no value of the roll and no round's title.
 """
 
@@ -94,10 +98,12 @@ def download_pack(request: Request) -> HttpResponse:
     """Return the open doors of a walk for the phone to keep; a resident without a door is left out."""
     viewer = request.viewer
     walk = Walk(viewer, request.GET)
-    open_doors = [door for door in walk.list_doors() if door.state != DONE and not door.person_id]
+    # A resident whose door is unknown is listed as a `Door` of their own, and only such a one has a `person_id`.
+    open_doors = [door for door in walk.list_doors() if door.state != DONE and door.person_id is None]
     doors = open_doors[:MOST_KEPT_DOORS]
     states = {door.path: door.state for door in doors}
 
+    # A pairing round is completed through needs assessments in the care app, and has no door pages.
     open_stops = select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING).filter(Q(path__in=states))
     stops = [stop for stop in open_stops.select_related(*RELATED) if _has_known_door(stop)]
     roll = load_roll_values(stops, viewer, timezone.now(), log=False)
@@ -112,6 +118,7 @@ def download_pack(request: Request) -> HttpResponse:
                 "stop": stop.uuid.hex,
                 "who": _name_person_without_name(stop, door_stops),
                 "template": templates.add(stop, sheet),
+                # Sent back with the answers, so that the server can tell if the roll has changed since this download.
                 "shown": sheet.roll_digests,
             }
             for stop, sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True)
@@ -163,16 +170,21 @@ def _open_envelope(parts: MultiValueDict[str, UploadedFile], phone_key: str) -> 
 
 
 def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]:
+    """Record the answers that a phone sent; return the next page's URL, or remarks on a visit that was queued."""
     now = timezone.now()
     require(envelope.is_valid(), _("回答不完整，未保存。"))
     values = envelope.cleaned_data
     sent_door = _open_envelope(request.FILES, values["key"])
 
-    if values["live"]:
+    # A worker who is still at the door can correct a wrong answer, so it is refused.
+    is_worker_at_door = values["live"]
+    if is_worker_at_door:
         require(sent_door.is_valid(), _("回答不完整，未保存。"))
         walk = Walk(request.viewer, QueryDict(values["walk"]))
         return {"url": save_door_and_continue(request, sent_door, walk, now, values["uuid"])}
 
+    # These answers waited on the phone, and the worker has moved on. With `strict=False`, an answer that cannot be
+    # stored does not make the whole visit fail.
     visit = sent_door.build_visit(envelope.compute_moment(now), values["uuid"])
     remarks = record_door_visit(visit=visit, by=request.viewer, now=now, strict=False)
     return {"remarks": " ".join(remarks)}

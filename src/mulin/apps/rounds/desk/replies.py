@@ -1,10 +1,14 @@
-"""The page on which a worker confirms a resident's own answers."""
+"""The page on which a worker confirms a resident's own answers.
+
+The roll is the residents' records. A question with a `fact` asks for one of their attributes, such as a telephone
+number. A stop is the person or place on the round's list to which a reply belongs.
+"""
 
 from __future__ import annotations
 
 from datetime import datetime
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.contrib import messages
@@ -28,6 +32,15 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 
+class _AnswerLine(NamedTuple):
+    """One answered question on the page; the template unpacks the fields in this order."""
+
+    question: str
+    value: str
+    note: str
+    roll_text: str
+
+
 def _build_context(reply: Reply, viewer: Viewer, now: datetime) -> dict[str, Any]:
     """Return each answer beside the roll's value, and who can be rung about it."""
     stop = reply.stop
@@ -35,8 +48,8 @@ def _build_context(reply: Reply, viewer: Viewer, now: datetime) -> dict[str, Any
     if stop:
         roll = load_roll_values([stop], viewer, now)
         people = load_people_at_stops([stop])[stop.pk]
-    else:
-        roll = RollValues(get_asked_facts(questions), {})
+    else:  # the sender has not been matched to a stop, so there are no recorded values to compare with
+        roll = RollValues(facts=get_asked_facts(questions), texts={})
         people = []
     log_round_access(people, viewer, now)
 
@@ -48,10 +61,11 @@ def _build_context(reply: Reply, viewer: Viewer, now: datetime) -> dict[str, Any
     for question in questions:
         if answer := answers.get(question.key):
             fact = roll.facts.get(question.fact)
+            # A fact's answer is masked like the roll's own value: a telephone or identity number is not shown whole.
             masked_answer = mask_fact_text(fact, answer.value) if fact else answer.value
             value = roll.describe(question, masked_answer)
             roll_text = roll.describe(question, roll.get_masked_text(stop, question)) if stop else ""
-            lines.append((question.title, value, answer.note, roll_text))
+            lines.append(_AnswerLine(question.title, value, answer.note, roll_text))
 
     is_done = stop is not None and stop.outcome == Stop.Outcome.REACHED
     return {"reply": reply, "lines": lines, "people": people, "is_done": is_done, "unreadable": caught.why}

@@ -103,9 +103,13 @@ class ListedResidents:
         self.list_query = ResidentQuery(request, now)
         self.is_searched = bool(query.get("q"))
 
+        # Invalid filters leave a `refusal` and may leave no conditions. They still count as a choice of residents,
+        # which is then empty.
         is_filtered = self.list_query.selection.conditions or self.list_query.refusal
-        self.is_given = bool(self.ticked_uuids or self.is_searched or is_filtered or ALL_PAGES in query)
+        is_whole_list_selected = ALL_PAGES in query  # the rows of all pages were selected at once
+        self.is_given = bool(self.ticked_uuids or self.is_searched or is_filtered or is_whole_list_selected)
 
+        # The link back keeps the filters, but not the parameters for paging, bulk actions, exporting or cell editing.
         for name in ("do", "page", ALL_PAGES, AS_SHOWN, FILL_COLUMN):
             query.pop(name, None)
         self.url = reverse("people:list", query=query)
@@ -119,12 +123,16 @@ class ListedResidents:
         return people.filter(uuid__in=[uuid for uuid in self.ticked_uuids if uuid])  # an unreadable one is None
 
     def find_targets(self) -> TargetList:
-        """Return them as targets; a list that is only filtered can be chosen again when the round is repeated."""
+        """Return them as targets; a list that is only filtered can be chosen again when the round is repeated.
+
+        A repeated round runs only the filter conditions again. These cannot reproduce ticked rows, a search, or an
+        `uncounted` list, which shows the residents who lack the data that the conditions need. Such targets get no
+        query string, and a repeated round takes the same people.
+        """
         selection = self.list_query.selection
         require_permitted_selection(selection)
-        # An `uncounted` selection stands for the residents who lack the data that its filters need.
-        is_picked = self.ticked_uuids or self.is_searched or selection.uncounted
-        repeatable_query = None if is_picked else selection.to_query().urlencode()
+        is_repeatable = not (self.ticked_uuids or self.is_searched or selection.uncounted)
+        repeatable_query = selection.to_query().urlencode() if is_repeatable else None
         return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), selection=repeatable_query)
 
 
@@ -195,6 +203,11 @@ class StartPage:
         return [(path, names[path]) for path in sorted(names, key=build_natural_sort_key)]
 
     def _list_offers(self) -> list[OfferedQuestion] | None:
+        """Return the questions that the form proposes, or None if this kind of round cannot have any.
+
+        With an empty list the form still has blank rows for new questions; with None it has none. A pairing round
+        asks nothing, because its targets are done once they have a needs assessment in the care app.
+        """
         if self.kind == Round.Kind.PAIRING:
             return None
         if self.repeated_round:

@@ -107,13 +107,16 @@ class RoundPage:
         Besides `STATES` and `_ALL`, it counts the stops that were "tried" and those that "received" a handout.
         """
         grid_values = {grid.pk: str(grid.uuid) for grid in self.grids.grids}
-        path_column = "path" if grid_values else Value("")  # without grids, stops need not be told apart by place
+        # The database counts the stops that agree in these columns. A stop's path is needed only to find its grid,
+        # so without grids a constant takes its place, and far fewer groups come back.
+        path_column = "path" if grid_values else Value("")
         columns: Any = (path_column, "is_open", "outcome", "has_conflict", "receipt_count")
 
         counts = defaultdict[str, Counter[str]](Counter)
         stop_groups = self.stops.values_list(*columns).annotate(stop_count=Count("pk"))
         for path, is_open, outcome, has_conflict, receipt_count, stop_count in stop_groups:
             grid = self.grids.map.find_grid(path) if path else None
+            # A stop in no grid, or in a grid that this page does not list, is counted under `NO_GRID`.
             grid_value = grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID
             grid_counts = counts[grid_value]
             grid_counts[_ALL] += stop_count
@@ -122,6 +125,7 @@ class RoundPage:
                 continue
 
             grid_counts["tried"] += stop_count
+            # This equals `STATES["missed"]`: an open stop's outcome can only be MISSED, UNANSWERED or PARTIAL.
             if is_open and outcome != Stop.Outcome.PARTIAL:
                 grid_counts["missed"] += stop_count
             if has_conflict or receipt_count > 1:

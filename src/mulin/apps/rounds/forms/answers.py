@@ -1,4 +1,9 @@
-"""The form for the answers at one stop. The actions check the answers, since a phone may send them days later."""
+"""The form for the answers at one stop. The actions check the answers, since a phone may send them days later.
+
+A stop is one target (a person, household or place) of a round of visits. The roll is the residents' records, and a
+fact is one of their attributes, such as a telephone number. The questions about facts for which the roll has a value
+are "listed": the page shows these values together, to be confirmed at once. Other questions are asked one by one.
+"""
 
 from __future__ import annotations
 
@@ -68,8 +73,10 @@ class AnswerCheckboxes(_MarksConsequences, forms.CheckboxSelectMultiple):
 class AnswerSheet:
     """What one form asks and shows; the mappings are by question key.
 
-    `roll_texts` has what the roll says to the facts that are to be confirmed, as display text.
-    With `one_press` the page's own button confirms the known facts.
+    `facts` has the definitions of the asked facts, by fact key instead.
+    `roll_texts` has the roll's values for the listed questions, as display text.
+    `roll_digests` has a digest of the roll's value for each question about a fact.
+    `one_press` means that the page's submit button itself answers "unchanged" to the listed questions.
     """
 
     questions: Sequence[RoundQuestion]
@@ -110,9 +117,11 @@ class AnswersForm(forms.Form):
         super().__init__(data, files, prefix=prefix)
         self.sheet = sheet
 
-        # `facts` confirms or declines the known facts together; `listed` sends back which ones the page listed.
+        # The field "facts" answers all listed questions at once. It needs no choice for UNCHANGED where the submit
+        # button already means that.
         words = (DECLINED,) if sheet.one_press else (UNCHANGED, DECLINED)
         self.fields["facts"] = _build_radio_field(_("档案信息是否正确？"), _name_words(*words))
+        # The field "listed" sends back the keys of the listed questions, since the roll may change meanwhile.
         self.fields["listed"] = forms.CharField(
             required=False, max_length=2000, initial=" ".join(sheet.roll_texts), widget=forms.HiddenInput
         )
@@ -173,6 +182,8 @@ class AnswersForm(forms.Form):
     def _add_detail_fields(self, question: RoundQuestion) -> None:
         key = question.key
         if question.fact:
+            # The digest of the value that the page showed comes back with the answer. If the roll has another value
+            # by then, the answer does not simply overwrite it.
             digest = self.sheet.roll_digests.get(key, "")
             self.fields[f"{key}-shown"] = forms.CharField(
                 required=False, max_length=40, initial=digest, widget=forms.HiddenInput

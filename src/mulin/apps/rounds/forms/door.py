@@ -1,4 +1,8 @@
-"""The form of one door: a section for each of its stops, and when and how the visit took place."""
+"""The form of one door: a section for each of its stops, and when and how the visit took place.
+
+A round is a list of targets with questions for them, and a stop is one target of one round. The roll is the
+residents' records. A question with a `fact` asks for one of their attributes, such as a telephone number.
+"""
 
 from __future__ import annotations
 
@@ -49,12 +53,20 @@ class DoorSection:
 
 
 def is_one_press_door(stops: Sequence[Stop]) -> bool:
-    """Return whether nothing is asked at a door beyond confirming the roll."""
+    """Return whether one press of the submit button can complete a door, because no question needs an answer.
+
+    An optional question about a fact only invites a correction of the roll's value, and may be left blank.
+    """
     return all(question.fact and question.optional for stop in stops for question in stop.round.questions)
 
 
 def build_answer_sheet(stop: Stop, roll: RollValues, questions: Sequence[RoundQuestion]) -> AnswerSheet:
-    """Return a stop's questions with the roll's values; an optional tag that the resident lacks is listed as well."""
+    """Return a stop's questions with the roll's values, which the page lists to be confirmed.
+
+    A yes-or-no fact, such as the tag "lives alone", may have no value. If its question is optional, it is listed all
+    the same, as "not recorded". Each digest goes into the form and comes back with the answer, which reveals whether
+    the roll's value has changed since the page was shown.
+    """
     roll_texts = {}
     roll_digests = {}
     for question in questions:

@@ -63,6 +63,18 @@ class RoundChoices:
     areas: Sequence[tuple[str, Text]] = ()
 
 
+def _fit_kind_to_options(kind: str, options: Sequence[str]) -> str:
+    """Return a question's kind, changed if it contradicts the options.
+
+    A number or text with options becomes a single choice, and a choice without options becomes a text.
+    """
+    if kind in {NUMBER, TEXT} and options:
+        return ONE
+    if kind in {ONE, MANY} and not options:
+        return TEXT
+    return kind
+
+
 class RoundForm(TokenForm):
     """A round's terms, targets and questions. What an older page does not send keeps its initial value."""
 
@@ -183,21 +195,20 @@ class RoundForm(TokenForm):
             return question
 
         edit_fields = self._list_edit_fields(question)
-        label, kind, typed_options = (self.cleaned_data[field.name] for field in edit_fields)
-        is_untouched = typed_options == OPTION_SEPARATOR.join(question.options)
-        options = question.options if is_untouched else split_options(typed_options)
+        label, submitted_kind, typed_options = (self.cleaned_data[field.name] for field in edit_fields)
+        kind = submitted_kind or question.kind
 
-        chosen_kind = kind or question.kind
-        takes_no_options = chosen_kind in {NUMBER, TEXT}
-        if takes_no_options and is_untouched:  # the options are left over from the question's former kind
+        were_options_edited = typed_options != OPTION_SEPARATOR.join(question.options)
+        if were_options_edited:
+            options = split_options(typed_options)
+        elif kind in {NUMBER, TEXT}:  # any options still in the field are left over from the question's former kind
             options = ()
+        else:
+            options = question.options
 
-        final_kind = chosen_kind
-        if takes_no_options and options:
-            final_kind = ONE
-        elif chosen_kind in {ONE, MANY} and not options:
-            final_kind = TEXT
-        return replace(question, label=collapse_whitespace(label), kind=final_kind, options=options)
+        return replace(
+            question, label=collapse_whitespace(label), kind=_fit_kind_to_options(kind, options), options=options
+        )
 
     def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
         """Return a typed question under a key of its own; one that names a fact of the roll asks for that fact."""

@@ -1,4 +1,8 @@
-"""A resident's own stops: the questions asked, and what was noted."""
+"""A resident's own stops: the questions asked, and what was noted.
+
+A stop is a resident's entry on the list of a round of visits. A reply holds answers that were sent in instead of
+waiting for the visit, either while signed in with a resident's card (`by_card`) or through an open link.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,7 @@ def list_own_stops(viewer: Viewer) -> list[OwnStop]:
     """Return the viewer's stops, the latest first."""
     stops = list(_select_own_stops(viewer))
     facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+    # Anybody can send a reply through the link under any name, so only one sent by card is known to be the viewer's.
     replied_stop_ids = set(Reply.objects.filter(stop__in=stops, by_card=True).values_list("stop", flat=True))
 
     own_stops = []
@@ -50,6 +55,6 @@ def list_own_stops(viewer: Viewer) -> list[OwnStop]:
 
 
 def find_stop_to_answer(viewer: Viewer) -> Stop | None:
-    """Return a stop whose questions the viewer could answer now and has not."""
+    """Return a stop whose questions the viewer could answer now, and for which no reply of either kind is waiting."""
     waiting_stops = _select_own_stops(viewer).filter(round__closed_at=None, replies=None).exclude(outcome__in=SETTLED)
     return next((stop for stop in waiting_stops if stop.round.takes_replies), None)
