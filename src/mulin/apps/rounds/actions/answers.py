@@ -1,4 +1,9 @@
-"""Storing one answer with its consequences: a fact goes into the roll, and a fault becomes a report."""
+"""Storing one answer with its consequences: a fact goes into the roll, and a fault becomes a report.
+
+A round is a list of targets to visit, and a stop is one of them: a person, a household or a place. The roll is the
+register of residents. A question either asks for a fact, which is a field of the roll, or has answers that stay with
+the round.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,7 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.attachments import sanitize_upload
 from mulin.core.refusals import Refusal, catch_refusal, require
 
-SAID_NOTHING = (NOTHING, "无")
+SAID_NOTHING = (NOTHING, "无")  # two ways to type that there is none, such as no telephone
 
 
 @dataclass(frozen=True)
@@ -55,7 +60,14 @@ class AnswerRefusal(Refusal):
 
 
 def clean_answer(question: RoundQuestion, fact: Fact | None, typed: str) -> str:
-    """Return an answer's whole value, or raise `Refusal`; `fact` is the roll's field that the question asks for."""
+    """Return an answer's whole value, or raise `Refusal`.
+
+    `fact` is the roll's field that the question asks for. It is None if the question asks for none, and also if that
+    field has been retired since the round began.
+
+    Three kinds of fixed word can stand in place of a fact's value. `UNCHANGED` confirms the roll's value, `NOTHING`
+    empties it, and the words in `NO_VALUE` (declined, unsure) leave it alone.
+    """
     text = collapse_whitespace(typed)
     if fact is None:
         if question.fact and text in {UNCHANGED, NOTHING}:
@@ -142,7 +154,11 @@ class AnswerWriter:
             )
 
     def _report(self, question: RoundQuestion, answer: Answer, photo: bytes) -> None:
-        """Have a fault registered as a report, once for a stop; so too a call for help where nobody is registered."""
+        """Have a report registered if the answer names a fault; each question of a stop gets at most one.
+
+        A call for help normally raises an alarm for a resident. If the roll has nobody at the stop, it becomes an
+        urgent report instead.
+        """
         stop = self.attempt.stop
         consequences = question.list_consequences(answer.value)
         is_call_for_help = Consequence.HELP in consequences
@@ -173,16 +189,22 @@ class AnswerWriter:
                 at=self.now,
             )
         )
+        # The event is handled at once: the voice app registers the report, and `on_fault_reported` below stores its
+        # number on the answer's row.
         answer.refresh_from_db(fields=["report_number"])
         self.remarks.append(_("已登记为诉求，编号 %(number)s。") % {"number": answer.report_number})
 
     def _check_photo(self, question: RoundQuestion, photo: bytes) -> bytes:
-        """Return a usable photo. An unusable one is refused at the door, and left out of a late answer."""
+        """Return the photo as it was uploaded if it is usable; the report cleans it when storing it.
+
+        If it is unusable, a `strict` writer refuses the answer. Otherwise the photo is dropped with a remark.
+        """
         if not photo:
             return photo
 
         with catch_refusal() as caught:
-            _cleaned, content_type, _width, _height = sanitize_upload(photo)  # it turns every photo into a JPEG
+            # `sanitize_upload` accepts photos, which all come back as JPEG, and PDFs, which are not wanted here.
+            _cleaned, content_type, _width, _height = sanitize_upload(photo)
             require(content_type == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
         if not caught.refusal:
             return photo

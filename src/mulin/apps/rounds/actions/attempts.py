@@ -1,4 +1,8 @@
-"""Recording what happened at a door, for all its rounds at once. A visit that arrives twice counts once."""
+"""Recording what happened at a door, for all its rounds at once. A visit that arrives twice counts once.
+
+A round is a list of targets to visit, and a stop is one of them. A visit is one knock or call, and it leaves an
+attempt at each stop that it served. The roll is the register of residents.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,12 @@ Outcome = Attempt.Outcome
 
 @dataclass(frozen=True)
 class VisitTime:
-    """When a visit took place. Of a day on paper the hour is unknown, so the roll is compared from its beginning."""
+    """When a visit took place (`at`), and the earliest moment at which its answers may have been heard (`known_at`).
+
+    An answer does not overwrite a value that a colleague changed in the roll after `known_at`. The two times differ
+    only for a visit that is typed in from paper, whose hour is unknown: `at` is then noon, and `known_at` the start of
+    that day.
+    """
 
     at: datetime
     known_at: datetime
@@ -67,7 +76,12 @@ class DoorVisit:
 
 
 def lock_stops(stop_uuids: Iterable[UUID], viewer: Viewer) -> dict[UUID, Stop]:
-    """Lock stops with their people, in the order that a merge does; each uuid gives the stop that stands for it now."""
+    """Lock stops with their people, and return the stop to write to for each uuid.
+
+    When two records of one person are merged, one of them is kept. If both had a stop in the round, the uuid of the
+    other's stop leads to that of the kept record. People are locked before stops, in the same order as in a merge, so
+    that the two cannot deadlock.
+    """
     stops = Stop.objects.filter(uuid__in=list(stop_uuids))
     people = Person.records.filter(pk__in=stops.values("person"))
     kept_people = Person.records.filter(pk__in=people.values("merged_into"))
@@ -136,7 +150,11 @@ def _record_attempt(
 
 
 def _confirm_checked_marks(stops: Sequence[Stop], by: Viewer, now: datetime) -> None:
-    """Renew the tags and columns that a check asks for, of people at whose door nothing had changed."""
+    """Renew the day on which people's marks (tags and custom columns) were last checked.
+
+    A CHECK round asks whether the roll is still right. Noting its stop as reached without any answer is labelled
+    无变化 (no change), so it confirms the marks that the round asks about.
+    """
     checks = [stop for stop in stops if stop.round.kind == Round.Kind.CHECK]
     facts = get_asked_facts(question for stop in checks for question in stop.round.questions)
     marks = Mark.objects.in_force_on(to_local_date(now)).filter(
@@ -159,6 +177,8 @@ def record_stop_outcomes(
         chosen_channel = channel or Channel.VISIT
         attempts = []
         for stop in unfinished_stops.select_related("round"):
+            # A PAIRING round lists candidates for care. Its stop is done when the resident becomes a care recipient,
+            # so the only result to note by hand is that no care is needed.
             is_pairing = stop.round.kind == Round.Kind.PAIRING
             allowed_outcomes = [Outcome.SKIPPED] if is_pairing else Outcome.values
             require(outcome in allowed_outcomes, _("请选择结果。"))

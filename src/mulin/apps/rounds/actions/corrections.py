@@ -1,4 +1,10 @@
-"""Changing one answer in the table, taking an attempt back, and settling an answer that differs from the roll."""
+"""Changing one answer in the table, taking an attempt back, and settling an answer that differs from the roll.
+
+A round's table has a row for each stop (a target to visit) and a cell for each question. Every answer belongs to an
+attempt, which is one knock or call at the stop. Some questions ask for a fact, a field of the roll (the register of
+residents). Such an answer is APPLIED when it has been written to the roll. Its `sealed` then holds an encrypted
+`FactChange`, with the roll's value before and after.
+"""
 
 from __future__ import annotations
 
@@ -69,24 +75,32 @@ def withdraw_attempt(*, attempt: Attempt, by: Viewer, now: datetime) -> list[str
 
 
 def _restores_roll(roll: RollField | None, answer: Answer, value: str) -> bool:
-    """Return whether a cell's new value is the one that an answer hid or replaced, as after 撤销."""
+    """Return whether `value` is what a fact's cell showed before `answer` was given.
+
+    The table's undo button (撤销) works by writing that earlier text into the cell again. If the answer was applied,
+    the earlier text is the one that it replaced in the roll. Otherwise, as with a declined answer, the roll still has
+    it. Cells show telephone and identity numbers masked, so the masked text is compared.
+    """
     if roll is None:
         return False
     with catch_refusal():
         was_applied = answer.state == Answer.State.APPLIED
         previous_text = FactChange(*open_value(answer.sealed)).before if was_applied else roll.read()
         return value == mask_fact_text(roll.fact, previous_text)
-    return False  # reached after a refusal
+    return False  # `open_value` refused, because the encryption key has changed
 
 
 def _get_or_create_attempt(
     progress: StopProgress, day: date | None, channel: str, by: Viewer, now: datetime
 ) -> Attempt:
-    """Return a cell's attempt: the latest that reached somebody, on the paper's day if one is named."""
+    """Return the attempt to which an answer typed into the table belongs, creating one if none fits.
+
+    That is the stop's latest attempt that reached somebody. If `day` is given, it must be of that day.
+    """
     for attempt in reversed(progress.attempts):
         is_on_day = day is None or day == to_local_date(attempt.at)
         if attempt.outcome == Attempt.Outcome.REACHED and is_on_day:
-            attempt.stop = progress.stop
+            attempt.stop = progress.stop  # already loaded with its related rows, which saves querying them again
             return attempt
 
     return Attempt.objects.create(
@@ -100,6 +114,29 @@ def _get_or_create_attempt(
     )
 
 
+def _undo_answer(stop: Stop, answer: Answer, by: Viewer, now: datetime) -> list[str]:
+    """Take an answer out of the roll and delete it, as if it had never been given; return what could not be undone."""
+    remarks = _withdraw_answers(stop, [answer], by, now)
+    Answer.objects.filter(pk=answer.pk).delete()
+    return remarks
+
+
+def _mark_answers_replaced(answers: Sequence[Answer]) -> None:
+    """Keep answers as history that no longer counts."""
+    Answer.objects.filter(pk__in=[answer.pk for answer in answers]).update(replaced=True)
+
+
+def _list_superseded_answers(earlier_answers: Sequence[Answer], *, is_fact: bool) -> Sequence[Answer]:
+    """Return the earlier answers that a new answer to the same question replaces.
+
+    A fact's earlier answers stay in force, so that each change to the roll can be undone in turn. Only those that
+    still wait for a worker's decision are replaced.
+    """
+    if is_fact:
+        return [answer for answer in earlier_answers if answer.state in UNRESOLVED]
+    return earlier_answers
+
+
 def set_answer(
     *,
     stop: Stop,
@@ -110,42 +147,49 @@ def set_answer(
     day: date | None = None,
     channel: str = Channel.VISIT,
 ) -> list[str]:
-    """Make a value the only answer to a question, or with "" take its answers back; `day` is that of the paper.
+    """Store what a worker typed into a cell of the table, and return the remarks to show.
 
-    A value that the roll had before the latest answer takes only that answer back.
+    There are three cases. Typing what a fact's cell showed before the latest answer undoes that answer. An empty
+    `value` takes all the question's answers back. Any other value is a new answer.
+
+    `day` is the day of the visit if the worker is copying from a paper sheet, and None for today.
     """
-    time = VisitTime.from_day(day, now)
+    visit_time = VisitTime.from_day(day, now)
     with transaction.atomic():
         stop = _lock_stop(stop, by)
         progress = load_progress([stop])[stop.pk]
         earlier_answers = [answer for answer in progress.answers if answer.question == question.key]
         roll = _find_roll_field(stop, question.key, by, now)
         is_fact = roll is not None
-        visits = {attempt.visit for attempt in progress.attempts}
+        # Each visit has entries in the residents' contact record, which `refresh_stops` computes again below.
+        visit_uuids = {attempt.visit for attempt in progress.attempts}
 
-        latest_answer = earlier_answers[-1] if earlier_answers else None
-        if latest_answer and _restores_roll(roll, latest_answer, value):
-            remarks = _withdraw_answers(stop, [latest_answer], by, now)
-            Answer.objects.filter(pk=latest_answer.pk).delete()
+        if earlier_answers and _restores_roll(roll, earlier_answers[-1], value):
+            remarks = _undo_answer(stop, earlier_answers[-1], by, now)
         elif not value:
             require(not is_fact, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
             remarks = _withdraw_answers(stop, earlier_answers, by, now)
-            Answer.objects.filter(pk__in=[answer.pk for answer in earlier_answers]).update(replaced=True)
+            _mark_answers_replaced(earlier_answers)
         else:
-            # A fact's earlier answers stay, so that each change to the roll can be taken back in turn.
-            replaced_ids = [answer.pk for answer in earlier_answers if not is_fact or answer.state in UNRESOLVED]
-            Answer.objects.filter(pk__in=replaced_ids).update(replaced=True)
-
+            _mark_answers_replaced(_list_superseded_answers(earlier_answers, is_fact=is_fact))
             attempt = _get_or_create_attempt(progress, day, channel, by, now)
-            writer = AnswerWriter(attempt, stop.uuid, get_asked_facts([question]), time.known_at, by, now, strict=True)
+            writer = AnswerWriter(
+                attempt,
+                stop.uuid,
+                facts=get_asked_facts([question]),
+                known_at=visit_time.known_at,  # a colleague's later change to the roll is not overwritten
+                by=by,
+                now=now,
+                strict=True,  # an invalid value is refused, as the worker is there to correct it
+            )
             # The new answer is never dated before those it follows.
-            answered_at = max([time.at, *(answer.at for answer in earlier_answers)])
+            answered_at = max([visit_time.at, *(answer.at for answer in earlier_answers)])
             writer.store(question, AnswerInput(value), answered_at)
             remarks = writer.remarks
-            visits.add(attempt.visit)
+            visit_uuids.add(attempt.visit)
 
         _delete_emptied_table_attempts(stop)
-        refresh_stops([stop.pk], now, visits)
+        refresh_stops([stop.pk], now, visit_uuids)
     return remarks
 
 
@@ -157,7 +201,9 @@ def _delete_emptied_table_attempts(stop: Stop) -> None:
 
 def _accept_answer(roll: RollField, answer: Answer) -> None:
     given_text = FactChange(*open_value(answer.sealed)).given
-    if roll.is_same(given_text, roll.read()):  # another round's answer has put it there
+    if roll.is_same(given_text, roll.read()):
+        # The roll has the value already, for example from another round's answer. The empty state says that this
+        # answer changed nothing, so there is nothing to undo and its sealed value is no longer needed.
         answer.state = ""
         answer.sealed = b""
     else:

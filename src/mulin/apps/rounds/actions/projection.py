@@ -1,4 +1,8 @@
-"""Computing stops' columns and the contact record from the attempts."""
+"""Computing stops' columns and the contact record from the attempts.
+
+A stop is one target of a round, such as a person or a door. A visit is one knock or call. It may serve stops of several
+rounds and leaves an attempt at each; these attempts share a uuid in `Attempt.visit`.
+"""
 
 from __future__ import annotations
 
@@ -23,8 +27,9 @@ def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUI
     )
     stops = list(Stop.objects.filter(pk__in=list(locked_ids)).select_related("round"))
 
-    for progress in load_progress(stops).values():
-        stop = progress.stop
+    progress_by_stop = load_progress(stops)
+    for stop in stops:
+        progress = progress_by_stop[stop.pk]
         attempt = progress.deciding_attempt
         stop.outcome = progress.outcome
         stop.noted_at = attempt.at if attempt else None

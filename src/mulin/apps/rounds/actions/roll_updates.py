@@ -53,6 +53,7 @@ class RollField:
         if stop.person:
             write_fact(stop.person, self.fact, text, self.viewer, self.now)
         else:
+            # The only fact that a round may ask about a place is what the dwelling is used for.
             update_dwelling(door=stop.home, use=text, by=self.viewer, now=self.now)
 
     def is_same(self, answer_value: str, stored: str) -> bool:

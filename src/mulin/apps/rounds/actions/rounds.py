@@ -1,4 +1,9 @@
-"""Starting, changing, closing and deleting a round."""
+"""Starting, changing, closing and deleting a round.
+
+A round is a piece of door-to-door work in one community, such as checking details or handing something out. It has a
+stop for each `Target` to be visited. `Round.target` and `TargetList.target` hold the kind of these targets: people,
+households, doors, shops or buildings.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +54,7 @@ class RoundTerms:
     questions: Sequence[RoundQuestion] = ()
 
 
-def _clean_terms(terms: RoundTerms, target: str) -> dict[str, Any]:
+def _clean_terms(terms: RoundTerms, target_kind: str) -> dict[str, Any]:
     """Return the columns that a round's terms give, refusing a subject that no round may have."""
     title = clean_place_name(terms.title, LONGEST_TITLE)
     purpose = clean_place_name(terms.purpose, LONGEST_PURPOSE)
@@ -59,10 +64,11 @@ def _clean_terms(terms: RoundTerms, target: str) -> dict[str, Any]:
     require(terms.keep_months in PERIODS, _("请从列表中选择。"))
 
     validate_questions(terms.questions)
-    if target != Round.Target.PEOPLE:
-        # A question is not personal if it asks for no fact (""), or for the door's use, which a building does not have.
-        impersonal_facts = {""} if target == Round.Target.BUILDINGS else {"", DOOR_USE.key}
-        personal_titles = [question.title for question in terms.questions if question.fact not in impersonal_facts]
+    if target_kind != Round.Target.PEOPLE:
+        # A question's `fact` is the field of the residents' register that it fills, or "" if it fills none. The only
+        # field that is not about a person is the use of a door, and a whole building has no such field.
+        allowed_facts = {""} if target_kind == Round.Target.BUILDINGS else {"", DOOR_USE.key}
+        personal_titles = [question.title for question in terms.questions if question.fact not in allowed_facts]
         message = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
         require(not personal_titles, message % {"questions": _("、").join(personal_titles)})
 
@@ -109,7 +115,12 @@ def create_rounds(
     form: tuple[str, str] = ("", ""),
     key: str = "",
 ) -> list[Round]:
-    """Create a round for each community of the targets; `form` is the key and address of a superior's form."""
+    """Create a round for each community of the targets.
+
+    `form` is the key and URL of a spreadsheet from a higher authority, if the rounds are to fill its gaps. `key` is
+    unrelated to it: it is the token by which a repeated submission of the web page is recognised.
+    """
+    target_kind = targets.target
     by_community = defaultdict[str, list[Target]](list)
     sorted_targets = sorted(
         targets.targets, key=lambda target: (build_natural_sort_key(target.path), target.person_id or 0)
@@ -122,11 +133,11 @@ def create_rounds(
     too_many = _("每个社区单次最多 %(n)s 个对象，请按楼栋分批安排。") % {"n": MOST_STOPS}
     require(all(len(own_targets) <= MOST_STOPS for own_targets in by_community.values()), too_many)
     _validate_deadline(terms.due_on, to_local_date(now))
-    columns = _clean_terms(terms, targets.target)
+    columns = _clean_terms(terms, target_kind)
 
     form_key, form_url = form
     with transaction.atomic():
-        # A form that is sent twice creates nothing more; it gets the first round that it created before.
+        # A repeated submission creates nothing more; it gets the first round that it created before.
         if earlier_uuid := idempotency.claim_form_token(key, now=now):
             return list(Round.objects.filter(uuid=earlier_uuid))
 
@@ -136,7 +147,7 @@ def create_rounds(
             round_ = Round.objects.create(
                 kind=kind,
                 place_path=community_path,
-                target=targets.target,
+                target=target_kind,
                 selection=targets.selection,
                 areas=" ".join(area for area in targets.areas if area.startswith(community_path)),
                 form_key=form_key,

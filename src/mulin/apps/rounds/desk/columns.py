@@ -1,4 +1,8 @@
-"""The columns of a round's table: the target, an editable cell for each question, the state and the buttons."""
+"""The columns of a round's table: the target, an editable cell for each question, the state and the buttons.
+
+Each row is a stop, which is one person or place to visit. A question's `fact` is the field of the roll (the register of
+residents) that it asks for. It is empty if the answers stay with the round.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,7 @@ from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import (
     DECLINED,
     LONGEST_ANSWER,
-    NO_VALUE,
+    UNSURE,
     Consequence,
     RoundQuestion,
     translate_wording,
@@ -52,8 +56,11 @@ def name_outcomes(round_: Round) -> dict[str, Text]:
     else:
         outcomes = {Outcome.REACHED: _("已见到"), Outcome.MISSED: _("未见到"), Outcome.SKIPPED: _("无需上门")}
 
-    if not all(question.fact and question.optional for question in round_.questions):
-        del outcomes[Outcome.REACHED]  # such a stop is finished only by answers
+    # In a round with questions, REACHED without answers says that nothing has changed (无变化). That is a complete
+    # result only if every question is an optional check of what the roll already says.
+    needs_answers = any(not (question.fact and question.optional) for question in round_.questions)
+    if needs_answers:
+        del outcomes[Outcome.REACHED]
     return {str(outcome): label for outcome, label in outcomes.items()}
 
 
@@ -140,9 +147,10 @@ class RoundColumns:
         return "".join(remarks)
 
     def _list_cell_choices(self, question: RoundQuestion) -> list[tuple[str, Text]]:
+        """Return a cell's options followed by "unsure" and "declined" where allowed, or [] if the cell is typed."""
         if question.fact in self.facts:
             choices = list_fact_choices(self.facts[question.fact])
-            other_answers = list(reversed(NO_VALUE))
+            other_answers = [UNSURE, DECLINED]
         else:
             choices = [(option, translate_wording(option)) for option in question.options if question.kind == ONE]
             other_answers = question.other_answers
@@ -152,6 +160,8 @@ class RoundColumns:
 
     def _build_question_column(self, question: RoundQuestion) -> Column:
         def get_editable_stop(stop: Stop) -> Stop | None:
+            # In a round that fills the gaps of a spreadsheet, `prefilled` has the keys of the questions that the sheet
+            # already answers for this stop. Their cells are locked, except for facts, which can still be corrected.
             is_prefilled = not question.fact and question.key in stop.prefilled.split()
             return None if is_prefilled else stop
 
@@ -167,6 +177,7 @@ class RoundColumns:
             if editor.subject(row.stop) is None:
                 return Cell(_("表中已有"), style="soft", value="")
             value = row.roll.get_cell_value(row.stop, question, row.progress.latest_answers.get(question.key))
+            # A cell's `value` is exported in place of its text; with None the text itself is exported.
             # A declined answer is exported as empty; otherwise the file could be filtered for those who declined.
             exported_value = "" if value == DECLINED else None
             return Cell(editor.describe(value), value=exported_value)
@@ -243,6 +254,7 @@ class RoundColumns:
         elif not self.round.questions:
             cells.append((_("电话"), self._build_phone_cell))
 
+        # A table with questions has no button for SKIPPED. It is noted on the door's page or by the bulk action.
         for outcome, label in self.outcomes.items():
             is_skip_with_questions = outcome == Outcome.SKIPPED and self.round.questions
             if not is_skip_with_questions:
@@ -251,8 +263,9 @@ class RoundColumns:
 
     def list_columns(self) -> list[Column]:
         """Return the table's columns."""
+        # The door's page asks for a note only with an answer that calls for help or reports a fault.
         consequences = {consequence for question in self.round.questions for consequence in question.consequences}
-        has_notes = bool(consequences - {Consequence.RECEIPT})
+        has_notes = bool(consequences & {Consequence.HELP, Consequence.FAULT})
 
         columns = self._list_target_columns()
         columns += [self._build_question_column(question) for question in self.round.questions]

@@ -1,4 +1,8 @@
-"""The page of one door, with the questions of all its open rounds."""
+"""The page of one door, with the questions of all its open rounds.
+
+A round is a list of targets to visit, and a stop is one target of one round: a person, a household or a place. A door
+can therefore have several stops, which one knock serves together. The roll is the register of residents.
+"""
 
 from __future__ import annotations
 
@@ -86,7 +90,7 @@ class DoorPage:
 
     @cached_property
     def asked_stops(self) -> list[Stop]:
-        """The stops that are open, and the one that the address names, which may be asked again."""
+        """The door's open stops, and the stop in the page's URL, which is asked again even if it is done."""
         # `is_open` is an annotation of the query, not a field.
         return [stop for stop in self.stops if vars(stop)["is_open"] or stop.pk == self.stop.pk]
 
@@ -301,6 +305,7 @@ def _add_refusal(refusal: Refusal, sections: list[DoorSection], visit_form: Visi
 def show_door(request: Request, uuid: UUID) -> HttpResponse:
     """Show the door of a stop, or take what one of its buttons sends."""
     requested_stop = gate.get_visible_or_404(Stop.objects.select_related(*RELATED), request.viewer, "read", uuid=uuid)
+    # If the stop's person was merged into another record on the same round, that record's stop is shown instead.
     stop = find_kept_stop(requested_stop)
     if stop.round.kind == Round.Kind.PAIRING:
         return redirect("rounds:round", stop.round.uuid)

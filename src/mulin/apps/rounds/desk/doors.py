@@ -1,4 +1,9 @@
-"""A worker's doors for all open rounds, in walking order."""
+"""A worker's doors for all open rounds, in walking order.
+
+A stop is one target of one round, and its `home` is the place to go to. A `Door` groups the stops that share a home.
+Some residents are registered only at a building or a community, without a door number. Each of them gets a `Door` of
+their own, which is the only case in which `Door.person_id` is set.
+"""
 
 from __future__ import annotations
 
@@ -50,8 +55,13 @@ def _name_in_building(home: Place, building: Place) -> str:
     return home.title.removeprefix(building.title).lstrip("-, ")
 
 
+def _list_shown_stop_ids(door: Door) -> list[int]:
+    """Return the stops that a door's row describes: those still to be done, or all of them once the door is done."""
+    return [stop.pk for stop in door.open_stops or door.stops]
+
+
 def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
-    shown_ids = [stop.pk for door in doors for stop in door.open_stops or door.stops]
+    shown_ids = [stop_id for door in doors for stop_id in _list_shown_stop_ids(door)]
     stops = Stop.objects.select_related(*RELATED).in_bulk(shown_ids)
     people_by_stop = load_people_at_stops(list(stops.values()))
     replied_stop_ids = set(Reply.objects.filter(stop__in=shown_ids).values_list("stop", flat=True))
@@ -61,17 +71,18 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     rows = []
     named_people = []
     for door in doors:
-        own_stops = [stops[stop.pk] for stop in door.open_stops or door.stops]
+        own_stops = [stops[stop_id] for stop_id in _list_shown_stop_ids(door)]
         home = own_stops[0].home
         all_residents = [person for stop in own_stops for person in people_by_stop[stop.pk]]
         residents = list(dict.fromkeys(all_residents))[:MOST_NAMES]
         named_people += residents
 
-        # A resident without a door of their own is listed under the place where they live, with no number.
-        # Only the door of such a resident has a `person_id`.
-        is_in_building = not door.person_id
-        building = parent_places[home.parent_id] if home.parent_id and is_in_building else home
-        number = _name_in_building(home, building) if is_in_building else ""
+        if door.person_id:  # a resident without a door number is listed directly under the place where they live
+            building = home
+            number = ""
+        else:
+            building = parent_places[home.parent_id] if home.parent_id else home
+            number = _name_in_building(home, building)
         rows.append(
             DoorRow(
                 building=place_names[building.path],

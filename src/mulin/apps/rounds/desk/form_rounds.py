@@ -1,4 +1,9 @@
-"""Rounds for a superior's form: its gaps become the questions, and the answers fill its columns."""
+"""Rounds for a superior's form: its gaps become the questions, and the answers fill its columns.
+
+The form is a spreadsheet from a higher authority, filled from the roll (the register of residents). A gap is a column
+that stays empty for some people, who are `gap.people`. `gap.fact` is the field of the roll that would fill the column,
+or "" if the roll has no such field.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +42,11 @@ FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)
 
 
 def _offer_gap(number: int, gap: FormGap, people_count: int) -> OfferedQuestion:
-    """Offer a question for a form's gap; it has options only if it is no fact of the roll and they are few enough."""
+    """Offer a question for a form's gap.
+
+    A question for a fact takes its choices from the roll's field, so it has no options of its own. Any other offers
+    the column's options if there are at least two and at most `MOST_OPTIONS`, and is otherwise answered in free text.
+    """
     distinct_options = tuple(dict.fromkeys(gap.options))
     is_choice = not gap.fact and 1 < len(distinct_options) <= MOST_OPTIONS
     options = distinct_options if is_choice else ()
@@ -162,12 +171,20 @@ def _list_rounds(form_key: str, place_path: str, viewer: Viewer) -> list[GapRoun
 
 
 def _convert_for_form(question: RoundQuestion, value: str) -> str | bool | None:
-    """Return what an answer writes into a cell that the roll leaves empty; None if that is the roll's to fill."""
+    """Return what an answer writes into the form's cell if the roll leaves that cell empty.
+
+    "" means that the person was asked and the cell stays empty, so it is no longer a gap. None means that the answer
+    writes nothing.
+    """
+    # "Unsure" is a real answer only if the form's column lists it among its own options.
     is_no_answer = value == DECLINED or (value == UNSURE and value not in question.options)
     if is_no_answer:
         return ""
     if not question.fact:
         return value
+
+    # The answer to a fact has gone into the roll, and the form reads it from there. But the roll stays empty when a
+    # person lacks a tag or has no such value, so the answers yes, no and "there is none" are passed on directly.
     return {YES: True, NO: False, NOTHING: "无"}.get(value)  # type: ignore[return-value]
 
 
