@@ -239,6 +239,8 @@ def _find_reservation_obstacle(
     station_name = loan.station.facility.name
     today = to_local_date(now)
     lendable_count = sum(copy.state == Copy.State.KEPT for copy in item_stock.copies)
+    # The borrower asked for a period that starts on `first_day`. The thing may be needed for longer, because it is
+    # collected on `fetch_on`, the station's last open day up to `first_day`, and returned on an open day too.
     starts_at, _ends_at = get_requested_loan_period(loan)
     first_day = to_local_date(starts_at)
     needed_from, needed_until = get_item_unavailable_period(loan)
@@ -261,6 +263,8 @@ def _find_reservation_obstacle(
         )
         return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "他人尚未归还，请先来电确认", title))
 
+    # Last, the station must still be open on `fetch_on`, which is None for a room. A request made on its own first day
+    # is exempt, because a keeper may hand the thing over at the counter even on a day when the station is shut.
     fetch_on = loan.fetch_on
     was_asked_in_advance = to_local_date(loan.asked_at) < first_day
     if fetch_on is None or fetch_on < today or not was_asked_in_advance:
@@ -276,7 +280,11 @@ def _find_reservation_obstacle(
 def _check_approved_reservations(
     stock: _ItemStock, now: datetime, open_days: OpenDays, history: HoursHistory
 ) -> list[tuple[Loan, Obstacle | None]]:
-    """Return each approved request's first coming date with an obstacle, or else its first coming date."""
+    """Return one loan of each approved request, with its obstacle or None.
+
+    A request for several dates has one loan for each date, and these share a `series`. Of its loans that are not over,
+    the first with an obstacle is returned, or the very first if none has one.
+    """
     room = stock.item.facility
     loans_ahead: list[Loan] = []
     checks_by_series: dict[object, tuple[Loan, Obstacle | None]] = {}
@@ -289,8 +297,10 @@ def _check_approved_reservations(
 
         obstacle = _find_reservation_obstacle(stock, loan, loans_ahead, now, open_days)
         gets_no_copy = obstacle is not None and obstacle.cause == Cause.NO_COPY
-        if not gets_no_copy:
+        if not gets_no_copy:  # it takes a copy away from the loans that are checked after it
             loans_ahead.append(loan)
+
+        # A room's opening hours may have changed since the request.
         if (
             obstacle is None
             and room
@@ -298,8 +308,9 @@ def _check_approved_reservations(
         ):
             obstacle = arrangement_checks.build_opening_hours_obstacle(stock.item.title, room.name)
 
-        _first_loan, first_obstacle = checks_by_series.setdefault(loan.series, (loan, obstacle))
-        if obstacle and not first_obstacle:
+        is_first_of_series = loan.series not in checks_by_series
+        _kept_loan, kept_obstacle = checks_by_series.get(loan.series, (None, None))
+        if is_first_of_series or (obstacle and not kept_obstacle):
             checks_by_series[loan.series] = loan, obstacle
 
     return list(checks_by_series.values())

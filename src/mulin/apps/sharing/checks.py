@@ -1,4 +1,8 @@
-"""Checks for `mulin verify`: no copy is lent twice, no waiting reader is skipped, no room is double-booked."""
+"""Checks for `mulin verify`: no copy is lent twice, no waiting reader is skipped, no room is double-booked.
+
+A check yields a `Finding` for each fault, and a number to say that it has examined that many more rows. The command
+shows its progress as those numbers out of the total that is registered with the check.
+"""
 
 from __future__ import annotations
 

@@ -111,6 +111,8 @@ def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
     loan.why = Loan.Why.TAKEN
     loan.save()
     notices.notify_borrower(loan, notices.MISSED, work.now)
+    # Undoing a departure tells a group that was warned of the cancellation that its reservation stands after all. This
+    # date is lost, so that notice, whose subject is the series, must not be sent.
     work.replaced.add(str(loan.series))
 
     message = _("%(day)s的%(thing)s期间已被他人预约，未能恢复，将通知本人。")
@@ -133,45 +135,71 @@ def _find_last_hold_behind(loan: Loan, promised_ids: list[int]) -> Loan | None:
     return holds_behind.select_related(*loans.JOINS).order_by("-asked_at", "-pk").first()
 
 
-def _restore_queue_position(
-    work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised_ids: list[int]
-) -> None:
-    """Restore a reader's held copy or queue position after the reader was wrongly recorded as having left.
+def _was_told_of_hold(loan: Loan, since: datetime) -> bool:
+    deliveries = delivery_records.list_delivered_notifications([notices.format_loan_reference(loan)])
+    return deliveries.filter(at__gte=since).exists()
 
-    A copy now held for somebody later in the queue goes back to the reader, unless it has been lent. If the reader
-    was only queueing (not `was_ready`), it goes back only as long as the other reader has not been notified.
+
+def _reopen_loan_in_queue(loan: Loan, until: date) -> None:
+    loan.copy = None
+    loan.due_on = until
+    loan.untold = False  # `untold` marks a hold of which the reader has not been told yet
+    _reopen_loan(loan, State.ASKED)
+
+
+def _restore_queueing_reader(work: DepartureUndoContext, loan: Loan, promised_ids: list[int]) -> None:
+    """Put a reader who was only queueing back into the queue, at the old position.
+
+    A later reader may have been given a copy meanwhile. That copy is freed for the queue again, unless the later reader
+    has already been told of it.
     """
     today = to_local_date(work.now)
-    kept_until = loan.due_on
-    item = loan.item
-    if not was_ready and kept_until < today:  # the request would have expired anyway
+    if loan.due_on < today:  # the request would have expired anyway
         return
 
     loan_behind = _find_last_hold_behind(loan, promised_ids)
-    has_held_copy = was_ready and _is_held_copy_free(loan)
+    if loan_behind and not _was_told_of_hold(loan_behind, work.since):
+        _requeue_loan(loan_behind, today + QUEUE_PERIOD, work.now, tell=False)
 
-    if loan_behind and not has_held_copy:
-        deliveries = delivery_records.list_delivered_notifications([notices.format_loan_reference(loan_behind)])
-        was_notified = deliveries.filter(at__gte=work.since).exists()
-        if was_ready or not was_notified:
-            loan.copy_id = loan_behind.copy_id
-            has_held_copy = was_ready  # a reader who was queueing gets the copy through the queue, below
-            _requeue_loan(loan_behind, today + QUEUE_PERIOD, work.now, tell=was_notified)
+    _reopen_loan_in_queue(loan, until=loan.due_on)
+    assign_free_copies(loan.item, work.now)
 
-    if has_held_copy and kept_until >= today:
+
+def _restore_held_copy(work: DepartureUndoContext, loan: Loan, promised_ids: list[int]) -> None:
+    """Hold a copy again for a reader who had one waiting: the same copy, or else one now held for a later reader.
+
+    If there is neither, or the time to collect it has run out, the reader goes back into the queue at the old position.
+    """
+    today = to_local_date(work.now)
+    loan_behind = _find_last_hold_behind(loan, promised_ids)
+    has_copy = _is_held_copy_free(loan)
+    if loan_behind and not has_copy:
+        was_told = _was_told_of_hold(loan_behind, work.since)
+        loan.copy_id = loan_behind.copy_id
+        has_copy = True
+        _requeue_loan(loan_behind, today + QUEUE_PERIOD, work.now, tell=was_told)
+
+    if has_copy and loan.due_on >= today:
         _reopen_loan(loan, State.READY)
     else:
-        loan.copy = None
-        loan.due_on = today + QUEUE_PERIOD if was_ready else kept_until
-        loan.untold = False
-        _reopen_loan(loan, State.ASKED)
+        _reopen_loan_in_queue(loan, until=today + QUEUE_PERIOD)
 
-    assign_free_copies(item, work.now)
-    has_lost_hold = was_ready and Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists()
+    assign_free_copies(loan.item, work.now)  # this may give the requeued reader a copy at once
+    has_lost_hold = Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists()
     if has_lost_hold:
         notices.withdraw_loan_notices(loan, work.now)
         notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
         work.add_warning(_("原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。"))
+
+
+def _restore_queue_position(
+    work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised_ids: list[int]
+) -> None:
+    """Restore a request for a book after its reader was wrongly recorded as having left."""
+    if was_ready:
+        _restore_held_copy(work, loan, promised_ids)
+    else:
+        _restore_queueing_reader(work, loan, promised_ids)
 
 
 def _requeue_loan(loan: Loan, until: date, now: datetime, *, tell: bool) -> None:
@@ -215,6 +243,7 @@ def requeue_after_unmerge(work: MergeContext) -> None:
     ready_loans = Loan.objects.filter(person__in=(work.kept, work.other), state=State.READY).select_related(
         *loans.JOINS
     )
+    # An item's newest loan is checked first, so that of two of these loans that clash, the older one keeps its place.
     for loan in ready_loans.order_by("item", "-pk"):
         item = lock_item(loan.item_id)
         other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
@@ -222,6 +251,7 @@ def requeue_after_unmerge(work: MergeContext) -> None:
             if any(other.copy_id == loan.copy_id for other in other_loans):
                 _requeue_loan(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
                 assign_free_copies(item, work.now)
+        # A room is left out: it is checked against all bookings, among which this approved loan would find itself.
         elif item.kind != ItemKind.ROOM and list_unavailable_reservation_dates(item, [loan], other_loans, work.now):
             Loan.objects.filter(pk=loan.pk).update(state=State.ASKED)
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)

@@ -70,26 +70,31 @@ def _list_expired_loans(now: datetime, days: int) -> QuerySet[Loan]:
 
 
 def _save_this_years_turns(rows: Sequence[Loan], this_year: int) -> None:
+    """Keep a `Turn` for each of this year's uses of a tool, vehicle or room by a person rather than a group.
+
+    Priority among requests depends on how often each person has had the item this year. A `Turn` keeps that count
+    once the loan no longer names anybody.
+    """
     turns = []
     for loan in rows:
         is_personal_use = loan.state in LENT_STATES and not loan.group_id
-        is_of_this_year = loan.starts_at and to_local_date(loan.starts_at).year == this_year
-        if loan.person_id and is_personal_use and is_of_this_year:
+        # A book is not reserved for a period, so its loan has no `starts_at` and leaves no turn.
+        is_reservation_of_this_year = loan.starts_at and to_local_date(loan.starts_at).year == this_year
+        if loan.person_id and is_personal_use and is_reservation_of_this_year:
             turns.append(Turn(item_id=loan.item_id, person_id=loan.person_id, year=this_year))
     Turn.objects.bulk_create(turns)
 
 
 def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
-    """Anonymise finished loans, keeping the counts.
-
-    A loan of a thing in this year leaves a `Turn` row for fair turns; a loan of a book leaves nothing.
-    """
+    """Remove the borrower from finished loans and delete the messages about them; the loans stay, for the counts."""
     _save_this_years_turns(rows, to_local_date(now).year)
     anonymized_count = Loan.objects.filter(pk__in=[loan.pk for loan in rows]).update(**ANONYMIZED_FIELDS)
 
+    # A request for several dates has one loan for each date, and these share a `series`. Messages are about the whole
+    # request, so they are deleted only when none of its loans names the borrower any more. They are filed under two
+    # references: the loan's own, and one for warnings that the reservation cannot be kept (a setback).
     still_named = Loan.objects.filter(series__in={loan.series for loan in rows}, person__isnull=False)
     named_series = set(still_named.values_list("series", flat=True))
-    # The dates of a request share their messages, so these go only with the last date that names the borrower.
     ended_loans = [loan for loan in rows if loan.series not in named_series]
     private_notices.delete_notifications_about(
         [

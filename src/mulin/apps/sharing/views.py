@@ -155,18 +155,23 @@ def _describe_missed_dates(item: Item, missed_loans: list[Loan]) -> str:
 
 def _submit_reservation(request: Request, item: Item, person: Person, form: LoanRequestForm, now: datetime) -> bool:
     """Reserve a thing or room and report the result; return whether any requested date was available."""
-    # `words` is what the item is wanted for, and `key` is the form's hidden token.
-    options = {name: form.cleaned_data[name] for name in ("group", "words", "key") if name in form.fields}
-    options["override"] = form.cleaned_data.get("anyway", False)
+    cleaned = form.cleaned_data
     requested_loans = reservations.reserve_item(
-        item=item, person=person, wish=form.to_requested_period(), by=request.viewer, now=now, **options
+        item=item,
+        person=person,
+        wish=form.to_requested_period(),
+        group=cleaned.get("group"),
+        words=cleaned.get("words", ""),  # what the item is wanted for
+        override=cleaned.get("anyway", False),  # a keeper may lend although the lending rules object
+        key=cleaned.get("key", ""),  # the form's hidden token
+        by=request.viewer,
+        now=now,
     )
 
     # There is one loan for each requested date; a date that was already taken is "missed".
     missed_loans = [loan for loan in requested_loans if loan.state == State.MISSED]
-    missed_message = _describe_missed_dates(item, missed_loans)
     if len(missed_loans) == len(requested_loans):
-        form.add_error(None, missed_message)
+        form.add_error(None, _describe_missed_dates(item, missed_loans))
         return False
 
     messages.success(request, _("已提交，请等待%(station)s答复。") % {"station": item.station})
@@ -175,7 +180,7 @@ def _submit_reservation(request: Request, item: Item, person: Person, form: Loan
         placeholders = {"fetch": format_short_date(first_loan.fetch_on), "due": format_short_date(first_loan.due_on)}
         messages.info(request, _("根据借用点的开放时间，请于%(fetch)s领取，%(due)s归还。") % placeholders)
     if missed_loans:
-        messages.warning(request, missed_message)
+        messages.warning(request, _describe_missed_dates(item, missed_loans))
 
     return True
 
@@ -205,6 +210,8 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     all_copies = list(catalogue_queries.list_item_copies([item]))
     copies = [copy for copy in all_copies if copy.state not in catalogue_queries.GONE_STATES]
 
+    # A copy belongs to its `home` station and is at present at its `station`. Whoever manages the station where a copy
+    # is may lend it; whoever manages one that owns a copy, even a lost one, may edit the item.
     managed_stations = list(stations.list_managed_stations(viewer, to_local_date(now))) if viewer.ref else []
     keeps_a_copy = any(copy.station in managed_stations for copy in copies)
     is_keeper = viewer.can_somewhere(stations.LEND_PERMISSION) or keeps_a_copy

@@ -1,4 +1,4 @@
-"""What the roll says to the questions of a round that ask for its facts."""
+"""What the roll (the residents' records) says to the questions of a round that ask for its facts."""
 
 from __future__ import annotations
 
@@ -84,13 +84,22 @@ class RollValues:
         return mask_fact_text(fact, self.get_text(stop, question)) if fact else ""
 
     def get_cell_value(self, stop: Stop, question: RoundQuestion, answer: Answer | None) -> str:
-        """Return what the table holds for a question: the roll's value where there is one, else the answer."""
+        """Return what the round's table shows for a question at a stop.
+
+        An answer to a question about a fact is written to the roll, so the table shows the roll's current value
+        rather than the answer. It shows the answer only where the roll cannot hold it.
+        """
         value = answer.value if answer else ""
-        if question.fact not in self.facts or value in NO_VALUE:
+        is_declined_or_unsure = value in NO_VALUE
+        if question.fact not in self.facts or is_declined_or_unsure:
             return value
         if roll_text := self.get_masked_text(stop, question):
             return roll_text
-        return value if value in {NO, NOTHING} else ""
+
+        # The roll is empty. That agrees with NO to a yes-or-no fact and with NOTHING (such as "has no telephone") to a
+        # text, as it stores neither. Any other answer is not what the roll says now, so the cell stays empty.
+        agrees_with_empty_roll = value in {NO, NOTHING}
+        return value if agrees_with_empty_roll else ""
 
     def describe(self, question: RoundQuestion, value: str) -> str:
         """Return a question's value in the reader's language."""

@@ -34,8 +34,14 @@ def _build_present_filter() -> Q:
 
 
 def select_stops(viewer: Viewer) -> QuerySet[Stop]:
-    """Return the visible stops with `path` and `is_open`; a target that left stays only if settled or partly done."""
+    """Return the visible stops, annotated with their place's `path` and with `is_open`.
+
+    A stop is one target of a round, such as a person or a door, and is open while there is something to do at it. A
+    target that has left the community is returned only if its stop is settled or partly done.
+    """
     is_present = _build_present_filter()
+    # A PAIRING round finds out who needs a helper. That is answered for anybody who has been registered for care at
+    # some time since the round was made, so such a stop needs no visit.
     is_care_recipient = profile.build_care_recipient_filter("person", "round__made_at")
     is_looked_after = Q(round__kind=Round.Kind.PAIRING) & is_care_recipient
     is_open = Case(

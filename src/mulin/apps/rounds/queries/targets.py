@@ -105,7 +105,11 @@ def _select_households(people: QuerySet[Person]) -> QuerySet[Any, Any]:
 
 
 def count_targets(target: str, selection: str, viewer: Viewer, now: datetime) -> int:
-    """Count the targets in all of the viewer's places; this names nobody, so no look is logged."""
+    """Count the targets in all of the viewer's places; this names nobody, so no look is logged.
+
+    For people and households, `selection` is a query string of conditions on residents, such as "mark=alone". For
+    places, it is the code of a dwelling's use, or "" for any use.
+    """
     if target not in {Round.Target.PEOPLE, Round.Target.HOUSEHOLDS}:
         return _select_places(target, use=selection, areas=(), viewer=viewer).count()
 

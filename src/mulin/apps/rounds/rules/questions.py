@@ -95,17 +95,21 @@ class RoundQuestion(Question):
 
     @property
     def other_answers(self) -> list[str]:
-        """The answers that the question allows besides its own."""
-        other_consequences = self.consequences - {Consequence.FAULT}
-        allows_unsure = not self.optional and not other_consequences
+        """The answers that the question allows besides its own.
+
+        Any question may be declined. "Unsure" is not offered for an optional question, which can stay blank, nor for
+        one that asks whether help is needed or something was received. It is offered for one about a fault.
+        """
+        asks_about_help_or_receipt = bool(self.consequences & {Consequence.HELP, Consequence.RECEIPT})
+        allows_unsure = not self.optional and not asks_about_help_or_receipt
         words = [UNSURE, DECLINED] if allows_unsure else [DECLINED]
         return [word for word in words if word not in self.options]
 
     def list_consequences(self, value: str) -> set[Consequence]:
         """Return what an answer to this question sets off; typed text sets off nothing."""
-        if self.kind == MANY:
+        if self.kind == MANY:  # only the question's own options are looked for in the value
             chosen_options = [option for option in self.options if _lists_option(value, option)]
-        elif self.kind == ONE and not self.fact:
+        elif self.kind == ONE and not self.fact:  # with a `fact`, the value is the roll's and need not be an option
             chosen_options = [value]
         else:
             chosen_options = []
@@ -173,8 +177,11 @@ def parse_answer(question: RoundQuestion, typed: str) -> str:
 
     typed_options = split_options(text)
     chosen_options = [option for option in question.options if option in typed_options or _lists_option(text, option)]
-    # Some of the text is not an option's wording, so read it as option numbers.
-    if len(SEPARATOR.join(chosen_options)) < len(SEPARATOR.join(typed_options)):
+    # An option may itself contain 、, so the two lists cannot be compared item by item: the one option "米、油"
+    # is split into two typed ones. Joined again they have the same length, unless some of the text matched no option.
+    # It is then read as option numbers.
+    has_unmatched_text = len(SEPARATOR.join(chosen_options)) < len(SEPARATOR.join(typed_options))
+    if has_unmatched_text:
         chosen_options = [question.options[number - 1] for number in parse_question_answer(question, text)]
 
     is_allowed_count = question.kind == MANY or len(chosen_options) == 1

@@ -133,13 +133,21 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
     require_station_keeper(by, station, now)
     with open_lending_register_transaction(station.place_path, by=by, now=now) as entries:
         box = _lock_box(box)
-        is_leaving = box.station == station and box.target != station
-        if is_leaving and (box.sent_at or box.target is None):  # a second scan, after sending or after arriving
+        # A box's `station` is where it was last received, and stays so in transit. A box that is at rest after arriving
+        # has no `target`, and one that its sender has recalled has its own `station` as its target.
+        is_in_transit = box.sent_at is not None
+        is_at_target = box.target == station
+        is_at_origin = box.station == station and not is_at_target
+        is_repeated_scan = is_at_origin and (is_in_transit or box.target is None)  # after sending, or after arriving
+        if is_repeated_scan:
             return box, box.copies.count()
 
-        require(is_leaving or box.sent_at or box.target == station, _("该书箱在其他借用点，尚未发出。"))
+        # Any station can receive a box in transit, but only its target can receive one that was not scanned out.
+        is_leaving = is_at_origin
+        can_be_received = is_in_transit or is_at_target
+        require(is_leaving or can_be_received, _("该书箱在其他借用点，尚未发出。"))
         # Take out the books that must stay behind; on arrival too, if the sender forgot to scan the box.
-        if box.sent_at is None:
+        if not is_in_transit:
             box.copies.exclude(pk__in=_list_packable_books(box.station)).update(box=None)
 
         destination = box.target if is_leaving else station
