@@ -1,5 +1,11 @@
 """Queueing for a book, home delivery, and cancelling a loan request.
 
+A loan goes from ASKED (in the queue) to READY (a copy is held) to OUT. WAITING_STATES are ASKED and READY, in which
+the reader does not have the book yet. HOLDING_STATES are READY and OUT, in which the loan ties up a copy.
+
+A reader's time to collect a held book starts only when the notice has reached them. Until then the loan is `untold`
+and its `due_on` is provisional: `response_deadlines` keeps moving that day on, and clears the flag on delivery.
+
 Whoever changes an item's loans holds the lock on the item's row, so simultaneous changes take turns.
 """
 
@@ -28,7 +34,7 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import require
 
 State = Loan.State
-WATCH = "sharing.setback"
+WATCH = "sharing.setback"  # the name under which this app's check of loans is registered with `arrangement_checks`
 
 
 def lock_item(item: int) -> Item:
@@ -84,7 +90,11 @@ def require_may_request_loan(person: Person, station: Station, by: Viewer, now: 
 
 
 def recheck_item_reservations(item: Item, now: datetime) -> None:
-    """Check at once whether the reservations of a locked item can still be honoured."""
+    """Check at once whether the reservations of a locked item can still be honoured.
+
+    `check_arrangements` records a "setback" for each one that cannot, and notifies the people concerned. The
+    arguments limit it to this app's check and to what depends on this item.
+    """
     if item.loans.filter(state__in=WAITING_STATES).exists():
         arrangement_checks.check_arrangements(now=now, only=WATCH, on=item)
 
@@ -122,7 +132,8 @@ def request_book(
         require(loan.state != State.OUT, _("该读者已借阅此书。"))
         if to_door and not loan.to_door:
             loan.to_door = True
-            if loan.state == State.READY:  # the notice to collect the book gives way to a delivery
+            if loan.state == State.READY:
+                # The held book is now delivered, so the notice to collect it is withdrawn and no longer awaited.
                 loan.untold = False
                 notices.withdraw_loan_notices(loan, now)
                 _request_home_delivery(loan, now)
@@ -146,7 +157,8 @@ def _hold_copy_for_reader(loan: Loan, copy_id: int, now: datetime, by: Viewer) -
     loan.due_on = response_deadlines.compute_response_deadline(loan, now)
     loan.state = State.READY
     loan.copy_id = copy_id
-    loan.untold = not loan.to_door  # the time to collect the book begins once the notice has reached the reader
+    must_collect = not loan.to_door  # a book that is delivered to the door needs no notice to collect it
+    loan.untold = must_collect
     loan.save()
     if loan.to_door:
         notices.notify_borrower(loan, notices.WILL_BE_DELIVERED, now, by=by)

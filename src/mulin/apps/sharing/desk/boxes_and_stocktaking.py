@@ -148,7 +148,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     def build_box_destination_form(*form_args: Any) -> BoxForm:
         form = BoxForm(*form_args)
         form.set_queryset("target", stations.list_active_stations(to_local_date(now)))
-        form.set_queryset("fill", None)
+        form.set_queryset("fill", None)  # None removes the field; only a new box is filled with books automatically
         return form
 
     def dispatch_or_receive_box(_form: object) -> str:
@@ -167,6 +167,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "pack": Action(
             _("扫码装箱"),
+            # Older pages had no "unpack" action. They posted "pack" with a second button named "out" instead.
             lambda form: _pack_scanned_copies(request, box, form, out="out" in request.POST),
             BulkScanForm,
             offered=can_pack,

@@ -79,9 +79,11 @@ class LendingCounter:
         elif box := scanning.find_box_by_barcode(text):
             self.handle_box_scan(box)
         else:
-            # A name or a card means that the next person has come. Forget the previous reader first, so that
-            # nothing more is lent to them if the lookup fails. Digits alone may be a mistyped barcode.
-            if not text.isdecimal():
+            # `identify_reader` raises a `Refusal` if it finds nobody, and `self.reader` then keeps its value.
+            # Digits alone may be a mistyped barcode, so the current reader stays in that case. Any other text is
+            # the next person's name or card, and nothing more may be lent to the previous reader.
+            is_next_person = not text.isdecimal()
+            if is_next_person:
                 self.reader = None
             self.reader = scanning.identify_reader(text, self.request.viewer)
 

@@ -124,8 +124,14 @@ def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]
 
 
 def _list_reservations_of_unusable_item(loan: Loan) -> list[tuple[Loan, int]]:
-    """Return the approved reservations of a thing that this loan left broken or lost."""
-    if loan.item.is_book or loan.copy is None or loan.copy.state == Copy.State.KEPT:
+    """Return the item's approved reservations if this loan's copy is now unusable, as when broken or lost.
+
+    Each request is given by its first loan and its number of dates. Books are queued for and not reserved by date.
+    """
+    if loan.item.is_book or loan.copy is None:
+        return []
+    is_copy_usable = loan.copy.state == Copy.State.KEPT  # in good order, whether on the shelf or on loan
+    if is_copy_usable:
         return []
     return loans.group_loans_by_request(
         other for other in loans.list_open_loans(loan.item) if other.state == State.READY

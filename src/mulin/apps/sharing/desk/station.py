@@ -201,4 +201,5 @@ def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpRespons
 
         raise Http404
 
+    # Reached only after a `Refusal`, which `refusal_as_message` catches and turns into a message for the counter page.
     return redirect(f"{reverse('sharing:line')}?at={station.uuid}")

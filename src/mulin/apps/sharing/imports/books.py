@@ -53,6 +53,11 @@ class BooksImport:
     """The importer of library books; a repeated import adds only the missing copies.
 
     A copy is known by its barcode. Rows without one say how many copies of a title there are, alone or together.
+    They are compared by "stock key", which is the station with the item's key. Each row uses up as many catalogued
+    copies as it lists, and only the rest are new. For example, with 3 copies in the catalogue, two rows of 2 add 1.
+
+    A row that lists lost, withdrawn or broken copies is "ended". `row.text(ENDED)` is then that `Copy.State`, and
+    `row.text(ENDED_WORDS)` is the text of the cell that said so.
     """
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
@@ -110,9 +115,11 @@ class BooksImport:
         return [station for station in self._stations if station.place_path == self._community.path]
 
     def _find_row_numbers_in_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
-        """Return the barcode column's values that are only row numbers.
+        """Return the barcode column's values that only number the sheet's rows and must not become barcodes.
 
-        They are if they count 1, 2 and so on, or if they include 1 and the catalogue has other books under them.
+        `find_row_numbers` picks the values that look like row numbers, such as any number of up to four digits.
+        A small library may really use such barcodes, so further evidence is needed. The numbers have to include 1,
+        and either begin with a plain 1 and 2 or belong to other books in the catalogue.
         """
         if "barcode" not in mapped:
             return set()
@@ -123,7 +130,8 @@ class BooksImport:
             titles_by_number[line.cells[mapped["barcode"]].text] = build_name_key(title)
 
         numbers = {number for number in find_row_numbers(titles_by_number) if number.isdecimal()}
-        if 1 not in map(int, numbers):
+        includes_one = 1 in map(int, numbers)  # also when padded, as in 001
+        if not includes_one:
             return set()
 
         station_ids = {station.pk for station in self._list_community_stations()}
@@ -132,9 +140,13 @@ class BooksImport:
             for (station_id, code), use in self._barcode_uses.items()
             if code in numbers and station_id in station_ids
         }
-        if {"1", "2"} <= numbers or compare_names_by_number(titles_by_number, stored_titles).is_another_list:
+        # A plain 1, 2 is how a spreadsheet counts its rows. A padded 001, 002 may well be real barcodes.
+        if {"1", "2"} <= numbers:
             return numbers
-        return set()
+
+        # `is_another_list` holds if at least half of the numbers that the catalogue knows have another title there.
+        title_agreement = compare_names_by_number(titles_by_number, stored_titles)
+        return numbers if title_agreement.is_another_list else set()
 
     def _get_lending_station(self, text: str) -> Station:
         if text:
@@ -173,15 +185,24 @@ class BooksImport:
         if ended_state:
             return self._plan_lost_or_withdrawn_copies(NewCopy(details, station, state=ended_state), count, row)
 
-        stock_key = (station.pk, details.compute_key(station))
+        return self._plan_copies_in_stock(NewCopy(details, station), count)
+
+    def _plan_copies_in_stock(self, new_copy: NewCopy, count: int) -> str:
+        """Plan a row of copies without barcodes: match them with catalogued copies, and add only the surplus."""
+        stock_key = (new_copy.station.pk, new_copy.details.compute_key(new_copy.station))
         matched_count = min(count, self._unmatched[stock_key])
         new_count = count - matched_count
         self._unmatched[stock_key] -= matched_count
-        self._new_copies += [NewCopy(details, station)] * new_count
+        self._new_copies += [new_copy] * new_count
         return "new" if new_count else "same"
 
     def _plan_lost_or_withdrawn_copies(self, new_copy: NewCopy, count: int, row: ImportRow) -> str:
-        """Plan the import of a row of book copies without barcodes that are lost, withdrawn or broken."""
+        """Plan the import of a row of book copies without barcodes that are lost, withdrawn or broken.
+
+        A title that is not in the catalogue is added in that state. For a catalogued title, the row is unchanged
+        if enough copies are in that state already. Otherwise some copy would have to change its state, and without
+        a barcode nobody can tell which, so the row is an error.
+        """
         if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
             message = _("“%(text)s”仅涉及部分册数，请将这几册另列一行。")
             raise Wrong("count", message % {"text": row.text(ENDED_WORDS)[:20]})
@@ -193,6 +214,7 @@ class BooksImport:
         if self._ended[*stock_key, new_copy.state] < count:
             raise Wrong("barcode", _("该书已登记，无法确定是哪一册，请填写条码。"))
 
+        # These copies are now accounted for, so that a later row cannot match them again.
         self._ended[*stock_key, new_copy.state] -= count
         self._unmatched[stock_key] = max(0, self._unmatched[stock_key] - count)
         return "same"

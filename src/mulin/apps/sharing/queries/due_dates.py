@@ -31,7 +31,7 @@ def _find_last_unreserved_day(item: Item, other_loans: list[Loan], last_day: dat
 
 
 def compute_due_date(station: Station, last_day: date, now: datetime) -> date:
-    """Return the due date of a loan that may run until `last_day`, allowing for the station's opening days."""
+    """Return the due date of a loan that may run until `last_day`: that day, or the station's next open day."""
     allowance = TimeAllowance(days=(last_day - to_local_date(now)).days)
     return to_deadline_day(compute_response_deadline(allowance, now, place=station.facility))
 
@@ -39,16 +39,25 @@ def compute_due_date(station: Station, last_day: date, now: datetime) -> date:
 def fit_due_date_around_reservations(
     item: Item, station: Station, other_loans: list[Loan], last_day: date, now: datetime
 ) -> tuple[date, date] | None:
-    """Return a due date on an open day that spares later reservations, and the last day the item is blocked."""
-    latest_due_on = compute_due_date(station, last_day, now)
-    last_free_day = _find_last_unreserved_day(item, other_loans, latest_due_on, now)
+    """Return a loan's due date and the last day on which it blocks the item; None if it is reserved even today.
+
+    The loan may run until `last_day`, but is shortened so that it does not get in the way of `other_loans`.
+    """
+    # A due date on a closed day moves on to the next open day, so reservations matter up to that later day.
+    unshortened_due_on = compute_due_date(station, last_day, now)
+    last_free_day = _find_last_unreserved_day(item, other_loans, unshortened_due_on, now)
     if last_free_day is None:
         return None
 
     due_on = compute_due_date(station, min(last_free_day, last_day), now)
-    if due_on > last_free_day + DAY:  # it may be returned on the day on which the next borrower collects it
+
+    # The item may come back on the first reserved day, when the next borrower collects it. If closed days have moved
+    # the due date beyond that, it moves back to an open day instead. For example, if the item is reserved from
+    # Sunday and the station is closed at weekends, it is due on Friday and not on Monday.
+    first_reserved_day = last_free_day + DAY
+    if due_on > first_reserved_day:
         last_open_day = OpenDays().find_last_open_day(station.facility, to_local_date(now), last_free_day)
         due_on = last_open_day or last_free_day
 
-    last_blocked_day = min(due_on, last_free_day)
-    return due_on, last_blocked_day
+    # A return on the first reserved day does not count as blocking that day.
+    return due_on, min(due_on, last_free_day)

@@ -1,4 +1,7 @@
-"""Queries of loans: a station's open lists, queue positions, fair turns and room bookings."""
+"""Queries of loans: a station's open lists, queue positions, fair turns and room bookings.
+
+A request for several dates, such as a room every week, is stored as one `Loan` for each date. They share a `series`.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +55,7 @@ def build_loan_list_tabs(today: date) -> dict[str, tuple[str, Q]]:
 
 
 def count_loans_per_tab(station: Station, today: date) -> list[tuple[str, str, int]]:
-    """Return the name, title and size of each tab of a station's loans; a request's dates count once."""
+    """Return the name, title and size of each tab of a station's loans; the size counts requests, not their dates."""
     tabs = build_loan_list_tabs(today)
     sizes = Loan.objects.filter(station=station, state__in=OPEN_STATES).aggregate(
         **{name: Count("series", filter=condition, distinct=True) for name, (_title, condition) in tabs.items()}
