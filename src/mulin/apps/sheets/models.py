@@ -57,13 +57,16 @@ class Collection(models.Model):
 class Fill(models.Model):
     """One filling of a form at a place: a draft at first, and after download the record that it was done.
 
-    For one day it holds the `file` and, in `answers`, the residents that its rows refer to. A file that
-    names people is encrypted (`sealed`) with a key that only the worker's browser has. `figures` are the
-    cells of a count table that a community submitted.
+    The `file`, and the residents to whom its rows refer in `answers`, are normally deleted a day after the upload.
+    A file that names people is encrypted (`sealed`) with a key that only the worker's browser has.
 
-    While a round asks for its gaps, the file is held to `kept_until`, for all colleagues, under the server's key.
-    So are an upload that waits to be converted (`unconverted`) and the rows of a completed file that a community
-    has submitted (`submitted_rows`). `gaps` counts what a submission leaves empty.
+    If the form asks for details that the records lack, staff can collect them from door to door in a round (see the
+    rounds app). The file is then kept until `kept_until`, and encrypted with the server's key so that any colleague
+    can open it.
+
+    The server's key also encrypts an upload in an old format that waits to be converted (`unconverted`), and the rows
+    of a completed file that a community submitted to the office (`submitted_rows`). `figures` are the cells of a
+    submitted count table, and `gaps` counts what a submission leaves empty.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

@@ -38,12 +38,14 @@ def _is_row_about(row: PlannedRow, person: Person) -> bool:
 def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     # A fill refers to the person by uuid inside its JSON answers, not by a foreign key.
     is_in_answers = Q(answers__contains=str(person.uuid))
+    # A `sealed` file may name people. With `kept_until` it is stored beyond the usual day, while staff collect missing
+    # details from door to door. It is encrypted as a whole, so it is deleted if it lists this person.
     is_in_kept_file = Q(listed__person=person, sealed=True, kept_until__isnull=False)
     Fill.objects.filter(is_in_answers | is_in_kept_file).update(answers="", file=b"", file_name="")
 
     for fill in Fill.objects.filter(listed__person=person).exclude(submitted_rows=b"").defer("file"):
         rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
-        if rows is None:
+        if rows is None:  # they cannot be decrypted, so the person's rows cannot be picked out, and all of them go
             fill.submitted_rows = b""
         else:
             fill.submitted_rows = submissions.encrypt_rows([row for row in rows if not _is_row_about(row, person)])

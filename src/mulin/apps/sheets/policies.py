@@ -25,16 +25,26 @@ class RememberedFormPolicy:
 
 
 class FillPolicy:
-    """The policy for filled forms: a draft is private to its creator; a finished one is visible at its place."""
+    """The policy for filled forms, which only those who may fill in forms at the fill's place can access.
+
+    A draft is private to its creator. A finished fill can be read by colleagues, but changed only by its creator.
+    `kept_until` is set while staff go from door to door to collect the details that a form lacks. Any colleague may
+    have to complete such a form, so all of them can both read and change it.
+    """
 
     def visible(self, rows: QuerySet[Fill], viewer: Viewer, purpose: str) -> QuerySet[Fill]:
-        is_shared = Q(done_at__isnull=False) | Q(kept_until__isnull=False)
-        return rows.filter(viewer.build_scope_filter(FILL_PERMISSION), Q(made_by=viewer.ref) | is_shared)
+        is_readable_by_colleagues = Q(done_at__isnull=False) | Q(kept_until__isnull=False)
+        return rows.filter(
+            viewer.build_scope_filter(FILL_PERMISSION), Q(made_by=viewer.ref) | is_readable_by_colleagues
+        )
 
     def may(self, viewer: Viewer, verb: str, row: Fill) -> bool:
-        """Allow reading a finished form fill; only its creator may change one, unless it is kept for a round."""
-        is_shared = row.kept_until is not None or (verb == "read" and row.done_at is not None)
-        return viewer.can(FILL_PERMISSION, row.place_path) and (is_shared or row.made_by == viewer.ref)
+        is_kept_for_colleagues = row.kept_until is not None
+        is_reading_finished_fill = verb == "read" and row.done_at is not None
+        is_creator = row.made_by == viewer.ref
+        return viewer.can(FILL_PERMISSION, row.place_path) and (
+            is_kept_for_colleagues or is_reading_finished_fill or is_creator
+        )
 
 
 def register_policies() -> None:

@@ -18,8 +18,12 @@ OVER_A_YEAR = 400  # a yearly form is compared with last year's
 
 
 def _list_expired_uploads(now: datetime, days: int) -> QuerySet[Fill]:
-    # A draft, or a completed fill that still has its file's name. `kept_until` is set while a round holds the file.
-    holds_data = Q(done_at=None) | ~Q(file_name="")
+    """Return the fills whose uploaded file has expired.
+
+    The period runs from the upload. If the file is kept while staff collect missing details from door to door, it runs
+    from `kept_until` instead.
+    """
+    holds_data = Q(done_at=None) | ~Q(file_name="")  # a draft, or a completed fill whose file has not been removed yet
     cutoff = compute_retention_cutoff(now, days)
     is_over = Q(kept_until=None, made_at__lt=cutoff) | Q(kept_until__lte=to_local_date(cutoff))
     return Fill.objects.filter(holds_data, is_over).defer("file").order_by("pk")
@@ -42,6 +46,7 @@ def _list_expired_collections(now: datetime, days: int) -> QuerySet[Collection]:
 
 def _list_expired_submissions(now: datetime, days: int) -> QuerySet[Fill]:
     cutoff = compute_retention_cutoff(now, days)
+    # Only a fill for a collection has submitted rows. If it has no collection, that was deleted, and nobody needs them.
     is_over = Q(collection=None) | Q(collection__due_on__lt=to_local_date(cutoff), done_at__lt=cutoff)
     return Fill.objects.filter(is_over).exclude(submitted_rows=b"").defer("file", "submitted_rows").order_by("pk")
 
@@ -57,6 +62,7 @@ def _delete_rows(rows: Sequence[Fill | Collection], now: datetime) -> int:
 
 
 def register_retention() -> None:
+    """Register each kind of data with its default period (`days`) and the longest that can be set instead (`most`)."""
     files_ground = _("填写完成后不再需要（个人信息保护法第十九条）")
     history_ground = _("用于下次填表时对比人员增减；本地规定")
     retention.register(

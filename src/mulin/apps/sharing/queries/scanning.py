@@ -31,18 +31,27 @@ _QUOTED_LENGTH = 60  # of a typed text that a refusal quotes
 is_out = Exists(Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT))
 
 
+def _is_isbn_barcode(code: str) -> bool:
+    return len(code) >= _ISBN_BARCODE_LENGTH and bool(codes.parse_isbn(code))
+
+
 def read_barcodes_from_photo(photo: bytes) -> list[str]:
-    """Return the codes in a photo, cards first; a printed ISBN counts only if no label is visible."""
+    """Return the codes in a photo, cards first.
+
+    A book may show both the library's own label and the publisher's ISBN. The label identifies the very copy, so
+    ISBNs are returned only if the photo shows no label.
+    """
     scans = list(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)))
     require(scans, _("未识别到条码。请靠近后重新拍摄，或输入条码下方的数字。"))
 
     cards = [code for code in scans if "://" in code]  # a card's code is a link
     barcodes = [code for code in scans if code not in cards]
-    isbns = [code for code in scans if len(code) >= _ISBN_BARCODE_LENGTH and codes.parse_isbn(code)]
-    labels = [code for code in barcodes if code not in isbns]
-    if labels:
-        return [code for code in cards if code not in isbns] + labels
-    return cards + barcodes
+    ordered_scans = cards + barcodes
+
+    has_label = any(not _is_isbn_barcode(code) for code in barcodes)
+    if has_label:
+        return [code for code in ordered_scans if not _is_isbn_barcode(code)]
+    return ordered_scans
 
 
 def split_scans(line: str) -> list[str]:

@@ -113,7 +113,14 @@ def get_requested_loan_period(loan: Loan) -> tuple[datetime, datetime]:
 
 
 def get_item_unavailable_period(loan: Loan) -> tuple[datetime, datetime]:
-    """Return the period in which a loan blocks its item, including adjacent days when the station is shut."""
+    """Return the period in which a loan blocks its item, including adjacent days when the station is shut.
+
+    If the station is shut when a reservation begins, the item is collected on an earlier open day, `fetch_on`. If it
+    is shut at the end, `due_on` is the next open day. For example, a tool wanted for a weekend on which the station is
+    shut is collected on Friday and returned on Monday. It is blocked from the end of Friday to the start of Monday, so
+    somebody else can still have it on those two days. `fetch_on` is None if no collection day has been set, and
+    again once the item is handed over.
+    """
     starts_at, ends_at = get_requested_loan_period(loan)
     if loan.fetch_on is None:
         return starts_at, ends_at

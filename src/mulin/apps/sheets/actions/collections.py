@@ -74,13 +74,15 @@ def send_form_to_communities(
     _require_mergeable_form(fill, opened)
     opened = replace(opened, setup=confirm_proposed_setup(opened.setup, plan))
 
-    # What the office typed holds for all communities.
+    # `strip_local_values` removes whatever holds for one place only, including text that was typed in for a whole slot.
+    # What the office typed is meant for all communities, so the setup that is sent to them gets it back. The setup
+    # that is remembered for later uploads of this form, from `opened`, does not.
     typed_slots = {name: assignment for name, assignment in opened.setup.slots.items() if assignment.source == TYPED}
-    setup = replace(
+    sent_setup = replace(
         opened.setup,
         slots={**opened.setup.strip_local_values().slots, **typed_slots},
         first_day=str(get_form_period_start(opened)),
-        others={},
+        others={},  # the setups of the file's further worksheets; only one sheet is collected
     )
 
     with transaction.atomic():
@@ -90,11 +92,11 @@ def send_form_to_communities(
         collection = Collection.objects.create(
             form=remember_form_setup(fill=fill, opened=opened, by=by, now=now),
             place_path=fill.place_path,
-            title=setup.title or fill.title,
+            title=sent_setup.title or fill.title,
             note=note,
             file_name=fill.file_name,
             blank=opened.data,
-            setup=setup.to_json(),
+            setup=sent_setup.to_json(),
             day=opened.day,
             due_on=due_on,
             sent_by=by.ref,

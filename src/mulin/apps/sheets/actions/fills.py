@@ -1,4 +1,8 @@
-"""Actions to change the setup of a form being filled in, and to hand over the filled file."""
+"""Actions to change the setup of a form being filled in, and to hand over the filled file.
+
+A fill is `sealed` if its uploaded file may name people. `opened.layout` describes the form's table, and is None for a
+form that has only labelled blanks, such as an application for one person.
+"""
 
 from __future__ import annotations
 
@@ -72,26 +76,36 @@ def update_form_fill(
 
 
 def keep_fill_for_round(*, fill: Fill, opened: OpenForm, plan: FillPlan, until: date, by: Viewer) -> None:
-    """Hold a form's file until a day, so that any colleague can download it once its gaps have been asked."""
+    """Keep a form's file until a day, encrypted with the server's key, so that any colleague can download it.
+
+    This is called when staff start a round, in which they go from door to door for the details that the form lacks.
+    """
     gate.require_permission(by, "change", fill)
     with transaction.atomic():
         fill.file = encrypt_file(opened.data)
         fill.kept_until = until
         fill.save(update_fields=["file", "kept_until"])
 
-        # The file may name these residents, and must be deleted when one of them is erased.
+        # A sealed file may name these residents. Listing them lets it be deleted when one of them is erased.
         named_people = {line.item.person for line in plan.lines if line.item.person} if fill.sealed else set()
         Listed.objects.bulk_create([Listed(fill=fill, person=person) for person in named_people], ignore_conflicts=True)
 
 
 def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
-    """Return the form's file without any personal data, or empty bytes if that cannot be ensured."""
-    # A fill is sealed if its file names people.
-    if fill.sealed and opened.setup.kind == "counts":  # its row labels may still be people's names
+    """Return the form's file without any personal data, or empty bytes if that cannot be ensured.
+
+    `layout.kind` is how the table was read: as a "blank" list, a list with "rows", or a table of "counts".
+    `setup.kind` is normally "", and otherwise forces the parser to read the table as that kind.
+    """
+    # The rows of a table that is forced to be read as counts may really be people, which the last check would miss.
+    is_forced_to_counts = opened.setup.kind == "counts"
+    if fill.sealed and is_forced_to_counts:
         return b""
-    if fill.sealed and opened.layout is None:  # a one-person form, which has no rows to empty
+    if fill.sealed and opened.layout is None:  # only a table can be emptied
         return b""
 
+    # A file that came filled is emptied if it is a count table or the worker chose to replace its rows, since what
+    # remains is then the blank form. A list whose rows are kept stays as it is, for the last check to judge.
     content = opened.data
     form = opened.form
     if opened.layout and opened.came_filled:
@@ -100,6 +114,7 @@ def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
             content = empty_form(content, opened.layout) or b""
             if not content:
                 return b""
+            # A forced kind described the filled table, so the emptied one is parsed without it.
             setup_with_detected_kind = replace(opened.setup, kind="")
             form = parse_form_file(content, setup_with_detected_kind, opened.viewer)
 
@@ -134,6 +149,7 @@ def confirm_proposed_setup(setup: FormSetup, plan: FillPlan) -> FormSetup:
     slots = {key: replace(assignment, guessed=False) for key, assignment in setup.slots.items()}
     # A code is how the form wants a word of the resident's record to be written in one slot.
     for (slot_key, word), spelling in plan.new_codes.items():
+        # For a slot with boxes to tick, the value is a list of the boxes' words. One word ticks exactly one box.
         code = spelling.value[0] if isinstance(spelling.value, list) else str(spelling.value)
         assignment = slots[slot_key]
         slots[slot_key] = replace(assignment, codes={**assignment.codes, word: code})
@@ -188,10 +204,13 @@ def hand_over_filled_form(
     require(not plan.refusal, plan.refusal)
     other_sheets = plan_other_sheets(opened, log=True)
 
+    # A form without a table describes one person or record, so each line of the plan gets its own copy. The exception
+    # is a form whose blanks ask for counts, which is filled in once.
     is_copy_for_each = opened.layout is None and opened.setup.mode != RowMode.COUNTS
     download = files.build_file_download(
         opened,
         files.write_filled_file(opened, plan, other_sheets),
+        # If the title has moved on to another month, so does the file's name: "11月津贴.xlsx" becomes "12月津贴.xlsx".
         follow_title(fill.file_name, opened.setup.title, opened.day),
         labels=[line.item.label for line in plan.lines] if is_copy_for_each else (),
         in_old_format=in_old_format,
@@ -207,18 +226,18 @@ def hand_over_filled_form(
         returns_old=in_old_format,
         others=confirmed_other_setups,
     )
-    opened = replace(opened, setup=confirmed_setup)
+    confirmed_form = replace(opened, setup=confirmed_setup)
     filled_other_sheets = [sheet for sheet in other_sheets if not sheet.plan.refusal]
-    sheets = [PlannedSheet(opened, plan), *filled_other_sheets]
+    sheets = [PlannedSheet(confirmed_form, plan), *filled_other_sheets]
 
     with transaction.atomic():
         # Lock the fill, so that a double click does not write the list of people twice.
         Fill.objects.select_for_update().filter(pk=fill.pk).values("pk").first()
         for sheet in sheets:
             log_form_handover(sheet.opened, sheet.plan, recipient, purpose)
-        mark_form_fill_done(fill, opened, plan)
+        mark_form_fill_done(fill, confirmed_form, plan)
         if fill.collection_id is None:  # the office's setup is not for a community to replace
-            remember_form_setup(fill=fill, opened=opened, by=by, now=now)
+            remember_form_setup(fill=fill, opened=confirmed_form, by=by, now=now)
 
     named_people = dict.fromkeys(uuid for sheet in sheets for uuid in sheet.plan.people)
     return download, list(named_people)

@@ -1,4 +1,14 @@
-"""A community's submission of a collected form, and the office's joining of all submissions into one file."""
+"""A community's submission of a collected form, and the office's joining of all submissions into one file.
+
+A community answers in one of two ways. It has Mulin fill in the office's blank form from the residents' records, or it
+uploads a copy that it has completed itself. `setup.is_submission` is true only in the second case.
+
+The community's file is not passed on. The office gets its own blank form, filled from what each fill has stored:
+
+- for a table of counts, the `figures`;
+- for a list that the community completed itself, the `submitted_rows`;
+- for a list that Mulin filled in, only who was on it. Their values are read from the records at each download.
+"""
 
 from __future__ import annotations
 
@@ -33,26 +43,43 @@ from mulin.engines.workbook import Filled
 _NOT_ADDED_UP = re.compile("[率比均]|电话|手机|[代编]码")
 
 
+def _store_submitted_content(
+    fill: Fill, setup: FormSetup, rows: list[PlannedRow], gaps: submissions.SubmissionGaps
+) -> None:
+    """Replace a fill's file with what the office needs to join it with the other communities' answers."""
+    is_counts = setup.mode == RowMode.COUNTS
+    is_list_completed_by_community = setup.is_submission and not is_counts
+
+    fill.file = b""
+    fill.figures = submissions.serialize_figures(rows) if is_counts else ""
+    fill.submitted_rows = submissions.encrypt_rows(rows) if is_list_completed_by_community else b""
+    fill.gaps = json.dumps(gaps, ensure_ascii=False)
+    fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
+
+
 def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
-    """Submit a community's filled form to the office, which freezes its people, its counts or its own rows."""
+    """Submit a community's form, `opened` from its `fill`, as the answer to the office's collection."""
     gate.require_permission(by, "change", fill)
     if fill.collection is None:
         raise Refusal(_("街道已结束收表。"))
 
-    plan = compute_form_fill_values(opened, log=opened.setup.is_submission)
+    # `log` records the reading of sensitive values in the access log. For a file that the community completed, they
+    # are read now and stored. Otherwise they are read, and logged, when the office downloads the joined file.
+    is_completed_by_community = opened.setup.is_submission
+    plan = compute_form_fill_values(opened, log=is_completed_by_community)
     require(not plan.refusal, plan.refusal)
-    blank = submissions.open_collected_form(fill.collection, by, now)
-    rows = submissions.list_submitted_rows(blank, opened, plan)
+
+    office_blank = submissions.open_collected_form(fill.collection, by, now)
+    rows = submissions.list_submitted_rows(office_blank, opened, plan)
     # A trial run, which refuses now any value that the office's file cannot take.
-    _write_joined_file(blank, rows)
+    _write_joined_file(office_blank, rows)
 
     subdistrict = find_subdistrict()
-    setup = replace(
+    confirmed_setup = replace(
         confirm_proposed_setup(opened.setup, plan),
         recipient=subdistrict.name if subdistrict else "",
         purpose=fill.title,
     )
-    is_counts = setup.mode == RowMode.COUNTS
     gaps = submissions.summarize_gaps(fill, opened, plan, rows)
     with transaction.atomic():
         answer = Answer.objects.select_for_update().filter(collection=fill.collection, place=fill.place).first()
@@ -61,14 +88,9 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
         if answer.fill_id == fill.pk:  # submitted already
             return
 
-        log_form_handover(opened, FillPlan(rows), setup.recipient, setup.purpose)
-        mark_form_fill_done(fill, replace(opened, setup=setup, now=now), plan)
-        fill.file = b""
-        fill.figures = submissions.serialize_figures(rows) if is_counts else ""
-        keeps_own_rows = setup.is_submission and not is_counts  # the community completed the file itself
-        fill.submitted_rows = submissions.encrypt_rows(rows) if keeps_own_rows else b""
-        fill.gaps = json.dumps(gaps, ensure_ascii=False)
-        fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
+        log_form_handover(opened, FillPlan(lines=rows), confirmed_setup.recipient, confirmed_setup.purpose)
+        mark_form_fill_done(fill, replace(opened, setup=confirmed_setup, now=now), plan)
+        _store_submitted_content(fill, confirmed_setup, rows, gaps)
 
         _delete_submitted_rows(answer)
         answer.fill = fill
@@ -140,30 +162,50 @@ def _write_joined_file(blank: OpenForm, rows: list[PlannedRow]) -> Filled:
 
 
 def _add_figures(joined_rows: list[PlannedRow], rows: Sequence[PlannedRow]) -> None:
-    """Add a community's counts to the merged table; a cell is unknown if any community's value is unknown."""
-    # `row.row` is a row's number in the form, or 0 for a new row, which is always appended.
+    """Add one community's `rows` of counts to `joined_rows`, in place.
+
+    `row.row` is the number of a row that the blank form prints, such as "aged 60 to 69". Rows with the same number
+    are added up cell by cell. A row that the community named itself has the number 0, and is appended.
+    """
     joined_by_number = {row.row: row for row in joined_rows if row.row}
     for row in rows:
         if row.row in joined_by_number:
-            joined_cells = joined_by_number[row.row].cells
-            for key, value in row.cells.items():
-                joined_cells[key] = _add_values(key, joined_cells[key], value) if key in joined_cells else value
+            _add_cells(joined_by_number[row.row], row)
         else:
             joined_rows.append(row)
-            if row.row:  # a table in two halves reports a row twice
+            # A table printed in two halves, side by side, has two labels on one row, so its number can come again.
+            if row.row:
                 joined_by_number[row.row] = row
 
 
+def _add_cells(joined_row: PlannedRow, row: PlannedRow) -> None:
+    """Add the cells of `row` to those of `joined_row`; a cell that only one of them has keeps its value."""
+    for key, value in row.cells.items():
+        if key in joined_row.cells:
+            joined_row.cells[key] = _add_values(key, joined_row.cells[key], value)
+        else:
+            joined_row.cells[key] = value
+
+
 def _add_values(heading: str, first: WrittenValue, second: WrittenValue) -> WrittenValue:
+    """Return the sum of two numbers. Values that cannot be added stay if they are equal, and otherwise become None.
+
+    None stands for an unknown value, so a cell that is unknown in one community is unknown in the total.
+    """
     if isinstance(first, int | Decimal) and isinstance(second, int | Decimal) and not _NOT_ADDED_UP.search(heading):
         return first + second
     return first if first == second else None
 
 
 def _load_community_rows(blank: OpenForm, fill: Fill) -> list[PlannedRow]:
-    """Return the rows of a community's own file, or else those whom it reported, with the roll's present values."""
+    """Return the rows that one community contributes to a joined list.
+
+    If Mulin filled in the list, they are computed anew for the people who were on it, from today's records. If the
+    community completed the file itself, they are the rows that were stored when it submitted.
+    """
     setup = FormSetup.from_json(fill.setup)
-    if not setup.is_submission:
+    was_filled_from_records = not setup.is_submission
+    if was_filled_from_records:
         community_form = replace(blank, setup=setup, place=fill.place)
         reported_people = list_people_in_filled_form(fill, blank.viewer)
         plan = compute_form_fill_values(community_form, log=True, reported=reported_people)

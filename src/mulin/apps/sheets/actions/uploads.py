@@ -93,21 +93,29 @@ def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
     if fill.collection:
         proposal = upload_setup.propose_completed_form(upload.data, fill.collection, fill.place, by, now)
     else:
-        uploaded_form = upload_setup.parse_uploaded_form(upload.data, upload.head_row, fill.place, by, now)
-        proposal = upload_setup.propose_uploaded_form(uploaded_form, fill.title, is_stored_blank=upload.is_stored_blank)
+        upload_as_read = upload_setup.parse_uploaded_form(upload.data, upload.head_row, fill.place, by, now)
+        proposal = upload_setup.propose_uploaded_form(
+            upload_as_read, fill.title, is_stored_blank=upload.is_stored_blank
+        )
 
     opened = proposal.opened
-    # A community's copy of a converted form may go back in the format in which the blank one came.
+    parsed_file = opened.form
+    remembered_form = proposal.form  # the saved setup of the same form from an earlier time, or None
+
+    # `old_format` is "xls" or "doc" if the file was converted from that, so that it can be returned in it. An upload
+    # that needed no conversion may inherit it with its setup, as a community's copy does from the office's blank form.
     old_format = upload.old_format or opened.setup.old_format
-    is_convertible = libreoffice.NEW_FORMATS.get(old_format) == opened.form.extension
+    is_convertible = libreoffice.NEW_FORMATS.get(old_format) == parsed_file.extension
     setup = replace(opened.setup, old_format=old_format if is_convertible else "")
 
+    # `opened.source` is set if the form is about records other than residents, such as hotline tickets. A form on
+    # which one record's number is already printed is treated like one that names people.
     names_a_record = opened.source is not None and bool(find_printed_record_key(opened, opened.source))
     # A file that may name people is `sealed`: stored encrypted under the browser's key.
-    fill.sealed = names_a_record or may_contain_personal_data(upload.data, opened.form)
+    fill.sealed = names_a_record or may_contain_personal_data(upload.data, parsed_file)
     require(upload.secret or not fill.sealed, _("该文件可能含有居民信息，请重新上传。"))
     fill.file = encryption.encrypt_upload(upload.data, upload.secret) if fill.sealed else upload.data
-    fill.form = proposal.form
+    fill.form = remembered_form
     fill.title = proposal.title
     fill.setup = setup.to_json()
     fill.day = opened.day

@@ -1,4 +1,14 @@
-"""The actions that change how one sheet of a form is filled in."""
+"""The actions that change how one sheet of a form is filled in.
+
+`setup.mode` says what the form is about: a list of residents or households (`LISTS`), `ONE` person, `COUNTS`, or the
+records of another `SOURCE`, such as hotline tickets. `opened.layout` describes the sheet's table, and is None for a
+form that has only labelled blanks. `opened.day` is the reference date of the data. `answers` are the worker's choices
+for this one fill, such as which resident a row means.
+
+A list that is uploaded with people already in it has its empty cells filled in. With `setup.update_rows` it is also
+brought up to date: those who no longer qualify are removed, and those who now do are added. With `setup.replace_rows`
+its rows are discarded and the list is made anew.
+"""
 
 from __future__ import annotations
 
@@ -67,9 +77,11 @@ class SheetCorrections:
         if ends_update:
             return replace(new_setup, title="")  # the file keeps its own title
 
+        # `setup.title` replaces the title printed in the file, and is "" if that one stays. A new day therefore moves
+        # the month only in a title that is being replaced already.
         starts_update = new_setup.update_rows and not self.setup.update_rows
-        has_new_day = new_setup.title and day != self.opened.day
-        if not starts_update and not has_new_day:
+        has_replaced_title_and_new_day = new_setup.title and day != self.opened.day
+        if not starts_update and not has_replaced_title_and_new_day:
             return new_setup
 
         last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
@@ -79,8 +91,11 @@ class SheetCorrections:
     def start_update(self, _form: object) -> None:
         """Bring the list that the file came with up to date."""
         opened = self.opened
+        # If the reference date is a past one that the file prints, it normally moves on to this month. It stays if
+        # the office has set it for a collected form, or if this is a further sheet, which shares the first one's date.
         keeps_day = self.fill.collection_id or opened.is_other_sheet
-        day = opened.day if keeps_day else propose_update_date(opened.day, opened.form.day, to_local_date(opened.now))
+        printed_day = opened.form.day
+        day = opened.day if keeps_day else propose_update_date(opened.day, printed_day, today=to_local_date(opened.now))
         setup = replace(self.setup, update_rows=True, replace_rows=False)
         self.change(setup=self._propose_title(setup, day), day=day)
 
@@ -91,31 +106,44 @@ class SheetCorrections:
     def save_person(self, form: PersonForm) -> None:
         """Store the resident that a one-person form is about, and use that resident's community."""
         person = resolve_person_field(form, "name", self.viewer)
+        # The answer FOR_EACH asks for a copy for every selected resident. Choosing one resident switches that off.
         answers = {"person": str(person.uuid), FOR_EACH: ""}
         self.change(setup=self.setup, place=find_community_of_path(person.place_path), answers=answers)
 
     def save_layout(self, form: LayoutForm) -> None:
-        """Re-read the worksheet with the chosen layout; unchanged columns keep their data unless row type changes."""
-        chosen_setup = form.build_setup()
-        reread_form = parse_form_file(self.opened.data, chosen_setup, self.viewer)
-        reopened = replace(self.opened, setup=chosen_setup, form=reread_form)
+        """Read the worksheet again with the chosen sheet, header rows and mode, and store the setup that follows."""
+        reopened, title = self._reopen_with_layout(form)
 
-        title = self.fill.title
-        if "sheet" in form.changed_data:  # another sheet lists other people
-            title = reread_form.title or title
-            reopened = replace(reopened, setup=replace(chosen_setup, query=None))
-
-        # `first` and `last` are the header's row numbers.
+        # Another sheet or other header rows (`first` to `last`) amount to another table. Unless the worker has also
+        # chosen its mode, that is inferred anew, and the answers, which refer to the old table's rows, are cleared.
         has_header_moved = any(name in form.changed_data for name in ("sheet", "first", "last"))
-        starts_afresh = has_header_moved and "mode" not in form.changed_data
-        wanted_mode = "" if starts_afresh else form.cleaned_data["mode"]  # "" has it proposed anew
-        proposed_setup = propose_form_setup(reopened, title, mode=wanted_mode)
+        if has_header_moved and "mode" not in form.changed_data:
+            proposed_setup = propose_form_setup(reopened, title)
+            cleared_answers = dict.fromkeys(self.opened.answers, "")
+        else:
+            proposed_setup = propose_form_setup(reopened, title, mode=form.cleaned_data["mode"])
+            cleared_answers = {}
 
-        cleared_answers = dict.fromkeys(self.opened.answers, "") if starts_afresh else {}
         self.change(setup=self._keep_slot_assignments(proposed_setup), answers=cleared_answers)
 
+    def _reopen_with_layout(self, form: LayoutForm) -> tuple[OpenForm, str]:
+        """Return the file as it is read with the chosen layout, and its title."""
+        chosen_setup = form.build_setup()
+        reread_form = parse_form_file(self.opened.data, chosen_setup, self.viewer)
+
+        title = self.fill.title
+        if "sheet" in form.changed_data:
+            # Another sheet lists other people. `query` selects the residents, and None has it proposed anew.
+            title = reread_form.title or title
+            chosen_setup = replace(chosen_setup, query=None)
+
+        return replace(self.opened, setup=chosen_setup, form=reread_form), title
+
     def _keep_slot_assignments(self, new_setup: FormSetup) -> FormSetup:
-        """Return the new setup with the data already assigned to its slots, unless the type of row has changed."""
+        """Return the new setup with the worker's earlier choices of what goes into each slot that still exists.
+
+        They are dropped if the mode has changed, except from one kind of list to another.
+        """
         stays_a_list = new_setup.mode in LISTS and self.setup.mode in LISTS
         if new_setup.mode != self.setup.mode and not stays_a_list:
             return new_setup
@@ -135,7 +163,7 @@ class SheetCorrections:
     def build_actions(self) -> dict[str, Action]:
         """Return the actions that change what is filled in."""
         opened = self.opened
-        is_collected = self.fill.collection_id is not None
+        is_collected = self.fill.collection_id is not None  # the office sent this form to the communities
         is_list = self.setup.mode in LISTS
         if is_list:
             selection_label = _("人员和日期")
@@ -178,7 +206,7 @@ class SheetCorrections:
         }
         if self.setup.mode == RowMode.ONE:
             actions["person"] = Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
-        elif self.setup.mode == RowMode.SOURCE and opened.layout is None:
+        elif self.setup.mode == RowMode.SOURCE and opened.layout is None:  # a form about one record, found by its key
             actions["record"] = Action(
                 _("填写编号"),
                 lambda form: self.change(setup=self.setup, answers={RECORD: form.cleaned_data["key"]}),
@@ -190,7 +218,10 @@ class SheetCorrections:
         if opened.has_rows:
             actions |= self._build_row_actions()
 
-        if opened.layout and (not is_collected or self.setup.is_submission):
+        # The layout of a collected form is the office's to set. A community may adjust it only for a copy that it has
+        # completed itself and uploaded, which is what `is_submission` marks.
+        may_change_layout = not is_collected or self.setup.is_submission
+        if opened.layout and may_change_layout:
             layout_form = partial(LayoutForm, opened=opened)
             actions["layout"] = Action(
                 _("调整表头"), self.save_layout, layout_form, button=_("保存"), icon="layers", edits=True
@@ -213,12 +244,15 @@ class SheetCorrections:
         start = self.request.GET.get("start", "")
         is_row_number = start.isdecimal() and len(start) <= _MAX_ROW_NUMBER_DIGITS
         first_row = int(start) if is_row_number else 0
-        has_undecided = plan.update and (
+
+        # `plan.update` is set while a list is brought up to date. The worker then decides on the rows that are about
+        # to be removed, and on those that were matched to no resident.
+        has_undecided_update = plan.update and (
             plan.update.outdated_row_numbers or any(not match.person for match in plan.matches)
         )
-        needs_checking = (
-            bool(has_undecided) or self.setup.uses_source(BY_ROW) or any(match.candidates for match in plan.matches)
-        )
+        has_column_chosen_by_row = self.setup.uses_source(BY_ROW)  # the worker picks its value for each row
+        has_uncertain_match = any(match.candidates for match in plan.matches)  # the residents whom a row may mean
+        needs_checking = bool(has_undecided_update) or has_column_chosen_by_row or has_uncertain_match
 
         actions = {
             "rows": Action(
