@@ -1,4 +1,13 @@
-"""The page for filling in one form: its preview, correction actions and download."""
+"""The page for filling in one form: its preview, correction actions and download.
+
+A higher office sends a form as an Excel or Word file, and a worker has it filled from the residents' records.
+`opened.layout` is the form's table, or None for a form about one person or record. `opened.has_rows` means that the
+table came with people in it, whose rows are to be completed. `setup.mode` says what a row stands for: residents or
+households, counts of them (COUNTS), or another app's records (SOURCE). `setup.query` selects the residents, and is
+None until the worker has chosen whom to list.
+
+A gap is a column that the records leave empty for some people. A round is a door-to-door survey that asks for them.
+"""
 
 from __future__ import annotations
 
@@ -96,7 +105,10 @@ class FillPage:
 
     @property
     def purpose(self) -> str:
-        """Return what the file is handed over for, as far as it is known."""
+        """Return what the file is handed over for, with any month in it changed to that of the form's new title.
+
+        For example, the purpose "11月津贴" becomes "12月津贴" once the title names December.
+        """
         return follow_title(self.setup.purpose or self.fill.title, self.setup.title, self.opened.day)
 
     @property
@@ -128,11 +140,13 @@ class FillPage:
         return get_gap_filler().list_rounds(compute_form_key(self.opened), self.opened.place.path, self.viewer)
 
     def build_gapped_form(self) -> GappedForm:
-        """Return what a round needs to know of the form."""
+        """Return the description of this form and its gaps from which a round is started."""
         opened = self.opened
         people = [line.item.person for line in self.plan.lines if line.item.person]
+        # `heads` are a column's headings; one without any is not counted.
         visible_columns = [slot for slot in opened.slots if slot.column and slot.heads and not slot.column.hidden]
-        query = self.setup.query or ""
+        # The people of a sheet that came with rows are those in the file, not the result of a query.
+        selection = "" if opened.has_rows else (self.setup.query or "")
         return GappedForm(
             key=compute_form_key(opened),
             url=self.request.path,
@@ -140,7 +154,7 @@ class FillPage:
             file_name=self.fill.file_name,
             column_count=len(visible_columns),
             people={person.pk: person.place_path for person in people if person.left_on is None},
-            selection="" if opened.has_rows else query,
+            selection=selection,
             gaps=self.gaps,
             keep=lambda until: fills.keep_fill_for_round(
                 fill=self.fill, opened=opened, plan=self.plan, until=until, by=self.viewer
@@ -193,13 +207,21 @@ class FillPage:
         return actions
 
     def _build_download_action(self) -> Action:
+        """Return the action that asks for the recipient, purpose and file format, then downloads the filled file.
+
+        When nothing is left to ask, the page has its own button that downloads with one click. This action is then
+        labelled as the way to change the remembered answers, and is left out of the menu if there are none to change.
+        """
         setup = self.setup
         default_recipient = _("社区公示栏") if setup.wall else ""  # `wall`: the list will be posted publicly
+        # `setup.old_format` is "xls" or "doc" if the upload was converted from that; `returns_old` is the remembered
+        # choice to convert it back.
         initial = {
             "recipient": setup.recipient or default_recipient,
             "purpose": self.purpose,
             "old_format": setup.returns_old,
         }
+        has_answers_to_change = self.names_people or bool(setup.old_format)
         is_one_click = not self.find_next_step()
         handover_note = _("接收单位、用途和所含栏目将记入表中每位居民的查阅记录，居民本人可见。系统不保存填好的文件。")
         return Action(
@@ -218,7 +240,7 @@ class FillPage:
             intro="sheets/confirm.html",
             icon="download",
             button=self.download_label,
-            in_menu=self.names_people or bool(setup.old_format) or not is_one_click,
+            in_menu=has_answers_to_change or not is_one_click,
         )
 
     def _build_submit_action(self) -> Action:
@@ -241,11 +263,15 @@ class FillPage:
         note = _("每个社区将收到一条待办，按当前的各列设置、条件和日期填报。")
         if self.setup.others:
             note += _("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.form.sheet}
+
+        # The uploaded file itself is sent out, not the filled one that `names_people` describes. An upload that may
+        # contain personal data is stored encrypted (`sealed`), and must not go to other communities.
+        is_shareable_table = not self.fill.sealed and self.opened.layout is not None
         return Action(
             _("下发给社区"),
             self.send,
             SendToCommunitiesForm,
-            offered=not self.fill.sealed and self.opened.layout is not None,  # a table that names nobody
+            offered=is_shareable_table,
             success=_("已下发。"),
             note=note,
             intro="sheets/confirm.html",
@@ -269,18 +295,32 @@ class FillPage:
         return "download"
 
     def _find_remedy(self) -> str:
-        """Return the name of the action that supplies what the form still lacks before it can be filled."""
-        is_about_one_subject = self.opened.layout is None and self.setup.mode != RowMode.COUNTS
+        """Return the name of the action that supplies what the form still lacks before it can be filled.
+
+        The actions are those of `SheetCorrections`: "record" asks for a record's number, "person" picks one resident,
+        "who" selects residents by conditions, and "columns" assigns a data source to each column.
+        """
+        has_table = self.opened.layout is not None
+        is_about_one_subject = not has_table and self.setup.mode != RowMode.COUNTS
         if is_about_one_subject:
             if self.setup.mode == RowMode.SOURCE:
                 return "record"
             wants_copy_for_everybody = self.opened.answers.get(FOR_EACH)
-            return "who" if wants_copy_for_everybody else "person"  # "who" selects residents, "person" picks one
+            return "who" if wants_copy_for_everybody else "person"
 
+        # A `fact` is a field of a resident's record. If no column takes one, the columns are what is missing.
         fills_facts = any(assignment.fact for assignment in self.setup.slots.values())
         reads_resident_records = self.setup.mode == RowMode.COUNTS or fills_facts
-        needs_selection = not self.opened.has_rows or (self.setup.update_rows and self.setup.query is None)
-        return "who" if reads_resident_records and needs_selection else "columns"
+        if not reads_resident_records:
+            return "columns"
+
+        # An empty table gets its people from the selection, so that is the thing to choose or change.
+        if not self.opened.has_rows:
+            return "who"
+
+        # A table that came with people needs a selection only if its list is to be updated by adding and removing rows.
+        lacks_selection_for_update = self.setup.update_rows and self.setup.query is None
+        return "who" if lacks_selection_for_update else "columns"
 
     def build_context(self) -> dict[str, Any]:
         """Return the template context of the form-filling page and of its action pages' side panel."""

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property
-from itertools import chain, repeat
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -54,15 +53,18 @@ def format_cell_value(slot: Slot, value: Any) -> str:
 class FillPreview:
     """The parts of a filled form's preview page, each computed when the template asks for it.
 
-    A slot is a field of the form: a column, a count table's row, or a blank outside the table. A line is a row of
-    the plan, and its `item` the person or record that it is about. The `layout` is the form's table, if it has one;
-    the `open` columns of a row there are those whose cells are empty and take a value.
+    A slot is a field of the form. It is exactly one of a table's `column`, a count table's `row`, or a `blank`, which
+    is a space to write in outside the table. A line is a row of the plan, and its `item` the person or record that it
+    is about. The `layout` is the form's table, if it has one; the `open` columns of a row there are those whose cells
+    are empty and take a value. `opened.has_rows` means that the table came with people in it, to be completed.
     """
 
     opened: OpenForm
     plan: FillPlan
 
     def __post_init__(self) -> None:
+        # The formatter is used only to mask values and for `withheld_slot_keys`, which it works out from the form when
+        # it is created. It needs a plan to write notes to, and gets a throwaway one so that `self.plan` is unchanged.
         self.formatter = CellFormatter(self.opened, FillPlan())
         self.slots = {slot.key: slot for slot in self.opened.slots}
         self.is_counts = self.opened.setup.mode == RowMode.COUNTS
@@ -95,23 +97,36 @@ class FillPreview:
         return refusal
 
     def log_previewed_people(self) -> None:
-        """Log access to the data of the people whose values the preview shows."""
+        """Log access to the data of the people whose values or names the preview shows."""
+        self._log_people_in_shown_rows()
+        self._log_household_members_on_form()
+        self._log_people_added_or_removed()
+
+    def _log_people_in_shown_rows(self) -> None:
+        # An item's `person` is the resident whom it is about, if any; `people` are all whose data it shows, as uuids.
         opened = self.opened
         difference_lines = [difference.line for difference in (*self.differences, *self.age_changes)]
         shown_items = [line.item for line in (*self.shown_lines, *difference_lines)]
-        people = list(dict.fromkeys(item.person for item in shown_items if item.person))
+        residents = list(dict.fromkeys(item.person for item in shown_items if item.person))
         if source := opened.source:  # the rows are an app's records, not residents
             subjects = {person_uuid for item in shown_items for person_uuid in item.people}
             log_person_access(
                 subjects, field=source.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
             )
-        elif people:
-            # Here and below the rows are loaded only for the logging that goes with it.
-            row_subjects.load_person_or_household_rows(opened, people, log=True, one_row_per_household=True)
+        elif residents:
+            # The loader knows which sensitive fields the form reads, so the rows are loaded again just to log those.
+            # In a list of household members, `one_row_per_household` stops it from adding members who are not shown.
+            row_subjects.load_person_or_household_rows(opened, residents, log=True, one_row_per_household=True)
 
-        if opened.setup.mode == RowMode.ONE and self.shown_lines:
+    def _log_household_members_on_form(self) -> None:
+        """Log the fields of the small table of household members that a form about one person may have."""
+        if self.opened.setup.mode == RowMode.ONE and self.shown_lines:
             members = Person.objects.filter(uuid__in=self.shown_lines[0].item.people)
-            row_subjects.load_member_rows(opened, list(members), log=True)
+            row_subjects.load_member_rows(self.opened, list(members), log=True)
+
+    def _log_people_added_or_removed(self) -> None:
+        """Log the names of the people whom an update adds to or removes from the uploaded list."""
+        opened = self.opened
         if self.plan.update:
             removed_people = [match.person for match in self.plan.update.removed if match.person]
             listed_people = [*self.plan.update.added, *removed_people]
@@ -152,6 +167,7 @@ class FillPreview:
     def _shows_serial_number(self, slot: Slot) -> bool:
         if self.opened.setup.get(slot).source == SERIAL:
             return True
+        # A locked column is never written to and so has no source, but a locked serial column has its own numbers.
         return bool(slot.column and slot.column.serial and slot.column.locked)
 
     def _names_row(self, slot: Slot) -> bool:
@@ -166,7 +182,7 @@ class FillPreview:
     def _build_cell(self, line: PlannedRow, slot: Slot, number: int) -> Cell:
         if figure := line.figures.get(slot.key):
             return Cell(str(figure.count.number), href=figure.count.url) if figure.count else Cell("—")
-        if slot.key in line.changed_cells:
+        if slot.key in line.changed_cells:  # only ages are written over, and they need no masking
             return Cell(format_cell_value(slot, line.changed_cells[slot.key]))
 
         uploaded_value = self._find_uploaded_value(line, slot)
@@ -185,15 +201,16 @@ class FillPreview:
     @property
     def rows(self) -> list[tuple[str, str, list[Cell]]]:
         """Return the label, whom it counts, and the cells, for the first rows of a list or those of a count table."""
-        # A reading says whom a row counts. Only the rows of a count table have one; the others get "".
-        row_readings = [self.plan.measure_descriptions.get(slot.key, "") for slot in self.slots.values() if slot.row]
-        readings = chain(row_readings, repeat(""))
+        # A count table has one line for each row slot, in the same order, with a description of whom it counts. Other
+        # tables have no row slots, so all their lines get "".
+        descriptions = [self.plan.measure_descriptions.get(slot.key, "") for slot in self.slots.values() if slot.row]
 
         table_rows = []
-        for number, (line, reading) in enumerate(zip(self.shown_lines, readings, strict=False), 1):
+        for index, line in enumerate(self.shown_lines):
             label = self._get_row_label(line)
-            cells = [self._build_cell(line, slot, number) for slot in self.columns]
-            table_rows.append((label, reading, cells))
+            description = descriptions[index] if index < len(descriptions) else ""
+            cells = [self._build_cell(line, slot, number=index + 1) for slot in self.columns]
+            table_rows.append((label, description, cells))
         return table_rows
 
     @property
@@ -244,7 +261,10 @@ class FillPreview:
         return assignment.source in {EMPTY, TYPED} and not assignment.text
 
     def _is_answered(self, slot: Slot) -> bool:
-        """Return whether a column that the roll does not fill has answers from the doors."""
+        """Return whether a column is filled with what residents answered in a door-to-door survey.
+
+        Those answers are the only thing that can fill a column which has no data source and no typed text.
+        """
         if not slot.column or not self._is_unassigned(slot):
             return False
         return any(line.is_filled(slot) for line in self.plan.lines)
@@ -259,19 +279,24 @@ class FillPreview:
     def _expects_value(self, slot: Slot) -> bool:
         """Return whether the worker should be told if a form field stays empty."""
         setup = self.opened.setup
-        layout = self.opened.layout
-        if not (slot.writable and slot.heads):
-            return False
-        is_beside_table = layout and not slot.column
-        if is_beside_table and slot.key not in setup.slots:
+        has_table = bool(self.opened.layout)
+        has_heading = bool(slot.heads)
+        if not (slot.writable and has_heading):
             return False
 
-        if setup.get(slot).source == TYPED or not slot.blank:
+        # `setup.slots` holds only the fields for which a source was proposed or chosen. In a form with a table, every
+        # column matters, but any other field is ignored until it is in there.
+        if has_table and not slot.column and slot.key not in setup.slots:
+            return False
+
+        is_to_be_typed = setup.get(slot).source == TYPED
+        if is_to_be_typed or slot.blank is None:  # the latter is a column or a row of the table
             return True
 
-        # A blank beside a table, or on a repeated line, is a minor one.
+        # That leaves the blanks. Beside a table they are extras, but without one they are the form itself. Of a
+        # repeated group, such as the lines for family members, only the first line is expected.
         is_repeated_line = slot.blank.line > 1
-        return not layout and not is_repeated_line
+        return not has_table and not is_repeated_line
 
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
@@ -283,6 +308,7 @@ class FillPreview:
 
         labels = []
         for slot in filter(self._expects_value, self.slots.values()):
+            # A column needs no source if every uploaded row already has a value in it and no rows are being added.
             came_complete = has_only_old_rows and slot.column and slot.column.number not in open_columns
             if self._is_unassigned(slot) and not came_complete and not self._is_answered(slot):
                 labels.append((slot.label, _is_required_column(slot)))
@@ -432,6 +458,7 @@ class FillPreview:
         yield from map(_explain_cell_problem, self.filled.problems[:SHOWN_NAMES])
         update = self.plan.update
         total_rows = self.opened.layout.total_rows if self.opened.layout else ()
+        # `row.values` leaves out empty cells and formulas, and labels are text. Anything else was typed as a figure.
         has_typed_total = any(not isinstance(value, str) for row in total_rows for value in row.values.values())
         changes_rows = update is not None and bool(update.added or update.removed)
         if changes_rows and has_typed_total:

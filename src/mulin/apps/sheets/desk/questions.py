@@ -34,6 +34,8 @@ def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
     questions = [*_list_layout_doubts(opened), *_list_guessed_fields(opened)]
     questions += [Question(text, "columns") for text in plan.questions]
 
+    # It is normal for no empty cell to be filled when an uploaded list is being brought up to date (`update`), which
+    # may only remove rows, or when a community submits a file that it completed itself (`is_submission`).
     needs_values = not (plan.update or opened.setup.is_submission)
     if plan.is_empty and needs_values and not plan.refusal:
         questions.append(Question(_("未填写任何单元格，表格与上传时相同。")))
@@ -53,12 +55,13 @@ def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
     if layout is None:
         return
 
-    sheets = [layout.sheet, *opened.setup.others]
+    filled_sheet_names = [layout.sheet, *opened.setup.others]  # `others` are the further sheets being filled, by name
+    sheet_names_with_tables = layout.tables
     first_row, last_row = layout.head_rows
-    placeholders = {"sheet": _("、").join(sheets), "first": first_row, "last": last_row}
+    placeholders = {"sheet": _("、").join(filled_sheet_names), "first": first_row, "last": last_row}
     for doubt in opened.doubts:
         if doubt == "sheet":
-            has_unfilled_table = any(table not in sheets for table in layout.tables)
+            has_unfilled_table = any(name not in filled_sheet_names for name in sheet_names_with_tables)
             if has_unfilled_table:
                 yield Question(str(DOUBTS[doubt]) % placeholders, action="sheets")
         else:
@@ -67,7 +70,8 @@ def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
 
 def _list_guessed_fields(opened: OpenForm) -> Iterator[Question]:
     guessed_slots = [slot for slot in opened.slots if opened.setup.get(slot).guessed and opened.setup.get(slot).source]
-    if not guessed_slots or opened.setup.mode == RowMode.COUNTS:  # a count says in words whom it counts
+    # The preview of a count table already describes whom each row and column counts, so its guesses need no question.
+    if not guessed_slots or opened.setup.mode == RowMode.COUNTS:
         return
 
     labels = dict(sources.list_data_source_choices(opened))

@@ -98,7 +98,12 @@ class UploadForm(FileForm):
 
 
 class ResidentSelectionForm(forms.Form):
-    """A form for the residents to list and the reference date, with only the fields that fit the sheet."""
+    """A form for the residents to list and the reference date, with only the fields that fit the sheet.
+
+    `setup.mode` says what the sheet holds: a list of people or households (LISTS), one person's details (ONE), counts
+    (COUNTS), or another app's records (SOURCE). `opened.came_filled` means that the upload already had people or
+    figures in it. `opened.has_rows` is narrower: it had people, and they are being kept, not cleared by `replace_rows`.
+    """
 
     saved = forms.ChoiceField(
         label=gettext_lazy("使用已存名单"), help_text=gettext_lazy("选择名单后，下方条件不再生效。"), required=False
@@ -139,6 +144,7 @@ class ResidentSelectionForm(forms.Form):
             "for_each": bool(opened.answers.get(FOR_EACH)),
         }
 
+        # A table's title can be edited if it names a month or quarter, so that last month's file can be used again.
         is_shown_by_field = {
             "day": True,
             "first_day": setup.mode == RowMode.SOURCE,
@@ -223,7 +229,12 @@ class ResidentSelectionForm(forms.Form):
         return self._prefill_marks(condition, known_marks=set(dict(choices["marks"])))
 
     def _prefill_marks(self, condition: Condition, known_marks: set[str]) -> bool:
-        """Tick the tags that a condition asks for; return False if it is no such condition or does not fit in."""
+        """Tick the tags that a condition asks for; return False if it is no such condition or does not fit in.
+
+        A condition names tags in one of two ways. The key "mark" with the values ("a", "b") means any of those tags.
+        The key "mark.a" with the value "yes" requires that one tag; other yes/no facts take this form too. The
+        checkboxes' values are keys of the second kind.
+        """
         if condition.key == "mark":
             marks = [f"mark.{code}" for code in condition.values]
         elif condition.values[0] == "yes":
@@ -291,7 +302,11 @@ class ResidentSelectionForm(forms.Form):
         return {FOR_EACH: answer}
 
     def _is_switched_on(self, name: str) -> bool:
-        """Return whether a box is ticked, or follows from new conditions and was not just unticked."""
+        """Return whether the box "update_rows" or "for_each" is ticked, or is implied by new conditions.
+
+        Conditions have no effect on a list that is not updated, or on a form for a single person. So changing them
+        switches the box on, unless the worker has unticked it in the same submission.
+        """
         if self.cleaned_data[name]:
             return True
         return self.has_new_conditions and name not in self.changed_data
@@ -311,9 +326,11 @@ class ResidentSelectionForm(forms.Form):
         has_condition_fields = "age_from" in values
         if has_condition_fields:
             query = self._build_query()
-            # A sheet that has rows needs no selection, and an untouched form must not make one of everybody.
-            lists_anew = values.get("saved") or values.get("replace_rows") or values.get("update_rows")
-            keeps_own_rows = self.opened.has_rows and not query and not lists_anew
+            # The query "" selects everybody, whereas None means that there is no selection. A sheet that has rows needs
+            # none, so empty conditions mean everybody only if the worker explicitly asks for a new list. That is why
+            # the box "update_rows" is read as ticked here, not as implied by `_is_switched_on`.
+            asks_for_new_list = values.get("saved") or values.get("replace_rows") or values.get("update_rows")
+            keeps_own_rows = self.opened.has_rows and not query and not asks_for_new_list
             changes["query"] = None if keeps_own_rows else query
         return replace(self.opened.setup, **changes)
 

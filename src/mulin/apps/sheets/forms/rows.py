@@ -53,12 +53,21 @@ def _list_rows_needing_answers(
 class RowsForm(forms.Form):
     """A form to identify the resident in ambiguous rows and to choose per-row values, one batch at a time.
 
+    A row of the uploaded sheet can get up to three kinds of field:
+
+    - Who it is, if its match against the residents' records has several `candidates`.
+    - Whether it stays, if an update of the list leaves that undecided.
+    - A choice for each column whose source is BY_ROW, which means that the worker picks its value row by row. This
+      applies only to planned rows, which are those that the plan is going to fill in.
+
     The batch begins at `start`; `next_start` is where the next one begins, or 0 after the last.
     """
 
     def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, start: int = 0, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         asked_slots = [slot for slot in opened.slots if slot.column and opened.setup.get(slot).source == BY_ROW]
+
+        # These are keyed by the row's number in the sheet.
         matches = {match.row.number: match for match in plan.matches}
         layout_rows = opened.layout.rows if opened.layout else ()
         rows = {row.number: row for row in layout_rows}
