@@ -23,6 +23,7 @@ from mulin.core.parsing import normalize_input
 from mulin.core.places.normalization import collapse_whitespace
 
 LAST_HEAD_ROW = 200
+_MOST_CODE_FIELDS = 200  # values beyond this number get no field, and keep their proposed code
 ROWS_AT_ONCE = 50
 MODES = {
     RowMode.PEOPLE: gettext_lazy("一人一行"),
@@ -65,7 +66,10 @@ class LayoutForm(forms.Form):
         sheets = [layout.sheet] if opened.is_other_sheet else layout.sheets
         self.fields["sheet"].choices = [(name, name) for name in sheets]  # type: ignore[attr-defined]
 
+        # ONE is the mode of a form without a table, and this form is offered only for tables.
         modes: list[tuple[str, Any]] = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
+        # SOURCE means that the rows are records other than residents. It is a single choice, labelled after the
+        # first type of record; on saving, the type is picked from the columns, and the first is the fallback.
         if available_sources := row_sources.list_row_sources(opened.viewer):
             modes.append((RowMode.SOURCE.value, available_sources[0].title))
         self.fields["mode"].choices = modes  # type: ignore[attr-defined]
@@ -85,7 +89,10 @@ class LayoutForm(forms.Form):
             self.add_error("last", _("不能小于起始行号。"))
 
     def build_setup(self) -> FormSetup:
-        """Return the setup with the layout changes; choosing another worksheet resets the other overrides."""
+        """Return the setup with which the file is to be parsed again; another worksheet resets the other overrides.
+
+        The chosen `mode` is not stored here: the caller applies it once the file has been parsed with this setup.
+        """
         values = self.cleaned_data
         setup = self.opened.setup
         changed_fields = set(self.changed_data)
@@ -98,7 +105,7 @@ class LayoutForm(forms.Form):
                 example_rows=None,
                 kind="",
                 others=other_sheets,
-                update_rows=False,
+                update_rows=False,  # the choice to bring existing rows up to date was made for the former sheet
                 title="",
             )
 
@@ -106,11 +113,13 @@ class LayoutForm(forms.Form):
             setup = replace(setup, head_rows=(values["first"], values["last"]), example_rows=None)
         if "examples" in changed_fields:
             setup = replace(setup, example_rows=values["examples"])
-        # A layout's kind is "blank" (a list without rows), "rows" (a list with rows) or "counts".
+        # `kind` tells the parser how to read the rows that a table already has: as a list ("rows") or as a count
+        # table ("counts"). A table of the kind "blank" has no rows, so there is nothing to override.
         if "mode" in changed_fields and self.opened.layout and self.opened.layout.kind != "blank":
             kind = "counts" if values["mode"] == RowMode.COUNTS else "rows"
             setup = replace(setup, kind=kind)
 
+        # `checked` records that a worker has reviewed the layout, so the parser's doubts are no longer shown.
         return replace(setup, checked=True)
 
 
@@ -204,7 +213,12 @@ class ColumnsForm(forms.Form):
 
 
 def format_form_field_label(slot: Slot) -> str:
-    """Return a form field's label with its column letter, or its number among the rows or the lines."""
+    """Return a form field's label, with the letter or number that tells it from others of the same name.
+
+    A slot is one of three things. A `blank` is a single place to write in; if it is part of a small table, such as
+    that of family members, `line` is its line there, from 1 ("姓名 2"). A `column` of the main table gets its letter
+    ("B 姓名"). A labelled `row` of a count table gets its row number in the sheet ("5 党员").
+    """
     if slot.blank and slot.blank.line:
         return f"{slot.blank.heading} {slot.blank.line}"
     if slot.column:
@@ -222,12 +236,13 @@ class CodesForm(forms.Form):
         # `plan.codes` is keyed by a slot's key and a resident's value (the word). Show them by column, then by word.
         positions = {key: index for index, key in enumerate(slots)}
         sorted_words = sorted((positions[key], word, key) for key, word in plan.codes)
-        self.words = [(key, word) for _position, word, key in sorted_words[: 4 * ROWS_AT_ONCE]]
+        self.words = [(key, word) for _position, word, key in sorted_words[:_MOST_CODE_FIELDS]]
 
         for key, word in self.words:
             slot = slots[key]
             value = plan.codes[key, word].value
             field_options: dict[str, Any] = {"label": f"{slot.label}：{word}", "required": False}
+            # For a blank with boxes to tick, the value is a list that holds the one box to be ticked.
             field_options["initial"] = value[0] if isinstance(value, list) else value
 
             name = self._build_field_name(key, word)

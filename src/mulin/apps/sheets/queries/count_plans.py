@@ -33,6 +33,11 @@ from mulin.core.refusals import require
 from mulin.engines.workbook import Row
 
 
+def _get_column_number(slot: Slot) -> int:
+    """Return a slot's column number, or 0 for a blank, which is in no column."""
+    return slot.column.number if slot.column else 0
+
+
 @dataclass(frozen=True)
 class _RowCounter:
     """What is needed to count the cells of any one row of a count table."""
@@ -46,11 +51,19 @@ class _RowCounter:
     def fill_counts(
         self, line: PlannedRow, row_measure: Measure | None, *, row_label: str = "", sheet_row: Row | None = None
     ) -> None:
-        """Write a row's figures into its planned line; a printed number that differs is noted in the plan instead."""
+        """Write a row's figures into its planned line.
+
+        `sheet_row` is the row as it stands in the uploaded file, or None for a new row. A number that is already
+        printed there is overwritten only if the worker chose to replace the file's figures (`replace_rows`).
+        Otherwise it stays, and is noted in `plan.differences` if the count differs.
+
+        `line.cells` gets the number to write, and `line.figures` the whole result for the preview. A result has no
+        `count` if the cell cannot be counted, as when its label is not understood; the cell then stays empty.
+        """
         for slot, column_measure in zip(self.columns, self.column_measures, strict=True):
-            column_number = slot.column.number if slot.column else 0
+            column_number = _get_column_number(slot)
             printed_value = sheet_row.values.get(column_number) if sheet_row else None
-            is_empty = sheet_row is None or column_number in sheet_row.open
+            is_empty = sheet_row is None or column_number in sheet_row.open  # `open`: its empty, writable columns
             if not is_empty and not isinstance(printed_value, int | Decimal):  # a printed text is left alone
                 continue
 
@@ -94,14 +107,16 @@ def plan_count_table(formatter: CellFormatter) -> None:
     plan.measure_descriptions = {key: counter.describe_measure(measure) for key, measure in measures.items()}
 
     row_counter = _RowCounter(formatter, counter, title_measure, columns, column_measures)
+    # The table has labelled rows, such as one for each age band.
     if rows and opened.layout:
         for slot, measure, sheet_row in zip(rows, row_measures, list_count_table_rows(opened.layout), strict=True):
             line = PlannedRow(RowSubject(slot.label, url=""), row=slot.row)
             row_counter.fill_counts(line, measure, row_label=slot.label, sheet_row=sheet_row)
             _add_manually_entered_counts(formatter, line, slot, sheet_row)
             plan.lines.append(line)
+    # The table has no row labels, but it came with filled rows (the kind "rows") because a community completed the
+    # file itself and is submitting it. Those rows hold the community's own figures, so none are computed.
     elif opened.layout and opened.layout.kind == "rows" and opened.setup.is_submission:
-        # A community's completed file: its rows get no figures.
         plan.lines = [PlannedRow(RowSubject(label="", url=""), row=row.number) for row in opened.layout.rows]
     else:
         _plan_area_rows(formatter, row_counter)
@@ -139,16 +154,27 @@ def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
 
 
 def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> None:
-    """Refuse or question a title with a word that may narrow the counts and is not understood."""
+    """Refuse or question a title from which it cannot be read who is to be counted.
+
+    A title such as 老年人统计表 narrows every cell to the elderly. If a title is not understood and the labels do not
+    say who is counted either (`depends_on_title`), filling is refused. Otherwise all residents are counted, and the
+    worker is asked to confirm that.
+    """
     opened = formatter.opened
-    if opened.setup.query is not None or opened.setup.is_submission:
+    # `setup.query` holds the conditions on who is counted, and is None until they have been chosen.
+    is_selection_chosen = opened.setup.query is not None
+    is_completed_by_community = opened.setup.is_submission
+    if is_selection_chosen or is_completed_by_community:
         return
-    if propose_resident_query(opened, opened.form.title, counting=True) is not None:
+
+    is_title_understood = propose_resident_query(opened, opened.form.title, counting=True) is not None
+    if is_title_understood:
         return
 
     refusal = _("无法从标题判断统计对象。请在“范围和日期”中选择后保存；如统计全部居民，不选条件直接保存即可。")
     require(not depends_on_title, refusal)
-    if not opened.setup.checked:
+    has_worker_reviewed_setup = opened.setup.checked
+    if not has_worker_reviewed_setup:
         question = _("标题中有无法识别的词，各栏暂按全部居民统计。如只统计部分居民，请在“范围和日期”中选择。")
         formatter.plan.questions.append(question)
 
@@ -156,9 +182,11 @@ def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> Non
 def _list_label_questions(
     counter: ResidentCounter, slots: Sequence[Slot], measures: Mapping[str, Measure | None]
 ) -> list[str]:
-    """Ask about labels that name people whom the roll knows, and narrow them in a way that is not understood.
+    """Return a question about the labels that were not understood although they seem to count residents.
 
-    A slot's "whole" is the row or column of which it counts a part.
+    A label seems to count residents if it mentions a group that the records know, or if it is a part or a whole:
+    in 老年人 followed by 其中：独居 ("of which living alone"), the second is a part and the first is its whole.
+    Other labels are left empty without a question, as are those that a worker has seen (no longer `guessed`).
     """
     unclear_slots = [slot for slot in slots if measures[slot.key] is None and counter.opened.setup.get(slot).guessed]
     unclear_keys = {slot.key for slot in unclear_slots}
@@ -180,20 +208,34 @@ def _list_label_questions(
     return [question % {"labels": _("、").join(dict.fromkeys(unclear_labels))}]
 
 
-def _add_manually_entered_counts(formatter: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
-    """Add the counts that a worker typed for a table row, or for a column in the rows about this place."""
-    is_elsewhere = any(figure.is_elsewhere for figure in line.figures.values())
-    is_typed_for_row = formatter.opened.setup.get(slot).source == TYPED
-    if is_elsewhere and not is_typed_for_row:
+def _add_manually_entered_counts(formatter: CellFormatter, line: PlannedRow, row_slot: Slot, sheet_row: Row) -> None:
+    """Write into a labelled row the fixed values that a worker typed for that row or for whole columns.
+
+    A value typed for the row goes into all its cells, in place of any counts. A value typed for a column goes only
+    into rows in which something was counted, and not into those about another community or grid.
+    """
+    # The cells that may be written: those that are empty in the file, and those that `fill_counts` has taken over.
+    fillable_columns = [
+        column
+        for column in list_writable_columns(formatter.opened)
+        if _get_column_number(column) in sheet_row.open or column.key in line.figures
+    ]
+
+    is_typed_for_row = formatter.opened.setup.get(row_slot).source == TYPED
+    if is_typed_for_row:
+        row_value = formatter.get_constant_value(row_slot)
+        if row_value is not None:
+            for column in fillable_columns:
+                line.cells[column.key] = row_value
+                line.figures.pop(column.key, None)
         return
 
-    for column_slot in list_writable_columns(formatter.opened):
-        column_number = column_slot.column.number if column_slot.column else 0
-        if column_number not in row.open and column_slot.key not in line.figures:
-            continue
+    is_about_other_place = any(figure.is_elsewhere for figure in line.figures.values())
+    has_counts = any(figure.count for figure in line.figures.values())
+    if is_about_other_place or not has_counts:
+        return
 
-        typed_value = formatter.get_constant_value(slot if is_typed_for_row else column_slot)
-        has_counts = any(figure.count for figure in line.figures.values())
-        if typed_value is not None and (is_typed_for_row or has_counts):
-            line.cells[column_slot.key] = typed_value
-            line.figures.pop(column_slot.key, None)
+    for column in fillable_columns:
+        column_value = formatter.get_constant_value(column)  # None for a column that is counted
+        if column_value is not None:
+            line.cells[column.key] = column_value

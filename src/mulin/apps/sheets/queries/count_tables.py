@@ -2,6 +2,10 @@
 
 A label is parsed into a `Measure`, the conditions that those residents meet. The empty `Measure()` counts
 everybody, and None stands for a label that is not understood.
+
+A `Slot` is a row, a column or a single blank of the form. Its `heads` are its headings, outermost first, such as
+("老年人", "女"), and `label` joins them. `printed` is the label with its brackets, and `hint` is the form's instruction
+for filling it in. A label with 其中 ("of which") counts a part of an earlier row or column, which is its "whole".
 """
 
 from __future__ import annotations
@@ -34,7 +38,9 @@ from mulin.core.refusals import catch_refusal
 HOUSEHOLDS = "households"  # in the query of a count
 AREAS = ("community", "grid")
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
-EVERYBODY = re.compile("总人口|实有人口|常住人口")  # labels to which the title adds nothing
+# "Total population" and the like: such a label means all residents, whatever the title says.
+EVERYBODY = re.compile("总人口|实有人口|常住人口")
+# "Total number of people" and the like: such a label may mean all residents, or all whom the title names.
 _GRAND_TOTAL_LABEL = re.compile("总[人户]数|(?:人口|居民)总数")
 _NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
 _UNIT_HINT = re.compile(r"[(（]?(?:单位[:：])?(?P<unit>.{1,2}?)[)）]?")  # such as （户） or 单位：人
@@ -81,7 +87,12 @@ def list_community_and_grid_conditions(measure: Measure | None) -> list[Conditio
 
 
 def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
-    """Interpret a bare "total" label by its neighbours: the age bands' sum, all beside sexes, else unknown."""
+    """Decide from the other labels of the same axis whom a bare "total" (合计) counts.
+
+    Beside nothing but age bands it is their sum: with 60-69岁 and 70-79岁 it counts those aged 60 to 79. It counts
+    everybody if it stands alone, or if the other labels otherwise divide people by sex or age. Beside groups such as
+    党员 and 残疾人 it could mean their sum or everybody, so it is treated as not understood.
+    """
     total_flags = [
         measure == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
         for slot, measure in zip(slots, measures, strict=True)
@@ -178,8 +189,13 @@ class ResidentCounter:
 
     @cached_property
     def _labels(self) -> list[str]:
-        """Return the labels of what is counted, without those of the blanks around a table."""
-        return [slot.label for slot in self.opened.slots if not (slot.blank and self.opened.layout)]
+        """Return the labels of what is counted.
+
+        In a form with a table (a `layout`), the blanks only hold things such as the sender and the date, so they
+        are left out. In a form without a table, the blanks take the counts.
+        """
+        has_table = self.opened.layout is not None
+        return [slot.label for slot in self.opened.slots if not (has_table and slot.blank)]
 
     def parse_slot_measure(self, slot: Slot) -> Measure | None:
         """Return the residents that a row or column counts; None if it stays empty or is not understood."""
@@ -195,14 +211,23 @@ class ResidentCounter:
         return self._parse_label(slot)
 
     def _parse_whole(self, slot: Slot) -> Measure | None:
-        """Return whom a whole counts, even if its own cells are typed or computed; a place's name narrows nothing."""
+        """Return whom a whole counts, so that its parts can narrow it, even if its own cells are not counted."""
         source = self.opened.setup.get(slot).source
-        if source.startswith(COUNT):
+        if source.startswith(COUNT):  # a worker has chosen whom it counts
             return self.parse_slot_measure(slot)
-        return Measure() if source.startswith((FACT, SERIAL)) else self._parse_label(slot)
+
+        # In a count table, a FACT column holds the name of the row's community or grid, and a SERIAL column the
+        # row's number. Neither names a group of residents, so a part that follows one is a part of everybody.
+        holds_name_or_number = source.startswith((FACT, SERIAL))
+        return Measure() if holds_name_or_number else self._parse_label(slot)
 
     def _parse_label(self, slot: Slot) -> Measure | None:
-        """Return whom a label counts: those of its whole, if it is a 其中, narrowed by each of its texts in turn."""
+        """Return whom a label counts: those of its whole, if it is a 其中, narrowed by each of its texts in turn.
+
+        For example, after a column 老年人 (the elderly), 其中：女性 (of which women) counts the elderly women. A bare
+        女 after 党员, if the table has no other, may or may not mean the women among them. Its whole is then not
+        `is_certain`, and it is not counted.
+        """
         whole = self.wholes.get(slot.key)
         unit = _find_unit(slot)
         if not slot.heads or unit not in _COUNTS_HOUSEHOLDS_BY_UNIT:
@@ -233,10 +258,14 @@ class ResidentCounter:
         return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
 
     def _list_label_texts(self, slot: Slot, shared_head_count: int) -> list[str]:
-        """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes."""
+        """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes.
+
+        The first `shared_head_count` headings only repeat those of the slot's whole, and are skipped. So is an upper
+        heading that merely groups columns, such as 特殊群体 (special groups), which `labels.GROUP` matches.
+        """
         form = self.opened.form
         *upper_heads, last_head = slot.heads
-        own_heads = upper_heads[shared_head_count:]  # the earlier ones only repeat the whole's label
+        own_heads = upper_heads[shared_head_count:]
         heads = [head for head in own_heads if not labels.GROUP.fullmatch(head)] + [last_head]
         is_about_age = re.search("年龄|老年人|老人|高龄", "".join((form.title, *slot.heads)))
         if is_about_age:
@@ -292,8 +321,8 @@ class ResidentCounter:
             if condition.key == "community":
                 return _Matches(met_ids, unknown=set())
 
-            # Residents with neither grid nor door could be in any grid of their community, so they count as
-            # unknown.
+            # A resident has no `household` key if neither a household nor a door is recorded. If such a resident is
+            # in no grid, they could live in any grid of their community, so they count as unknown.
             communities = {self.residents[pk].community for pk in met_ids}
             unknown_ids = {
                 pk
@@ -374,19 +403,27 @@ class ResidentCounter:
         return matches.met if matches else set()
 
     def get_title_measure(self, measures: Sequence[Measure | None]) -> Measure:
-        """Return the conditions on residents in a table's title; a whole-population table drops those in labels."""
+        """Return the title's conditions that apply to the table's cells; `measures` are those of all its labels.
+
+        Normally the title narrows every cell: under a title about people over 60, 女性 counts the women over 60.
+        There are two exceptions, in which the labels show that the table covers more people than the title says.
+        """
         conditions = Selection.from_query(self.opened.setup.query or "").conditions
 
-        # Beside a column 60岁以上人数, 总人数 means everybody and not only the title's old people.
+        # One label repeats the title (60岁以上人数) beside a grand total (总人数). The title then describes only that
+        # label, and the total means everybody, so none of the title's conditions apply.
         has_grand_total = any(map(_GRAND_TOTAL_LABEL.fullmatch, self._labels))
         if has_grand_total and any(measure and measure.conditions == conditions for measure in measures):
             return Measure()
 
-        if not any(map(EVERYBODY.search, self._labels)):
-            return Measure(tuple(conditions))
+        # A label counts the whole population (总人口). The title's condition on an attribute, such as age, is then
+        # dropped if the labels set conditions on that attribute themselves; its other conditions stay.
+        counts_whole_population = any(map(EVERYBODY.search, self._labels))
+        if counts_whole_population:
+            label_keys = {condition.key for measure in measures if measure for condition in measure.conditions}
+            return Measure(tuple(condition for condition in conditions if condition.key not in label_keys))
 
-        label_keys = {condition.key for measure in measures if measure for condition in measure.conditions}
-        return Measure(tuple(condition for condition in conditions if condition.key not in label_keys))
+        return Measure(tuple(conditions))
 
     def depends_on_title(self, across: Sequence[Measure | None], down: Sequence[Measure | None]) -> bool:
         """Return whether the table's title must say who is counted, as some cell gives only place, sex or age.

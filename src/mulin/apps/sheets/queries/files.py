@@ -73,13 +73,17 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
 
 
 def _add_filled_sheet(earlier: Filled, later: Filled) -> Filled:
-    """Return a file in which one more sheet is filled; each sheet's further copies stay files of their own."""
+    """Combine the results of filling two sheets of one workbook, one after the other.
+
+    A protected sheet cannot grow, so rows that do not fit go into further copies of the file. A result's first file
+    is therefore the main one, and each sheet's copies stay files of their own.
+    """
     earlier_copies = earlier.files[1:]  # its first file is the one in which `later` was filled
     main_file, *later_copies = later.files
     return Filled(
         files=[main_file, *earlier_copies, *later_copies],
         problems=[*earlier.problems, *later.problems],
-        uncomputed=later.uncomputed,
+        uncomputed=later.uncomputed,  # every save recomputes the formulas of all sheets, so this list is complete
         added_rows=earlier.added_rows + later.added_rows,
     )
 
@@ -111,7 +115,9 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
     column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
 
     new_rows: list[dict[int, Any]] = []
-    cells: dict[tuple[int, int], Any] = {}  # by row and column number, as is `changed_cells`
+    # Both are by row and column number. `cells` are written only where the file is empty, whereas `changed_cells`
+    # overwrite what it holds.
+    cells: dict[tuple[int, int], Any] = {}
     changed_cells: dict[tuple[int, int], Any] = {}
     for line in plan.lines:
         values = {
@@ -128,6 +134,7 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
     # A moved row is taken out here, and comes back as one of the new rows.
     removed_rows = [*plan.update.removed, *plan.update.moved] if plan.update else []
     removed_numbers = frozenset(match.row.number for match in removed_rows)
+    # A list may be divided into sections (`layout.parts`); `line.part` says into which of them a new row goes.
     parts_of_new_rows = [line.part for line in plan.lines if not line.row] if layout.parts else []
     return fill_sheet(
         data,

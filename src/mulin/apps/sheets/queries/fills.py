@@ -32,7 +32,8 @@ OPEN_FOR = timedelta(days=1)
 def _read_stored_file(fill: Fill, now: datetime, secret: str) -> bytes:
     """Return a fill's file, or empty bytes if it has expired or its key is not at hand.
 
-    A file with `kept_until` waits for a round and is under the server's key; a `sealed` one is under the browser's.
+    While staff collect a list's missing values on a round of home visits, its file is kept until `kept_until`,
+    encrypted with the server's key. Any other file lasts one day, and a `sealed` one is encrypted with the browser's.
     """
     data = bytes(fill.file)
     if fill.kept_until is not None:
@@ -63,10 +64,13 @@ def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str
     answers = json.loads(fill.answers or "{}")
     form = parse_form_file(data, setup, viewer)
 
-    # A list "as of today" that has waited for a round is still as of today, so that whoever has died since drops out.
-    has_fixed_day = form.day or fill.collection_id
-    is_of_today = fill.kept_until and fill.day == to_local_date(fill.made_at) and not has_fixed_day
-    day = to_local_date(now) if is_of_today else fill.day
+    # `fill.day` is the date as of which the residents are listed. If it was simply the day of the upload, and the
+    # file has since been kept for a round of visits, it moves on to today, so that whoever has died drops out.
+    # It stays if the form prints a date, or if the office set one when it sent the form out (a collection).
+    is_kept_for_round = fill.kept_until is not None
+    is_day_prescribed = form.day or fill.collection_id
+    follows_today = is_kept_for_round and fill.day == to_local_date(fill.made_at) and not is_day_prescribed
+    day = to_local_date(now) if follows_today else fill.day
     return OpenForm(data, form, setup, fill.place, day, viewer, now, answers)
 
 
@@ -113,7 +117,12 @@ def _compare_with_selection(opened: OpenForm, plan: FillPlan, listed_people: Col
 
 
 def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> ListChanges | None:
-    """Return the residents added to and removed from a list; None if there is nothing to compare with."""
+    """Return the residents added to and removed from a list; None if there is nothing to compare with.
+
+    A file that came with rows of its own (`has_rows`) is compared with the residents who would be selected today.
+    A blank one is compared with the last time that the same form was filled in for this place.
+    """
+    # A plan with an `update` brings the file's rows up to date, and already holds who is added and removed.
     if opened.setup.mode not in LISTS or plan.refusal or plan.update:
         return None
 
@@ -121,21 +130,25 @@ def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> 
     if opened.has_rows:
         return _compare_with_selection(opened, plan, listed_people)
 
-    if opened.is_other_sheet:  # only the first sheet's people are remembered
+    if opened.is_other_sheet:  # of a workbook with several sheets, a fill remembers only the first sheet's people
         return None
 
     earlier_fills = list_completed_form_fills(fill.form, fill.place).exclude(pk=fill.pk)
     if not opened.viewer.can(SENSITIVE, fill.place_path):  # being on a list can reveal a resident's tag
         earlier_fills = earlier_fills.filter(made_by=opened.viewer.ref)
 
-    # A second try on the same day is compared with what the first try was compared with.
-    is_other_occasion = ~Q(day=fill.day) | Q(done_at__lt=start_of_day(to_local_date(opened.now)))
-    last_fill = earlier_fills.filter(is_other_occasion).first() or earlier_fills.first()
+    # A fill with the same reference date that was completed today is only an earlier try at this one, so it is
+    # used only if there is no other.
+    has_other_reference_date = ~Q(day=fill.day)
+    was_completed_before_today = Q(done_at__lt=start_of_day(to_local_date(opened.now)))
+    separate_fills = earlier_fills.filter(has_other_reference_date | was_completed_before_today)
+    last_fill = separate_fills.first() or earlier_fills.first()
     if last_fill is None:
         return None
 
     previous_people = dict.fromkeys(list_people_in_filled_form(last_fill, opened.viewer))
     gone_people = [person for person in previous_people if person not in listed_people]
+    # The preview logs the people whom it shows in the list. Those who are gone are not in it, so they are logged here.
     log_person_access(
         [person.uuid for person in gone_people], field="name", purpose=PURPOSE, viewer=opened.viewer, now=opened.now
     )

@@ -89,10 +89,25 @@ def has_identity_number(text: str) -> bool:
 
 
 def _has_blank_for_name(form: Document) -> bool:
+    """Return whether a one-person form still has an empty place for that person's own name.
+
+    A `reserved` blank is for a signature or a seal. One under several headings, such as ("代办人", "姓名"), may be for
+    somebody else's name.
+    """
     return any(
         re.search("姓名|申请人|户主", blank.heading) and not blank.reserved and len(blank.heads) == 1
         for blank in form.blanks
     )
+
+
+def _strip_xml_tags(xml: str) -> str:
+    """Return the text of a part of an Office file, with a space between separate texts.
+
+    Word may split one number over several runs, as in `<w:t>138</w:t>...<w:t>00001111</w:t>`. So its tags are removed
+    without a space, except for the end of a paragraph. Every other tag, such as that of an Excel cell, ends a text.
+    """
+    joined_runs = _WORD_TAG_EXCEPT_PARAGRAPH_END.sub("", xml)
+    return _ANY_TAG.sub(" ", joined_runs)
 
 
 def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
@@ -107,8 +122,7 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
     with zipfile.ZipFile(io.BytesIO(data)) as package:
         parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
 
-    # Word splits a number over several runs; every other tag ends a text.
-    texts = (_ANY_TAG.sub(" ", _WORD_TAG_EXCEPT_PARAGRAPH_END.sub("", part)) for part in parts)
+    texts = (_strip_xml_tags(part) for part in parts)
     return any(number not in example_text for text in texts for number in _PERSONAL_NUMBER.findall(text))
 
 
@@ -116,7 +130,8 @@ def _may_name_people_on_own_sheet(form: Layout | Document) -> bool:
     if isinstance(form, Layout):
         # The parser doubts whether an example row is a real person, or has seen a second table below the first.
         has_doubtful_rows = bool({"example", "second-table"} & set(form.doubts))
-        return form.kind == "rows" or has_doubtful_rows
+        has_filled_rows = form.kind == "rows"  # as opposed to a blank list or a count table
+        return has_filled_rows or has_doubtful_rows
     return not _has_blank_for_name(form)  # the name may have been filled in already
 
 

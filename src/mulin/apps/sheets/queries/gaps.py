@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Protocol
 
 from django.utils import translation
@@ -76,7 +76,13 @@ def load_door_answers(opened: OpenForm) -> dict[int, dict[str, str | bool]]:
 
 
 def is_open_to_answers(opened: OpenForm, slot: Slot) -> bool:
-    """Return whether a column's empty cells may be filled by an answer."""
+    """Return whether a column's empty cells may be filled by a resident's answer at the door.
+
+    The assignment's `source` says what the column is filled with. A column from the records can be asked for if it
+    holds an attribute of the resident (FACT), one of the household's head (HEAD), or a yes or no about the resident's
+    sex or age (IS). Any other column can be asked for if nothing else fills it: it has no source (EMPTY), is chosen
+    by hand for each row (BY_ROW), or is to get the same typed `text` in every row (TYPED) but has none.
+    """
     assignment = opened.setup.get(slot)
     if assignment.fact:
         return assignment.source.startswith((FACT, HEAD, IS)) and assignment.fact not in _NOT_ASKED
@@ -114,35 +120,47 @@ def _is_cell_unanswered(row: Row, slot: Slot, source: str, answers: dict[int, di
     return row.item.values.get(source) is None and not row.is_filled(slot)
 
 
+def _takes_answer(row: Row, column_number: int, open_columns_by_row: Mapping[int, Collection[int]]) -> bool:
+    """Return whether a planned row's cell can be written; in a row that the file came with, it must be empty there."""
+    sheet_row_number = row.row  # 0 for a new row
+    return not sheet_row_number or column_number in open_columns_by_row[sheet_row_number]
+
+
 def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
-    """Yield each column that is empty for somebody who was not asked yet; columns of one fact are one gap."""
-    answers = load_door_answers(opened)
-    withheld = list_withheld_form_fields(opened)
-    open_columns_by_row = {row.number: row.open for row in opened.layout.rows} if opened.layout else {}
+    """Yield each column that is empty for somebody who was not asked yet; `rows` are the rows planned for the list.
+
+    Several columns may need the same fact of a resident's record, as age and year of birth both need the date of
+    birth. Only the first of them with an empty cell is yielded, so that the question is asked once.
+    """
     if not can_have_gaps(opened):
         return
 
-    asked_facts = set()
+    answers = load_door_answers(opened)
+    withheld_keys = list_withheld_form_fields(opened)
+    open_columns_by_row = {row.number: row.open for row in opened.layout.rows} if opened.layout else {}
+
+    asked_fact_keys = set()
     for slot in opened.slots:
         column = slot.column
-        if not column or column.hidden:
+        if not column or column.hidden or not slot.heads:  # only a visible column with a heading can be asked about
             continue
-        if not slot.heads or not slot.writable or slot.key in withheld:
+        may_be_filled = slot.writable and slot.key not in withheld_keys and is_open_to_answers(opened, slot)
+        if not may_be_filled:
             continue
-        fact = _find_editable_fact(opened, slot)
-        if not is_open_to_answers(opened, slot) or fact in asked_facts:
+
+        fact_key = _find_editable_fact(opened, slot)  # "" if an answer would not go into the resident's record
+        if fact_key in asked_fact_keys:
             continue
 
         source = opened.setup.get(slot).source
         unanswered_rows = [row for row in rows if _is_cell_unanswered(row, slot, source, answers)]
-        # A new row has no number; a row that the file came with takes an answer only where its cell is open.
-        open_rows = [row for row in unanswered_rows if not row.row or column.number in open_columns_by_row[row.row]]
+        open_rows = [row for row in unanswered_rows if _takes_answer(row, column.number, open_columns_by_row)]
         people = frozenset(row.item.person.pk for row in open_rows if row.item.person)
         if not people:
             continue
 
-        if fact:
-            asked_facts.add(fact)
-        label = _name_fact(opened.catalogue[fact]) if fact else slot.label
-        is_for_residents = bool(fact) or not _FOR_STAFF.search(label)
-        yield FormGap(slot.key, label, people, options=_list_options(slot), fact=fact, proposed=is_for_residents)
+        if fact_key:
+            asked_fact_keys.add(fact_key)
+        label = _name_fact(opened.catalogue[fact_key]) if fact_key else slot.label
+        is_for_residents = bool(fact_key) or not _FOR_STAFF.search(label)
+        yield FormGap(slot.key, label, people, options=_list_options(slot), fact=fact_key, proposed=is_for_residents)
