@@ -48,6 +48,7 @@ def _get_survey_period(span: MonthRange) -> tuple[str, date, date] | None:
     if not survey:
         return None
 
+    # A survey that was closed early may have a `last_day` before the day on which it was due to open.
     first_day = min(survey.opens_on, survey.last_day)
     return survey.thread.number, first_day, survey.last_day
 
@@ -72,14 +73,17 @@ def _find_suspiciously_rapid_answers(sources_and_times: Sequence[tuple[str, date
 
 
 def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
-    """Return each sampled household's answers, if any, with its observation for the yearly indicators."""
-    # In the same order as in `weight_sample_answers`, so that the two lists can be read by one index.
-    # Only the answers and invitations of the sample have a stratum.
+    """Return each sampled household's answers, if any, with the observation that the four indicators share.
+
+    An `Observation` is one item that an indicator counts. Its `good` depends on the indicator's own question, so it
+    is only a placeholder here, and `_list_question_indicator_observations` fills it in.
+    """
+    # Only the answers and invitations of the sample have a stratum. `weight_sample_answers` returns these same
+    # answers, also ordered by uuid, but without saying who entered them or when. The two lists are matched by index.
     sample_answers = survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
     entries = list(sample_answers.values_list("by", "place_path", "at", "proxy"))
     sources_and_times = [(worker or path, at) for worker, path, at, _proxy in entries]
     rushed_indices = _find_suspiciously_rapid_answers(sources_and_times)
-    proxy_flags = [proxy for _worker, _path, _at, proxy in entries]
 
     weighted_answers: list[CountedAnswer] = []
     if entries:
@@ -88,13 +92,14 @@ def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAn
     group_questions = ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))
     observations: list[tuple[CountedAnswer | None, Observation]] = []
     for index, answer in enumerate(weighted_answers):
+        _worker, _path, _at, is_by_proxy = entries[index]
         observation = Observation(
             path=answer.place,
-            good=0,  # each indicator replaces it with the answer to its own question
-            noted=proxy_flags[index],  # a worker wrote the answers down
+            good=0,
+            noted=is_by_proxy,  # somebody else gave the answers on the respondent's behalf
             rushed=index in rushed_indices,
             weight=answer.weight,
-            unseen=answer.nonresponse_share,
+            unseen=answer.nonresponse_share,  # the part of the household's stratum that did not answer, in millionths
             groups=tuple(group for group, question in group_questions if _answered_yes(answer, question.key)),
         )
         observations.append((answer, observation))
@@ -111,6 +116,7 @@ def _answered_yes(answer: CountedAnswer, key: str) -> bool:
 
 
 def _list_question_indicator_observations(key: str, span: MonthRange) -> Iterator[Observation]:
+    """Yield an observation for each sampled household: `good` is 1 for yes, 0 for another answer, None for none."""
     survey = _find_yearly_survey(span)
     observations = span.memoize("yearly forms", lambda: _list_sampled_household_observations(survey) if survey else [])
     for answer, observation in observations:
@@ -121,6 +127,11 @@ def _list_question_indicator_observations(key: str, span: MonthRange) -> Iterato
 
 
 def _list_unreached_household_observations(span: MonthRange) -> Iterator[Observation]:
+    """Yield an observation for each sampled household that is not an empty dwelling.
+
+    An indicator is the share of observations with `good=1`, whether or not that is desirable. This one measures the
+    households that were not reached, so those are the ones that get 1.
+    """
     survey = _find_yearly_survey(span)
     if not survey:
         return
@@ -138,10 +149,10 @@ def register_survey_indicators() -> None:
             IndicatorDefinition(
                 key=heading,
                 heading=heading,
-                lead=True,
+                lead=True,  # it is the first sentence under its heading
                 title=title,
                 sentence=sentence,
-                of=_("%(n)s 人作答，其中 %(good)s 人回答“是”。"),
+                of=_("%(n)s 人作答，其中 %(good)s 人回答“是”。"),  # how many out of how many
                 silent=_("另有 %(n)s 户被抽中，但未访问到或未作答。"),
                 nobody=_("无人作答。"),
                 how=_(
@@ -151,9 +162,10 @@ def register_survey_indicators() -> None:
                 ),
                 count=partial(_list_question_indicator_observations, yearly.OUTCOMES[heading].key),
                 shape=Aggregation.ASKED,
-                chance=True,
-                about=_get_survey_period,
+                chance=True,  # it comes from a random sample, so it has an interval
+                about=_get_survey_period,  # the number and dates of the survey that it comes from
                 version=yearly.EDITION,
+                # Links to something to do about the figure; the first that the visitor may open is offered.
                 doors=(
                     IndicatorLink(_("就此召开恳谈会"), "meetings:new", "meeting.call", "way=talk"),
                     IndicatorLink(_("说说您的看法"), "voice:say"),
@@ -167,11 +179,11 @@ def register_survey_indicators() -> None:
             heading="happiness",
             title=_("未访问到的样本户"),
             sentence=_("一年一问抽中的住户中，每 100 户有 %(n)s 户未访问到。"),
-            of=indicator_definitions.DOORS,
+            of=indicator_definitions.DOORS,  # the standard wording for "so many out of so many households"
             nobody=_("暂无样本户。"),
             how=_("未上门和多次不在家的均计为未访问到，空户不计入。如果只访问容易配合的住户，该数值会升高。"),
             count=_list_unreached_household_observations,
-            caveat=True,
+            caveat=True,  # it is shown beside the survey's other figures, as a warning of how they could be biased
             shape=Aggregation.ASKED,
             about=_get_survey_period,
             version=yearly.EDITION,

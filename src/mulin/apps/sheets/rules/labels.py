@@ -39,15 +39,20 @@ _AGE_RANGE_PATTERNS = (
 # Words for ages, which a figure in the same text overrules
 _AGE_WORDS = {"百岁": (100, None), "高龄": (80, None), "老年": (60, None), "老人": (60, None), "未成年": (None, 17)}
 _SYNONYMS = {"最低生活保障": "低保", "妇女": "女", "女性": "女", "男性": "男", "中共党员": "党员"}
+# The facts with a fixed list of choices that a label may name, as 女 names a sex and 汉族 an ethnicity.
 _COUNTED_BY = ("sex", "hukou", "hukou_area", "ethnicity", "politics")
-# 户籍人口 is more than one kind of 户籍, and 农村低保 names a scheme.
+# Spellings of those choices that mean something else in a label. 其他 (other) depends on the labels around it. 本地 and
+# 户籍人口 spell one kind of household registration, but a form means all locally registered people by them. A bare 农村
+# (rural) and the like may belong to another term: 农村低保 is the name of a benefit, not a rural registration.
 _VAGUE = re.compile("其他|本地|户籍人口|(?:农村|农业|城镇|非农业?|流动|外来)$")
 _HOUSEHOLDS = re.compile("总?户数|家庭数?|户(?![籍口])")
 _PEOPLE = re.compile("人[口员]?(?:总?数量?)?")
+# Words and punctuation that do not change who is counted, such as 其中 (of which), 合计 (total) or a numbering.
 _FILLERS = re.compile(
     "其中|其内|#|[内含]:|[合小总共]?计|总数|数量|数$|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|享受|对象|总|共|中|的|按|分(?:布|类|组)?|性别|年龄段?|"
     "结构|构成|(?:基[本础])?(?:情况|数据)|类别|指标|项目|各?(?:网格|社区)|[一二三四五六七八九十\\d]+[、.]|[:,()/]"
 )
+# Further such words in a title: the kind of document (花名册), its purpose (津贴, 体检), its occasion (春节) and dates.
 _TITLE_FILLERS = re.compile(
     "花名册|名册|名单|清册|台账|一览|明细|汇总|统计|登记|摸排|摸底|排查|调查|核对|核查|采集|导入|模板|申报|信息|公示|报?表|"
     "截[至止]到?|分析|[概状]况|全?街道|津贴|补贴|补助|金|拟?发放|拟?领取|慰问|走访|探访|(?:免费|健康)*体检|"
@@ -77,8 +82,21 @@ class Measure:
         return Measure(tuple(dict.fromkeys((*self.conditions, *other.conditions))), households)
 
 
+def _is_usable_in_label(spelling: str) -> bool:
+    """Return whether a choice's spelling is clear enough to be looked for in a label.
+
+    A single character could be a piece of any other word, so of those only the sexes 男 and 女 are accepted.
+    """
+    is_long_enough = len(spelling) > 1 or spelling in "男女"
+    return is_long_enough and not _VAGUE.match(spelling)
+
+
 def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition]:
-    """Return a mapping from words to the resident conditions they name, longest word first."""
+    """Return a mapping from words to the resident conditions they name, longest word first.
+
+    A `Fact` is one thing recorded about residents. A yes-or-no fact is named by its headings: 是否低保户 gives the word
+    低保. A fact in `_COUNTED_BY` is named by the spellings of its choices: 女性 gives the condition sex=female.
+    """
     words: dict[str, Condition] = {}
     # Yes-or-no facts come last, so they win where a word also names a choice.
     for fact in sorted(catalogue, key=lambda fact: fact.type == FactType.YES_NO):
@@ -90,8 +108,8 @@ def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition
             words |= {name: Condition(fact.key, ("yes",)) for name in group_names if name}
         elif fact.key in _COUNTED_BY:
             for choice in fact.choices:
-                names = (spelling for spelling in choice.spellings if len(spelling) > 1 or spelling in "男女")
-                words |= {name: Condition(fact.key, (choice.code,)) for name in names if not _VAGUE.match(name)}
+                names = filter(_is_usable_in_label, choice.spellings)
+                words |= {name: Condition(fact.key, (choice.code,)) for name in names}
 
     words |= {word: words[synonym] for word, synonym in _SYNONYMS.items() if synonym in words}
     return {word: words[word] for word in sorted(words, key=len, reverse=True)}
@@ -124,7 +142,11 @@ def _normalize_label(label: str) -> str:
 
 
 def _read_label_words(text: str, vocabulary: Mapping[str, Condition], *, is_title: bool) -> Measure | None:
-    """Take one word after another from the start of a text and combine what they say; None at an unknown word."""
+    """Take one word after another from the start of a text and combine what they say; None at an unknown word.
+
+    Ages and known words are tried before fillers, because they may begin with one. For example, 中共党员 begins with
+    the filler 中, and in a title any digit is a filler.
+    """
     measure = Measure()
     age_words = []
     while text:
@@ -140,9 +162,11 @@ def _read_label_words(text: str, vocabulary: Mapping[str, Condition], *, is_titl
             length = len(word)
         elif match := _match_filler(text, is_title=is_title):
             length = match.end()
-        elif match := _HOUSEHOLDS.match(text) or _PEOPLE.match(text):
-            counts_households = match.re is _HOUSEHOLDS
-            measure = replace(measure, households=counts_households)
+        elif match := _HOUSEHOLDS.match(text):
+            measure = replace(measure, households=True)
+            length = match.end()
+        elif match := _PEOPLE.match(text):
+            measure = replace(measure, households=False)
             length = match.end()
         else:
             return None
@@ -183,6 +207,9 @@ def add_age_unit(label: str) -> str:
 def list_bracketed_qualifiers(printed: str, heads: Sequence[str]) -> list[str]:
     """Return the bracketed parts of a label that qualify who is counted.
 
+    `printed` is the label as the form shows it, and `heads` are its headings as they were read from it. A bracket
+    whose text is among the `heads` is left out, because the caller parses those anyway.
+
     >>> list_bracketed_qualifiers("老年人（不含低保）（人）", ["老年人"])
     ['不含低保']
     """
@@ -199,14 +226,16 @@ def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
     >>> find_definitions("老年人数", ["注：1.老年人是指65周岁以上人员；2.残疾人不含智力残疾。"])
     ['65周岁以上人员']
     """
-    name = re.sub("(?<=..)(?:总?数量?|人数)$", "", heading)  # 老年人数 becomes 老年
+    name = re.sub("(?<=..)(?:总?数量?|人数)$", "", heading)  # without the ending "number of": 老年人数 becomes 老年
     if len(name) <= 1:
         return []
 
     text = normalize_input("。".join(notes))
-    # The name, then "是指" or words such as "不含"; the group is the rest of that clause.
+    # The name is followed by 是指 (means), 不含 (excludes) or 仅 (only), and the group is the rest of that clause.
+    # 不含 and 仅 are only looked ahead at, so they stay in the group: without 不含 it would say the opposite.
     definition_pattern = rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)"
     meanings = re.findall(definition_pattern, text)
+    # "Only counts" adds nothing to a definition, so it is removed together with its verb: 仅统计低保 becomes 低保.
     return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", meaning) for meaning in meanings]
 
 
@@ -220,7 +249,8 @@ def parse_title_conditions(
 ) -> tuple[Condition, ...] | None:
     """Parse a form's title into conditions on residents, or None if unclear; names in `places` are ignored.
 
-    A list needs a title that names somebody; a count table whose title names nobody counts everybody.
+    The empty tuple means everybody. `counting` says that the form is a count table, which counts everybody if its
+    title names no group. A list's title has to name a group, or say outright that it lists all residents.
     """
     text = strip_dates_from_title(title)
     for name in sorted(places, key=len, reverse=True):
@@ -232,6 +262,7 @@ def parse_title_conditions(
         if measure and (measure.conditions or counting):
             return measure.conditions
 
+    # A title such as 全体居民花名册 (roster of all residents) or 常住人口登记表.
     lists_everybody = re.fullmatch(
         "(?:全体|全部|实有|常住)?(?:居民|人口|住户)(?:基本)?(?:信息|情况)?(?:花?名册|登记表|台账)", text
     )

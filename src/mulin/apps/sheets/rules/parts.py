@@ -1,4 +1,8 @@
-"""Which rows and columns of a count table count a part of another one (其中)."""
+"""Which rows and columns of a count table count a part of another one (其中, "of which").
+
+A slot is one row or column. Its `heads` are its headings from the outermost level inwards. For example, a column 女
+below a merged heading 党员 has the heads ("党员", "女").
+"""
 
 from __future__ import annotations
 
@@ -51,12 +55,21 @@ def _find_enclosing_row(slot: Slot, earlier_slots: Sequence[Slot]) -> Whole | No
     for other in reversed(earlier_slots):
         depth = len(other.heads)
         if depth < len(slot.heads) and slot.heads[:depth] == other.heads:
-            return None if labels.GROUP.fullmatch(other.heads[-1]) else Whole(other, depth)
+            # A heading such as 特殊群体 (special groups) only gathers rows and counts nobody itself.
+            is_only_a_caption = labels.GROUP.fullmatch(other.heads[-1])
+            return None if is_only_a_caption else Whole(other, depth)
     return None
 
 
 def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[str, Whole]) -> Whole | None:
-    """Return the column before one that says 其中, passing over its other parts."""
+    """Return the whole of a column that says 其中: the previous column, or that column's own whole.
+
+    In the columns 老年人 | 其中:男 | 其中:女, the whole of 其中:男 is the previous column. 其中:女 follows a column
+    that is a part at the same level of headings, so it has the same whole, 老年人.
+
+    In 老年人 | 其中:60-69岁 | 70-79岁, the last column is a part of 老年人 at level 0. A further column with the heads
+    ("70-79岁", "其中:女") says 其中 at level 1, so it divides 70-79岁 again, and that column is its whole.
+    """
     # The level of headings, from the top, at which the column says 其中. The levels above must be the previous one's.
     level = next((level for level, head in enumerate(slot.heads) if _OF_WHICH.match(head)), None)
     previous = earlier_slots[-1]
@@ -64,9 +77,11 @@ def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[s
         return None
 
     previous_whole = wholes.get(previous.key)
-    if previous_whole and previous_whole.is_certain and previous_whole.shared_head_count >= level:
-        # The previous column is another part of the same whole.
-        return Whole(previous_whole.slot, shared_head_count=level)
+    if previous_whole and previous_whole.is_certain:
+        previous_level = previous_whole.shared_head_count  # the level at which the previous column is a part
+        subdivides_previous = level > previous_level
+        if not subdivides_previous:
+            return Whole(previous_whole.slot, shared_head_count=level)
     return Whole(previous, shared_head_count=level)
 
 
@@ -78,7 +93,8 @@ def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *
     if not is_sex and not _BARE_AGE.fullmatch(heading):
         return None
 
-    # 其中：男, then 女: a part of the same whole as the previous one.
+    # 其中：男, then 女: a part of the same whole as the previous one. That one may have an extra level of headings, as
+    # in ("党员", "其中", "男") before ("党员", "女"), so its heads need only begin with this slot's upper headings.
     previous_whole = wholes.get(previous.key)
     upper_headings = slot.heads[:-1]
     same_kind_of_heading = _BARE_SEX if is_sex else _BARE_AGE
@@ -87,7 +103,8 @@ def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *
     if previous_whole and continues_previous:
         return previous_whole._replace(shared_head_count=len(upper_headings))
 
-    # 党员, then 女: probably the women among them, and certainly so if the table has 女 more than once.
+    # 党员, then 女: probably the women among them, and certainly so if the table has 女 more than once. The two have
+    # to stand side by side at one level, so here their upper headings must be equal.
     follows_category = not (
         _POPULATION.fullmatch(previous_heading)
         or _BARE_SEX.fullmatch(previous_heading)

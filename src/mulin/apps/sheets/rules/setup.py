@@ -46,7 +46,7 @@ HEAD = "head:"  # that of the head of the resident's household
 MEMBER = "member:"  # that of the household's member on this line of a form for one person
 OR_NO = "or-no:"  # 否 where no mark is recorded
 IS = "is:"  # followed by a condition on sex or age: whether the resident meets it
-AS_LABELLED = "as-labelled"
+AS_LABELLED = "as-labelled"  # in a count table: count the residents whom the row's or column's own label describes
 COUNT = "count:"
 # A condition on a place within a source or a query, such as community= or grid%3A.
 _PLACE_CONDITION = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
@@ -174,7 +174,11 @@ class FormSetup:
         return self.uses_source(FACT + "head_name") and not self.uses_source(FACT + "name")
 
     def strip_local_values(self) -> FormSetup:
-        """Return the setup for other communities: no typed values, places, or "no" for unrecorded status flags."""
+        """Return the setup as other communities may reuse it, without what holds only for this one.
+
+        Typed texts are dropped. A count that is tied to one of this community's places falls back to `AS_LABELLED`.
+        `OR_NO` becomes `FACT`, so a mark that is not recorded is no longer written as "no".
+        """
         slots = {}
         for key, assignment in self.slots.items():
             if _PLACE_CONDITION.search(assignment.source):

@@ -9,8 +9,10 @@ from mulin.core.dates import last_day_of_month, shift_month
 from mulin.core.parsing.numerals import convert_chinese_numerals
 
 _NUMERALS = ("一", "二", "三", "四", "五", "六", "七", "八", "九", "十", "十一", "十二")
+_MAX_MONTHS_AHEAD = 2  # how far in advance a title without a year may name a month
 _YEAR = r"(?:(?P<year>20\d\d) ?年度? ?)?"
-# One month, perhaps with its year and day. The lookarounds leave out ranges such as 1-9月.
+# One month, perhaps with its year and day. The lookarounds leave out ranges such as 1-9月, and the end of a longer
+# number. The year is optional, so the lookbehind stands both before the year and before the month.
 _MONTH = re.compile(
     rf"(?<![-~至—\d十]){_YEAR}(?<![-~至—\d十])(?P<month>1[0-2]|0?[1-9]|十[一二]?|[一二三四五六七八九]) ?月(?![-~至—])"
     r"(?:(?P<day>\d{1,2})日)?"
@@ -34,7 +36,10 @@ def _find_period(title: str) -> re.Match[str] | None:
 
 
 def find_title_month(title: str, near: date) -> date | None:
-    """Return the first day of the month or quarter in a title; without a year, the latest that is not far ahead.
+    """Return the first day of the month or quarter in a title.
+
+    `near` is the day for which the form is filled in. A title without a year means the latest such month that is at
+    most two months after `near`. For example, in January 三月 is the coming March, and 四月 is the previous April.
 
     >>> find_title_month("十二月份高龄津贴花名册", date(2027, 1, 5))
     datetime.date(2026, 12, 1)
@@ -51,7 +56,7 @@ def find_title_month(title: str, near: date) -> date | None:
     if parts["year"]:
         return date(int(parts["year"]), month, 1)
 
-    latest_month = shift_month(near, 2)
+    latest_month = shift_month(near, _MAX_MONTHS_AHEAD)
     year = latest_month.year - 1 if month > latest_month.month else latest_month.year
     return date(year, month, 1)
 

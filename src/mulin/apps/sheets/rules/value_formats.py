@@ -1,4 +1,8 @@
-"""Formatting values as a form wants them, judging by its drop-downs, code lists, notes and example row."""
+"""Formatting values as a form wants them, judging by its drop-downs, code lists, notes and example row.
+
+The values come from the roll, which is the community's own list of residents. A `Slot` is the place to fill in: a
+`column` of a table, or a single `blank`, which may be a set of boxes to tick.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,8 @@ _FULL_OR_PARTIAL_DATE = re.compile(r"(\d{4})[-./年]?(?:(\d{1,2})[-./月]?(?:(\d
 _PLAIN_NUMBER = re.compile(r"(?:0|[1-9]\d{0,8})(?:\.\d{0,1}[1-9])?")  # 12 or 12.5, but no leading or trailing zero
 # 12 to 30 digits, perhaps with spaces; the groups are the first four, the middle and the last four.
 _ACCOUNT_NUMBER = re.compile(r"(?<![\d*])(\d{4})((?: ?\d){4,22}?) ?((?:\d ?){3}\d)(?! ?\d)")
-# The import reads these as a relation or a kind of 户籍, but they say more than the roll knows.
+# Some of a word's spellings are more specific than the word. For example, 长子 (eldest son) is a spelling of "son", but
+# the roll does not know whether a son is the eldest. Such a spelling is therefore never written into a form.
 _NARROWER_SPELLING = re.compile(
     "[长次三养继][子女]|独生.|妻(?:子)?|丈?夫|[兄弟姐妹哥]{1,2}|外?祖[父母]|租客|保姆|.在.不在|人户一致|外籍"
 )
@@ -49,7 +54,11 @@ WrittenValue = str | int | Decimal | bool | date | list[str] | None
 
 @dataclass(frozen=True)
 class FormattedValue:
-    """A value to write into a form, with the original if it needs a code and whether that awaits confirmation."""
+    """A value to write into a form.
+
+    If `value` is the form's code or choice for a word of the roll, `word` is that word's label, such as 女 for the
+    value "2-女". With `needs_confirmation`, a worker has yet to approve the value, or to supply it if it is None.
+    """
 
     value: WrittenValue
     word: str = ""
@@ -115,6 +124,7 @@ def has_code_in_example_row(slot: Slot) -> bool:
 
 def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
     """Write a value as the code that a worker has confirmed, else as one of the form's choices, else in words."""
+    # `assignment.codes` holds what a worker has confirmed for this field, by the word's label.
     if word.label in assignment.codes:
         code = assignment.codes[word.label]
         is_still_offered = not slot.choices or code in (*slot.choices, "")  # "" leaves the cell empty
@@ -124,9 +134,11 @@ def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssign
     example = str(slot.column.example or "") if slot.column else ""
     if slot.choices or has_code_in_example_row(slot):
         choice = find_matching_choice(word, slot.choices or [example])
-        is_plain_label = choice == word.label and not (slot.column and choice in slot.column.codes)
-        if is_plain_label:
+        # `column.codes` is a key printed in the heading, such as "1.男 2.女". The choice 女 is then written as 2.
+        is_written_as_code = slot.column and choice in slot.column.codes
+        if choice == word.label and not is_written_as_code:
             return FormattedValue(choice)
+        # Anything but the roll's own word is shown to a worker first. So is None, which means that no choice fits.
         return FormattedValue(choice, word=word.label, needs_confirmation=True)
 
     return FormattedValue(_choose_spelling(word, instructions=f"{slot.hint} {notes}", example=example))
@@ -154,6 +166,7 @@ def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value:
 
 
 def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignment) -> FormattedValue:
+    """Write a resident's marks, such as 低保 and 残疾, as a list in words, as ticked boxes, or as one choice."""
     if not slot.choices:
         return FormattedValue("、".join(word.label for word in words) or None)
 
@@ -161,12 +174,15 @@ def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignmen
         ticked_choices = [choice for word in words if (choice := find_matching_choice(word, slot.choices))]
         return FormattedValue(ticked_choices or None)
 
-    fitting_words = [word for word in words if find_matching_choice(word, slot.choices)] or list(words)
-    if not fitting_words:
+    # Marks that the form does not offer are left out. If it offers none of them, all are kept for a worker to map.
+    offered_words = [word for word in words if find_matching_choice(word, slot.choices)]
+    words_to_write = offered_words or list(words)
+    if not words_to_write:
         return FormattedValue(None)
 
-    # A cell holds one entry; which of several marks it names is for the worker to say.
-    word = fitting_words[0] if len(fitting_words) == 1 else Word("、".join(word.label for word in fitting_words))
+    # A cell holds only one choice. Several marks are therefore joined into one word, such as 低保、残疾, so that a
+    # worker is asked which choice stands for that combination.
+    word = words_to_write[0] if len(words_to_write) == 1 else Word("、".join(word.label for word in words_to_write))
     return _format_choice_value_for_form(word, slot, assignment, notes="")
 
 

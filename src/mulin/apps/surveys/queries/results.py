@@ -47,6 +47,9 @@ class CrossTable:
     """A question's results by group: column heads with their n, and cells that are None if suppressed.
 
     Options and groups with nothing to show are left out; `has_omissions` says that there were some.
+
+    Each row is an option's label and its cells. A cell is a percentage with its group's label, which the page needs
+    on narrow screens, where the table is folded and has no column heads.
     """
 
     name: str
@@ -152,30 +155,36 @@ def _format_group_label(group: str, table_key: str, place_titles: dict[str, str]
 def _build_cross_tables(
     tabulated: dict[str, Any], place_titles: dict[str, str], question: Question
 ) -> list[CrossTable]:
-    """Return a question's tables by age and by place; a stored one has a row of `cells` for each option."""
+    """Return a question's tables by age and by place.
+
+    A stored table has the options in `labels` and the age bands or communities in `groups`. `n[group]` is the number
+    of answers, and `cells[option][group]` is a share in thousandths, or a negative number if it is suppressed.
+    """
     table_names = {"age": _("按年龄"), "place": _("按社区")}
     cross_tables = []
     for key, table in sorted(tabulated.get("by", {}).items()):
-        # A suppressed cell is negative. Options and groups without any positive cell are left out.
-        lines = [(label, cells) for label, cells in zip(table["labels"], table["cells"], strict=True) if max(cells) > 0]
-        columns = [
-            column for column in range(len(table["groups"])) if any(cells[column] > 0 for _label, cells in lines)
+        # Options and groups without any positive cell are left out.
+        shown_options = [
+            (label, cells) for label, cells in zip(table["labels"], table["cells"], strict=True) if max(cells) > 0
         ]
-        if not columns:
+        shown_groups = [
+            index for index in range(len(table["groups"])) if any(cells[index] > 0 for _label, cells in shown_options)
+        ]
+        if not shown_groups:
             continue  # nothing in it can be shown
 
-        group_labels = {column: _format_group_label(table["groups"][column], key, place_titles) for column in columns}
-        heads = [(group_labels[column], table["n"][column]) for column in columns]
+        group_labels = {index: _format_group_label(table["groups"][index], key, place_titles) for index in shown_groups}
+        heads = [(group_labels[index], table["n"][index]) for index in shown_groups]
 
         rows = []
-        for label, cells in lines:
+        for label, cells in shown_options:
             row_cells = []
-            for column in columns:
-                percent = None if cells[column] < 0 else round_permille_to_percent(cells[column])
-                row_cells.append((percent, group_labels[column]))
+            for index in shown_groups:
+                percent = None if cells[index] < 0 else round_permille_to_percent(cells[index])
+                row_cells.append((percent, group_labels[index]))
             rows.append((_format_option_label(label, question), row_cells))
 
-        has_omissions = len(lines) < len(table["cells"]) or len(columns) < len(table["groups"])
+        has_omissions = len(shown_options) < len(table["cells"]) or len(shown_groups) < len(table["groups"])
         cross_tables.append(CrossTable(table_names[key], heads, rows, has_omissions=has_omissions))
 
     return cross_tables

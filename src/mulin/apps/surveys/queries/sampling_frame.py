@@ -88,4 +88,5 @@ def list_sample_invitations(viewer: Viewer, survey: Survey) -> QuerySet[Invitati
 def build_household_disclosure(invitations: QuerySet[Invitation]) -> Disclosure:
     """Build the access-log record for an export of survey invitations: everybody living in those households."""
     people = Person.objects.filter(household__in=invitations.order_by().values("household"), left_on=None)
-    return Disclosure(iter_column_uuids(people, "uuid"), "door", gettext_noop("上门做问卷"))
+    # `field` names the data that the export shows of these people, which is their door number.
+    return Disclosure(iter_column_uuids(people, "uuid"), field="door", purpose=gettext_noop("上门做问卷"))
