@@ -1,4 +1,9 @@
-"""Plausibility checks of a planned file. A doubtful value is left empty, and each finding becomes a question."""
+"""Plausibility checks of a planned file. A doubtful value is left empty, and each finding becomes a question.
+
+A slot is one fillable part of a form: a table's `column`, a count table's `row`, or a `blank`, which is a single field
+such as "Name: ____". A slot's source says what fills it: FACT + "sex" is the resident's own sex, and HEAD + "sex" that
+of the head of the resident's household. `opened.layout` is the form's table, or None if it has only blanks.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +25,7 @@ from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import Row, format_value_for_column
 
 MOST_NAMED = 5
-_OWNER_BY_NAME_SOURCE = {FACT + "name": FACT, FACT + "head_name": HEAD}
+_NAME_SOURCES = (FACT + "name", FACT + "head_name")
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
 _LABEL_SOURCES = (SERIAL, FACT + "street", FACT + "community", FACT + "grid")
 _SEXES = {"male": "男", "female": "女"}
@@ -74,7 +79,9 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) 
         if slot.column:
             has_dropdown = slot.column.has_dropdown
         else:
+            # A blank's `choices` are either the words beside its tick boxes or the entries of a drop-down.
             has_dropdown = slot.blank is not None and slot.blank.kind != "boxes"
+        # The value of a blank above or below a table, such as the date of filling, is not in `plan.lines`.
         is_beside_table = slot.blank and opened.layout
         if not has_dropdown or not slot.choices or is_beside_table:
             continue
@@ -107,7 +114,7 @@ def _index_uploaded_count_rows(opened: OpenForm) -> dict[int, Row]:
     return rows
 
 
-_Cell = tuple[PlannedRow, Slot]
+_Cell = tuple[PlannedRow, Slot]  # a row of the plan, and the column in it
 
 
 def _list_cells_with_wholes(opened: OpenForm, plan: FillPlan) -> list[tuple[_Cell, _Cell]]:
@@ -124,14 +131,16 @@ def _list_cells_with_wholes(opened: OpenForm, plan: FillPlan) -> list[tuple[_Cel
             cell_pairs += [((line, slot), (line, whole.slot)) for line in plan.lines]
 
     # A row that is a part of another: compare the two in every column of figures.
+    # The plan has one line for each named row of the table, in the same order. A table that names no rows has lines
+    # but no row slots, hence the zip is not strict.
     line_by_slot = dict(zip((slot.key for slot in row_slots), plan.lines, strict=False))
     for key, whole in find_wholes(row_slots).items():
         if whole.is_certain and not _counts_households(whole.slot):
-            cell_pairs += [
-                ((line_by_slot[key], slot), (line_by_slot[whole.slot.key], slot))
-                for slot in columns
-                if not _is_label(slot)
-            ]
+            for slot in columns:
+                if not _is_label(slot):
+                    part_cell = (line_by_slot[key], slot)
+                    whole_cell = (line_by_slot[whole.slot.key], slot)
+                    cell_pairs.append((part_cell, whole_cell))
 
     return cell_pairs
 
@@ -174,21 +183,23 @@ def _name_cell(line: PlannedRow, slot: Slot) -> str:
 def _list_misplaced_identity_slots(opened: OpenForm) -> list[Slot]:
     """Return the fields that are set to a resident's own sex, age or number, but seem to ask for the head's.
 
-    That is all of them if the form names only the head, and otherwise those that come again after the head's name.
+    That is all of them if the form names only the head, and otherwise those that come again after the head's name. For
+    example, in "name | sex | head's name | sex" the second "sex" is misplaced if it is set to the resident's own.
     """
     setup = opened.setup
     misplaced_slots = []
-    owner = FACT  # whose name stands last before a column: the resident's, or with `HEAD` the head's
+    follows_head_name = False  # whether the nearest name before a column is the head's
     own_sources = set()
     for slot in opened.slots:
         assignment = setup.get(slot)
-        owner = _OWNER_BY_NAME_SOURCE.get(assignment.source, owner)
+        if assignment.source in _NAME_SOURCES:
+            follows_head_name = assignment.source == FACT + "head_name"
         if not assignment.source.startswith(FACT) or assignment.fact not in _IDENTITY_FACTS:
             continue
 
-        if setup.is_about_household or (owner == HEAD and assignment.source in own_sources):
+        if setup.is_about_household or (follows_head_name and assignment.source in own_sources):
             misplaced_slots.append(slot)
-        if owner == FACT:
+        if not follows_head_name:
             own_sources.add(assignment.source)
     return misplaced_slots
 
@@ -196,8 +207,11 @@ def _list_misplaced_identity_slots(opened: OpenForm) -> list[Slot]:
 def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Leave out a resident's own details that would stand beside the name of the household's head."""
     setup = opened.setup
-    is_known_household = setup.is_about_household and (opened.has_rows or setup.mode == RowMode.ONE)
-    if setup.mode == RowMode.HOUSEHOLDS or is_known_household:
+    # `is_about_household` means that the head's name is the only name on the form. A form for one household is then
+    # filled for the head, and a row that the file came with is matched by that name. In both cases, as in a list of
+    # households, the row's resident is the one named. Otherwise it is any member, whose details would mislead.
+    is_resident_the_one_named = setup.is_about_household and (opened.has_rows or setup.mode == RowMode.ONE)
+    if setup.mode == RowMode.HOUSEHOLDS or is_resident_the_one_named:
         return
 
     for slot in _list_misplaced_identity_slots(opened):

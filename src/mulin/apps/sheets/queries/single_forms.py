@@ -1,6 +1,8 @@
 """Building the plan of a form for one person, household or record: a copy of the file for each.
 
-A `CellFormatter` also holds the opened form and the plan being built.
+A `CellFormatter` also holds the opened form and the plan being built. Such a form has single fields (blanks) rather
+than a table, so each of `plan.lines` is one whole copy. `plan.blanks` has the values of the first copy, which the
+preview shows. A copy may have a small table with a line for each member of the household.
 """
 
 from __future__ import annotations
@@ -41,7 +43,10 @@ def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
 
 
 def plan_forms_for_residents(formatter: CellFormatter, *, log: bool) -> None:
-    """Plan a copy for the chosen resident, or for each one selected; a household's form is about its head."""
+    """Plan a copy for the chosen resident, or for each one selected; a household's form is about its head.
+
+    With `log`, the access to the residents' sensitive values is logged.
+    """
     opened = formatter.opened
     plan = formatter.plan
     people = _select_people(formatter)
@@ -56,6 +61,7 @@ def plan_forms_for_residents(formatter: CellFormatter, *, log: bool) -> None:
         copy_households = households
     else:
         items = row_subjects.load_person_rows(opened, people, log=log)
+        # A household's `chosen` are those of its `members` who are among `people`.
         household_by_person = {person: household for household in households for person in household.chosen}
         copy_households = [household_by_person[person] for person in people]
 
@@ -67,7 +73,7 @@ def plan_forms_for_residents(formatter: CellFormatter, *, log: bool) -> None:
     for item, household in zip(items, copy_households, strict=True):
         plan.lines += _plan_copies(formatter, item, _list_members(opened, item, household, member_rows))
 
-    plan.blanks = plan.lines[0].cells if plan.lines else {}  # those of the first copy
+    plan.blanks = plan.lines[0].cells if plan.lines else {}
     plan.scope_description = plan.scope_description or items[0].label
 
 
@@ -90,25 +96,32 @@ def _select_people(formatter: CellFormatter) -> list[Person]:
     return [person]
 
 
-def _list_members(
-    opened: OpenForm, item: RowSubject, home: HouseholdRow, members: dict[Person, RowSubject]
-) -> list[RowSubject]:
-    """Return the members for a copy's small table, without the one who is named above it."""
+def _is_subject_left_out_of_members(opened: OpenForm, household: HouseholdRow) -> bool:
+    """Return whether the person whom a copy is about is named above its table of members, and so is not repeated."""
     setup = opened.setup
-    is_named_above = home.has_head if setup.is_about_household else setup.uses_source(FACT + "name")
-    texts = " ".join((*opened.form.notes, *(slot.hint for slot in opened.slots)))
-    is_left_out = is_named_above and not _INCLUDES_HEAD.search(texts)
-    listed_members = [members[member] for member in home.members if member in members]
-    if is_left_out:
-        listed_members = [member for member in listed_members if member.person != item.person]
+    # A household's form names its head, which it can only if the roll records one. Another form names its resident if
+    # it has a field for the name.
+    is_named_above = household.has_head if setup.is_about_household else setup.uses_source(FACT + "name")
+    instructions = " ".join((*opened.form.notes, *(slot.hint for slot in opened.slots)))
+    return is_named_above and not _INCLUDES_HEAD.search(instructions)
 
-    # The roll knows only how members are related to the head.
+
+def _list_members(
+    opened: OpenForm, subject: RowSubject, household: HouseholdRow, rows_by_person: dict[Person, RowSubject]
+) -> list[RowSubject]:
+    """Return the rows for a copy's small table of members, with their relations left empty where they are unknown."""
+    member_rows = [rows_by_person[person] for person in household.members if person in rows_by_person]
+    if _is_subject_left_out_of_members(opened, household):
+        member_rows = [row for row in member_rows if row.person != subject.person]
+
+    # The roll knows only how members are related to the head (户主). A column such as "relation to the applicant" can
+    # therefore be filled only if the applicant is the head: the head's son is not the son of the head's mother.
     asks_relation_to_head = any(
-        "户主" in slot.label for slot in opened.slots if setup.get(slot).source == MEMBER + "relation"
+        "户主" in slot.label for slot in opened.slots if opened.setup.get(slot).source == MEMBER + "relation"
     )
-    if asks_relation_to_head or item.person == home.head:
-        return listed_members
-    return [replace(member, values={**member.values, MEMBER + "relation": None}) for member in listed_members]
+    if asks_relation_to_head or subject.person == household.head:
+        return member_rows
+    return [replace(row, values={**row.values, MEMBER + "relation": None}) for row in member_rows]
 
 
 def _plan_copies(formatter: CellFormatter, item: RowSubject, members: Sequence[RowSubject]) -> list[PlannedRow]:
@@ -143,7 +156,7 @@ def _get_line(slot: Slot) -> int:
 def plan_form_for_one_record(formatter: CellFormatter) -> None:
     """Plan a form about one record, such as the reply to a hotline's ticket."""
     opened = formatter.opened
-    source = opened.source
+    source = opened.source  # the provider of this kind of record; None unless it is one that the viewer may use
     if source is None:
         raise Refusal(_("您没有填写此类表格的权限。"))
 
@@ -152,7 +165,8 @@ def plan_form_for_one_record(formatter: CellFormatter) -> None:
     items = row_subjects.load_non_resident_record_rows(opened, [key])
     require(items, _("未找到“%(key)s”，请核对编号。") % {"key": key[:_MAX_QUOTED_LENGTH]})
 
-    line = formatter.build_planned_row(items[-1], [slot for slot in opened.slots if slot.writable])
+    record = items[-1]  # should the source return several records for the key, the last one is used
+    line = formatter.build_planned_row(record, [slot for slot in opened.slots if slot.writable])
     formatter.plan.lines = [line]
     formatter.plan.blanks = line.cells
     formatter.plan.scope_description = line.item.label

@@ -105,13 +105,17 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
     A slot is a table's `column`, a count table's `row`, or a `blank` outside any table.
     """
     choices = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
-    if slot.blank and opened.layout:
+    # A blank beside a table, such as the reporting unit above it, is about no resident and can take no data field.
+    is_blank_beside_table = slot.blank and opened.layout
+    if is_blank_beside_table:
         return [*choices, (sources.PLACE, _("填报单位名称")), (sources.TODAY, _("填表日期"))]
     if not slot.row:
         choices.append((sources.TODAY, _("填表日期")))
     if slot.column:
         choices.append((sources.SERIAL, _("序号")))
 
+    # `has_rows` means that the file came with rows, which are completed rather than replaced. Households are numbered
+    # only in a list that is written from scratch, and a worker can pick a value row by row only for existing rows.
     lists_residents = opened.setup.mode in {RowMode.PEOPLE, RowMode.MEMBERS, RowMode.HOUSEHOLDS}
     if slot.column and lists_residents and not opened.has_rows:
         choices.append((sources.HOUSEHOLD_SERIAL, _("户序号")))
@@ -119,7 +123,9 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
     if opened.has_rows and slot.choices:
         choices.append((sources.BY_ROW, _("逐行选择")))
 
-    if slot.blank and slot.blank.line and opened.setup.mode == RowMode.ONE:
+    # A form for one person may have a small table of the family. Only its blanks have a `line`, counted from 1.
+    is_in_table_of_members = slot.blank and slot.blank.line
+    if is_in_table_of_members and opened.setup.mode == RowMode.ONE:
         choices += [
             (sources.MEMBER + key, _("家庭成员的%(fact)s") % {"fact": fact.label})
             for key, fact in opened.catalogue.items()

@@ -80,7 +80,11 @@ def require_same_headings(blank: OpenForm, completed: OpenForm) -> None:
 
 
 def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:
-    """Return a filled table as rows for the blank form, with all that the community typed."""
+    """Return a filled table as rows for the blank form, with all that the community typed.
+
+    `blank` is the form that the office sent, and `opened` the community's copy. A row's `part` is the index of the
+    section of the list in which it stands, such as "aged 90 and over".
+    """
     layout = opened.layout
     if layout is None or blank.layout is None:
         return []
@@ -90,7 +94,8 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
     rows = {row.number: row for row in layout.rows}
     submitted_rows = []
     for line in plan.lines:
-        if line.row:
+        is_existing_row = line.row != 0  # a row that the plan adds has no number in the file yet
+        if is_existing_row:
             cells = read_row_cells(opened, rows[line.row], line)
             part = find_part_of_row(layout, line.row)
         else:
@@ -101,26 +106,33 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
 
 
 def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, plan: FillPlan) -> list[PlannedRow]:
-    """Return a count table's rows under the numbers that they have in the blank form, or as new ones."""
+    """Return a count table's rows under the numbers that they have in the blank form, or as new ones.
+
+    If the blank form names no rows, each community's rows are added to it as new ones. A community's total row is then
+    left out, as it would stand among them like one more row of figures.
+    """
     blank_row_numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
     column_numbers: dict[str, int] = {}
     if not blank_row_numbers:  # the blank form names no rows, so the columns that label them are submitted too
         column_numbers = {"/".join(column.heads): column.number for column in layout.columns}
     column_numbers |= {slot.key: slot.column.number for slot in opened.slots if slot.column}
 
+    # These three have one entry for each row of the table: its slot, what the file holds, and what Mulin has planned.
     row_slots = [slot for slot in opened.slots if slot.row]
     submitted_rows = []
-    for slot, row, line in zip(row_slots, list_count_table_rows(layout), plan.lines, strict=True):
-        is_total = row in layout.total_rows
-        if slot.key in plan.elsewhere_keys or (is_total and not blank_row_numbers):
+    for slot, file_row, line in zip(row_slots, list_count_table_rows(layout), plan.lines, strict=True):
+        is_about_other_community = slot.key in plan.elsewhere_keys
+        is_total = file_row in layout.total_rows
+        if is_about_other_community or (is_total and not blank_row_numbers):
             continue
 
-        # What the community typed, or its formulas computed, comes first; Mulin's planned figures are laid over it.
-        used_columns = {*row.values, *row.results, *row.open}
-        typed_values = {**row.results, **row.values}
+        # By column number, a row has its typed `values`, the `results` of its formulas, and its `open` (empty) cells.
+        used_columns = {*file_row.values, *file_row.results, *file_row.open}
+        file_values = {**file_row.results, **file_row.values}
         cells: dict[str, WrittenValue] = {
-            key: typed_values.get(number) for key, number in column_numbers.items() if number in used_columns
+            key: file_values.get(number) for key, number in column_numbers.items() if number in used_columns
         }
+        # A planned figure overrides the file's. An empty one does so only if the file's figures are to be replaced.
         cells |= {key: value for key, value in line.cells.items() if value is not None or opened.setup.replace_rows}
 
         kept_cells = _keep_cells_for(blank, cells, plan)

@@ -54,19 +54,27 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
     return opened
 
 
+def _is_own_list(form: RememberedForm | None, last_fill: Fill | None) -> bool:
+    """Return whether a place filled this list from a blank form, or has brought it up to date before."""
+    if not (form and last_fill):
+        return False
+    return bool(form.blank) or FormSetup.from_json(last_fill.setup).update_rows
+
+
 def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank: bool) -> Proposal:
-    """Propose how to fill an upload; a list that this place has filled before is brought up to date."""
+    """Propose how to fill an upload; a list that this place has filled before is brought up to date.
+
+    `is_stored_blank` says that the file is not a new upload, but the blank copy kept with a remembered form. An
+    `OpenForm` is immutable, so each step returns a new one: first with the setup, then the day, then the updating.
+    """
     printed_title = mask_identity_numbers_in_text(collapse_whitespace(opened.form.title))
     title = (printed_title or file_title)[:_MAX_TITLE_LENGTH]
     form_with_same_headings = initial_setup.find_remembered_form(opened, title)
     has_same_title = form_with_same_headings and form_with_same_headings.title_key == strip_dates_from_title(title)
     same_form = form_with_same_headings if has_same_title else None
 
-    # An "own list" is one that this place filled from a blank form, or has brought up to date before.
-    last_fill = initial_setup.list_completed_form_fills(same_form, opened.place).first()
-    is_own_list = False
-    if same_form and last_fill:
-        is_own_list = bool(same_form.blank) or FormSetup.from_json(last_fill.setup).update_rows
+    last_fill = initial_setup.list_completed_form_fills(same_form, opened.place).first()  # None without `same_form`
+    is_own_list = _is_own_list(same_form, last_fill)
 
     if form_with_same_headings:
         opened = _apply_remembered_setup(opened, form_with_same_headings, title, last_fill)
@@ -140,24 +148,34 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
 
 
 def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last_fill: Fill | None) -> OpenForm:
-    """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient."""
+    """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient.
+
+    A setup's `query` selects the residents to list. It is "" for all of them, and None if no selection has been chosen,
+    in which case one is proposed from the title.
+    """
     stored_setup = FormSetup.from_json(last_fill.setup if last_fill else form.setup)
+
+    # A list of residents needs a table, and a form for one person has none, so neither's setup fits the other. Counts
+    # and other records (SOURCE) can be filled into either kind of file.
+    fits_either_kind = stored_setup.mode in {RowMode.SOURCE, RowMode.COUNTS}
     is_form_for_one = opened.layout is None
     was_form_for_one = stored_setup.mode == RowMode.ONE
-    if is_form_for_one != was_form_for_one and stored_setup.mode not in {RowMode.SOURCE, RowMode.COUNTS}:
+    if is_form_for_one != was_form_for_one and not fits_either_kind:
         return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
 
-    setup = _adapt_setup_to_file(stored_setup, opened)
+    # First decide what is kept from the stored setup.
+    kept = _adapt_setup_to_file(stored_setup, opened)
     is_other_form = form.title_key != strip_dates_from_title(title)
     if is_other_form:
-        slots = setup.strip_local_values().slots
-        setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
+        slots = kept.strip_local_values().slots
+        kept = replace(kept, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
 
+    # Then propose the rest from this file.
     titles = initial_setup.list_form_title_candidates(opened, title)
-    query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
-    is_posted_publicly = setup.wall or initial_setup.is_for_public_posting(opened, title)
-    other_setups = other_sheets.propose_other_setups(opened) if is_other_form else setup.others
-    setup = replace(setup, query=query, wall=is_posted_publicly, others=other_setups)
+    query = kept.query if kept.query is not None else initial_setup.propose_resident_query(opened, *titles)
+    is_posted_publicly = kept.wall or initial_setup.is_for_public_posting(opened, title)
+    other_setups = other_sheets.propose_other_setups(opened) if is_other_form else kept.others
+    setup = replace(kept, query=query, wall=is_posted_publicly, others=other_setups)
     return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
 
 
@@ -167,10 +185,12 @@ def _adapt_setup_to_file(stored_setup: FormSetup, opened: OpenForm) -> FormSetup
     if stored_setup.sheet and stored_setup.sheet != opened.form.sheet:
         setup = replace(setup, query=None)  # another sheet with the same headings lists other people
 
-    # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.
+    # `checked` means that a worker has reviewed the parser's doubts, such as whether a row is only an example. The
+    # earlier file's example rows may hold real people in this one, so their numbers are forgotten. If any of them has
+    # content now, or the parser doubts a row itself, the worker has to review the file again.
     if opened.layout and opened.layout.kind == "rows" and setup.example_rows:
-        examples = [row for row in opened.layout.rows if row.number in setup.example_rows]
-        setup = replace(setup, checked=setup.checked and not examples, example_rows=None)
+        has_content_in_old_examples = any(row.number in setup.example_rows for row in opened.layout.rows)
+        setup = replace(setup, checked=setup.checked and not has_content_in_old_examples, example_rows=None)
     if opened.layout and "example" in opened.layout.doubts:
         setup = replace(setup, checked=False)
 

@@ -1,8 +1,12 @@
 """Proposing each slot's data source from its headings, never filling a third party's column.
 
-A slot's `heads` are its headings from the top down: any groups, then its own. A heading's owner is whatever stands
-before its core word, such as 烈士 in 烈士姓名. A "fact of anybody", such as a phone number, is one that a third party
-in the same row may have too.
+A slot is a table's `column`, or a `blank`: a single field, as in a form for one person. Its `heads` are its headings
+from the top down: any groups, then its own. A heading's owner is whatever stands before its core word, such as 烈士
+(martyr) in 烈士姓名. A "fact of anybody", such as a phone number, is one that a third party in the same row may have.
+
+A source is a string. FACT + key is a fact of the row's resident, HEAD + key the same fact of the household's head, and
+EMPTY, which is "", leaves the slot unfilled. A mark is a tag on a resident, such as "disabled". The key "mark.disabled"
+is that one tag, whereas the key "mark" and the source MARKS stand for all of a resident's tags.
 """
 
 from __future__ import annotations
@@ -78,11 +82,15 @@ class _LastNamed(Enum):
 
 def is_about_third_party(slot: Slot) -> bool:
     """Return whether a form field's headings or hint refer to somebody other than the row's resident."""
-    is_hint_short = re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint)  # two to seven characters, perhaps in brackets
+    # A hint of two to seven characters, such as （监护人）, is read as part of the heading. A longer one is taken for
+    # an instruction, which may mention other people without being about them.
+    is_hint_short = re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint)
     short_hint = slot.hint if is_hint_short and "本人" not in slot.hint else ""
 
+    # A form for one person may list others, such as the family, in a small table. Only its blanks have a `line`.
     group_headings = "".join(slot.heads[:-1])
-    if slot.blank and (slot.blank.line or "家庭成员" in group_headings):  # `line`: in a small table, as of the family
+    is_in_list_of_others = slot.blank is not None and (slot.blank.line > 0 or "家庭成员" in group_headings)
+    if is_in_list_of_others:
         return True
     return _THIRD_PARTY_WORDS.search("/".join((*slot.heads, short_hint))) is not None
 
@@ -135,12 +143,17 @@ def _find_fact_key(groups: Sequence[str], heading: str, find: FindFact) -> str:
     return ""
 
 
-def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> str:
+def _infer_fact_source(printed_groups: Sequence[str], printed_heading: str, find: FindFact) -> str:
     """Return the fact that a heading names, as the resident's own or as that of the household's head (户主)."""
-    if groups and (heading == "本人" or (heading in DAY_PARTS and find(groups[-1]) == "birth_date")):
-        *groups, heading = groups  # the group above names the fact: 联系方式 / 本人, 出生 / 月
+    is_named_by_group = printed_groups and (
+        printed_heading == "本人" or (printed_heading in DAY_PARTS and find(printed_groups[-1]) == "birth_date")
+    )
+    if is_named_by_group:  # 联系方式 / 本人, or 出生 / 月
+        groups, naming_heading = printed_groups[:-1], printed_groups[-1]
+    else:
+        groups, naming_heading = printed_groups, printed_heading
 
-    heading = _IN_A_SENTENCE.get(heading, heading)
+    heading = _IN_A_SENTENCE.get(naming_heading, naming_heading)
     key = _find_fact_key(groups, heading, find)
     if not key and heading.startswith("户主"):
         head_key = find(heading.removeprefix("户主").removeprefix("的"))
@@ -148,6 +161,7 @@ def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> s
             return HEAD + head_key
 
     if is_fact_of_anybody(key) and any(group.startswith("户主") for group in groups):
+        # The head's name is a fact of every resident, with a key of its own; the head's other facts are not.
         return FACT + "head_name" if key == "name" else HEAD + key
 
     # Below a group that says more than "basic information", a plain heading may be about somebody else.
@@ -178,13 +192,19 @@ def _find_own_name_slot(slots: Sequence[Slot], name_slots: Sequence[Slot], sourc
     for slot in slots:
         if sources[slot.key] == FACT + "name":
             return slot
+    # A form with the head's name and no resident's name is about the household, so any further name is somebody else's.
     if FACT + "head_name" in sources.values():
         return None
     return next((slot for slot in name_slots if not is_about_third_party(slot)), None)
 
 
 def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: FindFact) -> dict[str, str]:
-    """Correct the sources of headings with an owner, by which owners have a name of their own in the form."""
+    """Decide whether headings with an owner, such as 烈士性别, are about the resident or about somebody else.
+
+    The form's name fields show who the owners are. In "姓名 | 烈士姓名 | 烈士性别", 烈士 is named besides the
+    resident, so 烈士性别 stays empty. In "烈士姓名 | 烈士性别", 烈士 is the only one named, and so is the resident.
+    Headings below a group are left as they are, because their group has decided already.
+    """
     name_slots = [slot for slot in slots if _get_core_word(slot) == "姓名" and len(slot.heads) == 1]
     own_name_slot = _find_own_name_slot(slots, name_slots, sources)
     own_owner = _get_owner(own_name_slot) if own_name_slot else ""
@@ -195,17 +215,22 @@ def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: F
         owner = _get_owner(slot)
         fact_key = find(_get_core_word(slot))
         source = FACT + fact_key
-        if not owner or len(slot.heads) > 1 or is_about_third_party(slot) or not fact_key:
+        is_below_group = len(slot.heads) > 1
+        if not owner or is_below_group or is_about_third_party(slot) or not fact_key:
             continue
 
+        # A later heading may shorten the owner: 烈士性别 after 革命烈士姓名.
         is_of_other_named_person = any(other_owner.endswith(owner) for other_owner in other_owners)
+        # An owner with no name field is taken for the resident if it is a word for a person, and no other field asks
+        # for this fact, including those that this loop has just corrected.
         is_only_field_for_fact = (
             source not in corrected_sources.values() and _PERSON_NOUN.fullmatch(owner) and fact_key != "name"
         )
         is_of_resident = owner == own_owner or is_only_field_for_fact
+        had_no_source = sources[slot.key] == EMPTY
         if is_of_other_named_person:
             corrected_sources[slot.key] = EMPTY
-        elif is_of_resident and not sources[slot.key]:
+        elif is_of_resident and had_no_source:
             corrected_sources[slot.key] = source
     return corrected_sources
 
@@ -232,7 +257,15 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
 
 
 def _assign_plain_headings_to_people(slots: Sequence[Slot], sources: dict[str, str]) -> dict[str, str]:
-    """Read the fields in order, and give each plain heading, such as 性别, to the person last named before it."""
+    """Read the fields in order, and give each plain heading, such as 性别, to the person last named before it.
+
+    So far, `sources` has every plain heading as the resident's. With ID for 身份证号, these rows of headings give:
+
+    - name | spouse's name | ID: the ID is a third party's, and stays empty.
+    - head's name | ID | name | ID: the first ID is the head's (HEAD_BEFORE_RESIDENT), the second the resident's.
+    - name | ID | head's name | ID: the second ID is the head's, because it is a repetition (HEAD_OTHERWISE).
+    - name | head's name | ID: the only ID is the resident's (also HEAD_OTHERWISE).
+    """
     own_name_follows = FACT + "name" in sources.values()
     last_named = _LastNamed.RESIDENT
     proposed: dict[str, str] = {}
@@ -248,6 +281,8 @@ def _assign_plain_headings_to_people(slots: Sequence[Slot], sources: dict[str, s
             last_named = _LastNamed.RESIDENT
             own_name_follows = False
         elif is_other_name:
+            # In a list, somebody such as a sponsor (介绍人) seldom gets more than one column, so the next ones are the
+            # resident's again. In a form for one person, whose slots are blanks, that person's details may follow.
             is_named_without_details = _ONLY_NAMED.fullmatch(heading) and slot.column
             last_named = _LastNamed.RESIDENT if is_named_without_details else _LastNamed.THIRD_PARTY
             source = EMPTY
@@ -285,17 +320,22 @@ def _choose_owners_source(key: str, last_named: _LastNamed, *, is_repeated: bool
     is_of_head = last_named is _LastNamed.HEAD_BEFORE_RESIDENT or (
         last_named is _LastNamed.HEAD_OTHERWISE and is_repeated
     )
+    # The address is the whole household's, and "relation" is the resident's relation to the head.
     if is_of_head and key not in {"address", "relation"}:
         return HEAD + key
+
+    # A second field for a telephone or identity number asks for another number, so the resident's is not repeated.
     if last_named is _LastNamed.THIRD_PARTY or (is_repeated and key in {"phone", "id_number"}):
         return EMPTY
     return FACT + key
 
 
 def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> bool:
-    """Return whether the source proposed for a field rests on more than its heading says."""
+    """Return whether the source proposed for a field rests on more than its heading says, so a worker must check it."""
     source = proposed.get(slot.key, EMPTY)
     if source == MARKS:
+        # A heading such as 人员类别 (kind of person) may mean another classification than marks. A drop-down removes
+        # the doubt, since MARKS is proposed for one only if its choices include marks.
         return not slot.choices and bool(re.match("人员|对象|身份", slot.heads[-1]))
     if not source.startswith(FACT) or not is_fact_of_anybody(source.removeprefix(FACT)):
         return False
@@ -306,6 +346,9 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
         return not is_main_person_role(owner) and slot.heads[-1] not in _IN_A_SENTENCE
     if slot.heads[-1] in DAY_PARTS:
         return len(slot.heads) == 1
+
+    # From here on, the doubt comes from the field before. For a fact that does not identify anybody, the only such case
+    # is an address after a relative's field, which may be the relative's.
     if previous is None or not previous.heads or source.removeprefix(FACT) not in _IDENTITY_FACTS:
         return _is_home_after_relative(slot, previous)
 
@@ -313,12 +356,16 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
     follows_head = proposed.get(previous.key) == FACT + "head_name" and FACT + "name" in proposed.values()
     follows_employer = source == FACT + "phone" and _EMPLOYER.fullmatch(previous.heads[-1])
     follows_other_name = _ONLY_NAMED.fullmatch(previous.heads[-1])
+    # The first blank below the form's table may be a footer, such as the telephone of whoever fills it in.
     is_below_table = slot.blank and previous.blank and previous.blank.in_table and not slot.blank.in_table
     return bool(follows_head or follows_employer or follows_other_name or is_below_table)
 
 
 def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_household: bool) -> dict[str, str]:
-    """Propose the members' data for the lines of a small table in a form for one person or household."""
+    """Propose the members' data for the lines of a small table in a form for one person or household.
+
+    `of_household` says that the form as a whole is about a family, judging by its title or by the names it asks for.
+    """
     line_slots = [slot for slot in slots if slot.blank and slot.blank.line and slot.writable]
     proposed = {}
     for slot in line_slots:
@@ -327,6 +374,7 @@ def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_househol
         sibling_headings = [other.heads[-1] for other in line_slots if other.heads[:-1] == slot.heads[:-1]]
         names_third_party = _THIRD_PARTY_WORDS.search(group.replace("同住人", ""))  # here 同住人 are the members
         is_household_group = _HOUSEHOLD_GROUP.fullmatch(group) and not names_third_party
+        # The form's parser puts a small table under the group 其他人员 (other people) if it has no title of its own.
         is_implied_household = group == "其他人员" and (
             of_household or any(find(sibling) == "relation" for sibling in sibling_headings)
         )
