@@ -45,6 +45,7 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
         row.ended = ended
         row.save()
 
+        # The care app updates its visit from this event. When `times` is given, it ignores `helper` and `served`.
         publish_event(
             HelpMoved(
                 str(row.uuid), helper="", served="", recorder=row.recorder, at=now, times=(began, ended), by=by.ref
@@ -120,8 +121,11 @@ def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
         require(not is_approver, _("该记录由您审核，请交由其他同事更正。"))
         post_ledger_commands([_build_undo_command(help_session, by, now)], now=now)
 
-    if help_session.minutes:  # the old key is used up, even if the review voided the credit, so start a new one
-        help_session.turn = help_session.turn + 1  # `turn` is part of the ledger key
+    # A ledger key can be used only once. `minutes` is set when the help is approved and sent to the ledger, and stays
+    # set even if a review then voids the credit. So approving it again needs a new key, of which `turn` is a part.
+    has_used_ledger_key = bool(help_session.minutes)
+    if has_used_ledger_key:
+        help_session.turn = help_session.turn + 1
         help_session.minutes = 0
 
 
@@ -154,7 +158,11 @@ def _build_undo_command(help_session: Help, by: Viewer, now: datetime) -> Comman
 
 
 def on_visit_moved(event: VisitMoved) -> None:
-    """Reverse the hours of a visit whose people or times were corrected, until the right resident confirms it."""
+    """Reverse and drop the hours of a care visit whose people or times were corrected in the care app.
+
+    Once the corrected visit is confirmed, `claims.on_help_confirmed` fills this row in again from the visit, including
+    its recipient, and queues it for approval. Until then it names no recipient, whatever was corrected.
+    """
     help_session = Help.objects.select_for_update().filter(uuid=event.help).first()
     if help_session is not None:
         reverse_help_credit(help_session, Viewer(ref=event.by, person=event.person), event.at)

@@ -48,20 +48,25 @@ def on_person_stayed(event: PersonStayed) -> None:
     has_departed_party = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
 
     for help_session in dropped_sessions.exclude(has_departed_party).select_for_update(of=("self",)):
-        if help_session.planned_at is None:  # it was an offer or a request that had not been matched
-            help_session.state = State.OFFERED if help_session.helper_id else State.ASKED
-        else:
-            _restore_plan_if_possible(help_session, event.at)
-
-        is_restored = help_session.state != State.DROPPED
-        if is_restored:
+        if _try_to_restore_help(help_session, event.at):
             help_session.decided_at = None
             help_session.save(update_fields=["state", "decided_at"])
         elif help_session.requested:
-            # Its time is past or taken. Calling it off as planned help reopens the request for another helper.
+            # The plan's time is past or taken, but the recipient had asked for this help (`requested`) and still needs
+            # it. `call_off_help` turns only PLANNED help back into an open request, so it is given that state first.
             help_session.state = State.PLANNED
             help_session.decided_at = None
             call_off_help(help_session, still_wanted=True, by=SYSTEM, now=event.at)
+
+
+def _try_to_restore_help(help_session: Help, now: datetime) -> bool:
+    """Give dropped help its former state back, unsaved; return whether that was possible."""
+    if help_session.planned_at is None:  # it was an offer or a request that had not been matched
+        help_session.state = State.OFFERED if help_session.helper_id else State.ASKED
+        return True
+
+    _restore_plan_if_possible(help_session, now)
+    return help_session.state != State.DROPPED
 
 
 def _restore_plan_if_possible(help_session: Help, now: datetime) -> None:

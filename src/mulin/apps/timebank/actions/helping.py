@@ -176,17 +176,19 @@ def schedule_help_session(
         availability.require_helpers_available(
             [availability.BusyPeriod(plan.helper.pk, plan.starts, plan.ends)], instead_of=rescheduled_uuid
         )
-        if plan.from_card and row.redeemed:
+        redeemed_minutes = row.redeemed  # the most that the recipient agreed to pay from their card, or 0
+        if plan.from_card and redeemed_minutes:
             too_long_message = _("持卡人只兑换了 %(time)s。请缩短服务时间，或不从卡内扣除。") % {
-                "time": format_minutes(row.redeemed)
+                "time": format_minutes(redeemed_minutes)
             }
-            require(plan.ends - plan.starts <= timedelta(minutes=row.redeemed), too_long_message)
+            require(plan.ends - plan.starts <= timedelta(minutes=redeemed_minutes), too_long_message)
 
         if row.pk:  # unsent notices about the request or the old plan are now out of date
             notices.withdraw_pending_notices(row, now)
         if rescheduled_uuid:
             notices.notify_help_called_off(row, now, by=by)
 
+        # Nobody who has arranged this help may approve its hours, so the previous arranger is kept on record.
         row.remember_participants(row.arranger)
         row.arranger = get_actor_ledger_id(by)
         row.risky = plan.risky

@@ -121,7 +121,11 @@ def notify_help_planned(help_session: Help, now: datetime, *, by: Viewer = SYSTE
 def notify_help_called_off(
     help_session: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False
 ) -> None:
-    """Tell both sides a session of help is cancelled; if it is rebooked before they hear, send only the change."""
+    """Tell both sides that a session of help is cancelled.
+
+    `appointments.announce_date_changes` keeps one pending message per person and subject. So if `notify_help_planned`
+    follows before this one is sent, the two are merged into a single message that the help has moved.
+    """
     reason = "原定的志愿者来不了，社区会另行安排" if still_wanted else ""
     _notify_help_scheduled_or_cancelled(help_session, now, by, arranged=False, reason=reason)
 

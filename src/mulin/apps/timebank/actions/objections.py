@@ -1,4 +1,8 @@
-"""Objections by the recipient of a help; somebody uninvolved asks both sides and answers."""
+"""Objections by the recipient of a help; somebody uninvolved asks both sides and answers.
+
+Help that took place is first GIVEN (recorded), then CONFIRMED by a second person, and then approved. Approval makes it
+CREDITED in the ledger, or HELD there if the ledger wants the credit reviewed first.
+"""
 
 from __future__ import annotations
 
@@ -89,7 +93,11 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
         row.save()
         notices.withdraw_pending_notices(row, now)
         notices.notify_help_parties(row, notices.ANSWERED, now, why=row.answer)
-        if row.objection == Objection.NO:
+
+        # `Objection.NO` says that the help never took place. If the help was a care visit, the care app must then
+        # confirm or deny the visit to match this answer.
+        was_denied_outright = row.objection == Objection.NO
+        if was_denied_outright:
             publish_event(HelpReviewed(str(row.uuid), counts, now))
 
     return row

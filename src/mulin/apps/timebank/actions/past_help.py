@@ -94,13 +94,19 @@ def record_past_help(*, past: PastHelp, by: Viewer, now: datetime, key: str = ""
 
 
 def on_service_recorded(event: events.ServiceRecorded) -> None:
-    """Keep the hours of a day of service in step with its write-up; hours that were approved are corrected apart."""
+    """Bring the help records of a day of service in line with its write-up, which has just been saved.
+
+    A record whose helper was removed or whose times changed is dropped, and a new one is created where needed. If its
+    hours are already approved, the change is refused: they must first be corrected in the time bank.
+    """
+    # This starts as everybody in the write-up. The loop takes out those who need no new record.
     helpers_to_record = set(Person.objects.filter(uuid__in=event.helpers))
     helps = Help.objects.filter(occasion=event.occasion, helper__isnull=False).exclude(state=State.DROPPED)
 
     for help_session in helps.select_for_update(of=("self",)).select_related("helper").order_by("pk"):
         has_same_times = help_session.planned_from == event.began and help_session.planned_until == event.ended
         is_unchanged = help_session.helper in helpers_to_record and has_same_times
+        # Refused hours stay refused: editing the write-up does not submit them again.
         if is_unchanged or help_session.state == State.REFUSED:
             helpers_to_record.discard(cast("Person", help_session.helper))
             continue

@@ -23,7 +23,8 @@ from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Settings
 
-PARTNER_ACCOUNTS_ABOVE = 10  # accounts 1 to 4 are those every ledger begins with
+# The ledger's own accounts are numbered 1 to 4. The communities' accounts are numbered from 11 up.
+PARTNER_ACCOUNTS_ABOVE = 10
 
 
 def may_manage_whole_time_bank(viewer: Viewer) -> bool:
@@ -33,7 +34,11 @@ def may_manage_whole_time_bank(viewer: Viewer) -> bool:
 
 
 def list_places_viewer_signs_for(viewer: Viewer) -> set[str]:
-    """Return the places for which the viewer signs hour settlements; the sub-district signs for no community."""
+    """Return the paths of the places at which the viewer was directly granted the management of hours.
+
+    Callers compare these with a community's exact path, not by prefix. So a grant at the sub-district does not let the
+    viewer sign for the communities within it.
+    """
     return {grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION}
 
 
@@ -94,6 +99,9 @@ def _build_settlement_commands(settlement: Clearing, approver: str, now: datetim
     """Build a transfer for each community of a settlement, after opening its account if it has none.
 
     A community's account is of the kind `partner`; its balance is what has been settled with the community so far.
+    Its `minutes` are positive if its residents gave other communities more help than they received, and negative if
+    less. Each transfer goes through ISSUE, the system account from which new hours come. The minutes of all
+    communities add up to zero, so ISSUE ends where it began.
     """
     commands: list[Command] = []
     accounts_by_owner = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))

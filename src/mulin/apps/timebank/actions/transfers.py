@@ -68,6 +68,8 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
     if is_viewer_among_participants(by, {responsible_id}):
         raise Refusal(_("该记录由您登记，请交由其他同事更正。"))
 
+    # The ledger accepts a reversal only with two different people on it. These are the person responsible for the
+    # mistaken posting (`made_by`) and the actor, as the colleague who agrees to take it back (`approved_by`).
     reversal = Command(
         key=f"{posting.key}:back"[-64:],  # the longest key that the ledger takes
         kind="reversal",

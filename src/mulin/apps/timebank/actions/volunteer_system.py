@@ -10,9 +10,12 @@ from mulin.core.gate import Viewer
 
 
 def mark_hours_reported(*, before: date, by: Viewer, now: datetime) -> int:
-    """Mark the hours decided before a day in the actor's places as sent to the volunteer system; count them.
+    """Record that the hours decided before a day were sent to the volunteer system; return the number of records.
 
-    Today's are left out, because they may have been approved after the actor saved the spreadsheet.
+    This covers the actor's places. Today's hours are left out, because they may have been approved after the actor
+    saved the spreadsheet.
     """
     cutoff = start_of_day(min(before, to_local_date(now)))
+    # `reported` holds the minutes entered in that system. `CREDITED_MINUTES` is an SQL expression: each row's own
+    # minutes if it is credited, and otherwise 0.
     return select_unreported_help(by, cutoff).update(reported=CREDITED_MINUTES)

@@ -119,12 +119,15 @@ def list_time_bank_cards(request: Request) -> HttpResponse:
         if text.strip():
             require_card_not_lost(text, viewer)
             matching_people, is_certain = find_people_by_typed_text(text, viewer)
-            if not matching_people:  # the holder may have moved away or died
+            if not matching_people:
+                # The holder may have moved away or died. `resolve_card_holder` looks among those too, and raises a
+                # `Refusal` if it finds no single person; the page then shows its message.
                 return redirect("timebank:account", resolve_card_holder(text, viewer).uuid)
             if is_certain and len(matching_people) == 1:
                 return redirect("timebank:account", matching_people[0].uuid)
 
-    candidates = matching_people[: MOST + 1]  # the same limit as `find_people_by_typed_text` puts on a loose search
+    # A loose search already stops at MOST + 1 people, but exact namesakes are not limited, so cut them to the same.
+    candidates = matching_people[: MOST + 1]
     context = {
         "section": "find",
         "wrong": attempt.why,
