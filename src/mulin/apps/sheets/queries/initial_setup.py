@@ -1,4 +1,13 @@
-"""Proposing a form's initial setup from the place's last fill, a remembered form or the headings."""
+"""Proposing a form's initial setup from the place's last fill, a remembered form or the headings.
+
+A form is a file from a higher authority, and a fill is one occasion on which it is filled in. Its data refer to one
+day, the reference date. `opened.layout` describes the form's table, and is None for a form of only labels and blanks.
+
+A `Slot` is a part to fill: a column, a named row of a count table (`slot.row` is its number), or a single blank such as
+填报日期：____ (`slot.blank`). `slot.heads` are its headings, outermost first. The setup gives each slot a source, a
+string that says what fills it: for example "fact:phone" for the resident's telephone, or "" for nothing. A fact is a
+field of the residents' register. `RowMode.SOURCE` is something else: it means that the rows are another app's records.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +44,8 @@ _PUBLIC_POSTING = re.compile("公示|张榜|上墙|公布")
 _REPORTING_UNIT_LABEL = re.compile("(?:填报)?单位(?:名称)?")
 _FAMILY_WORD = re.compile("家庭|户(?![籍口])")
 _HOUSEHOLD_SIZE = re.compile("家庭.{0,3}(?:人口|人数|成员数)|人口数")
+_SUMMARY_WORD = re.compile("汇总|统计")  # summary, statistics
+_COUNTING_WORD = re.compile("数|计|人口|户|岁|其中")  # number, total, population, households, age, of which
 MONTH_DAYS = 30.44
 NAMES = (sources.FACT + "name", sources.FACT + "head_name")
 _IDENTIFYING_SOURCES = {*NAMES, sources.FACT + "id_number"}
@@ -92,29 +103,40 @@ def propose_next_reference_date(named: date | None, last: Fill | None, now: date
 def propose_title(printed: str, day: date, last: Fill | None, *, is_update: bool) -> str:
     """Propose the title for a fill that is made from an earlier file, or "" if the printed one stays.
 
-    The month moves on as the reference date has since the last fill; without one, it is that of the reference date.
+    The `printed` title often names a month, which has to move on. `day` is the new reference date. `is_update` means
+    that the file already lists people, and that this list is being brought up to date.
     """
     printed_month = titles.find_title_month(printed, day)
-    last_month = titles.find_title_month(last.title, last.day) if last else None
+    last_title_month = titles.find_title_month(last.title, last.day) if last else None
     if printed_month is None:
         return ""
 
     reference_month = day.replace(day=1)
-    if last and last_month:
-        month = shift_month(last_month, titles.count_months_between(last.day, day))
+    if last and last_title_month:
+        # The title keeps its distance from the reference date. For example, if the last fill was titled June and
+        # referred to 31 May, one that refers to 30 June is titled July.
+        expected_month = shift_month(last_title_month, titles.count_months_between(last.day, day))
     else:
-        month = max(printed_month, reference_month)
+        expected_month = max(printed_month, reference_month)
 
-    # An update moves a past month's list on by one month at least; a current or future one keeps its month.
-    if is_update and month <= printed_month:
-        month = shift_month(printed_month, 1) if printed_month < reference_month else printed_month
+    if not is_update or expected_month > printed_month:
+        month = expected_month
+    elif printed_month < reference_month:  # an update moves a past month's list on by one month at least
+        month = shift_month(printed_month, 1)
+    else:  # the list of the current or a future month keeps its month
+        month = printed_month
 
     title = titles.move_title_to_month(printed, month)
     return "" if title == printed else title
 
 
 def propose_update_date(day: date, printed: date | None, today: date) -> date:
-    """Propose the reference date for bringing a list up to date; a past one that it prints moves on to this month."""
+    """Propose the reference date for bringing a list up to date.
+
+    `day` is the fill's present reference date, and `printed` the date that the file itself names. If they differ, the
+    date has been set already and stays. If it is still the printed one and lies in the past, it moves on to this
+    month, and by one month at least. For example, on 10 July a printed 31 May becomes 31 July.
+    """
     if day != printed or day >= today:
         return day
 
@@ -154,6 +176,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         fact = facts.find_fact_by_heading(heading, opened.catalogue.values())
         return fact.key if fact else ""
 
+    # A table is filled through its columns (and named rows); a form without a table has only its blanks.
     fields = columns if opened.layout else blanks
     sources_by_heading = headings.propose_data_sources_for_fields(fields, find_fact_key)
     sources_by_heading |= headings.propose_contacts_of_emergency_list(fields, title)
@@ -175,14 +198,14 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     if query is None:
         query = propose_resident_query(opened, *list_form_title_candidates(opened, title))
 
-    source_name = ""
+    record_type_name = ""
     if record_type and mode == RowMode.SOURCE:
-        source_name = record_type.name
+        record_type_name = record_type.name
 
     return replace(
         opened.setup,
         mode=mode,
-        source=source_name,
+        source=record_type_name,
         slots=assignments,
         query=query,
         wall=opened.setup.wall or is_for_public_posting(opened, title),
@@ -224,24 +247,31 @@ def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: he
 
 
 def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str]) -> dict[str, str]:
-    """Propose that each field counts what its label says, except for those that identify a row or sign the form."""
+    """Propose the sources of a form that asks for numbers of residents.
+
+    Most slots get `AS_LABELLED`, which counts whomever the slot's label describes, such as 60岁以上. The exceptions are
+    the columns that say which area a row is about, and the blanks that date or sign the form.
+    """
     proposed = by_heading | {
         slot.key: sources.FACT + "community" for slot in slots if _REPORTING_UNIT_LABEL.fullmatch(slot.label)
     }
 
-    # A table whose rows have no labels keeps the columns that number each row and name its area.
+    # If the form does not name its rows, Mulin must say which area a row is about, so the columns that number the row
+    # and name the area keep their sources. If it does name them, every slot is read by its label.
     row_naming_sources = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
     has_named_rows = any(slot.row for slot in slots)
-    for key, source in proposed.items():
-        if has_named_rows or source not in row_naming_sources:
-            proposed[key] = sources.AS_LABELLED
+    kept_sources = set() if has_named_rows else row_naming_sources
+    proposed = {key: source if source in kept_sources else sources.AS_LABELLED for key, source in proposed.items()}
 
-    for slot in slots:
-        if slot.blank:
-            is_date = slot.blank.kind == "date" or slot.label.endswith("日期")
-            if is_date or headings.is_about_third_party(slot):
-                proposed[slot.key] = sources.EMPTY
-    return proposed
+    return proposed | {slot.key: sources.EMPTY for slot in slots if _is_date_or_signature_blank(slot)}
+
+
+def _is_date_or_signature_blank(slot: Slot) -> bool:
+    """Return whether a slot is a blank for a date, or for a person's details such as those of whoever fills it in."""
+    if not slot.blank:
+        return False
+    is_date = slot.blank.kind == "date" or slot.label.endswith("日期")
+    return is_date or headings.is_about_third_party(slot)
 
 
 def _complete_sources_for_list(
@@ -254,6 +284,8 @@ def _complete_sources_for_list(
 
     if mode == RowMode.HOUSEHOLDS:
         proposed = headings.drop_ambiguous_household_columns(columns, proposed)
+    # If the sheet came with people already listed, a drop-down column that no fact fills is left to the worker, who
+    # chooses its value for each row (`BY_ROW`).
     if opened.has_rows:
         choice_slots = (slot for slot in columns if slot.choices and slot.writable and not proposed.get(slot.key))
         proposed |= {slot.key: sources.BY_ROW for slot in choice_slots}
@@ -263,16 +295,15 @@ def _complete_sources_for_list(
 def _infer_form_row_meaning(
     opened: OpenForm, columns: Sequence[Slot], proposed: dict[str, str], texts: str, *, has_source: bool
 ) -> RowMode:
+    """Infer what one row of a form stands for; `has_source` says that its columns fit another app's records."""
     if has_source:
         return RowMode.SOURCE
-    if opened.layout is None:
+    if opened.layout is None:  # without a table, the form either asks for figures or is about one person
         return RowMode.COUNTS if _asks_for_counts(opened, columns, proposed) else RowMode.ONE
 
-    is_summary = re.search("汇总|统计", opened.form.title + opened.form.sheet) is not None
+    is_summary = _SUMMARY_WORD.search(opened.form.title + opened.form.sheet) is not None
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    count_like_slots = [
-        slot for slot in columns if slot.heads and (is_summary or re.search("数|计|人口|户|岁|其中", slot.label))
-    ]
+    count_like_slots = [slot for slot in columns if slot.heads and (is_summary or _COUNTING_WORD.search(slot.label))]
     has_count_label = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in count_like_slots)
 
     names_people = any(source in _IDENTIFYING_SOURCES for source in proposed.values())
@@ -280,6 +311,8 @@ def _infer_form_row_meaning(
     if opened.layout.kind == "counts" or (has_count_label and not names_people):
         return RowMode.COUNTS
 
+    # The last step looks in `texts` for words such as 成员 (member). In a column's label, such a word is taken to mean
+    # the members of a household only if the title speaks of families.
     if _FAMILY_WORD.search(opened.form.title):
         texts += "".join(slot.label for slot in columns)
     return headings.infer_person_or_household_rows(proposed.values(), texts)
@@ -323,23 +356,27 @@ def _find_record_type_for_columns(
 def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
     """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    own_slots = [
+    resident_slots = [
         slot for slot in unassigned_slots if slot.writable and slot.heads and not headings.is_about_third_party(slot)
     ]
-    # After a household's size, such columns ask how many of its members there are of each.
+    # After a column for the household's size, a label such as 男 asks how many of its members are male. There, only a
+    # column that is made for ticks or has a drop-down is taken to be about the resident.
     keys_before_size = {
         slot.key for slot in takewhile(lambda slot: not _HOUSEHOLD_SIZE.search(slot.label), opened.slots)
     }
-    own_slots = [
-        slot for slot in own_slots if slot.key in keys_before_size or (slot.column and slot.column.tick) or slot.choices
+    tickable_slots = [
+        slot
+        for slot in resident_slots
+        if slot.key in keys_before_size or (slot.column and slot.column.tick) or slot.choices
     ]
 
     measures = labels.trim_overlapping_age_bands(
-        [labels.parse_count_table_label("".join(slot.heads), vocabulary) for slot in own_slots]
+        [labels.parse_count_table_label("".join(slot.heads), vocabulary) for slot in tickable_slots]
     )
     proposed_sources = {}
-    for slot, measure in zip(own_slots, measures, strict=True):
-        # A label that counts people or households asks for a figure, not for a tick.
+    for slot, measure in zip(tickable_slots, measures, strict=True):
+        # `measure.households` is True if the label counts households, False if it counts people, and None if it says
+        # neither. A label that counts asks for a figure, not for a tick.
         conditions = measure.conditions if measure and measure.households is None else ()
         if len(conditions) == 1 and conditions[0].key in {"sex", "age"}:
             proposed_sources[slot.key] = f"{sources.IS}{conditions[0]}"
@@ -356,7 +393,8 @@ def _propose_fields_from_saved_forms(opened: OpenForm, unassigned_slots: Sequenc
         for slot in unassigned_slots
         if slot.writable and slot.heads and not headings.is_about_third_party(slot)
     }
-    # A heading that names a fact by itself takes nothing from other forms.
+    # A slot whose heading names a fact was left unassigned on purpose. For example, a bare 电话 after another person's
+    # name is that person's telephone. What the same heading meant in other forms must not override this.
     wanted_keys -= {
         slot.key
         for slot in unassigned_slots

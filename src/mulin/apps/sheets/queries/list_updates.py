@@ -1,4 +1,9 @@
-"""Bringing the list in a worker's own file up to date: who goes, who comes, and whose age has changed."""
+"""Bringing the list in a worker's own file up to date: who goes, who comes, and whose age has changed.
+
+The roll is the register of residents. `plan.matches` ties each row of the file to a resident, and `plan.lines` are the
+rows to be written. A list may be divided into parts, such as one for each age band. A placement is a pair of a part's
+index and a resident who belongs there.
+"""
 
 from __future__ import annotations
 
@@ -127,8 +132,11 @@ def _update_ages(formatter: CellFormatter, update: PlannedUpdate, layout: Layout
             printed_unit = str(sheet_value).lstrip("0123456789 ")  # what follows the number, as 岁 in "82岁"
             if type(roll_value) is int and printed_unit in {"岁", "周岁"}:  # `isinstance` would let a tick's bool pass
                 roll_value = f"{roll_value}{printed_unit}"
+            # The column's format is applied here only to compare; `roll_value` is formatted when it is written. The
+            # test for a list is for the type checker: only a blank with boxes to tick gets one, never a column.
             written_value = None if isinstance(roll_value, list) else format_value_for_column(slot.column, roll_value)
-            if written_value is None or not matches_resident_roll_value(sheet_value, written_value):
+            must_be_emptied = written_value is None  # such as the tick of an age band that the resident has left
+            if must_be_emptied or not matches_resident_roll_value(sheet_value, written_value):
                 line.changed_cells[slot.key] = roll_value
                 update.age_changes.append(CellDifference(line, slot, sheet_value, roll_value))
 
@@ -147,8 +155,10 @@ def _add_rows(
     """Add those who are not listed yet, and move whoever now belongs to another part of the list."""
     opened = formatter.opened
     plan = formatter.plan
-    # A resident is not added again if the worker has removed their row, or if an unsettled row may be theirs.
+    # `plan.matches` still includes the rows that are to be removed. A resident whose row the worker has removed is
+    # therefore found here, and is not added again.
     matches = {match.person.uuid: match for match in plan.matches if match.person}
+    # Nor is a resident added who may be meant by a row that the worker has yet to settle.
     unsettled_uuids = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
     placed_people = {(part, item.person) for part, item in placements}
     household_numbers = _read_household_numbers(opened, placements, matches)
@@ -157,8 +167,10 @@ def _add_rows(
         people = _list_row_people(opened, item)
         match = next((matches[uuid] for uuid in people if uuid in matches), None)
         if match:
+            # A resident can fit several parts, so the row stays as long as its present part is one of them.
             listed_part = find_part_of_row(layout, match.row.number)
-            if (listed_part, item.person) not in placed_people:
+            still_fits_listed_part = (listed_part, item.person) in placed_people
+            if not still_fits_listed_part:
                 _move_row(formatter, update, match, part)
         elif people.isdisjoint(unsettled_uuids) and item.person:
             roll_household_number = item.values.get(HOUSEHOLD_SERIAL)
@@ -195,7 +207,7 @@ def _read_household_numbers(
 def _move_row(formatter: CellFormatter, update: PlannedUpdate, match: RowMatch, part: int) -> None:
     """Plan a row anew in another part of the list, with everything that it holds."""
     line = next((line for line in formatter.plan.lines if line.row == match.row.number), None)
-    if line is None:
+    if line is None:  # the row was removed, or has been moved already to another part that the resident fits
         return
 
     cells = read_row_cells(formatter.opened, match.row, line)
@@ -211,10 +223,12 @@ def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, Wr
         if slot.column and not slot.column.serial and opened.setup.get(slot).source != SERIAL:
             number = slot.column.number
             value = row.values.get(number, row.results.get(number))  # a formula's cell has only its result
-            # A sum in a merged cell is owed once, not once for each of its rows.
+            # A cell that is merged over several rows gives its value to each of them, and `row.continued` lists the
+            # columns in which this row is not the first. A figure there, such as a household's allowance, must not be
+            # repeated, or it would be added up twice. A text and the household's number are repeated.
             is_repeated_figure = number in row.continued and not isinstance(value, str)
-            is_repeated_sum = is_repeated_figure and opened.setup.get(slot).source != HOUSEHOLD_SERIAL
-            cells[slot.key] = None if is_repeated_sum else value
+            is_repeated_amount = is_repeated_figure and opened.setup.get(slot).source != HOUSEHOLD_SERIAL
+            cells[slot.key] = None if is_repeated_amount else value
 
     filled_cells = {key: value for key, value in line.cells.items() if value is not None}
     return cells | filled_cells | line.changed_cells

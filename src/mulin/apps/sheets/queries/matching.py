@@ -144,6 +144,11 @@ class _ResidentMatcher:
     def _disambiguate_residents_by_address(
         self, namesakes: list[Person], door: str, *, has_number: bool, masked: bool
     ) -> tuple[list[Person], str]:
+        """Return the candidates for a row that no identity number has settled, and the reason for doubt.
+
+        With a doubt, the worker chooses among the candidates. Even unlikely namesakes are then offered, because a
+        number or an address may be mistyped. Without any namesake the list is empty and the reason does not matter.
+        """
         if masked:
             return namesakes, "masked"
 
@@ -161,9 +166,10 @@ class _ResidentMatcher:
         ]
         if len(people_at_door) == 1:
             return people_at_door, ""
-        if len(namesakes) > 1:
+        if len(namesakes) > 1:  # a name that several residents share is never a sure match without the door
             return people_at_door or namesakes, "namesakes"
 
+        # Only one resident has the name. The match is sure unless the row has a door or a number that was not matched.
         if door:
             return namesakes, "other-door"
         doubt = "no-number" if has_number else ""

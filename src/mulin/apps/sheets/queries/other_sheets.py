@@ -70,11 +70,12 @@ def propose_other_sheet(first: OpenForm, name: str) -> OpenForm | None:
 
 def propose_other_setups(first: OpenForm) -> dict[str, FormSetup]:
     """Propose the further sheets to fill: the blank ones, unless they repeat another for a different month."""
-    tables = first.layout.tables if first.layout else ()
+    # Not every sheet holds a table; some have only instructions, for example.
+    sheets_with_table = first.layout.tables if first.layout else ()
     seen_sheets = {_identify_sheet(first)}
     setups = {}
     for name in list_other_sheet_names(first):
-        if name not in tables:
+        if name not in sheets_with_table:
             continue
         other_sheet = propose_other_sheet(first, name)
         if other_sheet is None or other_sheet.came_filled:

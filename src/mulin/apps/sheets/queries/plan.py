@@ -1,4 +1,12 @@
-"""The plan of a fill: the value for each cell, and the warnings that the worker must see."""
+"""The plan of a fill: the value for each cell, and the warnings that the worker must see.
+
+A slot is a column or a single blank of the form, and `slot.heads` are its headings, outermost first. The roll is the
+register of residents, and a fact is one of its fields.
+
+`assignment.source` is a string that says what fills a slot. For example, "fact:phone" is a fact, "is:sex:female" (`IS`)
+is whether the resident meets a condition, and `MARKS` is all the resident's tags. `opened.source` is something else: it
+is set if the rows are another app's records instead of residents.
+"""
 
 from __future__ import annotations
 
@@ -112,13 +120,13 @@ class CellFormatter:
         self.withheld_slot_keys = list_withheld_form_fields(opened)
         nothing_symbol = opened.layout.nothing if opened.layout else ""
         self.nothing_symbol = nothing_symbol or None  # what the form wants for "there is none", such as /
-        # `opened.source` is set if the rows are records other than residents.
         columns = opened.source.columns if opened.source else ()
         self.optional_sources = {FACT + column.key for column in columns if column.optional}
         self.private_keys = {column.key for column in columns if column.private}
         self.has_entrance_field = opened.setup.uses_source(FACT + "entrance")
 
-        # Columns that share out one fact, as 男 and 女 do, are ticked.
+        # A single column that tests a condition gets 是 or 否. If several test the same fact, as 男 and 女 do, the one
+        # that applies gets a tick and the others stay empty.
         assignments = [(slot, opened.setup.get(slot)) for slot in opened.slots]
         condition_slots = [
             (slot, assignment.fact) for slot, assignment in assignments if assignment.source.startswith(IS)
@@ -150,7 +158,10 @@ class CellFormatter:
         if answer is not None:
             return self._format_door_answer(slot, answer)
 
+        # `item.values` is keyed by source, and may have one that is no fact, such as the household's serial number.
         reads_roll = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
+        # A slot is withheld if the viewer may not read its fact or the list is public. It has no constant value, so
+        # it stays empty.
         if not reads_roll or slot.key in self.withheld_slot_keys:
             return self.get_constant_value(slot)
         return self._format_roll_value(item, slot, assignment, report=report)
@@ -158,23 +169,34 @@ class CellFormatter:
     def _format_roll_value(
         self, item: RowSubject, slot: Slot, assignment: SlotAssignment, *, report: bool
     ) -> WrittenValue:
-        """Format a value from the residents' roll, or from another kind of record."""
+        """Format a value from the residents' roll, or from another kind of record.
+
+        None means that the value is unknown, and leaves the cell empty. `NotRecorded` means that there is none, such as
+        the grade of disability of somebody who has no disability. A `Word` is a text that forms spell in different
+        ways, and is matched with the slot's choices.
+        """
         value = self._read_value(item, slot)
-        fact = self.opened.catalogue.get(assignment.fact)
         if isinstance(value, NotRecorded):
             return self.nothing_symbol
         if isinstance(value, bool) and slot.key in self.tick_slot_keys:
             return "√" if value else None
-        is_date_part = slot.heads and slot.heads[-1] in DAY_PARTS
+        is_date_part = slot.heads and slot.heads[-1] in DAY_PARTS  # separate columns for year, month and day
         if assignment.fact == "birth_date" and value and is_date_part:
             return _extract_date_part(value, slot.heads[-1])
 
-        is_yes_no = fact is not None and fact.type == FactType.YES_NO and not self.opened.source
-        if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
-            value = Word(value)  # so that it is matched with the field's choices
-        title = get_fact_word(fact).label if fact and is_yes_no else ""
+        # Another app's records bring plain texts. A private one is not made a `Word`, because a `Word` that needs a
+        # code is shown unmasked on the page on which codes are confirmed.
+        is_other_record = bool(self.opened.source)
+        if is_other_record and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
+            value = Word(value)
+
+        # The catalogue describes only residents' facts, so it does not apply to a record's column of the same key.
+        fact = self.opened.catalogue.get(assignment.fact)
+        is_yes_no = fact is not None and fact.type == FactType.YES_NO and not is_other_record
+        # Some forms offer the fact's name in place of "yes", such as 党员 (Party member).
+        word_for_yes = get_fact_word(fact).label if fact and is_yes_no else ""
         formatted = value_formats.format_value_for_form_field(
-            _strip_preprinted_place_suffix(value, slot), slot, assignment, title=title, notes=self.notes
+            _strip_preprinted_place_suffix(value, slot), slot, assignment, title=word_for_yes, notes=self.notes
         )
 
         if report:
@@ -207,11 +229,13 @@ class CellFormatter:
         return answer if roll_value is None else None
 
     def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
-        wants_tick = slot.column and slot.column.tick
-        is_to_be_ticked = wants_tick and answer
-        if isinstance(answer, str) and not is_to_be_ticked:
+        """Format an answer given at the door. A text is written as it is, except in a column that is made for ticks."""
+        is_tick_column = slot.column and slot.column.tick
+        # The empty text stands for a declined answer, and leaves the cell empty in any column.
+        if isinstance(answer, str) and not (is_tick_column and answer):
             return answer if answer in slot.choices else value_formats.parse_typed_cell_value(answer)
 
+        # What is left is a yes or a no: a bool, or a text such as 是 or 否 in a tick column.
         is_yes = answer is True or answer in value_formats.YES
         return value_formats.format_value_for_form_field(is_yes, slot, self.opened.setup.get(slot)).value
 
@@ -221,12 +245,16 @@ class CellFormatter:
     def _record_new_code_or_missing_value(
         self, item: RowSubject, slot: Slot, value: Value, formatted: FormattedValue, *, is_yes_no: bool
     ) -> None:
+        """Note in the plan what the worker should check about a cell: the code used for it, or that it is empty."""
+        # `formatted.word` is the roll's own word, and is set only if the form needs a code in its place, such as 1 for
+        # 男. The plan lists each such word once for the slot, so that the worker can confirm or change the code.
         if formatted.word:
             self.plan.codes[slot.key, formatted.word] = formatted
         elif value is None and is_yes_no:
-            # The slot gets an entry in any case, but only a column of words counts the resident.
-            is_plain_column = not (slot.column and slot.column.tick) and not slot.blank
-            self.plan.unrecorded[slot.key] += 1 if is_plain_column else 0
+            # The roll does not record that somebody lacks a tag, so the cell stays empty instead of saying 否. The
+            # preview warns with the number of such cells, but only for a column that expects 是 or 否 in each row.
+            expects_yes_or_no = not (slot.column and slot.column.tick) and not slot.blank
+            self.plan.unrecorded[slot.key] += 1 if expects_yes_or_no else 0
         elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional_sources:
             self.plan.missing[slot.key].append(item)
 

@@ -41,15 +41,18 @@ def compute_form_fill_values(
     formatter = CellFormatter(opened, plan)
     plan.blanks = formatter.get_blank_values()
     with catch_refusal() as attempt:
-        if opened.setup.mode == RowMode.ONE:
+        mode = opened.setup.mode
+        has_table = opened.layout is not None
+        if mode == RowMode.ONE:  # a copy of the whole form for each resident
             plan_forms_for_residents(formatter, log=log)
-        elif opened.setup.mode == RowMode.COUNTS:
+        elif mode == RowMode.COUNTS:
             plan_count_table(formatter)
-        elif opened.setup.mode == RowMode.SOURCE and opened.layout is None:
-            plan_form_for_one_record(formatter)
-        elif opened.setup.mode == RowMode.SOURCE:
-            _compute_record_list_values(formatter)
-        elif opened.has_rows:
+        elif mode == RowMode.SOURCE:  # another app's records, such as tickets, instead of residents
+            if has_table:
+                _compute_record_list_values(formatter)
+            else:
+                plan_form_for_one_record(formatter)
+        elif opened.has_rows:  # a list of residents that came with people already on it
             _compute_prefilled_row_values(formatter, log=log)
         else:
             _compute_resident_list_values(formatter, reported, log=log)
@@ -67,6 +70,8 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
     if selection is None:
         raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
 
+    # The roll is the register of residents. A column reads either one field of it (a fact) or, with the source `MARKS`,
+    # all of a resident's tags.
     assignments = (opened.setup.get(slot) for slot in opened.slots)
     reads_roll = any(assignment.fact or assignment.source == MARKS for assignment in assignments)
     require(reads_roll, _("没有可从档案填写的列。请在“调整各列”中指定，或在“调整表头”中更正列名所在行。"))
@@ -78,8 +83,10 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
         plan.count = SelectionCount(len(people), selected.uncounted.count(), selection.url, selection.uncounted_url)
 
     columns = list_writable_columns(opened)
+    # The people that a community reported already include the members of each household, so none must be added.
+    is_list_complete = reported is not None
     subjects = row_subjects.load_person_or_household_rows(
-        opened, people, log=log, one_row_per_household=reported is not None
+        opened, people, log=log, one_row_per_household=is_list_complete
     )
     placements = assign_rows_to_sections(opened, plan, subjects)
     plan.lines = [formatter.build_planned_row(item, columns, part) for part, item in placements]

@@ -1,4 +1,9 @@
-"""The subjects of a form's rows (people, households or other records), each with its values in Chinese."""
+"""The subjects of a form's rows (people, households or other records), each with its values in Chinese.
+
+A fact is a field of the roll, the register of residents. A mark is a yes/no fact such as 残疾 (disabled), and may have
+a detail such as the grade. Each column of a form has a source, a string that says what fills it: a prefix and a fact's
+key, as in "fact:phone" (the resident's own) or "head:phone" (the head of the household's), or `MARKS` for all marks.
+"""
 
 from __future__ import annotations
 
@@ -76,15 +81,18 @@ def get_fact_word(fact: Fact) -> Word:
 
 def list_withheld_form_fields(opened: OpenForm) -> set[str]:
     """Return the keys of form fields left empty because the viewer may not read them or the list is public."""
+    # Other apps' records and count tables do not show a resident's facts.
     if opened.setup.mode in {RowMode.SOURCE, RowMode.COUNTS}:
         return set()
 
+    is_public = opened.setup.wall
     withheld_keys = set()
     for slot in opened.slots:
         assignment = opened.setup.get(slot)
+        # The fact "mark" stands for all marks together.
         key = "mark" if assignment.source == MARKS else assignment.fact
-        fact = opened.catalogue.get(key)
-        if key and (fact is None or (opened.setup.wall and fact.is_withheld_from_walls)):
+        fact = opened.catalogue.get(key)  # the catalogue holds only the facts that the viewer may read
+        if key and (fact is None or (is_public and fact.is_withheld_from_walls)):
             withheld_keys.add(slot.key)
     return withheld_keys
 
@@ -98,12 +106,19 @@ def _list_needed_fact_keys(opened: OpenForm, sources: Collection[str], *prefixes
     """Return the keys of the facts that must be loaded for the sources with one of these prefixes."""
     keys = {SlotAssignment(source).fact for source in sources if source.startswith(prefixes)}
     keys |= {key.removesuffix(DETAIL) for key in keys}  # a mark's detail needs the mark too
-    if MARKS in sources and FACT in prefixes:
+    # `MARKS` has no prefix. It is about the row's own resident, so it is loaded together with the `FACT` sources.
+    loads_own_facts = FACT in prefixes
+    if MARKS in sources and loads_own_facts:
         keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
     return keys
 
 
 def _convert_resident_value_for_form(fact: Fact, roll_values: Mapping[str, facts.Value]) -> Value:
+    """Return a fact's value as the form's cells need it.
+
+    None means that the value is unknown, and is reported as missing. `NotRecorded` means that there is none to know,
+    as with the detail of a mark that the resident does not have. It is written as the form's symbol for "none".
+    """
     value = roll_values[fact.key]
     is_empty_detail = value is None and fact.key.endswith(DETAIL)
     if is_empty_detail and not roll_values[fact.key.removesuffix(DETAIL)]:  # the resident does not have that mark
@@ -209,7 +224,8 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
     """Return a row for each household of these people, with its head's details and the marks of any member."""
     households = group_by_household(opened, people)
     sources = _list_form_data_sources(opened)
-    # The row is about the head, so the head's facts are read as the row's own.
+    # The row is about the head, so a source such as "head:phone" is read as "fact:phone". `own_sources` maps the
+    # form's source to the one that is read, and is used below to file each value under the form's source again.
     own_sources = {
         source: source.replace(HEAD, FACT)
         for source in sources
@@ -223,7 +239,10 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
     items = []
     for number, household in enumerate(households, 1):
         household_values = roll_values[household.head.pk]
-        if not household.has_head:  # the first member's name and number must not pass for the head's
+        # If no head is recorded, `household.head` is just the first member, whose name and number must not pass for
+        # the head's. Only what holds for the whole household is kept: its address and size, and the yes/no facts,
+        # which are true if they are true of any member.
+        if not household.has_head:
             household_values = {
                 key: value if key in _HOUSEHOLD_FACTS or isinstance(value, bool) else None
                 for key, value in household_values.items()
@@ -244,16 +263,19 @@ def load_person_or_household_rows(
 ) -> list[RowSubject]:
     """Return the rows for the chosen people: one per person, per household or per household member.
 
-    With `one_row_per_household`, `people` already lists all members, as a community submitted them.
+    In the mode MEMBERS, every member of a chosen person's household normally gets a row. Despite its name,
+    `one_row_per_household` only turns that off, so that exactly `people` are listed. It is passed when a community has
+    submitted the list, which then already includes the members.
     """
     if opened.setup.mode == RowMode.HOUSEHOLDS:
         return load_household_rows(opened, people, log=log)
     if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_form_data_sources(opened):
         return load_person_rows(opened, sort_in_roll_order(people), log=log)
 
-    lists_all_members = opened.setup.mode == RowMode.MEMBERS and not one_row_per_household
+    # The rows are grouped and numbered by household. `household.chosen` are those of its members who are in `people`.
+    adds_other_members = opened.setup.mode == RowMode.MEMBERS and not one_row_per_household
     households = group_by_household(opened, people)
-    member_lists = [household.members if lists_all_members else household.chosen for household in households]
+    member_lists = [household.members if adds_other_members else household.chosen for household in households]
     items = load_person_rows(opened, [member for members in member_lists for member in members], log=log)
 
     household_numbers = (number for number, members in enumerate(member_lists, 1) for _member in members)
