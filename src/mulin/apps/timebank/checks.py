@@ -1,4 +1,8 @@
-"""The time bank's checks for `mulin verify`: every ledger row and balance, the anchored head, and gapless rules."""
+"""The time bank's checks for `mulin verify`: every ledger row and balance, the anchored head, and gapless rules.
+
+A check yields a `Finding` for each fault. It also yields integers, each the number of rows that it has just examined.
+These advance the progress display towards the total that is registered with the check.
+"""
 
 from __future__ import annotations
 

@@ -33,7 +33,12 @@ def _select_upcoming_help(now: datetime) -> QuerySet[Help]:
 
 
 def _save_appointments_for_undo(work: DepartureContext) -> None:
-    """Save the times of a departing helper's appointments, which are cleared when the requests are reopened."""
+    """Save the appointments of a departing helper that will become open requests again.
+
+    If the recipient (`served`) had asked for the help (`requested`), it goes back to waiting for another helper,
+    which clears its helper, insurance and times. Other help is only marked as dropped and keeps them, so it can be
+    restored without a note.
+    """
     appointments = _select_upcoming_help(work.now).filter(
         helper=work.person, state=State.PLANNED, requested=True, served__isnull=False
     )
@@ -81,6 +86,10 @@ def _preview_help_lost_on_departure(person: Person, now: datetime) -> Iterator[s
         yield _("已安排或待安排的服务：%(n)s 次") % {"n": upcoming_count}
 
 
+# Each link declares what becomes of the rows behind one foreign key when its person moves away or dies, and why.
+# "Ending" rows are cancelled, and restored if the departure was a mistake. "Dormant" rows are kept but ignored.
+# "Unchanged" rows go on as before. `OnMerge.ONE` says that when two records of a person are merged, only one such row
+# may remain. An application to close the person's card is withdrawn if their departure turns out to be a mistake.
 life_events.register(
     "timebank",
     LifeEventHandlers(

@@ -95,13 +95,19 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _call_off_help_of_erased_person(help_session: Help, person: Person, by: Viewer, now: datetime) -> None:
+    """Cancel planned help in which a person who is being erased takes part, and save it without that person."""
     erased_side = "helper" if help_session.helper_id == person.pk else "served"
     # Remove the erased side first, so that the notices of the cancellation neither reach nor name that person.
     setattr(help_session, erased_side, None)
+
+    # `requested` means that the recipient asked for the help. If only the helper is erased, the request waits for
+    # another helper, and keeps its `words`, which the recipient wrote.
     is_request_of_other_side = erased_side == "helper" and help_session.requested
     if not is_request_of_other_side:
         help_session.words = ""
     help_session.insurance = ""
+
+    # This saves the row. Help that has lost its recipient is dropped even if it is `still_wanted`.
     helping.call_off_help(help_session, still_wanted=help_session.requested, by=by, now=now)
 
 

@@ -1,4 +1,8 @@
-"""Queries of surveys: the visible ones, their questions, response counts and computed results."""
+"""Queries of surveys: the visible ones, their questions, response counts and computed results.
+
+The sample is drawn from groups of households called strata. An invitation or answer whose `stratum` is "" comes from
+somebody outside the sample. An answer's `door` is the channel through which it arrived, such as web or paper.
+"""
 
 from __future__ import annotations
 
@@ -107,8 +111,10 @@ def list_valid_answers(survey: Survey) -> QuerySet[SurveyAnswer]:
 
 
 def _count_invitations_by_outcome(survey: Survey, *fields: str) -> list[dict[str, Any]]:
+    """Count the sample's invitations, in all ("asked") and by outcome, with a row for each value of `fields`."""
     outcome_counts = {str(outcome): Count("pk", filter=Q(outcome=outcome)) for outcome in Invitation.Outcome.values}
-    invitations = survey.invitations.filter(~Q(stratum="")).order_by(*fields)
+    is_in_sample = ~Q(stratum="")
+    invitations = survey.invitations.filter(is_in_sample).order_by(*fields)
     if fields:
         return list(invitations.values(*fields).annotate(asked=Count("pk"), **outcome_counts))
     return [invitations.aggregate(asked=Count("pk"), **outcome_counts)]
@@ -117,11 +123,12 @@ def _count_invitations_by_outcome(survey: Survey, *fields: str) -> list[dict[str
 def count_survey_responses(survey: Survey) -> ResponseCounts:
     """Count a survey's sampled households by outcome, its answers by channel, and those outside the sample."""
     [outcome_counts] = _count_invitations_by_outcome(survey)  # without fields to group by, there is one row
+    is_outside_sample = Q(stratum="")
     channel_counts = (
         list_valid_answers(survey)
         .order_by("door")
         .values_list("door")
-        .annotate(n=Count("pk"), apart=Count("pk", filter=Q(stratum="")))
+        .annotate(n=Count("pk"), apart=Count("pk", filter=is_outside_sample))
     )
     return ResponseCounts(
         invited=outcome_counts["asked"],
@@ -130,8 +137,8 @@ def count_survey_responses(survey: Survey) -> ResponseCounts:
         away=outcome_counts["away"],
         empty=outcome_counts["empty"],
         waiting=outcome_counts["waiting"],
-        outside_sample=sum(apart for _door, _count, apart in channel_counts),
-        by_door={door: count for door, count, _apart in channel_counts},
+        outside_sample=sum(outside_count for _channel, _count, outside_count in channel_counts),
+        by_door={channel: count for channel, count, _outside_count in channel_counts},
     )
 
 

@@ -34,8 +34,9 @@ def allocate_survey_budget(
 ) -> dict[str, Any]:
     """Allocate a budget by the announced rule, omitting any figure that reveals a suppressed option's votes.
 
-    `hidden` holds the numbers of the suppressed options. A line's `ticks` are its votes, and `ticks_missing` the
-    further votes with which it would have been chosen.
+    `hidden` holds the numbers of the options whose votes are suppressed. A line's `ticks` are its votes. For an option
+    that was not chosen, one of two figures says how far it fell short, depending on the rule. `ticks_missing` is the
+    further votes that it needed, and `shares_missing` is the money that its supporters' shares lacked.
     """
     prices = {str(number): cost for number, cost in enumerate(question.costs, 1)}
     rule = budget.equal_shares if question.rule == SHARES else budget.most_ticks
@@ -44,12 +45,16 @@ def allocate_survey_budget(
     hidden_counts = {line.ticks for line in outcome.lines if int(line.key) in hidden}
     lines = []
     for line in outcome.lines:
+        # To be chosen, an option needs as many ticks as some rival, or one more. If it has 12 and lacks 3, a reader
+        # can tell that a rival has 14 or 15, so `ticks_missing` must go if a suppressed option has one of those counts.
         ticks_needed = line.ticks + line.ticks_missing
+        reveals_hidden_rival = ticks_needed in hidden_counts or ticks_needed - 1 in hidden_counts
         if int(line.key) in hidden:
+            # Both shortfalls would reveal the option's own votes. `HIDDEN` still says that the shares fell short,
+            # without the amount. A `ticks_missing` of 0 already means that there is no figure to show.
             shares_missing = HIDDEN if line.shares_missing else 0
             shown_line = replace(line, ticks=HIDDEN, ticks_missing=0, shares_missing=shares_missing)
-        elif ticks_needed in hidden_counts or ticks_needed - 1 in hidden_counts:
-            # An option needs as many ticks as a rival, or one more, so this would reveal a suppressed rival's count.
+        elif reveals_hidden_rival:
             shown_line = replace(line, ticks_missing=0)
         else:
             shown_line = line

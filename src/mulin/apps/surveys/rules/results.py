@@ -1,4 +1,9 @@
-"""Computing survey results in integers: weighted shares with margins of error, small cells suppressed."""
+"""Computing survey results in integers: weighted shares with margins of error, small cells suppressed.
+
+A tabulated question is a dict with its "key", its "kind", the number of answers "n", and "rows". Each row has the
+"label" and "count" of one option. "by", if present, maps a grouping such as "age" to a table. The "cells" of a table
+have a line for each option in its "labels", and a column for each of its "groups".
+"""
 
 from __future__ import annotations
 
@@ -86,11 +91,16 @@ def _list_margins(answers: Sequence[CountedAnswer], known: PopulationTotals) -> 
 
 
 def _compute_unseen_share(answer: CountedAnswer, known: PopulationTotals, answered_count: int) -> int:
-    """Return the part of an answer's stratum that did not answer, in millionths, rounded up."""
+    """Return the part of an answer's stratum that did not answer, in millionths, rounded up.
+
+    Each answer comes from one person, who stands for the `adults` of their household. The stratum's people are
+    estimated as if all its households were of that size. For example, with 100 households, 20 answers and 2 adults,
+    180 of 200 people did not answer. Where households are counted, `adults` is 1.
+    """
     household_count = max(known.households.get(answer.stratum, 0), answered_count)
-    represented_count = household_count * answer.adults
-    unseen_count = represented_count - answered_count
-    return -(-sample.MILLION * unseen_count // represented_count)  # negating twice makes `//` round up
+    estimated_people = household_count * answer.adults
+    unseen_count = estimated_people - answered_count
+    return -(-sample.MILLION * unseen_count // estimated_people)  # negating twice makes `//` round up
 
 
 def tabulate_all_questions(
@@ -117,7 +127,12 @@ def tabulate_all_questions(
 def _hide_revealing_follow_up_results(
     tabulated: dict[str, Any], condition_result: dict[str, Any], among: Sequence[int]
 ) -> dict[str, Any]:
-    """Hide a follow-up question's results wherever one of the options `among` which it is asked is hidden."""
+    """Hide a follow-up question's results wherever they would reveal a suppressed count of the question before it.
+
+    The follow-up, `tabulated`, is put only to those who chose certain options of an earlier question. `among` holds
+    those options' numbers, from 1, and `condition_result` is that question's result. If one of them is suppressed
+    overall, the whole follow-up is hidden. If it is suppressed in a table by group, only that table is dropped.
+    """
     rows = condition_result["rows"]
     if not rows or any(rows[number - 1]["count"] == _HIDDEN for number in among):
         return {"key": tabulated["key"], "kind": tabulated["kind"], "n": _HIDDEN, "rows": []}
@@ -268,9 +283,10 @@ def tabulate_question(
         return tabulated
 
     if question.kind == AGREE:
+        statement_count = len(question.options)  # this kind of question has statements as its options
         statements = [
             _tabulate_agree_disagree_statement(question, position, answers, weighted=weighted)
-            for position in range(question.top)
+            for position in range(statement_count)
         ]
         return tabulated | {"statements": statements}
 
@@ -283,6 +299,9 @@ def tabulate_question(
         choices_by_option.append((label, [is_chosen(values) for values in answer_values]))
 
     option_counts = [sum(chosen) for _label, chosen in choices_by_option]
+    # Where each answer has exactly one option, the counts add up to "n", so a lone hidden count could be worked out.
+    # `cover_list` therefore hides further counts with it. The counts of a multi-select question (MANY) have no known
+    # total, so each is judged alone.
     if question.kind == MANY:
         hidden_flags = [not _is_count_safe_to_publish(count, len(answers)) for count in option_counts]
     else:

@@ -145,7 +145,9 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
 def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> Holder:
     """Give a time-bank account holder a new card number in place of the lost one.
 
-    The account and its savings stay; a repeated submission changes nothing.
+    The `account` and its savings stay. The first card bears the account's number, and `card` holds the number of a
+    replacement. `row.number` is whichever is valid now. Once the card is replaced it no longer equals `lost`, so a
+    repeated submission changes nothing.
     """
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     with transaction.atomic():

@@ -114,8 +114,11 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
         return
 
     visits_by_uuid = {visit.help: visit for visit in visits}
-    # A help that is already stored is confirmed anew after its people were corrected or an objection was raised.
-    is_reconfirmable = Q(state__in=[State.DROPPED, State.GIVEN]) | ~Q(objection="")
+    # Stored help is confirmed anew if a correction has dropped it or set it back to GIVEN (done, but unconfirmed), or
+    # if the recipient has objected to it. So help that a worker refused is queued again only if it has an objection.
+    is_unconfirmed = Q(state__in=[State.DROPPED, State.GIVEN])
+    has_objection = ~Q(objection="")
+    is_reconfirmable = is_unconfirmed | has_objection
     for help_session in Help.objects.filter(is_reconfirmable, uuid__in=stored_uuids & set(visits_by_uuid)):
         _reconfirm_help(help_session, visits_by_uuid[str(help_session.uuid)], person_ids)
 
@@ -215,8 +218,10 @@ def _build_credit_command(help_session: Help, by: Viewer, now: datetime, account
 
 def _may_approve_help_after_deadline(help_session: Help) -> bool:
     """Return whether a correction, objection or stated reason justifies approving a session of help late."""
-    was_corrected = help_session.turn > 1
-    return bool(was_corrected or help_session.answer or help_session.late_why)
+    was_corrected = help_session.turn > 1  # `turn` starts at 1 and rises with each correction of a credit
+    had_objection = bool(help_session.answer)  # `answer` is a worker's reply to the recipient's objection
+    has_reason_for_delay = bool(help_session.late_why)
+    return was_corrected or had_objection or has_reason_for_delay
 
 
 def _apply_ledger_result(help_session: Help, result: Result, by: Viewer, now: datetime) -> None:
@@ -273,7 +278,8 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
         for help_session in confirmed_sessions:
             help_session.minutes = compute_earned_minutes(help_session, policies)
             try:
-                # The limit on late approval is lifted for a whole posting, so these are posted one by one.
+                # The ledger refuses help that is approved too late. That limit can be lifted only for all commands
+                # of one call, so help that may be approved late is posted alone, by `approve_help`.
                 if _may_approve_help_after_deadline(help_session):
                     approve_help(row=help_session, by=by, now=now)
                 else:
@@ -281,6 +287,8 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
             except Refusal as refusal:
                 refusals.append((help_session, str(refusal)))
 
+        # `post_ledger_commands` posts all or none, and raises the refusal. Here one refusal must not stop the others,
+        # so `post_to_ledger` is used, which returns a result for each command.
         commands = [command for _session, command in pending_credits]
         results = ledger_store.post_to_ledger(commands, now=now) if commands else []
 
