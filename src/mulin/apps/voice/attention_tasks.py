@@ -1,4 +1,9 @@
-"""Tasks for what a resident's words ask of a worker in any state of the report: danger, a recording, later words."""
+"""Tasks for what a resident's words ask of a worker in any state of the report: danger, a recording, later words.
+
+A report (`Voice`) appears only once on the to-do list, under the most urgent of these three. If nobody claims a
+danger in time, `escalate_untaken_dangers` sets its `escalated_at`. The community's secretary then sees it as an
+untaken danger instead of an ordinary one; other workers still see the ordinary one.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +28,7 @@ SECRETARY_PERMISSION = "community.see"
 
 
 def _match_escalated_to(viewer: Viewer) -> Q:
+    """Return a filter for the dangers that nobody claimed in time, in the places where the viewer is secretary."""
     return Q(escalated_at__isnull=False) & viewer.build_scope_filter(SECRETARY_PERMISSION)
 
 
@@ -43,7 +49,7 @@ def _list_unheard_recordings(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
 
 
 def _list_later_words(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
-    """Return the reports with later words, except those that stand higher on the list for the same page."""
+    """Return the reports to which a resident has added words, except those already listed as a danger or recording."""
     return list_voices_to_attend(viewer).filter(added_since__isnull=False, danger_since=None, unheard_since=None)
 
 

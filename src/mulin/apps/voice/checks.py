@@ -44,7 +44,7 @@ def _verify_matters() -> Iterator[int | Finding]:
 def _verify_voices() -> Iterator[int | Finding]:
     """Check that every report received is waiting, linked, answered, referred, withdrawn or entered by mistake.
 
-    This is promise 1. Each state needs its evidence: a link, or the entry that records it.
+    No report may be lost, so each state needs its evidence: a link to a matter, or the entry that records it.
     Besides its findings, the check yields 1 for each voice examined, to report progress.
     """
     heard_entries = Entry.objects.filter(verb="heard").count()
@@ -66,6 +66,7 @@ def _verify_voices() -> Iterator[int | Finding]:
     for voice in Voice.objects.select_related("thread").only("pk", "state", "thread__number").iterator():
         says_linked = voice.state == Voice.State.LINKED
         has_link = voice.pk in linked_ids
+        # Withdrawing a report does not undo its link, so a withdrawn one may or may not have a link.
         if says_linked != has_link and voice.state != Voice.State.WITHDRAWN:
             yield Finding(voice.thread.number, "诉求状态与关联事项不一致")
         yield 1

@@ -1,4 +1,9 @@
-"""The voice indicators (民情沟通) of the four distances: matters answered in time, and confirmed as solved."""
+"""The voice indicators (民情沟通) of the four distances: matters answered in time, and confirmed as solved.
+
+The "four distances" are the published figures on how close the sub-district is to its residents. An indicator is the
+share of its observations that have `good=1`, and those with `good=None` are left out. `good` only means that the
+observation counts towards the share, also where the indicator measures something bad, such as voices left waiting.
+"""
 
 from __future__ import annotations
 

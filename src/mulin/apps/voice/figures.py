@@ -39,7 +39,10 @@ def _list_threads_of_opened_matters(place: str, since: date, until: date) -> Que
 
 
 def _list_threads_of_solved_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
-    """Return the threads of matters that speakers confirmed as solved in a period and that have not recurred."""
+    """Return the threads of matters that speakers confirmed as solved in a period and that have not recurred.
+
+    When a problem recurs, the result of its round changes from SOLVED to AGAIN, so the round no longer matches.
+    """
     matters = Matter.objects.exclude(phase=Phase.MERGED).filter(
         _build_date_range_filter("rounds__ended_at", since, until),
         rounds__result=RoundResult.SOLVED,

@@ -1,4 +1,8 @@
-"""Newspaper pieces about matters: their stories, the commitments kept, and the overdue and new matters."""
+"""Newspaper pieces about matters: their stories, the commitments kept, and the overdue and new matters.
+
+`span` is the place and period that an issue covers. `span.past` means that the period is reported long afterwards.
+What is known only of the present, such as which matters are overdue, is then left out.
+"""
 
 from __future__ import annotations
 
@@ -69,15 +73,27 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
 
     for matter in matters:
         history = parse_entry_rows(entries_by_thread[matter.thread_id])
+        # The queries leave out only what a resident undid by taking back an evaluation. A result that staff took
+        # back by a correction is found only here, and may have been the matter's only newsworthy step.
         if any(line.verb in NEWSWORTHY_EVENT_TYPES for line in _list_lines_to_retell(history)):
             yield _build_matter_story(matter, history, photos[matter.thread_id], span)
 
 
 def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
-    """Return a matter's entries as corrected, without a result that was taken back and the closing that it caused."""
+    """Return a matter's entries as corrected, without a result that was taken back and the closing that it caused.
+
+    A step is an entry with its corrections applied. `step.versions` holds positions in `history`: first that of the
+    entry itself, then that of each correction. For an `undone` step, the last of these took it back.
+
+    For example, in "delivered", "settled", correction (undoing the delivery), the matter was closed while the wrong
+    result stood, and so because of it. Both the delivery and the closing are left out.
+    """
     steps = list_steps(history)
-    # The positions in the thread from each undone step up to the correction that took it back.
-    undone_ranges = [range(step.versions[0], step.versions[-1]) for step in steps if step.undone]
+    undone_ranges = []
+    for step in steps:
+        if step.undone:
+            reported_position, taken_back_position = step.versions[0], step.versions[-1]
+            undone_ranges.append(range(reported_position, taken_back_position))
 
     lines = []
     for step in steps:
@@ -93,7 +109,10 @@ def _build_matter_story(
     matter: Matter, history: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
 ) -> Story:
     number = matter.thread.number
+    # The story is told from `lines`. To say which commitment was open at the end of the period, it also replays the
+    # entries as they were written. `history` includes later corrections, which must be left out of that replay.
     lines = _list_lines_to_retell(history)
+    entries_until_period_end = [entry for entry in history if entry.at <= span.until]
     story_text = news_text.write_matter_story(
         number,
         matter.title,
@@ -102,7 +121,7 @@ def _build_matter_story(
         voices=matter.speaker_count,
         today=to_local_date(span.until),
         overdue=_is_listed_as_overdue(matter, span),
-        history=[entry for entry in history if entry.at <= span.until],
+        history=entries_until_period_end,
     )
 
     photo_digests = [digest for line in lines for digest in line.payload.get("photos", ())]
@@ -183,7 +202,11 @@ class _CommitmentRow(NamedTuple):
 
 
 def _build_commitments_news_table(span: NewsPeriod, story_states: dict[str, str]) -> Iterator[Story]:
-    """Yield the newspaper table of the period's commitments and their results."""
+    """Yield the newspaper table of the period's commitments and their results.
+
+    `story_states` maps a matter's number to its state in words, such as 已解决, as told by its story in this issue.
+    If a commitment failed because its matter was reopened, the table adds that state, so as to agree with the story.
+    """
     today = to_local_date(span.until)
     commitments = list(_list_commitments_in_period(span))
     if not commitments:
@@ -191,7 +214,8 @@ def _build_commitments_news_table(span: NewsPeriod, story_states: dict[str, str]
 
     statuses = list(_compute_commitment_statuses(commitments, span))
     rows = [_CommitmentRow(commitment, status) for commitment, status in zip(commitments, statuses, strict=True)]
-    # When the table is cut short, the commitments that were not kept are the ones that stay in it.
+    # When the table is cut short, the commitments that were not kept are the ones that stay in it. They all have the
+    # tone "late", whether they were delivered late, are overdue, or are `UNSOLVED`.
     late_first = sorted(rows, key=lambda row: row.status.tone != "late")
     listed = sorted(late_first[:ROWS], key=lambda row: (row.commitment.due_on, row.commitment.pk))
 

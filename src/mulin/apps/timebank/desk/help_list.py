@@ -108,7 +108,8 @@ def _list_state_tabs(viewer: Viewer, requested_state: str) -> list[ListTab]:
         if code == helps.DISPUTED and not count:
             continue
         label, _style = HELP_STATES[code]
-        # The default queue has the bare URL, unless the request names it.
+        # A tab is highlighted only if its query equals the request's. The default queue (CONFIRMED) is shown both
+        # at "?" and at "?state=confirmed", so its tab takes whichever form the request used.
         has_bare_url = code == State.CONFIRMED and requested_state != code
         href = "?" if has_bare_url else f"?state={code}"
         tabs.append(ListTab(label, href, count))

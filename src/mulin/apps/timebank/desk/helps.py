@@ -79,7 +79,9 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
     names |= {str(person.uuid): person.name for person in (help_session.helper, help_session.served) if person}
 
     items = []
-    if help_session.asked_at != help_session.planned_at:
+    # Help that a worker arranged directly was created and planned at the same moment, without a request or an offer.
+    was_arranged_directly = help_session.asked_at == help_session.planned_at
+    if not was_arranged_directly:
         title = _("登记需求") if help_session.requested else _("志愿报名")
         items.append(TimelineItem(help_session.asked_at, title, icon="inbox"))
 
@@ -164,6 +166,11 @@ def _is_past_recording_deadline(help_session: Help, now: datetime) -> bool:
 
 
 def _build_help_workflow_actions(request: Request, help_session: Help, now: datetime) -> dict[str, Action]:
+    """Return the actions that take a help record from its planning to the crediting of its hours.
+
+    `offered` decides only whether an action is shown. A submitted form is handled even if its action is no longer
+    offered, as after a double click, so the handlers below also allow for a step that has already been taken.
+    """
     action_kwargs: dict[str, Any] = {"row": help_session, "by": request.viewer, "now": now}
     state = help_session.state
     # An objection blocks everybody; an earlier part in the help also blocks this viewer from confirming and approving.
@@ -221,6 +228,8 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
             success="",
             icon="check",
         ),
+        # With `from_card`, the helper's hours are paid from the recipient's own card. This action approves the help
+        # with newly issued hours instead, for example because the recipient has too few.
         "new": Action(
             _("审核通过，不扣服务对象时长"),
             lambda _form: approve_and_flash_result(issue_new_hours=True),

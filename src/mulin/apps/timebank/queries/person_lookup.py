@@ -15,7 +15,11 @@ from mulin.core.refusals import Refusal, require
 
 
 def match_card_number(number: int) -> Q:
-    """Return a filter for the holder whose valid card has this number."""
+    """Return a filter for the holder whose valid card has this number.
+
+    A holder's first card bears the account's number, and `card` is None. Once a lost card has been replaced, `card`
+    holds the new number, and the account's number no longer matches.
+    """
     return Q(card=number) | Q(card=None, account=number)
 
 

@@ -18,10 +18,16 @@ _NEXT_STEPS = {
 
 @register.filter
 def help_recipient(row: Help) -> str:
-    """Name whom the help is for."""
+    """Name whom the help is for.
+
+    Help without a `served` person is either work for the community or a volunteer's offer that still awaits a
+    recipient. Only the former has been scheduled.
+    """
     if row.served:
         return row.served.name
-    if row.helper and row.planned_from:
+
+    is_scheduled = row.helper and row.planned_from
+    if is_scheduled:
         return _("社区")
     return _("待安排")
 

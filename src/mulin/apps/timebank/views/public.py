@@ -63,8 +63,14 @@ def _normalise_certificate_number(typed: str) -> str:
 
 
 def _recount_certificate(proof: Proof) -> tuple[int | None, bool]:
-    """Return a certificate's minutes by today's records, and whether all its certified hours of help still stand."""
-    if proof.thread:  # a certificate of learning, which is only recounted
+    """Return a certificate's minutes by today's records, and whether the hours that it certifies are all intact.
+
+    The second value lets the page tell hours that were added later from hours that were corrected. The page uses it
+    only for a certificate of help; for one of learning it is always False, and the minutes are None if the records
+    no longer exist.
+    """
+    is_learning_certificate = proof.thread is not None
+    if is_learning_certificate:
         return certificates.recount_certificate_minutes(proof), False
 
     postings = totals.select_credited_postings(proof.first_on, proof.last_on, str(proof.person.uuid))
@@ -87,11 +93,11 @@ def check_printed_certificate(request: Request) -> HttpResponse:
             form.add_error("number", CertificateNumberForm.UNKNOWN)
 
     current_minutes: int | None = 0
-    is_still_valid = False
+    are_certified_hours_intact = False
     masked_name = ""
     recorder = ""
     if proof:
-        current_minutes, is_still_valid = _recount_certificate(proof)
+        current_minutes, are_certified_hours_intact = _recount_certificate(proof)
         masked_name = proof.person.name[:1] + "*" * (len(proof.person.name) - 1)
         recorder = paper.build_letterhead(proof.place_path)["community"]
 
@@ -100,7 +106,7 @@ def check_printed_certificate(request: Request) -> HttpResponse:
         "row": proof,
         "name": masked_name,
         "recorder": recorder,
-        "holds": is_still_valid,
+        "holds": are_certified_hours_intact,
         "stands": current_minutes,
     }
     status = INVALID_FORM_STATUS if form.is_bound and form.errors else 200
