@@ -56,6 +56,7 @@ def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, c
     if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
         raise Refusal(_("反映人在承办单位任职，不参加评价。"))
     forbid_evaluation_by_answer_recorder(by.ref, locked)
+    # This also finds a viewer who, as a person, works for such a unit but is signed in without its group.
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
 
@@ -77,7 +78,11 @@ def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, c
 def _check_late_evaluation_allowed(
     locked: MatterTransaction, voice_number: str, channel: str, filled_on: date | None
 ) -> dict[str, object]:
-    """Return the payload that lets an evaluation count after the evaluation period; empty during that period."""
+    """Return the part of an entry's payload that lets an evaluation count after the evaluation period.
+
+    It is empty both when the evaluation is in time and when it is late without an excuse. The second case is refused
+    afterwards by `apply_entry`, which accepts an evaluation of a closed matter only with "told_late" or "filled_on".
+    """
     now = locked.writer.now
     if not is_evaluation_window_over(locked.matter, now=now):
         return {}
@@ -112,8 +117,12 @@ def _clean_text_beside_recording(text: str, recording: ValidatedRecording | None
 def _note_evaluation_words(
     voice: Voice, comment: str, *, is_settled_with_worker: bool, has_photos: bool, has_recording: bool, now: datetime
 ) -> None:
-    """Bring an evaluation's comment and photos to a worker's attention."""
-    if is_settled_with_worker and not has_recording:  # a worker has heard these words, and nothing is open
+    """Bring an evaluation's comment and photos to a worker's attention.
+
+    Both calls scan the comment for words of danger, and make the voice urgent if there are any. `note_later_words` also
+    gives a worker the task of reading it, which is needless if a worker took it down and the matter is solved.
+    """
+    if is_settled_with_worker and not has_recording:
         attention.note_danger_in_words(voice, comment, now)
     elif comment or has_photos:
         attention.note_later_words(voice, comment, recording=has_recording, now=now)

@@ -60,25 +60,26 @@ def finish_matter(
 
         unit = find_finishing_unit(locked.matter, by)
         finished = _choose_commitments(locked, unit, commitments, by)
-        owners = [commitment.owner for commitment in finished] or [str(unit.uuid)]
+        is_unpromised_work = not finished
+        owners = [str(unit.uuid)] if is_unpromised_work else [commitment.owner for commitment in finished]
         is_entered_by_worker = by.groups.isdisjoint(owners)
         if is_entered_by_worker:
             locked.writer.on_behalf_of = f"unit:{owners[0]}"
-        else:
-            relayed = None  # a unit cannot date its own report back
 
-        payload = _identify_commitments(finished) if finished else _identify_unpromised_work(locked, unit)
+        payload = _identify_unpromised_work(locked, unit) if is_unpromised_work else _identify_commitments(finished)
         done_at = now
-        if relayed:
+        if relayed and is_entered_by_worker:  # a unit cannot date its own report back
             done_at = _clean_completion_time(locked, relayed)
             payload |= {**relayed.build_payload(now), "done_at": done_at.isoformat()}
 
         payload["text"] = text.strip()
         payload["photos"] = store_public_photos(locked.matter, photos, role="after", now=now)
         payload["window_ends"] = compute_evaluation_window_end(now).isoformat()
+        # The marker says that the matter's deadline is now the nearest date among the commitments still open. Entries
+        # of earlier releases lack it, and are replayed with the farthest date.
         locked.apply_entry("delivered", {**payload, **NEAREST_DEADLINE_MARKER})
 
-        if not finished:
+        if is_unpromised_work:
             _create_unpromised_work(locked, unit, done_at)
         Commitment.objects.filter(uuid__in=[commitment.id for commitment in finished]).update(delivered_at=done_at)
 

@@ -23,6 +23,8 @@ def close_imported_voice(*, voice: Voice, state: str, reply: str, by: Viewer, no
     with write_to_register(by=by, now=now) as writer:
         voice.state = state
         voice.due_at = None
+        # `replied_at` concerns only a hotline's ticket, which awaits a reply to the hotline for as long as it is empty.
+        # A ticket that has ended there needs none, whether it was answered or withdrawn.
         voice.replied_at = now if voice.ticket else None
         voice.save(update_fields=["state", "due_at", "replied_at"])
         if state == Voice.State.ANSWERED:

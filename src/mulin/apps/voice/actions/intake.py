@@ -177,10 +177,17 @@ def record_voice(
 ) -> Receipt:
     """Record a new voice under a new register number and, with `with_slip`, issue its receipt secret.
 
-    The response time runs from `now`, not from `heard_at`; an earlier `ticket_due_at` of a hotline shortens it.
-    Repeating a `key` records nothing and returns the same receipt. `words` may be empty if there is a `recording`,
-    or a `name_file` function that makes a placeholder text from the number for a file that will arrive later.
-    Words of danger make the voice urgent, and so does `urgent`; not so for an imported ticket that `has_ended`.
+    The response time runs from `now`, not from `heard_at`. Repeating a `key` records nothing and returns the same
+    receipt.
+
+    - `words` may be empty if there is a `recording`, or a `name_file` function that makes a placeholder text from the
+      number for a file that will arrive later.
+    - `place` is the speaker's door or community, and decides who works on the voice. `where` locates the problem.
+    - `stack` is shared by the paper notes that a worker enters as one batch.
+    - For a voice from a hotline, `ticket` is its number there and `handed_at` when the hotline handed it over.
+      `ticket_due_at` is the hotline's deadline, which shortens the response time if it is earlier.
+    - `source_key` identifies the voice at its source, so that it is recognised if it arrives again.
+    - Words of danger make the voice urgent, and so does `urgent`; not so for an imported ticket that `has_ended`.
 
     Raises
     ------
@@ -205,6 +212,7 @@ def record_voice(
 
     if confidential:
         # A confidential voice is not linked to the person's record or home, and its text does not name the caller.
+        # Everything below uses only these reduced values.
         speaker = _detach_speaker_from_record(speaker)
         text = redact_caller_details(text, *speaker.get_contact_for_voice())
         place = find_community_of_path(place.path) or place
@@ -216,7 +224,8 @@ def record_voice(
         require_guardian_consent(speaker.person, now)
 
     person_ref = str(speaker.person.uuid) if speaker.person else ""
-    is_staff_acting_for_speaker = bool(by.grants) and by.person != person_ref
+    is_staff = bool(by.grants)  # a resident has no granted permissions
+    is_staff_acting_for_speaker = is_staff and by.person != person_ref
     on_behalf_of = person_ref if is_staff_acting_for_speaker else ""
     with write_to_register(by=by, now=now, on_behalf_of=on_behalf_of) as writer:
         earlier_number = idempotency.claim_form_token(key, now=now)
@@ -282,6 +291,7 @@ def record_voice(
             search.VOICE, voice.pk, search_text, marks=search.build_community_search_tags(place.path)
         )
         if not has_ended:
+            # `only_aloud` means that the stored text is merely the placeholder for a recording.
             has_recording = checked_recording is not None or voice.only_aloud
             words_and_place = f"{text}。{location_fields['where']}"
             attention.note_first_words(voice, words_and_place, recording=has_recording, urgent=urgent, now=now)
@@ -309,6 +319,9 @@ def add_voice_supplement(
 
     `for_unit` means the speaker was told beforehand that the unit reads the supplement. It becomes a worker's task
     in any state of the voice; words of danger, or `urgent`, make that an urgent one.
+
+    Despite their names, the model `Correction` and the verb "corrected" stand for such a supplement. The corrections
+    that staff make to a record are entries with other verbs.
 
     Raises
     ------

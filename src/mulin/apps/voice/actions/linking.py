@@ -42,7 +42,11 @@ MAX_IDENTICAL_VOICES = 2000  # letter-for-letter equal voices that one press joi
 def build_voice_link_payload(
     locked: MatterTransaction, voice: Voice, reason: str, same: dict[str, str], *, follows: bool
 ) -> dict[str, Any]:
-    """Build the entry payload for linking a voice; `same` maps repeat speakers' voices to their first ones."""
+    """Build the entry payload for linking a voice.
+
+    `follows` means that the speaker only follows the matter and may not evaluate it. `same` is the result of
+    `find_repeat_speakers`: by a voice's number, the number of the same person's first voice in this matter.
+    """
     number = voice.thread.number
     payload = {
         "voice": number,
@@ -77,7 +81,11 @@ def _require_voice_still_waiting(voice: Voice) -> None:
 
 
 def find_repeat_speakers(locked: MatterTransaction, voices: Sequence[Voice]) -> dict[str, str]:
-    """Map each report by somebody who has already reported on the matter to that person's first report."""
+    """Map each report by somebody who has already reported on the matter to that person's first report.
+
+    This serves the rule that each person evaluates a matter once. So the earlier reports include those that have
+    evaluated and since moved to another matter, but not those of mere followers, who do not evaluate.
+    """
     if not voices:
         return {}
     linked_numbers = [
@@ -197,18 +205,24 @@ def record_voice_about_matter(*, about: str, record: Callable[[], Receipt], by: 
 
 
 def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: str) -> dict[str, Any]:
-    """Build the payload for unlinking a report from a matter; the deadline then counts from the oldest left."""
+    """Build the payload for unlinking a report from a matter; the deadline then counts from the oldest left.
+
+    For example, a matter has reports of 1 and 4 March, so its clock started on 1 March. Unlinking the first moves the
+    start to 4 March, and the deadline with it. Unlinking must never bring either forward, hence the two `max`.
+    """
     state = locked.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
     remaining_numbers = [number for number in state.voices if number != voice.thread.number]
+    was_reopened = state.round > 1  # the clock then runs from the reopening, not from any report
     governs_clock = voice.recorded_at == state.clock_start
-    if state.round > 1 or not governs_clock or not remaining_numbers:
+    if was_reopened or not governs_clock or not remaining_numbers:
         return payload
 
     new_start = Voice.objects.filter(thread__number__in=remaining_numbers).earliest("recorded_at").recorded_at
     payload["clock_start"] = max(new_start, state.clock_start).isoformat()
 
-    # `own_due` is the matter's deadline apart from any hotline's. It moves as far as the standard deadline does.
+    # `own_due` is the matter's deadline apart from any hotline's. It may include pauses, so it is not computed anew,
+    # but moved by as much as the standard deadline moves between the old start and the new one.
     if state.own_due is not None and state.phase in UNANSWERED:
         response_class = get_matter_response_class(locked)
         old_standard_due = compute_response_deadline(response_class, state.clock_start)

@@ -1,4 +1,8 @@
-"""The location of a voice's problem, as distinct from the speaker's home, and transfers between communities."""
+"""The location of a voice's problem, as distinct from the speaker's home, and transfers between communities.
+
+A voice's `place` is the speaker's door, or else only the community, and `address` is the speaker's address as text if
+it matches no known door. The problem is located by `where`, in the speaker's words, and `spot`, the place they name.
+"""
 
 from __future__ import annotations
 
@@ -91,13 +95,13 @@ def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now
         require_active_voice(voice)
 
         home = voice.place
-        if voice.speaker and voice.place.kind != Kind.DOOR:
+        if voice.speaker and voice.place.kind != Kind.DOOR:  # the voice has no door, but the speaker's record may
             home = voice.speaker.place
-        where = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
-        if not where.words and where.place is None:
+        location = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
+        if not location.words and location.place is None:
             raise Refusal(_("请填写位置。"))
 
-        columns = {**where.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}  # a map point stays
+        columns = {**location.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}  # a map point stays
         for name, value in columns.items():
             setattr(voice, name, value)
         voice.save(update_fields=[*columns])
