@@ -285,15 +285,17 @@ def _is_still_being_handled(voice: Voice) -> bool:
 def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Shred a voice's texts and unlink it from its speaker, withdrawing it if it is still being handled."""
     with write_to_register(by=by, now=now) as writer:
-        voice.ticket = ""
+        voice.ticket = ""  # the hotline's own number for this voice
         voice.save(update_fields=["ticket"])
-        erase_voice_location(voice)  # first: shredding brings the search index up to date
+        # Shredding a text indexes the voice for search again, with its location, so the location is erased first.
+        erase_voice_location(voice)
         shred_texts(group_sealed_texts_by_voice([voice])[voice.pk], by=by, now=now)
 
         if _is_still_being_handled(voice):
             writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of="")
             voice.state = Voice.State.WITHDRAWN
             voice.due_at = None
+            # A voice's thread may have become the thread of a matter, and then it shows the matter's state.
             if voice.thread.kind == "voice":
                 writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
 
@@ -303,7 +305,7 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         voice.spoken_by = None
         voice.words_public = False
         voice.slip_mac = ""
-        voice.danger = ""  # its kind tells what the words said
+        voice.danger = ""  # the kind of danger, such as a gas leak, would reveal what the erased words were about
         voice.danger_since = voice.escalates_at = None
 
         for unlink in _unlink_hooks.values():

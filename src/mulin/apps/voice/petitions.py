@@ -43,8 +43,13 @@ class PetitionPolicy:
 
 
 def _match_calls_hidden_by_recusal(viewer: Viewer) -> Q:
-    """Return the condition for calls about petitions from which the viewer is recused; they name the speaker."""
-    recused = Petition.objects.filter(aside__contains=viewer.ref).values("voice")  # in a join SQLite walks every voice
+    """Return a condition on `Notification` for those about a petition from which the viewer is recused.
+
+    Staff see pending notifications as calls to make, and these would tell the viewer who the petitioner is. A
+    notification's `about` is the number of the thread that it concerns.
+    """
+    # These are subqueries, because with a join SQLite scans every voice.
+    recused = Petition.objects.filter(aside__contains=viewer.ref).values("voice")
     return Q(about__in=Voice.objects.filter(pk__in=recused).values("thread__number"))
 
 

@@ -119,11 +119,18 @@ def _may_reply_on_matter(viewer: Viewer, matter: Matter) -> bool:
 
 
 def _may_finish_matter(viewer: Viewer, matter: Matter) -> bool:
-    """Return whether the viewer owes work on a matter, or did it before and nobody else is asked since it reopened."""
+    """Return whether the viewer may report a matter as finished.
+
+    Whoever is responsible for it or owes work on it always may. A unit that worked on it earlier may also finish a
+    reopened matter, as long as no unit has been asked to take it on again.
+    """
     if _may_deliver_matter_commitment(viewer, matter):
         return True
-    # Also once it is done, so that a second press of the button is answered kindly.
-    return matter.round > 1 and matter.phase in {Phase.OPEN, Phase.DONE} and _may_reply_on_matter(viewer, matter)
+
+    was_reopened = matter.round > 1  # each reopening starts a new round
+    # OPEN means that no unit is assigned yet. DONE is the phase after finishing: it is allowed so that a unit which
+    # presses the button twice gets a message and is not denied access.
+    return was_reopened and matter.phase in {Phase.OPEN, Phase.DONE} and _may_reply_on_matter(viewer, matter)
 
 
 def _may_work_on_matter(viewer: Viewer, matter: Matter) -> bool:

@@ -65,9 +65,14 @@ def _list_reminders_to_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
 
 
 def _list_reminders_at_viewer_places(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
-    """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
-    is_outside_office_scope = ~viewer.build_scope_filter(STEER_PERMISSION, ENTRY_PLACE_LOOKUP)
-    is_addressed_to_viewer = is_outside_office_scope | Q(thread__matter__holder__kind=GroupKind.OFFICE)
+    """Return the unanswered reminders that the viewer has to answer at the viewer's places.
+
+    A community worker gets all of them. The sub-district office, which is recognised by `STEER_PERMISSION`, gets only
+    those on matters for which the office itself is the responsible unit.
+    """
+    is_asked_as_worker = ~viewer.build_scope_filter(STEER_PERMISSION, ENTRY_PLACE_LOOKUP)
+    is_held_by_office = Q(thread__matter__holder__kind=GroupKind.OFFICE)
+    is_addressed_to_viewer = is_asked_as_worker | is_held_by_office
     return (
         reminders.list_unanswered_reminders()
         .filter(RUNNING, viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP), is_addressed_to_viewer)
@@ -110,6 +115,12 @@ def _build_reminder_task_type(
 
 
 def register_tasks() -> None:
+    """Register the task types; `day`, `text`, `whom`, `key` and `place` name columns of each type's `rows`.
+
+    A task is due on its `day`, unless `due` computes another day from that. `covers` declares the stored due dates
+    that a type watches, because a test requires every such field to be watched or exempted. `pile_url` leads to a
+    list on which many of these tasks are done at once, where there is one.
+    """
     tasks.register(
         tasks.TaskType(
             name="voice.promise_due",

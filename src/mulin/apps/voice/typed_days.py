@@ -1,4 +1,8 @@
-"""Correctable dates of a voice: when it was heard, and when a petition's letters were served."""
+"""Correctable dates of a voice: when it was heard, and when a petition's letters were served.
+
+The dates are stored in register entries, and a correction is a further entry. Once that is added, the source's `follow`
+is called to update whatever was derived from the date. It is passed the old values, which are not needed here.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +58,9 @@ def _sync_petition_dates(petition_record: Petition, old_dates: Mapping[str, Any]
     """Recompute a petition's dates after a correction; its deadlines count from the day it was received."""
     voice = petition_record.voice
     _sync_voice_received_date(voice, old_dates, writer)
+
+    # The entry that registered the petition has its own copy of the day on which the voice was heard. The deadlines
+    # are computed from that copy, so it is corrected too.
     heard_on = to_local_date(voice.heard_at)
     for day in list_entry_dates(load_thread_entries(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):
         if day.value != heard_on:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
+from django.db.models import QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -29,7 +30,9 @@ MAX_PART_LENGTH = 300
 
 def _apply_assistance_entry(locked: MatterTransaction, verb: str, unit: Group, text: str, **facts: object) -> None:
     """Add an entry about an assisting unit, and bring its row in line with the new state."""
-    if locked.writer.by.can("voice.read", locked.matter.place_path):  # a refusal would reveal the name to a unit
+    # The text is public, so it must not name a confidential hotline caller. Only staff who may read the voices are
+    # checked: a unit does not know who called, and refusing its text would tell it that a name in it is the caller's.
+    if locked.writer.by.can("voice.read", locked.matter.place_path):
         forbid_exposing_matter_hotline_callers(locked.matter.pk, text)
     locked.apply_entry(verb, {"to": str(unit.uuid), "to_name": unit.name, "text": text, **facts})
 
@@ -38,6 +41,12 @@ def _apply_assistance_entry(locked: MatterTransaction, verb: str, unit: Group, t
         Assistance.objects.filter(matter=locked.matter, unit=unit).delete()
     else:
         Assistance.objects.update_or_create(matter=locked.matter, unit=unit, defaults={"done": part.done})
+
+
+def _select_notifications_to_unit(locked: MatterTransaction, matter_number: str, unit: Group) -> QuerySet[Notification]:
+    """Return the notifications about a matter that are addressed to a unit."""
+    recipient_number = direct_recipients.build_unit_addressee(unit, locked.matter.place_path).number
+    return Notification.objects.filter(about=matter_number, number=recipient_number)
 
 
 def _ask_unit_to_assist(locked: MatterTransaction, unit: Group, part: str) -> None:
@@ -105,13 +114,11 @@ def report_assistance(
             return locked.matter
         require(text.strip(), _("请填写进展情况。"))
 
+        # The role "after" is only for photos of the whole matter's result, so those of one part count as "before".
         hashes = store_public_photos(locked.matter, photos, role="before", now=now)
         _apply_assistance_entry(locked, ASSISTANCE_REPORTED, unit, text.strip(), done=done, photos=hashes)
         if str(unit.uuid) in by.groups:  # it has seen the request, so nobody needs to ring it
-            recipient = direct_recipients.build_unit_addressee(unit, locked.matter.place_path).number
-            delivery_records.expire_pending_notifications(
-                Notification.objects.filter(about=number, number=recipient), now
-            )
+            delivery_records.expire_pending_notifications(_select_notifications_to_unit(locked, number, unit), now)
         return locked.save_and_notify()
 
 
@@ -124,9 +131,8 @@ def remove_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, no
         require(text.strip(), _("请填写取消协办的原因。"))
         _apply_assistance_entry(locked, ASSISTANCE_ENDED, unit, text.strip()[:MAX_PART_LENGTH])
 
-        recipient = direct_recipients.build_unit_addressee(unit, locked.matter.place_path).number
         retracting.retract_notifications(
-            Notification.objects.filter(about=number, number=recipient),
+            _select_notifications_to_unit(locked, number, unit),
             text=f"“{locked.matter.title}”：已取消贵单位的协办任务。",
             now=now,
         )

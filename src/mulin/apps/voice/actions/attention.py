@@ -47,19 +47,20 @@ def _open_danger(voice: Voice, kind: str, now: datetime, *, with_alarm: bool) ->
 
 
 def _raise_if_dangerous(voice: Voice, text: str, now: datetime, *, urgent: bool, with_alarm: bool = True) -> None:
-    """Open a danger if the text shows one or its speaker calls it `urgent`, unless that same danger is open already.
+    """Escalate ("raise") a report if the text shows a danger or its speaker calls it `urgent`.
 
-    `voice.danger` is the kind of danger, which stays after a worker has acted; `danger_since` is set only until then.
-    `Danger.STATED` is urgency without a sign of what it is about.
+    Nothing happens if that same danger is open already. `voice.danger` is the kind of danger, which stays after a
+    worker has acted; `danger_since` is set only until then. `Danger.STATED` is urgency without a sign of what it is
+    about.
     """
-    kind = detect_danger(text)
-    if kind is None and urgent:
-        kind = Danger.STATED
-    if kind is None:
+    new_kind = detect_danger(text) or (Danger.STATED if urgent else None)
+    if new_kind is None:
         return
 
-    if kind is Danger.STATED and voice.danger:
-        kind = Danger(voice.danger)  # "help!" adds nothing to the advice that the speaker already has
+    # The speaker is shown safety advice for the kind of danger. A bare "help!" after a report of gas, for example,
+    # therefore keeps the kind that is known, so that the specific advice is not replaced by general advice.
+    keeps_known_kind = new_kind is Danger.STATED and voice.danger
+    kind = Danger(voice.danger) if keeps_known_kind else new_kind
     is_already_open = voice.danger_since is not None and kind == voice.danger
     if not is_already_open:
         _open_danger(voice, kind, now, with_alarm=with_alarm)

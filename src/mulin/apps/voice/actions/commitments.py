@@ -2,6 +2,10 @@
 
 A unit sets an earlier date by itself. A later date is a request that counts only once a community worker
 agrees; so is a date further from the unit's first commitment or plan than the response class allows.
+
+A matter's deadline is the nearest date among its open commitments. Earlier releases used the farthest, and their
+entries are still replayed that way. An entry from which the deadline is recomputed therefore carries
+`NEAREST_DEADLINE_MARKER` to select the present rule. A mere request for a later date moves no deadline and needs none.
 """
 
 from __future__ import annotations
@@ -89,22 +93,28 @@ def is_same_wording(text: str, other: str) -> bool:
 def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) -> date:
     """Return the latest due date that a unit may set without the community's approval.
 
-    A unit that is late with its answer or its plan is held to the missed date. The limit counts from the day
-    the unit first named a date, or one step after another could put the result off for ever.
+    The response class gives a span of days, which counts from the day on which the unit first named a date, or one
+    step after another could put the result off for ever. For example, with a span of 30 days and a first commitment
+    made on 1 March, the limit is 31 March.
+
+    A unit that is late with its answer or its plan is held to the missed date.
     """
     state = locked.state
+    # In the phase PROMISED the unit has already answered, and `state.due` is only the date of a commitment.
     if state.phase is not Phase.PROMISED and state.due is not None and state.due <= now:
         return to_deadline_day(state.due)
 
     agreed_days = [commitment.due for commitment in state.open_commitments]
+    # `own_due` is the date of the plan's next milestone. `due` may be earlier, if a hotline has set a deadline.
     if state.phase is Phase.PLANNED and state.own_due is not None:
         agreed_days.append(to_deadline_day(state.own_due))
 
     today = to_local_date(now)
     max_span = timedelta(days=get_matter_response_class(locked).promise_days)
     limit_from_first_date = _get_first_commitment_day(locked, now) + max_span
-    # Today and the days already agreed stay allowed, but nothing further off than the span from today.
+    # Even when that limit has passed, the unit may still name today or any day up to one that is already agreed.
     latest_day = max(limit_from_first_date, today, *agreed_days)
+    # An agreed day may be far off, so the result is never more than the span from today.
     return min(latest_day, today + max_span)
 
 
@@ -153,7 +163,11 @@ def reschedule_commitment(
 def get_commitment_to_reschedule(
     locked: MatterTransaction, commitment: uuid.UUID | None, by: Viewer
 ) -> CommitmentState:
-    """Return the named commitment or else the last one due, preferring those of the viewer's own units."""
+    """Return the named commitment or else the last one due, preferring those of the viewer's own units.
+
+    Another unit's commitment is returned only to a community worker. The worker then acts for that unit, so this
+    also sets `locked.writer.on_behalf_of`, under which the following entries are recorded.
+    """
     promises = locked.state.open_commitments
     if commitment is not None:
         promises = tuple(promise for promise in promises if promise.id == str(commitment))
@@ -179,7 +193,9 @@ def find_extension_request(locked: MatterTransaction, commitment: uuid.UUID | No
         return None
 
     waiting = [promise for promise in state.open_commitments if promise.requested_due]
-    if state.proposed_day and state.open_commitments:  # requested before commitments had dates of their own
+    # Earlier releases stored one requested date for the whole matter, in `proposed_day`, instead of a `requested_due`
+    # on each commitment. Such a request is taken to be for the commitment that is due last.
+    if state.proposed_day and state.open_commitments:
         waiting = [max(state.open_commitments, key=lambda promise: promise.due)]
     if commitment is not None:
         waiting = [promise for promise in waiting if promise.id == str(commitment)]
@@ -197,7 +213,7 @@ def find_extension_requester(locked: MatterTransaction, promise: CommitmentState
         if promise is None:
             return actor
         facts = json.loads(payload)
-        # A request made before commitments had dates of their own names none of them.
+        # A request from an earlier release was for the whole matter, so it has no commitment's id.
         if "id" not in facts or facts["id"] == promise.id:
             return actor
     return None

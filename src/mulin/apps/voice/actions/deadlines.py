@@ -131,25 +131,33 @@ def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
 
 
 def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> dict[str, Any]:
-    """Return the payload that shortens a pause which ends early: the commitments' "days", or else the matter's "due".
+    """Return the payload of a "resumed" entry, with the earlier dates that apply if the pause ends ahead of time.
 
-    The `unpaused_due` of the matter and of each commitment is its date as it was without the pause.
+    Pausing moved every date on by the whole planned pause. The new dates start again from `unpaused_due`, the date
+    without the pause, and add only the time that was really paused.
+
+    "days" holds the commitments' new dates, and "due" the matter's new deadline. An empty "due" means that the entry
+    sets no deadline itself. The key is always written, because an entry without it is read as one of an earlier
+    release.
     """
     state = locked.state
     if state.paused_at is None or state.paused_until is None or now >= end_of_day(state.paused_until):
-        return {"due": ""}  # nothing to shorten
+        return {"due": ""}  # the pause ran its full length, so the dates stay as they are
 
     calendar = _find_working_calendar(get_matter_response_class(locked))
     resume_deadline = partial(deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=calendar)
-    matter_due = "" if state.unpaused_due is None else resume_deadline(state.unpaused_due).isoformat()
     commitment_days = {
         commitment.id: to_deadline_day(resume_deadline(end_of_day(commitment.unpaused_due))).isoformat()
         for commitment in state.open_commitments
         if commitment.unpaused_due
     }
     if commitment_days:
+        # When an entry has "days", the nearest of them becomes the matter's deadline, so no "due" is needed.
         return {"due": "", "days": commitment_days}
-    return {"due": matter_due}
+
+    if state.unpaused_due is None:
+        return {"due": ""}
+    return {"due": resume_deadline(state.unpaused_due).isoformat()}
 
 
 def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None:
@@ -160,7 +168,8 @@ def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None
 
 def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int]]:
     """Return the overdue matters that can still be escalated; `told` is how many steps have been taken."""
-    # Nobody above a community alone reads this installation, so nobody there can be said to have been told.
+    # Some installations are run by a single community, without its sub-district office. Nobody above the community
+    # would see an escalation there, so it stops at the community.
     last_step = deadlines.COMMUNITY if is_community_alone() else len(deadlines.STEPS)
     late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=last_step)
     return late.order_by("pk").values_list("thread__number", "klass", "klass_from", "due_at", "told")
@@ -205,7 +214,8 @@ def escalate_overdue_matters(*, now: datetime) -> int:
 def _list_matters_with_missed_commitment(now: datetime, today: date) -> QuerySet[Matter, str]:
     """Return the numbers of matters that are not overdue although one of their commitments is.
 
-    An earlier version kept one clock for all commitments.
+    Earlier releases took the farthest commitment's date as the matter's deadline, so only their matters can be in
+    this state. Now the nearest date is the deadline.
     """
     owed = Commitment.objects.filter(
         matter=OuterRef("pk"), round=OuterRef("round"), delivered_at=None, dropped_at=None, due_on__lt=today
@@ -215,7 +225,11 @@ def _list_matters_with_missed_commitment(now: datetime, today: date) -> QuerySet
 
 
 def _record_missed_commitments(now: datetime) -> None:
-    """Set each matter's deadline to the due date of its missed commitment, if it has one."""
+    """Make the matters of earlier releases overdue if one of their commitments has been missed.
+
+    Applying a "missed" entry recomputes the matter's deadline. `NEAREST_DEADLINE_MARKER` in its payload selects the
+    present rule, by which the nearest open commitment, and so the missed one, sets the deadline.
+    """
     for number in _list_matters_with_missed_commitment(now, to_local_date(now)):
         with write_to_register(by=SYSTEM, now=now) as writer:
             locked = lock_matter(writer, number)
