@@ -1,4 +1,12 @@
-"""Correcting a matter: its urgency, and the results and progress notes that units reported."""
+"""Correcting a matter: its urgency, and the results and progress notes that units reported.
+
+A matter is a problem that a unit works on. Its response class (urgency) sets the time to answer. Once the unit has made
+commitments or a plan, the promised day is the deadline instead. `state.own_due` is that deadline. A hotline that passed
+a report on may set an earlier one, `state.hotline_due`, and `state.due` is the earlier of the two.
+
+A `Step` is a register entry as it reads after its corrections. `step.versions` are the positions in the thread of the
+entry itself and of each correction of it.
+"""
 
 from __future__ import annotations
 
@@ -64,14 +72,20 @@ def _read_deadlines_before_correction(
 def _compute_lowered_deadlines(
     state: MatterState, due: datetime, response_class: ResponseClass, last_correction: EntryData | None
 ) -> Deadlines:
-    """Count a less urgent class from the matter's start; a promised day stands unless a raise had moved it."""
-    earlier_due, earlier_promised_days = _read_deadlines_before_correction(state, due, last_correction)
-    if state.phase in {Phase.PROMISED, Phase.PLANNED}:
-        return max(due, earlier_due), earlier_promised_days
+    """Return the deadlines of a matter that becomes less urgent; `due` is its present own deadline.
+
+    Before anything is promised, the new class is counted from the matter's start. A promised day does not depend on
+    the class, but raising the urgency may have brought it forward. So the days that the last correction replaced are
+    put back. In both cases the matter's own deadline never moves earlier.
+    """
+    due_before_correction, days_before_correction = _read_deadlines_before_correction(state, due, last_correction)
+    has_promised_day = state.phase in {Phase.PROMISED, Phase.PLANNED}
+    if has_promised_day:
+        return max(due, due_before_correction), days_before_correction
 
     paused_time = timedelta(days=state.paused_days)
-    from_start = deadlines.compute_response_deadline(response_class, state.clock_start) + paused_time
-    return max(due, from_start), {}
+    due_in_new_class = deadlines.compute_response_deadline(response_class, state.clock_start) + paused_time
+    return max(due, due_in_new_class), {}
 
 
 def _list_working_units(state: MatterState) -> set[str]:
@@ -97,9 +111,9 @@ def _build_urgency_payload(
         "days": {promise_id: day.isoformat() for promise_id, day in promised_days.items()},
     }
     if state.hotline_due is not None and state.hotline_due < due:
-        payload["limit"] = state.hotline_due.isoformat()
+        payload["limit"] = state.hotline_due.isoformat()  # the hotline's deadline comes first, so it is the one shown
     if state.due is not None and state.due <= now:
-        payload["missed"] = state.due.isoformat()
+        payload["missed"] = state.due.isoformat()  # the old deadline had passed, which stays on record
     return payload
 
 
@@ -231,7 +245,8 @@ def correct_unit_report(
 ) -> Matter:
     """Replace the text or photos of a result, an explanation or a progress note, until a speaker has answered.
 
-    `report` is the step's name and `remove` has the hashes of its wrong photos. Its day and all deadlines stay.
+    `report` is the name of the step to correct: its entry's type and count, such as "delivered_0" for the first
+    result. `remove` has the hashes of its wrong photos. The report's day and all deadlines stay.
 
     Raises
     ------
@@ -266,7 +281,9 @@ def correct_unit_report(
 
         delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
         _tell_reporting_unit(locked, step, "社区已更正贵单位填报的内容，请到事项页面查看。")
-        locked.new_entries.append(corrected_entry)  # the speakers hear the step again, in its right wording
+        # `save_and_notify` tells the speakers of the entries in `new_entries`, but does not write them to the
+        # register. Adding the corrected entry therefore only announces the step again, in its right wording.
+        locked.new_entries.append(corrected_entry)
         return locked.save_and_notify()
 
 
@@ -276,6 +293,8 @@ def _restore_commitment_rows(locked: MatterTransaction) -> list[str]:
     open_ids = [commitment.id for commitment in locked.state.open_commitments]
     commitments.filter(uuid__in=open_ids).update(delivered_at=None, dropped_at=None)
 
+    # A unit may report work as done that it never promised. That creates a commitment row without `promised_at`, which
+    # the default manager hides. If the report was taken back, the state no longer has it, and the row goes too.
     unpromised = Commitment.with_unpromised.filter(matter=locked.matter, round=locked.state.round, promised_at=None)
     unpromised.exclude(uuid__in=[commitment.id for commitment in locked.state.commitments]).delete()
     return open_ids
@@ -307,6 +326,7 @@ def take_back_unit_result(
         # The calls about the wrong result must not count against the right one.
         links = locked.matter.links.filter(rung_round=locked.state.round)
         links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
+        # Unsent messages that say that the result can still be evaluated no longer apply.
         delivery_records.expire_pending_notifications(
             Notification.objects.filter(about=number, kind=KEPT_SAY_KIND), now
         )
@@ -322,5 +342,7 @@ def take_back_unit_result(
             now=now,
         )
         _tell_reporting_unit(locked, step, f"社区已撤回贵单位填报的{wrong_news}，请按原期限继续办理。")
-        locked.new_entries.clear()  # whoever never heard the wrong result needs no correction
+        # Those who heard the wrong result were corrected above, and the others need no message. `save_and_notify` would
+        # announce the entries in `new_entries` to all speakers, so that list is emptied.
+        locked.new_entries.clear()
         return locked.save_and_notify()

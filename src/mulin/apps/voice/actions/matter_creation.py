@@ -1,4 +1,8 @@
-"""Creating a matter: validating its text, writing its first entry and row, and linking its voices."""
+"""Creating a matter: validating its text, writing its first entry and row, and linking its voices.
+
+A voice is one resident's report, and its speaker is that resident. A matter is the problem that one or more voices are
+about; a unit works on it, and the speakers evaluate the result.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +65,10 @@ def create_voice_links(matter: Matter, voices: Sequence[Voice], *, by: Viewer, n
     VoiceLink.objects.bulk_create(
         VoiceLink(voice=voice, matter=matter, at=now, by=by.ref, reason=reason) for voice in voices
     )
-    if by.grants and matter.klass == DANGER_CLASS:
+    # A voice that reports a danger has an urgent task. It ends when a worker puts the voice into a matter that has the
+    # deadline for dangers itself.
+    is_by_worker = bool(by.grants)
+    if is_by_worker and matter.klass == DANGER_CLASS:
         attention.end_danger_tasks([voice for voice in voices if voice.state == Voice.State.WAITING])
 
     for voice in voices:
@@ -81,15 +88,23 @@ def create_matter(
 ) -> MatterTransaction:
     """Create a matter under the first voice's number and return it locked; the caller saves it.
 
-    The clock starts when that voice was recorded. `extra_payload` goes into the first entry. Of its keys, `limits`
-    replaces the voices' hotline deadlines, `follow` lists those that only follow, and `reason` is stored on the links.
+    The clock starts when that voice was recorded. `holder` is the responsible unit, and `level` says how far the
+    matter has been escalated; 0 means not at all.
+
+    `extra_payload` is added to the first entry. Splitting a matter passes it, and three of its keys are also read here:
+
+    - `limits`: the hotline's deadline for each voice number, used instead of the deadlines that the voices carry.
+    - `follow`: the numbers of the voices whose speakers are only kept informed, and may not evaluate the result.
+    - `reason`: why the voices are linked to this matter. It is stored on their links too.
     """
     first_voice = voices[0]
     response_class = get_response_class_on_date(text.klass, to_local_date(writer.now))
     due = compute_response_deadline(response_class, first_voice.recorded_at)
     numbers = [voice.thread.number for voice in voices]
     voice_deadlines = {voice.thread.number: voice.hotline_limit for voice in voices if voice.hotline_limit}
-    hotline_deadlines = extra_payload.pop("limits", voice_deadlines)
+    hotline_deadlines = extra_payload.pop("limits", voice_deadlines)  # its datetimes enter the payload as text below
+    follower_numbers = extra_payload.get("follow", ())
+    link_reason = extra_payload.get("reason", "")
 
     payload = {
         "title": text.title,
@@ -110,8 +125,9 @@ def create_matter(
         payload["limits"] = {number: end.isoformat() for number, end in hotline_deadlines.items()}
 
     forbid_naming_confidential_callers([text.title, text.description, text.where], voices)
-    followers = extra_payload.get("follow", ())
-    repeat_speakers = speaker_marks.map_repeat_speakers([number for number in numbers if number not in followers])
+    # A person who sent several of the voices evaluates only once, so "same" maps each later voice to their first.
+    evaluating_numbers = [number for number in numbers if number not in follower_numbers]
+    repeat_speakers = speaker_marks.map_repeat_speakers(evaluating_numbers)
     if repeat_speakers:
         payload["same"] = repeat_speakers
     forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk__in=[voice.pk for voice in voices]))
@@ -141,11 +157,12 @@ def create_matter(
     search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(matter)])
     if first_voice.state == Voice.State.WAITING:
         attention.end_tasks_on_triage(first_voice)
-    create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=extra_payload.get("reason", ""))
+    create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=link_reason)
 
     locked = lock_matter(writer, first_voice.thread.number)
-    # Neither the first round nor the speaker marks have rows yet; `save_and_notify` will create them.
+    # `save_and_notify` writes only what differs from `saved_rounds` (the rounds of work) and `saved_marks` (who may
+    # evaluate). `lock_matter` takes both to be stored already, but a new matter has neither, so they are emptied.
     locked.saved_rounds = ()
     locked.saved_marks = {}
-    locked.new_entries.append(opened_entry)
+    locked.new_entries.append(opened_entry)  # so that `save_and_notify` announces the opening to the speakers
     return locked

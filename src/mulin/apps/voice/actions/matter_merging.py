@@ -1,6 +1,8 @@
 """Merging, unmerging and splitting matters.
 
-None of these changes a voice's words, receipt or recording time.
+A voice is one resident's report, and a matter is the problem that one or more voices are about. None of these actions
+changes a voice's words, receipt or recording time. The speaker of a voice normally evaluates the matter's result. The
+speakers of `state.follower_voices` are only kept informed.
 
 A matter's state has `hotline_deadlines`, by voice number, and `own_due`, its deadline apart from those.
 """
@@ -60,7 +62,11 @@ def _list_voices_by_number(numbers: Sequence[str]) -> list[Voice]:
 
 
 def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTransaction, now: datetime) -> None:
-    """Refuse a merge that would hide a missed date, postpone one, or drop a commitment that a meeting resolved."""
+    """Refuse a merge that would hide a missed date, postpone one, or drop a commitment that a meeting resolved.
+
+    This covers a source for which a day has been promised. `merge_matters` itself checks the other case, in which the
+    source still waits for the unit's answer.
+    """
     source_state = source.state
     target_state = target.state
     into = target.matter.thread.number
@@ -78,10 +84,12 @@ def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTra
             _("该事项有会议决定且未办结的承诺，不能合并到其他事项。可将 %(into)s 合并到本事项。") % {"into": into}
         )
 
+    # After the merge, only the target's deadline counts. If the target has a promised day too, that later day would
+    # replace the source's. If it has none yet, the merge is refused only if the source's day has been missed.
     is_due_first = target_state.own_due is None or due < target_state.own_due
-    would_delay_date = target_state.phase in PHASES_WITH_DUE_DATE
+    target_has_promised_day = target_state.phase in PHASES_WITH_DUE_DATE
     would_hide_missed_date = due <= now
-    if is_due_first and (would_delay_date or would_hide_missed_date):
+    if is_due_first and (target_has_promised_day or would_hide_missed_date):
         raise _build_merge_delays_deadline_refusal(due, into)
 
 
@@ -165,6 +173,18 @@ def _restore_state_before_merge(source: MatterTransaction, reason: str) -> None:
     source.apply_entry("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason})
 
 
+def _restore_evaluators(source: MatterTransaction, target: MatterTransaction) -> None:
+    """Let the speakers who gained the right to evaluate while in the target keep it in the source."""
+    # Unlinking does not change `follower_voices`. The source's set is therefore as it was at the merge, and the
+    # target's set still says which of the returning voices were only following at the end.
+    promoted_followers = source.state.follower_voices - target.state.follower_voices
+    speaker_marks.update_matter_evaluator_flags(source, judge=promoted_followers)
+
+    # Who may evaluate is also stored on each voice's link, and `save_and_notify` writes only what differs from
+    # `saved_marks`. The returning voices have new links with nothing stored yet.
+    source.saved_marks = {}
+
+
 def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
     """Undo a merge of two matters, even after delivery and evaluation, restoring reports and both deadlines.
 
@@ -192,6 +212,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
         for voice_number in sorted(numbers_unlinked_meanwhile):
             source.apply_entry("unlinked", {"voice": voice_number, "reason": reason})
 
+        # `evaluations_by_speaker` counts only the matter's present voices, so it shrinks if one that evaluated leaves.
         evaluation_count_before = len(target.state.evaluations_by_speaker)
         for voice in voices:
             payload = build_voice_unlink_payload(target, voice, reason)
@@ -200,14 +221,28 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
 
         _copy_hotline_deadlines_back(source, target, voices)
         _restore_state_before_merge(source, reason)
-        no_longer_only_following = source.state.follower_voices - target.state.follower_voices
-        speaker_marks.update_matter_evaluator_flags(source, judge=no_longer_only_following)
-        source.saved_marks = {}  # its voices have new links, which carry no marks yet
+        _restore_evaluators(source, target)
 
-        if evaluation_count_before != len(target.state.evaluations_by_speaker) or target.state.phase in JUDGING:
+        has_lost_evaluations = evaluation_count_before != len(target.state.evaluations_by_speaker)
+        if has_lost_evaluations or target.state.phase in JUDGING:
             evaluations.recompute_matter_outcome(target)
         target.save_and_notify()
         return source.save_and_notify()
+
+
+def _build_carried_over_payload(source: MatterTransaction, split_voices: Sequence[Voice]) -> dict[str, Any]:
+    """Return what split-off voices take along into the new matter's first entry.
+
+    "follow" lists the voices that only follow, and "limits" has their hotline deadlines. Unlinking a voice leaves both
+    in the source's state.
+    """
+    numbers = [voice.thread.number for voice in split_voices]
+    followers = [number for number in numbers if number in source.state.follower_voices]
+    payload: dict[str, Any] = {"follow": followers} if followers else {}
+    payload["limits"] = {
+        number: deadline for number, deadline in source.state.hotline_deadlines.items() if number in numbers
+    }
+    return payload
 
 
 def split_matter(
@@ -241,15 +276,13 @@ def split_matter(
         if Matter.objects.filter(thread__in=[voice.thread_id for voice in split_voices]).exists():
             raise Refusal(_("所选诉求中有事项的原始诉求，不能单独拆分。"))
 
-        followers = [
-            voice.thread.number for voice in split_voices if voice.thread.number in source.state.follower_voices
-        ]
         for voice in split_voices:
             source.apply_entry("unlinked", build_voice_unlink_payload(source, voice, reason))
 
         oldest_voice, *later_voices = split_voices
         level = source.state.level
         new_number = oldest_voice.thread.number
+        # This entry is only for the history. It changes no state, so it is written directly, not by `apply_entry`.
         source.writer.add_entry(
             source.matter.thread, "split", {"into": new_number, "count": len(split_voices), "reason": reason}
         )
@@ -257,12 +290,7 @@ def split_matter(
 
         is_escalated = bool(level)
         holder = source.matter.holder if is_escalated else get_community_committee(oldest_voice.place_path)
-        extra_payload: dict[str, Any] = {"follow": followers} if followers else {}
-        extra_payload["limits"] = {
-            voice_number: hotline_deadline
-            for voice_number, hotline_deadline in source.state.hotline_deadlines.items()
-            if voice_number in voices
-        }
+        extra_payload = _build_carried_over_payload(source, split_voices)
         split_off = create_matter(
             source.writer, split_voices, text, holder=holder, level=level, out_of=number, reason=reason, **extra_payload
         )

@@ -171,13 +171,16 @@ def decide_extension_request(
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if by.groups & locked.state.involved_units:
             raise Refusal(_("单位不能审核自己的延期申请。"))
-        promise = commitments.find_extension_request(locked, commitment)
+        promise = commitments.find_extension_request(locked, commitment)  # None if the request is for the plan
+        # Entries are replayed to compute the state. In older ones, the farthest commitment was the matter's deadline.
+        # The marker says that this entry follows the present rule, by which the nearest one is.
         payload = {"text": text.strip(), **NEAREST_DEADLINE_MARKER}
         if agreed and commitments.find_extension_requester(locked, promise) == by.ref:
             raise Refusal(_("该延期申请由您代单位提交，请由其他同事审核。"))
 
         if promise is not None:
-            # The state holds the date of a request made before commitments had dates of their own.
+            # A request is normally stored on its commitment. One that an earlier version of Mulin recorded is in
+            # `proposed_day` instead. One of the two is always set; `promise.due` is only for the type checker.
             day = promise.requested_due or locked.state.proposed_day or promise.due
             payload |= {"id": promise.id, "what": promise.what, "was": promise.due.isoformat(), "due": day.isoformat()}
         verb = "date_agreed" if agreed else "date_refused"

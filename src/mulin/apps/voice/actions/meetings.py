@@ -201,13 +201,18 @@ def _assign_unit_named_in_resolution(locked: MatterTransaction, unit: Group, eve
 def on_commitment_appraised(event: CommitmentAppraised) -> None:
     """Record a speaker's appraisal at a meeting as the evaluation of the matter.
 
-    The voice's recorder cannot enter it, nor can the staff of a unit that held the matter or made a
-    commitment on it; in those cases somebody else calls the speaker.
+    Two cases raise a `Refusal`, which also undoes the appraisal at the meeting: the worker who enters it recorded the
+    unit's answer, or the appraiser wrote that answer or works for a responsible unit.
+
+    In the cases that `_may_record_appraisal` rules out, the appraisal stands at the meeting but does not count as the
+    voice's evaluation.
     """
     matter_number = _resolve_matter_number_after_merges(event.number)
     if not matter_number:
         return
 
+    # The block writes nothing; `lock_matter` just needs a writer. The event is published inside the meeting's
+    # transaction, so the lock is still held after the block ends.
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         locked = lock_matter(writer, matter_number)
         evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
@@ -279,7 +284,8 @@ def on_election_pledge_made(event: PledgeMade) -> None:
     group takes no matters, the commitment falls to the committee.
     """
     group = Group.objects.get(uuid=event.group)
-    owner = group if group.answers else get_community_committee(group.place_path)
+    takes_matters = group.answers
+    owner = group if takes_matters else get_community_committee(group.place_path)
     by = Viewer(
         ref=event.by,
         grants=tuple(Grant(verb, group.place_path) for verb in ("voice.record", "voice.read", "matter.open")),
@@ -298,7 +304,8 @@ def on_election_pledge_made(event: PledgeMade) -> None:
         )
 
         number = receipt.voice.thread.number
-        is_other_unit = owner.answers and owner != get_community_committee(group.place_path)
+        # A new matter is held by the community's committee, so only another owner has to be asked to take it on.
+        is_other_unit = takes_matters and owner != get_community_committee(group.place_path)
         open_matter(
             number=number,
             title=str(Truncator(event.what).chars(60)),

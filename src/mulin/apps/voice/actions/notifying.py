@@ -75,9 +75,12 @@ ACTIVE_VOICES = (
 
 
 def _name_acting_unit(matter: Matter, entry: EntryData, writer: RegisterWriter) -> str:
-    """Return the name of the matter's unit if the step is its own; another unit may owe a part of the work."""
+    """Return the unit's name if the entry was made by or for the unit that holds the matter.
+
+    Another unit may owe a part of the work, so any other entry gets `ANY_UNIT`, the general words "the unit in charge".
+    """
     holder = str(matter.holder.uuid)
-    is_own = holder in writer.by.groups or entry.on_behalf_of == f"unit:{holder}"
+    is_own = holder in writer.by.groups or entry.on_behalf_of == f"unit:{holder}"  # `groups`: the actor's units
     return matter.holder.name if is_own else ANY_UNIT
 
 
@@ -158,12 +161,17 @@ def cancel_late_evaluation_invitation(matter: Matter, state: MatterState, voice:
 
 
 def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: datetime) -> None:
-    """Tell residents whose own evaluation deadline has not passed that they may evaluate the closed matter."""
+    """Tell residents whose own evaluation deadline has not passed that they may evaluate the closed matter.
+
+    A speaker has `WINDOW_DAYS` to evaluate, counted from when the request to do so reached them. If none has reached
+    them yet (`is_notified` is false), `deadline.ends` is the latest moment that is allowed in any case.
+    """
     deadlines = {
         number: deadline
         for number, deadline in map_voices_to_evaluation_deadlines(matter).items()
         if now < deadline.ends and state.get_speaker_key(number) not in state.evaluations_by_speaker
     }
+    # `defer(None)` loads all columns, as the check for a conflict of interest needs more than `ACTIVE_VOICES` has.
     voices = ACTIVE_VOICES.filter(thread__number__in=deadlines).defer(None)
     links = _map_voices_to_links(voices)
 
@@ -193,11 +201,18 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
 
 
 def _find_speakers_who_said_so(matter: Matter, announced: Sequence[EntryData], writer: RegisterWriter) -> set[str]:
-    """Return the reports of the speaker whose own answer has just decided a round, and who needs no news of it."""
+    """Return the voice numbers of the one speaker who needs no news of a verdict, having just decided it; else none.
+
+    A speaker's answer can settle or reopen the matter at once. If that verdict is the only thing to announce and
+    agrees with the answer, the speaker knows it already.
+    """
     verdict = announced[-1]
-    if len(announced) > 1 or verdict.verb not in ENDS_ASSESSMENT:
+    has_other_news = len(announced) > 1
+    if has_other_news or verdict.verb not in ENDS_ASSESSMENT:
         return set()
 
+    # A speaker answers by evaluating ("judged") or by saying that the problem is back ("said_again"). The entries of
+    # one action share their time, so an answer with the verdict's time is the one that led to it.
     entries = list(writer.list_thread_entries(matter.thread))
     answers = [entry for entry in entries if entry.verb in {"judged", "said_again"} and entry.at == verdict.at]
     if not answers:

@@ -74,10 +74,16 @@ def record_open311_request(*, service_request: Open311Request, key: ApiKey, now:
     An identical request from the same client within a day (a retry) gets the first voice and its receipt
     again. The register records the client with the voice.
     """
-    by = Viewer(ref=key.ref, name=key.name)
-    source = hashlib.sha256(f"{key.uuid} {service_request.print}".encode()).hexdigest()
-    # Identical posts older than the window are counted into the form token, so a later one is a new voice.
-    earlier_count = Voice.objects.filter(source_key=source, recorded_at__lte=now - DUPLICATE_WINDOW).count()
+    api_key = key
+    by = Viewer(ref=api_key.ref, name=api_key.name)
+    request_hash = hashlib.sha256(f"{api_key.uuid} {service_request.print}".encode()).hexdigest()
+
+    # `record_voice` records nothing for a token that it has seen before, and returns the first receipt. The token
+    # includes the number of identical requests that are older than the window. So a retry within the window has the
+    # same token, while the same request after it has a new one.
+    earlier_count = Voice.objects.filter(source_key=request_hash, recorded_at__lte=now - DUPLICATE_WINDOW).count()
+    duplicate_token = f"311:{request_hash}:{earlier_count}"
+
     place = service_request.place
     is_whole_community = place.path == get_community_path(place.path)
     spot = None if is_whole_community else place
@@ -90,22 +96,22 @@ def record_open311_request(*, service_request: Open311Request, key: ApiKey, now:
             now=now,
             words=service_request.text,
             channel=Channel.OPEN311,
-            place=coarsen_place_to_building(place),
+            place=coarsen_place_to_building(place),  # decides who works on the voice; `where` has the exact place
             where=ProblemLocation(
                 words=service_request.address[:MAX_LOCATION_LENGTH],
                 place=spot,
                 point=service_request.point,
-                for_unit=True,
+                for_unit=True,  # the unit that is sent to solve the problem may read the location
             ),
             kind=VoiceKind.COMPLAINT,
             speaker=Speaker(name=service_request.name, phone=service_request.phone),
-            source_key=source,
-            key=f"311:{source}:{earlier_count}",
+            source_key=request_hash,
+            key=duplicate_token,
         )
         _posted, created = Posted.objects.get_or_create(
             voice=receipt.voice,
             defaults={
-                "key": key,
+                "key": api_key,
                 "service_code": service_request.service_code,
                 "address": service_request.address[:_MAX_ADDRESS_LENGTH],
                 "lat_e7": lat_e7,
