@@ -51,7 +51,9 @@ class Part:
     note: str
     values: Mapping[str, object]
     offered: bool = True
-    edits: bool = False  # as for `Action`
+    # Passed on to `Action.edits`. If True, a colleague's changes since the form was opened are merged into the sent
+    # data, field by field. If False, any such change makes `based_on` out of date, and the correction is refused.
+    edits: bool = False
 
 
 def _build_menu_entry(*, offered: bool) -> Action:
@@ -60,6 +62,7 @@ def _build_menu_entry(*, offered: bool) -> Action:
 
 
 def _refuse_missing_part(_form: object) -> None:
+    """Stand in as the action's `run` until a part is chosen; it remains only if there is no such part."""
     raise Changed(_("要更正的内容已有变动，请返回详情页查看。"))
 
 
@@ -87,7 +90,7 @@ def _build_correction_action(
     tabs = [(Link(other.label, f"?do={CORRECT}&part={other.name}"), other is part) for other in offered_parts]
     tabs += [(link, False) for link in links]
     initial = {**part.values, "part": part.name} if part else {}
-    initial["based_on"] = queries.compute_correction_version(entries)
+    initial["based_on"] = queries.compute_correction_version(entries)  # the record's version, sent back by the form
 
     def build_form(*form_args: Any) -> forms.CorrectionForm:
         form = part.form(*form_args, initial=initial) if part else forms.CorrectionForm(*form_args, asks_reason=False)
@@ -97,13 +100,23 @@ def _build_correction_action(
             form.fields["text"].help_text = _("当前内容：%(text)s") % {"text": initial["text"]}
         return form
 
-    action = replace(_build_menu_entry(offered=bool(tabs)), form=build_form, intro="voice/correction_tabs.html")
-    if part is None:
-        return replace(action, buttons="voice/correction_choice.html")
+    action_without_part = replace(
+        _build_menu_entry(offered=bool(tabs)), form=build_form, intro="voice/correction_tabs.html"
+    )
+    if part is None:  # the page shows only the tabs
+        return replace(action_without_part, buttons="voice/correction_choice.html")
 
-    # A step is taken back whole, so that is refused after any change which the user has not seen.
-    edits = part.edits and request.POST.get("how") != forms.TAKE_BACK
-    return replace(action, run=part.run, note=part.note, button=_("确认更正"), success=_("已更正。"), edits=edits)
+    # Taking a step back discards all of it, including a colleague's change that the user has not seen. So such a
+    # request is never merged with that change, and is refused if there was one.
+    merges_colleagues_changes = part.edits and request.POST.get("how") != forms.TAKE_BACK
+    return replace(
+        action_without_part,
+        run=part.run,
+        note=part.note,
+        button=_("确认更正"),
+        success=_("已更正。"),
+        edits=merges_colleagues_changes,
+    )
 
 
 def _build_urgency_part(matter: Matter, arguments: dict[str, Any]) -> Part:
@@ -228,6 +241,12 @@ def _build_ending_part(voice: Voice, entries: Sequence[EntryData], arguments: di
 
 
 def _build_phone_part(voice: Voice, entries: Sequence[EntryData], arguments: dict[str, Any]) -> Part:
+    """Return the part that corrects the number at which the speaker is called.
+
+    The "roll" is the register of residents, and the checkbox `on_roll` changes the speaker's number there too.
+    `voice.speaker_phone` is a number given with this voice alone. `voice.telephone` is that number or, without one,
+    a number from the roll, so the checkbox starts ticked when the voice has no number of its own.
+    """
     viewer = arguments["by"]
     may_edit_roll = voice.speaker is not None and gate.has_permission(viewer, "people.edit", voice.speaker)
 

@@ -79,7 +79,10 @@ def _explain_removal_from_call_list(request: Request, number: str) -> HttpRespon
 
 @declare_page_access(verb="voice.judge", post=True)
 def record_follow_up_call(request: Request, number: str) -> HttpResponse:
-    """Record a speaker's evaluation or a failed call; neither the unit nor the voice's recorder may evaluate."""
+    """Record a speaker's evaluation or a failed call.
+
+    `record_evaluation` refuses a viewer who is in the responsible unit, or who recorded the voice for the speaker.
+    """
     viewer = request.viewer
     all_voices = Voice.objects.select_related("thread", "words", "place", "speaker__place")
     voice = gate.filter_visible(all_voices, viewer, "read").filter(thread__number=number).first()
@@ -110,7 +113,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
                 satisfied=data["satisfied"],
                 comment=data["comment"],
                 photos=read_uploaded_photos(data),
-                for_unit=True,
+                for_unit=True,  # the speaker was told that the unit may read the comment
                 how=data["how"],
                 by=viewer,
                 now=now,
@@ -143,26 +146,31 @@ def _build_follow_up_context(
     form.add_explained_help_text(matter)
 
     work_lines = []
-    is_barred = False
+    has_conflict_of_interest = False
     asks_for_evaluation = False
     if matter is not None:
         work_lines = _list_work_since_reopening(matter)
-        is_barred = not list_voices_for_follow_up(request.viewer, matter, [voice])
+        # The voice is filtered out if the viewer recorded it for the speaker, or if the work was the viewer's own.
+        has_conflict_of_interest = not list_voices_for_follow_up(request.viewer, matter, [voice])
         # A speaker who was told late still has time after the matter's window has closed.
         can_be_evaluated = matter.phase in JUDGING or speaker_page.told_late
         works_for_responsible_unit = speaker_page.is_unit_staff
         asks_for_evaluation = can_be_evaluated and not speaker_page.evaluation and not works_for_responsible_unit
 
+    has_phone_number = bool(voice.telephone)
+    # An evaluation that a worker entered may have come from somebody other than the speaker, so the page offers
+    # to remove it while the matter is still being evaluated.
+    offers_to_remove_evaluation = is_evaluation_removable(speaker_page.evaluation, voice, STAFF_RECORDED_METHODS)
     return {
-        "own": speaker_page,
-        "barred": is_barred,
+        "own": speaker_page,  # the voice and its matter, as on the speaker's own page
+        "barred": has_conflict_of_interest,
         "asks": asks_for_evaluation,
         "work": history.sort_newest_first(history.build_entry_timeline(work_lines)),
-        "rings": bool(voice.telephone),
+        "rings": has_phone_number,
         "form": form,
         "rung": attempt_form,
         "in_turn": request.POST.get("back") == BACK_TO_NEXT,
-        "wrongly": is_evaluation_removable(speaker_page.evaluation, voice, STAFF_RECORDED_METHODS),
+        "wrongly": offers_to_remove_evaluation,
     }
 
 

@@ -48,6 +48,8 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 ROWS = 50
+# The intake page is called "line", like its template. `_BACK_TO_INTAKE` names it as the page to return to.
+_BACK_TO_INTAKE = "line"
 _MAX_SIMILAR_ITEMS = 3
 
 
@@ -125,12 +127,16 @@ def save_intake_form(
         Name and door do not say who spoke, which the form then asks.
     """
     data = form.cleaned_data
-    place: Place = data["community"]
+    community: Place = data["community"]
     with refusal_as_form_error(form, "door") as attempt:
-        if wrong and _is_voice_at_door(wrong, community=place, door=data["door"]):
+        if wrong and _is_voice_at_door(wrong, community=community, door=data["door"]):
+            # The field still holds the title that was prefilled, so the place is known. Parsing that title as an
+            # address could be refused as unknown or ambiguous.
             place = wrong.place
         elif data["door"].strip():
-            place = get_or_create_door(community=place, text=data["door"], by=viewer, now=now)
+            place = get_or_create_door(community=community, text=data["door"], by=viewer, now=now)
+        else:
+            place = community
     if attempt.refusal:
         return None
 
@@ -220,6 +226,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
     typed_voices = _list_typed_voices(viewer, stack, now)
     paginator = Paginator(typed_voices, ROWS)
     page = paginator.get_page(request.GET.get("page"))
+    # The voices are listed newest first, so the first page saves a query for the latest one.
     page_starts_with_latest = page.number == 1 and paginator.count > 0
     latest = page[0] if page_starts_with_latest else typed_voices.first()
 
@@ -248,6 +255,8 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         form.focus_first_error()
         status = 422
 
+    # Below the form, the page asks whether the voice typed last repeats a similar item. If there is nothing to ask,
+    # the page for single voices lists the viewer's unfinished batches in that place.
     waiting_voice = None
     similar = []
     if latest and not mistyped and _is_waiting_with_words(latest):
@@ -266,7 +275,8 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         "form": form,
         "line_draft": draft_name,
         "last": waiting_voice,
-        "back": stack or "line",
+        # The page to which the worker returns after linking the last voice to a similar item.
+        "back": stack or _BACK_TO_INTAKE,
         "alike": similar,
         "page": page,
         "stack": stack,

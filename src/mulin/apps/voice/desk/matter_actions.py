@@ -55,8 +55,11 @@ class MatterActions:
 
     def build_permitted_actions(self) -> Actions:
         """Return the actions that the viewer is permitted, in menu order."""
-        # "answer" is the permission of the responsible unit and of workers who act for it. "owe" adds the units with an
-        # open commitment; "reply" and "finish" add units of earlier rounds. "take" is for answering a handover.
+        # The responsible unit, and the workers who may act for it, have the permission "answer". They also have these
+        # wider permissions:
+        # - "owe", like any other unit that has an open commitment on the matter;
+        # - "finish", like those units and, while a reopened matter is unassigned, the units that worked on it before;
+        # - "reply", like any unit that has ever made a commitment on the matter or answered it.
         groups: tuple[tuple[str, Callable[[], Actions]], ...] = (
             (reminders.STEER_PERMISSION, self._build_supervision_actions),
             ("reply", self._build_reply_actions),
@@ -73,7 +76,10 @@ class MatterActions:
             if gate.has_permission(self.viewer, permission, self.matter):
                 actions |= build_group()
 
-        if "accept" in actions or gate.has_permission(self.viewer, "take", self.matter):
+        # The permission "take" (answering a handover) exists only while a handover is pending. Whoever may "answer"
+        # gets the action at other times too, hidden, so that a form sent too late is refused with a message.
+        may_answer_matter = "accept" in actions
+        if may_answer_matter or gate.has_permission(self.viewer, "take", self.matter):
             actions["take"] = self._build_handover_answer_action()
         return {name: self._add_message_and_redirect(name, action) for name, action in actions.items()}
 

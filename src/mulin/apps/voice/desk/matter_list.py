@@ -40,6 +40,8 @@ from mulin.core.workbench import Action, BulkAction, Link, Listing, ListTab, red
 WEEKS = 12  # in the small bar chart of matters by week
 BAR_HEIGHT = 32
 BAR_STEP = 11
+_TICKED_PARAMETER = "n"  # the query parameter that holds the numbers of the ticked rows
+_SORT_KEY_BY_LEGACY_NAME = {"number": "opened_at", "holder": "holder__name"}  # for `?sort=` in old links
 _GRID_COLUMN_POSITION = 4  # after the community
 
 
@@ -195,20 +197,20 @@ def _build_overdue_matters_table(rows: QuerySet[Matter], now: datetime) -> list[
 @declare_page_access(verb="voice.read", post=True)
 def show_staff_matter_list(request: Request) -> HttpResponse:
     """Show the staff list of matters with its tabs, filters, bulk actions and export."""
-    translate_legacy_query(request, {"number": "opened_at", "holder": "holder__name"})
+    translate_legacy_query(request, sorts=_SORT_KEY_BY_LEGACY_NAME)
     viewer = request.viewer
     now = timezone.now()
     visible = list_staff_matters(request, now)
     annotated = annotate_matter_list(visible)
     ticked = annotated.filter(thread__number__in=read_selected_reference_numbers(request))
     if request.GET.get("do") == "print":
-        return _print_matters(list(ticked)) if ticked else redirect_for_empty_selection(request, "n")
+        return _print_matters(list(ticked)) if ticked else redirect_for_empty_selection(request, _TICKED_PARAMETER)
 
     places = list(list_permitted_places(viewer, "voice.read")[:2])  # enough to tell one place from several
     grids = GridListing(request, "voice.read")
     columns = build_matter_list_columns(now, communities=len(places) > 1)
     columns.insert(_GRID_COLUMN_POSITION, grids.build_column())
-    exported = ticked if "n" in request.GET else annotated  # `n` holds the numbers of the ticked rows
+    exported = ticked if _TICKED_PARAMETER in request.GET else annotated
     listing = Listing(
         title=_("事项"),
         subtitle=places[0].title if places else "",
@@ -217,7 +219,7 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
         views=_build_list_tabs(visible, viewer, now),
         filters=build_matter_filters(request, now, grids),
         key="thread__number",
-        tick_name="n",
+        tick_name=_TICKED_PARAMETER,
         bulk=_build_bulk_actions(request),
         primary=Link(_("登记诉求"), reverse("voice:intake"), "plus") if viewer.can_somewhere("voice.record") else "",
         export=build_matter_export(request, exported),

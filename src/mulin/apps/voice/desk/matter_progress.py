@@ -139,10 +139,13 @@ def _find_skipped_steps(verbs: Collection[str]) -> set[_Step]:
 
 def _is_viewers_own_unit(matter: Matter, viewer: Viewer, offered: set[str]) -> bool:
     """Return whether the responsible unit is the viewer's: they are a member, or staff of that office or committee."""
+    # Steering is for the sub-district's office, unless one community runs the installation without a sub-district.
     works_in_office = viewer.can("matter.steer", matter.place_path) and not is_community_alone()
     viewers_kind = GroupKind.OFFICE if works_in_office else GroupKind.COMMITTEE
     is_member = str(matter.holder.uuid) in viewer.groups
-    acts_for_own_body = matter.holder.kind == viewers_kind and "promise" in offered
+    # The action "promise" is offered only to those who may answer for the matter, not to staff who may only read it.
+    may_answer_matter = "promise" in offered
+    acts_for_own_body = matter.holder.kind == viewers_kind and may_answer_matter
     return is_member or acts_for_own_body
 
 
@@ -187,7 +190,11 @@ def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str
 
 
 def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
-    """Return the next step for a matter without a responsible unit; a former one can still reply."""
+    """Return the next step for a matter that no unit is asked to work on, or None for any other matter.
+
+    Until it is assigned, its `holder` is the community's committee or the sub-district's office. The step "ask"
+    assigns it to a unit. A viewer who may not assign it, such as a unit that had it before, gets the step "reply".
+    """
     if matter.phase == Phase.MEETING:
         return NextStep(_("多次重办仍未解决，待提交会议讨论。"))
     if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
@@ -198,6 +205,7 @@ def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: s
     if is_escalated and "ask" in offered and not viewer.can("matter.steer", matter.place_path):
         return NextStep(_("已提级到街道，待街道派单。"))
     if "refer" in offered and matter.round > 1:
+        # The text names both choices, assigning and referring outside; the primary button is for assigning.
         text = _("反映人评价未解决，请重新派单；社区无法办理的，请转外部门。")
         return NextStep(text, "ask", is_viewers_turn=True)
 
