@@ -25,7 +25,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.notifications import actions as notifications
 from mulin.core.records import idempotency
-from mulin.core.records.calendar import VERB
+from mulin.core.records.calendar import VERB as SET_RULES_PERMISSION
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import require
@@ -108,10 +108,12 @@ def issue_petition_letter(
 ) -> None:
     """Issue one of the official letters on a petition, as listed in `rules.LETTERS`.
 
-    `authority` is the body that is competent instead, approved the extension, or reviews the decision.
+    `verb` is the letter's key in `rules.LETTERS`. `authority` is the body that is competent instead, approved the
+    extension, or reviews the decision. `days` is the length of an extension, and other letters ignore it.
     """
     with write_to_register(by=by, now=now) as writer:
-        if idempotency.claim_form_token(key, now=now) is not None:
+        is_already_submitted = idempotency.claim_form_token(key, now=now) is not None
+        if is_already_submitted:
             return
         petition = _lock_petition(number, by)
 
@@ -134,7 +136,8 @@ def record_petition_letter_delivery(
 ) -> None:
     """Record when and how a petition's latest letter reached the speaker."""
     with write_to_register(by=by, now=now) as writer:
-        if idempotency.claim_form_token(key, now=now) is not None:
+        is_already_submitted = idempotency.claim_form_token(key, now=now) is not None
+        if is_already_submitted:
             return
         petition = _lock_petition(number, by)
         _apply_petition_entry(writer, petition, rules.SERVED, {"on": on.isoformat(), "way": way})
@@ -156,7 +159,7 @@ def set_petition_time_limits(
     *, limits: rules.PetitionLimits, starts_on: date, source: str, by: Viewer, now: datetime
 ) -> PetitionRule:
     """Set local time limits for petitions from a date on; the row, not an entry, records who set them and when."""
-    if not by.can_somewhere(VERB):
+    if not by.can_somewhere(SET_RULES_PERMISSION):
         raise Http404
     for days, statutory_days in zip(limits, rules.STATUTORY, strict=True):
         require(

@@ -84,7 +84,11 @@ def save_matter_rounds(matter: Matter, round_states: Iterable[RoundState]) -> No
 def save_matter_state(
     writer: RegisterWriter, matter: Matter, state: rules.MatterState, saved_rounds: Collection[RoundState] = ()
 ) -> None:
-    """Save a matter's state to its own row, its thread's row, and those of its handling rounds that changed."""
+    """Save a matter's state to its own row, its thread's row, and those of its handling rounds that changed.
+
+    `saved_rounds` are the rounds as the database has them before this call. The description is not part of the
+    state: an action that edits it sets it on `matter` and relies on this function to save it.
+    """
     changed = {name: value for name, value in build_matter_db_values(state).items() if getattr(matter, name) != value}
     for name, value in changed.items():
         setattr(matter, name, value)
@@ -142,6 +146,12 @@ def _round_rows_match_replayed_state(matter: Matter, state: rules.MatterState) -
 
 
 def _commitment_rows_match_replayed_state(matter: Matter, state: rules.MatterState) -> bool:
+    """Return whether the current round's `Commitment` rows agree with `state.commitments`.
+
+    A row gets `dropped_at` in two cases. If the resolution that imposed the commitment is revoked, the commitment is
+    released and leaves `state.commitments`, so its row is left out here. If the unit explains that the matter cannot
+    be solved, the commitment stays in the state, so its row is still compared.
+    """
     stored_promises = set()
     for commitment in matter.commitments.all():
         promise_id = str(commitment.uuid)

@@ -32,6 +32,8 @@ def refer_matter_outside(*, number: str, where: str, due: date, by: Viewer, now:
         require(where.strip(), _("请填写转办部门。"))
         require(can_refer_matter_outside(locked.matter), _("该事项已有单位在办理，不能再转外部门。"))
 
+        # In these phases the committee holds the matter only because no unit is assigned: none was chosen yet, or the
+        # chosen one declined. The committee is recorded as the assigned unit before it makes its commitment.
         if locked.matter.phase in {Phase.OPEN, Phase.RETURNED}:
             assign_matter_to_unit(number=number, unit=locked.matter.holder, by=by, now=now)
         locked.store_result(number)

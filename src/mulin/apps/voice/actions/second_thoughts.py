@@ -60,19 +60,27 @@ def _build_undo_payload(locked: MatterTransaction, voice: str) -> dict[str, obje
 
 
 def _retract_verdict(locked: MatterTransaction, decided_at: datetime) -> None:
-    """Stop the messages about an undone verdict, correct those already delivered, and tell the other apps."""
+    """Stop the messages about an undone verdict, correct those already delivered, and tell the other apps.
+
+    A verdict is the closure or reopening that evaluations caused at `decided_at`. Call this after the undo is applied,
+    when `locked.state` is again as it was before the verdict.
+    """
     number = locked.thread.number
     now = locked.writer.now
     with translation.override("zh-hans"):
         text = _("“%(title)s”：有反映人撤回了误选的评价，请忽略上一条通知。") % {"title": locked.matter.title}
 
+    # A request to evaluate (`ASSESSMENT`) does not announce the verdict, even if it was queued at the same moment.
     announcements = retracting.list_notifications_created_at(number, decided_at).exclude(kind=ASSESSMENT.name)
     retracting.retract_notifications(announcements, text=text, now=now)
+    # Earlier messages that were still unsent, and that the verdict cancelled as out of date, are queued again.
     retracting.restore_lapsed_notifications([number], decided_at)
 
+    # A late evaluation can change the outcome of a closed matter. After undoing that, the matter is still closed.
     state = locked.state
+    is_closed = state.phase is Phase.CLOSED
     is_explained = state.phase is Phase.EXPLAINED or state.outcome is Outcome.EXPLAINED
-    publish_event(MatterVerdictUndone(number, state.phase is Phase.CLOSED, is_explained, decided_at, now))
+    publish_event(MatterVerdictUndone(number, closed=is_closed, explained=is_explained, decided_at=decided_at, at=now))
 
 
 def undo_own_evaluation(*, voice: str, by: Viewer, now: datetime, key: str = "") -> Matter:

@@ -1,4 +1,11 @@
-"""Correcting who spoke or who evaluated, as when a namesake was picked or somebody else answered the phone."""
+"""Correcting who spoke or who evaluated, as when a namesake was picked or somebody else answered the phone.
+
+A voice is a resident's report, and its speaker is the resident who made it. The speaker gets a receipt (`slip` in
+the code) that opens this one voice. A resident's card signs them in, and opens the voices recorded under their name.
+
+`locked` is the voice's matter, locked for the transaction. It is None if the voice has no matter that is still being
+handled or evaluated.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +33,8 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 How = Evaluation.How
-# Given by a particular person, whereas a receipt or a paper form is in the true speaker's hands.
+# These methods reach the person named on the voice. If the wrong person was named, the evaluation is theirs too.
+# The receipt and the paper form were handed to whoever really spoke, so an evaluation given with them stays valid.
 IN_PERSON_METHODS = (
     How.PHONE,
     How.COUNTER,
@@ -73,7 +81,12 @@ def _delete_evaluation(evaluation: Evaluation, voice: Voice, writer: RegisterWri
 
 
 def _move_voice_to_corrected_address(voice: Voice, person: Person) -> None:
-    """Replace the wrong speaker's home, as a voice's place and problem location, with the right speaker's."""
+    """Replace the wrong speaker's home on a voice with the home of `person`; call this before `_replace_speaker`.
+
+    `voice.place` decides which workers handle the voice, so it must stay in the same community. `voice.spot` is
+    where the problem is, so it follows `person` to any community. Nothing changes unless `voice.place` is the wrong
+    speaker's home.
+    """
     if voice.speaker is None or voice.place_id != voice.speaker.place_id:
         return
 
@@ -104,7 +117,7 @@ def reassign_voice_speaker(
     """Attribute a voice to another person than the recorded speaker.
 
     The new speaker's card opens the voice, pending notifications are readdressed, and an evaluation that the
-    wrong person was asked for is removed. `slip_astray` invalidates the receipt, which somebody else holds.
+    wrong person was asked for is removed. Pass `slip_astray` if the receipt went to the wrong person, to invalidate it.
     """
     with write_to_register(by=by, now=now) as writer:
         locked = speakers.lock_matter_of_voice(writer, number)
@@ -131,11 +144,10 @@ def reassign_voice_speaker(
             voice.thread,
             "speaker_corrected",
             {"was": previous_speaker, "now": str(person.uuid), "slip_stopped": slip_astray},
-            on_behalf_of="",
         )
         if voice.words_public and not _may_publish_voice_text(voice, number, now):
             voice.words_public = False
-            writer.add_entry(voice.thread, "consent_withdrawn", {}, on_behalf_of="")
+            writer.add_entry(voice.thread, "consent_withdrawn", {})
         voice.save()
 
         if evaluation is not None:

@@ -1,4 +1,9 @@
-"""Register entries that mark which of a matter's voices share a speaker and which were withdrawn."""
+"""Register entries that mark which of a matter's voices share a speaker and which were withdrawn.
+
+A matter gathers the reports (voices) about one problem, and each speaker has one say when its result is evaluated.
+A voice's evaluator flags (a `SpeakerMark`) record the two exceptions to one say per voice: the voice repeats an
+earlier one by the same speaker, or it is a follower, whose speaker hears the matter's news but may not evaluate it.
+"""
 
 from __future__ import annotations
 
@@ -73,16 +78,21 @@ def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -
 def update_matter_evaluator_flags(
     locked: FoldedTransaction[rules.MatterState], *, judge: Collection[str] = (), unjudged: Collection[str] = ()
 ) -> bool:
-    """Record any change in which of a matter's reports share an author or may evaluate; return True if changed.
+    """Add an entry if there is a change in which voices share a speaker or may evaluate; return whether there is.
 
-    An outcome already decided stays. The voices in `judge` only followed until now and may evaluate from here
-    on, like those whose speaker has since been registered. Those in `unjudged` were evaluated by somebody
-    other than their speakers.
+    `judge` are the numbers of followers that may evaluate from now on. A follower whose speaker has been identified
+    as a registered resident gains that right without being listed.
+
+    `unjudged` are the numbers of voices whose evaluation was given by somebody other than the speaker. The entry
+    removes those evaluations from the matter's state.
+
+    A closed or merged matter is left as it is.
     """
     state = locked.state
     if state.phase not in LIVE | JUDGING:
         return False
 
+    # A voice that evaluated and then moved to another matter still counts in this round, so it is loaded too.
     identities, withdrawn_numbers = _load_speaker_identities(state.voices_and_moved_evaluators)
     registered_followers = {
         identity.voice for identity in identities if identity.person and identity.voice in state.follower_voices
@@ -97,6 +107,7 @@ def update_matter_evaluator_flags(
         return False
 
     new_state = speakers.apply_evaluator_flag_changes(state, payload)
+    # The action may be recorded on behalf of a unit or a resident. This entry is bookkeeping, made for neither.
     locked.apply_entry("speakers_marked", {**payload, "speakers": len(new_state.speakers)}, on_behalf_of="")
     return True
 

@@ -107,7 +107,11 @@ def record_hotline_ticket(
 def _save_voice_with_hotline_deadline(
     writer: RegisterWriter, voice: Voice, locked: MatterTransaction | None, previous_limit: datetime | None
 ) -> None:
-    """Save a voice and update its own or its matter's deadline to follow the hotline's."""
+    """Save a voice and update its own or its matter's deadline to follow the hotline's.
+
+    `voice.hotline_limit` is `voice.ticket_due_at` until the reply has been sent to the hotline, and None afterwards.
+    `previous_limit` is its value before the caller changed the voice. `locked` is the voice's unsettled matter, if any.
+    """
     limit = voice.hotline_limit
     if voice.state == Voice.State.WAITING:
         voice.due_at = voice.cap_at_hotline_deadline(voice.recorded_at + FIRST_RESPONSE_TIME)

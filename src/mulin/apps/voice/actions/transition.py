@@ -57,7 +57,8 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
     matter: Matter
     new_entries: list[EntryData] = field(default_factory=list)
     relayed: Mapping[str, Any] = field(default_factory=dict)  # who in the unit answered, if a worker records it
-    # The rounds and evaluator flags as the database has them, so that `save_and_notify` can tell what changed.
+    # The rounds and speaker marks as the database has them, so that `save_and_notify` can tell what changed.
+    # A voice's mark (its evaluator flags) says whether it may evaluate and which voice by the same speaker it repeats.
     saved_rounds: tuple[RoundState, ...] = field(init=False)
     saved_marks: dict[str, SpeakerMark] = field(init=False)
 
@@ -92,12 +93,13 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 
     def save_and_notify(self) -> Matter:
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
+        # This may add one more entry, which changes the marks in `self.state`, so it comes before anything is saved.
         if any(entry.verb in speaker_marks.SPEAKER_CHANGING_EVENT_TYPES for entry in self.new_entries):
             speaker_marks.update_matter_evaluator_flags(self)
 
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
         marks = compute_evaluator_flags(self.state)
-        speaker_marks.save_evaluator_flags_to_links(self.matter, self.saved_marks, marks)
+        speaker_marks.save_evaluator_flags_to_links(self.matter, before=self.saved_marks, after=marks)
 
         self.saved_rounds = self.state.rounds
         self.saved_marks = marks

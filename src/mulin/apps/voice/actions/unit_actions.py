@@ -39,6 +39,9 @@ from mulin.core.records import undo_window
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal, require, require_max_length
 
+# `Matter.milestone` holds 300 characters. This leaves room for the date that is put in front under a resolution.
+_MAX_MILESTONE_LIST_LENGTH = 260
+
 
 @contextmanager
 def _lock_matter_for_unit(
@@ -154,17 +157,20 @@ def set_next_milestone(
         later_lines = [collapse_whitespace(line) for line in later.splitlines()]
         later_steps = "；".join(line for line in later_lines if line)
         if later_steps:
-            payload["text"] = require_max_length(f"{clean_text}；此后：{later_steps}", 260)
+            payload["text"] = require_max_length(f"{clean_text}；此后：{later_steps}", _MAX_MILESTONE_LIST_LENGTH)
 
-        if has_only_resolved_commitments(locked.matter):
+        is_under_resolution = has_only_resolved_commitments(locked.matter)  # a meeting imposed every open commitment
+        if is_under_resolution:
             locked.apply_entry("milestone", {**payload, "under_resolution": True})
             return locked.save_and_notify()
 
+        # After a missed milestone this is the missed day itself, so any later date needs approval.
         latest_allowed = commitments.compute_max_date_without_approval(locked, now)
         state = locked.state
+        current_deadline = state.own_due  # the matter's own, even if a hotline ticket sets an earlier one
         repeats_milestone = state.milestone and commitments.is_same_wording(state.milestone, clean_text)
-        if repeats_milestone and state.own_due is not None:
-            latest_allowed = min(latest_allowed, to_deadline_day(state.own_due))
+        if repeats_milestone and current_deadline is not None:
+            latest_allowed = min(latest_allowed, to_deadline_day(current_deadline))
         if due > latest_allowed:
             payload["until"] = latest_allowed.isoformat()  # the deadline while `due` awaits approval
         locked.apply_entry("milestone", payload)
@@ -253,7 +259,9 @@ def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, ke
         if locked.is_replay:
             return locked.matter
 
-        if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
+        # A public reply must not contain a confidential hotline caller's name or phone number. Only staff who may read
+        # the reports are checked: anyone else could guess at the caller's name and learn from the refusal.
+        if by.can("voice.read", locked.matter.place_path):
             forbid_exposing_matter_hotline_callers(locked.matter.pk, clean_text)
         locked.apply_entry("replied", {"text": clean_text, "unit": unit.name})
         return locked.save_and_notify()

@@ -62,15 +62,18 @@ def correct_voice_ending(
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
-        if idempotency.claim_form_token(key, now=now) is not None:
+        is_already_submitted = idempotency.claim_form_token(key, now=now) is not None
+        if is_already_submitted:
             return voice
         entries = writer.list_thread_entries(voice.thread)
         correcting.require_unchanged(entries, based_on)
+        # Entries are never edited. A step is an entry as it reads after the later entries that corrected it.
         step = find_voice_ending(voice, entries)
         if step is None:
             raise Refusal(_("该诉求没有可更正的答复或转办记录。"))
 
         old_text = read_voice_ending(step)
+        # Words that were taken down from the old text are replaced by their placeholders if they are typed again.
         new_text = keep_words_hidden(clean_limited_text(text), [old_text])
         require(back or new_text, _("请填写更正后的内容。"))
         require(back or new_text != old_text, _("内容没有变化。"))
@@ -153,7 +156,8 @@ def correct_voice_phone(
         locked_matter = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         _require_reason_of_staff(by, voice, reason)
-        if idempotency.claim_form_token(key, now=now) is not None:
+        is_already_submitted = idempotency.claim_form_token(key, now=now) is not None
+        if is_already_submitted:
             return voice
         correcting.require_unchanged(writer.list_thread_entries(voice.thread), based_on)
         require(voice.words.shredded_at is None, _("相关个人信息已删除，不能再添加电话。"))
@@ -171,15 +175,17 @@ def correct_voice_phone(
             )
             voice.speaker = person
         # The voice keeps a number of its own only if the resident record does not have it.
-        is_on_roll = person is not None and extract_phone_digits(person.phone) == extract_phone_digits(new_phone)
-        voice.speaker_phone = "" if is_on_roll else new_phone
+        new_digits = extract_phone_digits(new_phone)
+        record_has_new_phone = person is not None and extract_phone_digits(person.phone) == new_digits
+        voice.speaker_phone = "" if record_has_new_phone else new_phone
         voice.save(update_fields=["speaker_phone"])
 
         payload = correcting.build_correction_payload(Corrected.PHONE, reason, was=old_phone, right=new_phone)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
         # Forget the follow-up calls that were made to the wrong number.
         voice.links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
-        _tell_again_at_new_phone(voice, by_text_message=is_on_roll, now=now)
+        # Text messages go only to the number in the resident record. At any other number, a worker calls instead.
+        _tell_again_at_new_phone(voice, by_text_message=record_has_new_phone, now=now)
         speakers.refresh_matter_evaluators([voice], writer)
     return voice
 
@@ -213,7 +219,8 @@ def correct_voice_photos(
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         _require_reason_of_staff(by, voice, reason)
-        if idempotency.claim_form_token(key, now=now) is not None:
+        is_already_submitted = idempotency.claim_form_token(key, now=now) is not None
+        if is_already_submitted:
             return voice
         correcting.require_unchanged(writer.list_thread_entries(voice.thread), based_on)
         require(voice.words.shredded_at is None, _("相关个人信息已删除，不能再添加照片。"))
