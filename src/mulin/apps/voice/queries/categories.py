@@ -134,7 +134,11 @@ class _LoadedClassifier(NamedTuple):
 
 
 class _ClassifierCache:
-    """The active category classifier, loaded once per process and again when another version is activated."""
+    """The category classifier that this process has in memory.
+
+    Only one model is kept: the trained version that is in use, or else a fallback built from the categories'
+    keywords. It is replaced when its fingerprint is no longer the one wanted.
+    """
 
     def __init__(self) -> None:
         self._lock = Lock()
@@ -145,19 +149,21 @@ class _ClassifierCache:
             return None
         return self._loaded.model
 
-    def get_classifier(self) -> Model | None:
-        """Return the trained classifier, else one built from category keywords; None if there are no categories."""
+    def _load_trained_model(self) -> Model | None:
+        """Return the trained version that is in use; None if there is none, or if its data has been deleted."""
         sha, pk = _get_active_classifier_key()
+        if not sha:
+            return None
+
         with self._lock:
-            if sha and self._find_loaded_model(sha) is None:
+            if self._find_loaded_model(sha) is None:
                 data = Learnt.objects.filter(pk=pk, forgotten_at=None).values_list("data", flat=True).first()
                 if data:
                     self._loaded = _LoadedClassifier(sha, Model.from_bytes(bytes(data)))
-            trained_model = self._find_loaded_model(sha)
-        if trained_model is not None:
-            return trained_model
+            return self._find_loaded_model(sha)
 
-        # No trained version is in use, or its data is gone.
+    def _load_keyword_model(self) -> Model | None:
+        """Return a model built from the keywords of today's categories; None if there are no categories."""
         keywords = build_category_keywords(list_categories_on_date(to_local_date(timezone.now())))
         if not any(keywords.values()):
             return None
@@ -167,6 +173,13 @@ class _ClassifierCache:
             if self._loaded is None or self._loaded.fingerprint != fingerprint:
                 self._loaded = _LoadedClassifier(fingerprint, Model.from_taxonomy(keywords))
             return self._loaded.model
+
+    def get_classifier(self) -> Model | None:
+        """Return the trained classifier, else one built from category keywords; None if there are no categories."""
+        trained_model = self._load_trained_model()
+        if trained_model is not None:
+            return trained_model
+        return self._load_keyword_model()
 
 
 _reader = _ClassifierCache()

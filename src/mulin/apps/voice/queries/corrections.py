@@ -114,13 +114,19 @@ def _describe_urgency_correction(payload: dict[str, Any]) -> tuple[str, str]:
 
 
 def describe_correction(fact: dict[str, Any]) -> tuple[str, str]:
-    """Return the public headline and detail of a correction; neither has its reason or the wrong text."""
+    """Return the public headline and detail of a correction; neither has its reason or the wrong text.
+
+    `fact` is the payload of the correction's entry, and its "what" is the part that was corrected. It has the key
+    "undone" if a step was taken back, and "verb" is then the type of that step's entry. If a unit's report was
+    reworded, "text" is the new wording and "ground" the new grounds for saying that the work cannot be done.
+    """
     what = fact["what"]
     if what == Corrected.URGENCY:
         return _describe_urgency_correction(fact)
     if "back" in fact:  # the voice went back to waiting
         return _("更正：此前处理有误，社区重新办理"), ""
     if what == Corrected.REPORT and "undone" in fact:
+        # Only a result can be taken back, and a result is "delivered" (done) or "explained" (cannot be done).
         if fact["verb"] == "delivered":
             return _("更正：撤回“已办好”，按原期限继续办理"), ""
         return _("更正：撤回“无法办理”，按原期限继续办理"), ""

@@ -15,7 +15,7 @@ from mulin.core.places.queries import find_place_by_address, format_full_address
 
 NEARBY_RADIUS = 10_000  # units of 1e-7 degree: about a hundred metres
 _PART_OF_HOUSE_SUFFIX = re.compile(r"(?:的?(?:门口|门前|楼下|楼道里?|楼顶|电梯里?))$")  # still that house
-_FLOOR_NUMBER = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")  # 三楼 does not say of which house
+_FLOOR_NUMBER = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")
 
 
 def find_place_by_description(community: str, text: str) -> Place | None:
@@ -24,6 +24,8 @@ def find_place_by_description(community: str, text: str) -> Place | None:
     candidates = (find_place_by_address(community, spelling) for spelling in spellings if spelling.strip())
     place = next((candidate for candidate in candidates if candidate), None)
 
+    # 楼 means both "floor" and "building", so the look-up can read 三楼 (third floor) as building 3. Such a text does
+    # not say which house is meant, and the match is kept only if the place's own name has that form.
     names_only_floor = any(map(_FLOOR_NUMBER.fullmatch, spellings))
     if place and names_only_floor and not _FLOOR_NUMBER.fullmatch(place.name):
         return None

@@ -282,7 +282,11 @@ def list_linked_voices(matter: Matter) -> list[Voice]:
 
 
 def list_merged_threads(matter: Matter, voices: Sequence[Voice]) -> list[Thread]:
-    """Return the threads of the matters merged into this one; each bears the number of one of these voices."""
+    """Return the threads of the matters merged into this one, given the `voices` that are linked to it.
+
+    A matter has no thread of its own: it takes over that of its first voice, whose `kind` then becomes "matter". A
+    linked voice with such a thread, other than this matter's, is therefore the first voice of a merged matter.
+    """
     return [voice.thread for voice in voices if voice.thread.kind == "matter" and voice.thread_id != matter.thread_id]
 
 
@@ -338,6 +342,8 @@ def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, i
     """Count the matters in each of the named states.
 
     Unfinished matters are few and found by phase; closed ones grow without bound and are counted separately.
+    Only a closed matter can be "solved". "unsolved" occurs in both groups: it covers the matters that were closed with
+    any other outcome, and those that were reopened and are being worked on again.
     """
     aggregates = {name: Count("pk", filter=build_state_condition(name, now)) for name in names if name != "solved"}
     unfinished = Matter.objects.filter(within, phase__in=[*LIVE, *JUDGING])
@@ -345,10 +351,10 @@ def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, i
 
     if "solved" in names or "unsolved" in names:
         closed_by_outcome = count_closed_matters_by_outcome(within)
-        counts["solved"] = closed_by_outcome.pop(Outcome.SOLVED, 0)
-        closed_unsolved = sum(closed_by_outcome.values())
-        unfinished_unsolved = counts.get("unsolved", 0)
-        counts["unsolved"] = unfinished_unsolved + closed_unsolved
+        counts["solved"] = closed_by_outcome.get(Outcome.SOLVED, 0)
+        closed_unsolved = sum(closed_by_outcome.values()) - counts["solved"]
+        reopened = counts.get("unsolved", 0)
+        counts["unsolved"] = reopened + closed_unsolved
     return {name: counts[name] for name in names}
 
 
@@ -358,11 +364,16 @@ def can_report_recurrence(matter: Matter, *, now: datetime) -> bool:
 
 
 def has_only_resolved_commitments(matter: Matter) -> bool:
-    """Return whether a matter has open commitments and a meeting's resolution imposed them all."""
+    """Return whether every open commitment of a matter was imposed by a meeting's resolution.
+
+    A matter leaves the phase "promised" when its last commitment is delivered or dropped, so in that phase at least
+    one is open. In any other phase the result is False.
+    """
     if matter.phase != "promised":
         return False
 
     open_commitments = Commitment.objects.filter(matter=matter, delivered_at=None, dropped_at=None)
     open_ids = {str(uuid) for uuid in open_commitments.values_list("uuid", flat=True)}
     promises = (entry.payload for entry in load_thread_entries(matter.thread) if entry.verb == "promised")
-    return open_ids <= {promise["id"] for promise in promises if "resolution" in promise}
+    imposed_ids = {promise["id"] for promise in promises if "resolution" in promise}
+    return open_ids <= imposed_ids

@@ -125,10 +125,14 @@ def _map_voices_to_latest_evaluations(voices: Sequence[Voice]) -> dict[int, Eval
 
 
 def _is_fresh(evaluation: Evaluation, now: datetime) -> bool:
+    """Return whether the speaker gave the evaluation themselves and recently, and no newer result awaits them."""
     if evaluation.how not in Evaluation.SELF_GIVEN or now - evaluation.at >= SECOND_THOUGHTS_TIME:
         return False
-    # Once the unit has finished again, the question of the new round takes its place.
-    return evaluation.matter.round == evaluation.round or evaluation.matter.phase in LIVE
+
+    # Reopening a matter starts a new round. The evaluation of the earlier round stays fresh while the unit is working
+    # again, which is what the `LIVE` phases mean. Once the unit has finished, the card asks about the new result.
+    is_of_current_round = evaluation.matter.round == evaluation.round
+    return is_of_current_round or evaluation.matter.phase in LIVE
 
 
 def _keep_fresh_evaluations(evaluations: dict[int, Evaluation], now: datetime) -> dict[int, FreshEvaluation]:
@@ -156,7 +160,11 @@ def find_fresh_evaluation(voice: Voice, *, now: datetime) -> FreshEvaluation | N
 
 
 def _may_await_evaluation(report: OwnReport, now: datetime) -> bool:
-    """Return whether the speaker may be due to evaluate; one who was told late still is after the closure."""
+    """Return whether the speaker might be asked to evaluate; this needs no query, and `_add_question` decides.
+
+    A speaker's time to evaluate starts when the request reaches them, so it can outlast the matter's closure by up
+    to `UNTOLD_DAYS`. A matter closed within that time is therefore a candidate while any speaker has not evaluated.
+    """
     matter = report.matter
     if matter is None or (report.evaluation and report.evaluation.round == matter.round):
         return False
@@ -166,12 +174,18 @@ def _may_await_evaluation(report: OwnReport, now: datetime) -> bool:
 
 
 def _add_question(report: OwnReport, now: datetime) -> None:
-    """Set a card's `work` and its photos `before` and `after`, if its author is asked to evaluate the unit's work."""
+    """Set a card's `result_line`, `before_photo` and `after_photo` if its author may evaluate the unit's work now.
+
+    The template asks for an evaluation on every card that has a `result_line`.
+    """
     page = build_speaker_page(report.voice, now=now)
     if page.matter is None or not page.may_judge:
         return
     matter_page = build_matter_page(page.matter, now=now)
-    report.result_line = next((line for line in reversed(matter_page.to_judge) if line.verb != "promised"), None)
+    # `to_judge` has this round's history lines with the verbs "promised", "delivered" (the work is done) and
+    # "explained" (it cannot be done), oldest first. The last two are results, and the latest result is evaluated.
+    results = [line for line in matter_page.to_judge if line.verb != "promised"]
+    report.result_line = results[-1] if results else None
 
     photos = [photo for line in matter_page.story for photo in line.photos if photo.content_type == "image/jpeg"]
     latest_photos = report.result_line.photos if report.result_line else ()

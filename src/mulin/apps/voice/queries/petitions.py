@@ -44,7 +44,10 @@ def list_staff_with_permission(voice: Voice, verb: str, today: date) -> dict[str
 
 
 def list_petitions_viewer_handles(viewer: Viewer) -> QuerySet[Petition]:
-    """Return the petitions that the viewer handles, nearest deadline first."""
+    """Return the petitions that the viewer handles, nearest deadline first, with the withdrawn ones at the end.
+
+    A petition's voice has the state "referred" from its registration on, and "withdrawn" sorts after that.
+    """
     petitions = gate.filter_visible(Petition.objects.select_related("voice__thread"), viewer, "desk")
     return petitions.order_by("voice__state", F("due_on").asc(nulls_last=True), "-pk")
 
@@ -75,6 +78,13 @@ class PetitionLetter:
 
 
 def _build_letter_paragraphs(entry: EntryData, text: str, state: rules.PetitionState) -> list[str]:
+    """Return a letter's fixed opening, the paragraphs of the `text` that staff wrote, and its fixed closing.
+
+    Two placeholders of the closing come from the payload: `authority` is whom to turn to next, or who approved an
+    extension, and `days` is the length of the extension.
+    """
+    # `answer_by` is None only if the petition was declined. That letter names no day, so `since`, the day of the
+    # decision, is formatted in its place and never shown.
     facts = entry.payload | {
         "day": format_short_date(state.answer_by or state.since, seen_from=date.min),  # always with the year
         "review": rules.REVIEW_DAYS,

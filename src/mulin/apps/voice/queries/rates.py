@@ -62,7 +62,11 @@ def get_minimum_sample_size(day: date) -> int:
 
 
 def _filter_matter_rounds_for_rates(scope: RateScope, month_field: str) -> QuerySet[Round]:
-    """Return the rounds of a scope; with `scope.until`, annotated with their result (`stood`) and ratings then."""
+    """Return the rounds of a scope.
+
+    With `scope.until`, each is annotated with how it stood at that moment: `stood` is its result, `rated_then` the
+    number of speakers who had given any rating (`pleased=False` means no filter), and `pleased_then` the satisfied.
+    """
     rounds = Round.objects.filter(**{f"{month_field}__in": scope.months})
     if scope.until:
         rounds = rounds.exclude(result=RoundResult.MERGED, ended_at__lt=scope.until)
@@ -88,6 +92,11 @@ def _get_month_field_for_rate(kind: RateKind) -> str:
 
 
 def _build_answered_conditions(now: datetime, until: datetime | None) -> dict[str, Q]:
+    """Return the conditions of the answered rate, in which "good" means answered before the deadline.
+
+    `until` is the end of the month in which the rounds were due. By then every deadline had come and every timely
+    answer had been given, so "all" and "good" cannot change afterwards; only "silent" can, through a late answer.
+    """
     unanswered = Q(answered_at__isnull=True)
     if until:
         unanswered |= Q(answered_at__gte=until)
@@ -128,7 +137,11 @@ def _build_satisfied_conditions(result_field: str, until: datetime | None) -> di
 
 
 def build_rate_conditions(rate_kind: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
-    """Return a rate's query conditions for matter rounds: all counted, successful, the rest, and no response.
+    """Return a rate's query conditions for matter rounds, by part.
+
+    The rate is "good" out of "all", and "rest" is the remainder of "all". "silent" are the rounds without a response.
+    A unit's silence counts against it, so in the answered rate they are part of "rest". The speakers' silence says
+    nothing about the work, so in the solved and satisfied rates they are outside "all".
 
     With `until` they describe that past moment, and the rows must come from `_filter_matter_rounds_for_rates`.
     """
