@@ -2,6 +2,9 @@
 
 A waiting voice is open and has no description. A linked one shows what its matter's page shows: a
 worker's title and description, never a speaker's words, name or door.
+
+A matter takes over the thread, and so the number, of its first voice. That thread's `kind` then changes from "voice"
+to "matter".
 """
 
 from __future__ import annotations
@@ -105,7 +108,8 @@ def _match_service_codes(codes: Sequence[str]) -> Q:
 
 
 def _match_closed_requests() -> Q:
-    withdrawn = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")  # before its thread became a matter's
+    # A withdrawn voice whose thread has become a matter's is not closed, because its number now stands for that matter.
+    withdrawn = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")
     return Q(state__in=ENDED_VOICE_STATES) | withdrawn | Q(_match_voices_by_linked_matter(matter__phase=Phase.CLOSED))
 
 
@@ -175,7 +179,8 @@ def _serialize_service_request(voice: Voice, matter: Matter | None, community: P
 
 
 def _compute_open311_status_and_notes(voice: Voice, matter: Matter | None) -> tuple[str, str]:
-    if voice.state == Voice.State.WITHDRAWN and voice.thread.kind == "voice":
+    is_number_of_matter = voice.thread.kind != "voice"
+    if voice.state == Voice.State.WITHDRAWN and not is_number_of_matter:
         return CLOSED, _("反映人已撤回")
     if matter is None:
         status = CLOSED if voice.state in ENDED_VOICE_STATES else OPEN

@@ -214,23 +214,27 @@ class OpenTextIndex:
             return self._memory.search(text, most=most, least=least, public=public)
 
     def _catch_up_with_register(self, day: date) -> None:
-        """Bring the snapshot up to date by reloading the changed threads, or else rebuild it."""
+        """Bring the snapshot up to date by reloading the changed threads, or else rebuild it.
+
+        A snapshot that is merely old stays in `_memory`, and is searched until the rebuild replaces it.
+        """
         snapshot = self._memory
-        if snapshot is not None and snapshot.day != day:
-            snapshot = None  # another day's is not caught up, but rebuilt
-        if snapshot is not None and snapshot.head == queries.get_latest_register_hash():
+        if snapshot is None or snapshot.day != day:
+            seq, head = _read_last_register_seq_and_hash()
+            self._rebuild(day, seq, head)
+            return
+        if snapshot.head == queries.get_latest_register_hash():
             return
 
         seq, head = _read_last_register_seq_and_hash()
-        if snapshot is not None:
-            if _register_still_has_indexed_entry(snapshot, seq):
-                is_caught_up = _reload_changed_threads(snapshot, seq, head)
-                if is_caught_up:
-                    return
-            else:
-                self._memory = None  # it describes another register, so it is not searched during the rebuild
+        if not _register_still_has_indexed_entry(snapshot, seq):
+            self._memory = None  # it describes another register, so it is not searched during the rebuild
+            self._rebuild(day, seq, head)
+            return
 
-        self._rebuild(day, seq, head)
+        is_caught_up = _reload_changed_threads(snapshot, seq, head)
+        if not is_caught_up:
+            self._rebuild(day, seq, head)
 
     def _rebuild(self, day: date, seq: int, head: str) -> None:
         """Rebuild a small index at once, and a large one in the background while any old snapshot stays in use."""

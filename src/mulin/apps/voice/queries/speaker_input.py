@@ -1,12 +1,13 @@
 """The locations and supplements that a matter's speakers gave, without their identities.
 
+A voice is one resident's report, and its speaker is that resident. A matter is the problem that voices are about.
 A unit reads only what the speaker was told beforehand that it would read. Local workers read everything.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cache
@@ -82,6 +83,12 @@ def _load_located_voices(matter: int) -> QuerySet[Voice]:
 
 
 def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocation]:
+    """Yield the location that each voice gives for the problem.
+
+    `voice.where` is the location in the speaker's words, and `voice.spot` the known place that they name.
+    `voice.place` is the speaker's own door, or else the community. That door is stored as the `spot` only if the
+    speaker agreed that the unit sees it.
+    """
     for voice in voices:
         point = ""
         beside = ""
@@ -113,6 +120,21 @@ class _SupplementRow(NamedTuple):
     uuid: UUID | None  # this and the size are of a photo or recording
     width: int | None
     height: int | None
+
+    @property
+    def says_solved(self) -> bool:
+        """Whether an evaluation says that the problem is solved."""
+        return self.yes
+
+    @property
+    def says_problem_is_back(self) -> bool:
+        """Whether an added text says that the problem has come back."""
+        return self.yes
+
+    @property
+    def is_original_recording(self) -> bool:
+        """Whether a recording came with the voice itself, and not with a later text or evaluation."""
+        return self.text == REPORT_RECORDING
 
 
 def _build_sql_text_literal(kind: str) -> Value:
@@ -168,20 +190,26 @@ def _load_supplement_rows(voices: Iterable[int], matter: int | None) -> list[_Su
 
 def _describe_supplement_kind(row: _SupplementRow) -> str:
     if row.kind == "judged":
-        return _("认为已解决") if row.yes else _("未解决的原因")
-    return _("问题再次出现") if row.yes else _("补充")
+        return _("认为已解决") if row.says_solved else _("未解决的原因")
+    return _("问题再次出现") if row.says_problem_is_back else _("补充")
 
 
 def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bool:
-    """Return whether a supplement says why the matter, in its current round, is not solved."""
+    """Return whether a supplement says why the matter is still not solved.
+
+    When the speakers find a matter unsolved, it is reopened: `matter.round` goes up by one, and `clock_start` becomes
+    that moment. The evaluations that caused the present round are therefore those of the round before.
+    """
     if row.kind == "judged":
         is_of_this_or_last_round = row.round >= matter.round - 1
-        return not row.yes and is_of_this_or_last_round
-    if row.at < matter.clock_start:
+        return not row.says_solved and is_of_this_or_last_round
+
+    is_of_earlier_round = row.at < matter.clock_start
+    if is_of_earlier_round:
         return False
-    # 没解决 takes one press, and the speaker's reason follows as a supplement.
+    # Answering "not solved" takes one press, and the speaker's reason follows as an added text soon afterwards.
     follows_reopening = matter.round > 1 and row.at - matter.clock_start < SECOND_THOUGHTS_TIME
-    return row.yes or follows_reopening
+    return row.says_problem_is_back or follows_reopening
 
 
 def _group_photos_by_voice_and_time(rows: list[_SupplementRow]) -> dict[tuple[int, datetime], list[_SupplementRow]]:
@@ -191,6 +219,24 @@ def _group_photos_by_voice_and_time(rows: list[_SupplementRow]) -> dict[tuple[in
         if row.kind == "photo":
             photos[row.voice, row.at].append(row)
     return photos
+
+
+def _build_lone_recording_supplements(
+    recordings: Iterable[_SupplementRow],
+    unclaimed_keys: Container[tuple[int, datetime]],
+    voices: dict[int, Voice],
+    *,
+    includes_report: bool,
+) -> Iterator[Supplement]:
+    """Yield the recordings that are shown without a text: the voice's own, and those that no shown text claimed.
+
+    A recording stays unclaimed if it came with an evaluation that has no comment, or that is of another matter.
+    """
+    for row in recordings:
+        is_shown = includes_report if row.is_original_recording else (row.voice, row.at) in unclaimed_keys
+        if is_shown:
+            number = voices[row.voice].thread.number
+            yield Supplement(at=row.at, what=_("录音"), text="", number=number, recording=row.uuid)
 
 
 def _build_voice_supplements(
@@ -210,35 +256,31 @@ def _build_voice_supplements(
     # A recording identifies its speaker, so a unit never gets it.
     recordings = [row for row in rows if row.kind == "aloud" and staff]
     unclaimed_photos = _group_photos_by_voice_and_time(rows)
-    unclaimed_recordings = {(row.voice, row.at): row.uuid for row in recordings if row.text != REPORT_RECORDING}
+    unclaimed_recordings = {(row.voice, row.at): row.uuid for row in recordings if not row.is_original_recording}
 
     for row in text_rows:
-        sent_photos = unclaimed_photos.pop((row.voice, row.at), ())
         may_read_text = staff or row.for_unit
         text = row.text if may_read_text else ""
-        if text or sent_photos:
-            number = voices[row.voice].thread.number
-            is_pressing = matter is not None and _supplement_explains_why_unsolved(row, matter)
-            recording = unclaimed_recordings.pop((row.voice, row.at), None)
-            yield Supplement(
-                at=row.at,
-                what=_describe_supplement_kind(row),
-                text=text or "",
-                number=number,
-                photos=sent_photos,
-                is_unsolved_reason=is_pressing,
-                recording=recording,
-            )
+        sent_together = (row.voice, row.at)
+        if not text and sent_together not in unclaimed_photos:
+            continue
 
-    for row in recordings:  # the original recording, and those of another matter's evaluation
-        is_original = row.text == REPORT_RECORDING
-        is_unclaimed = (row.voice, row.at) in unclaimed_recordings
-        is_shown = includes_report if is_original else is_unclaimed
-        if is_shown:
-            number = voices[row.voice].thread.number
-            yield Supplement(at=row.at, what=_("录音"), text="", number=number, recording=row.uuid)
+        yield Supplement(
+            at=row.at,
+            what=_describe_supplement_kind(row),
+            text=text or "",
+            number=voices[row.voice].thread.number,
+            photos=unclaimed_photos.pop(sent_together, ()),
+            is_unsolved_reason=matter is not None and _supplement_explains_why_unsolved(row, matter),
+            recording=unclaimed_recordings.pop(sent_together, None),
+        )
 
-    for (voice_id, at), sent_photos in unclaimed_photos.items():  # these came with the original voice
+    yield from _build_lone_recording_supplements(
+        recordings, unclaimed_recordings, voices, includes_report=includes_report
+    )
+
+    # The voice's original words are not among the rows, so the photos that came with them are still unclaimed.
+    for (voice_id, at), sent_photos in unclaimed_photos.items():
         number = voices[voice_id].thread.number
         yield Supplement(at=at, what=_("反映时提供的照片"), text="", number=number, photos=sent_photos)
 

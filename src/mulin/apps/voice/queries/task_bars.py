@@ -52,15 +52,19 @@ def _match_matters_of_own_unit(viewer: Viewer) -> Exists:
 
     The matters must be annotated with `opened_on`.
     """
-    # The innermost queries lie inside that of the units, which lies inside that of the matters.
+    # There are three levels of query: the matters, inside it the units, and inside that the tests below. From those
+    # tests, one `OuterRef` reaches the unit and two reach the matter.
     unit = OuterRef("pk")
     matter = OuterRef(OuterRef("pk"))
     assisted = Exists(Assistance.objects.filter(unit=unit, matter=matter))
     committed = Exists(Commitment.objects.filter(owner=unit, matter=matter))
     answered = Exists(Round.objects.filter(unit=unit, matter=matter).exclude(answered_at=None))
 
-    units = Group.objects.filter(match_units_of_viewer(viewer, since=OuterRef(OuterRef("opened_on"))))
-    return Exists(units.filter(Q(pk=OuterRef("holder")) | assisted | committed | answered))
+    # `match_units_of_viewer` uses `since` inside subqueries of its own, so that is on the third level too.
+    matter_opened_on = OuterRef(OuterRef("opened_on"))
+    units = Group.objects.filter(match_units_of_viewer(viewer, since=matter_opened_on))
+    holds = Q(pk=OuterRef("holder"))  # tested directly on the units, so one `OuterRef` reaches the matter
+    return Exists(units.filter(holds | assisted | committed | answered))
 
 
 def match_voices_barred_to_caller(viewer: Viewer) -> Q:

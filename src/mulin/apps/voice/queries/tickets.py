@@ -116,14 +116,20 @@ def list_tickets(viewer: Viewer) -> QuerySet[Voice]:
 
 
 def list_unreplied_tickets(viewer: Viewer) -> QuerySet[Voice]:
-    """Return the unreplied tickets whose deadline is not already tracked by a voice's or matter's clock."""
+    """Return the unreplied tickets whose deadline no other task watches.
+
+    A waiting voice has a task of its own, whose deadline is never later than the hotline's. So has a matter in
+    progress that carries its voices' hotline deadlines. But a matter ignores the deadline of a withdrawn voice,
+    although the hotline is still owed a reply.
+    """
     tracked_links = VoiceLink.objects.filter(
         voice=OuterRef("pk"), undone_at=None, matter__phase__in=[*LIVE], matter__ticket_due_at__isnull=False
     )
     tickets = list_tickets(viewer).filter(
         viewer.build_scope_filter("matter.open"), ticket_due_at__isnull=False, replied_at=None
     )
-    return tickets.filter(~Exists(tracked_links) | Q(state=Voice.State.WITHDRAWN)).exclude(state=Voice.State.WAITING)
+    is_not_watched_by_matter = ~Exists(tracked_links) | Q(state=Voice.State.WITHDRAWN)
+    return tickets.filter(is_not_watched_by_matter).exclude(state=Voice.State.WAITING)
 
 
 def _format_chinese_day(day: date) -> str:
@@ -270,6 +276,7 @@ class _ReplyData:
         return saved_text + "".join(_format_step_for_hotline_reply(step, self.sealed) for step in later_steps)
 
     def build_reply(self, voice: Voice) -> HotlineReply:
+        """Build a ticket's reply from its matter's steps or, if it has no matter, from the voice's own."""
         link = self.links.get(voice.pk) if voice.state == Voice.State.LINKED else None
         matter = link.matter if link else None
 
@@ -278,20 +285,23 @@ class _ReplyData:
             all_steps = self.matter_steps_by_thread.get(matter.thread_id, [])
         else:
             all_steps = [step for step in voice_steps if step.verb != TICKET_REPLY_SAVED]
-        steps = _pick_steps_for_hotline_reply(all_steps, matter)
+        reported_steps = _pick_steps_for_hotline_reply(all_steps, matter)
         evaluation = _find_caller_evaluation(link, self.evaluations.get(link.matter_id, ())) if link else None
 
-        ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
-        is_waiting_again = voice.state == Voice.State.WAITING and bool(steps)
+        ending = next((step for step in reversed(reported_steps) if step.verb in _ENDINGS), None)
+        # A waiting voice with steps was dealt with and then taken up again. One without steps has nothing to report
+        # yet: it has no `ending`, and its draft stays empty.
+        is_waiting_again = voice.state == Voice.State.WAITING and bool(reported_steps)
+        # In the JUDGING phases the unit has reported its result, and only the speakers' evaluation is outstanding.
         has_running_matter = matter is not None and matter.phase not in {*JUDGING, Phase.CLOSED}
-        finished = not is_waiting_again and not has_running_matter
-        draft = "".join(_format_step_for_hotline_reply(step, self.sealed) for step in steps)
-        if not finished:
+        is_in_progress = is_waiting_again or has_running_matter
+        draft = "".join(_format_step_for_hotline_reply(step, self.sealed) for step in reported_steps)
+        if is_in_progress:
             draft += "目前仍在办理。"
 
-        edited_text = self._compose_edited_reply(voice_steps, steps)
+        edited_text = self._compose_edited_reply(voice_steps, reported_steps)
         finished_on = None
-        if finished and ending and "elsewhere" not in ending.facts:
+        if not is_in_progress and ending and "elsewhere" not in ending.facts:
             finished_on = ending.day
 
         return HotlineReply(

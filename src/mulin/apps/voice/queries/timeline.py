@@ -370,7 +370,9 @@ TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_re
 PRIVATE = TICKET_EVENT_TYPES | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
 PRIVATE |= {"urgency_raised", "urgency_lowered", "danger_attended", "addition_handled", "recording_heard"}
 PRIVATE |= {corrections.VOICE_CORRECTED}
-VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {  # the rest under its number is the story of the matter that it began
+# A matter shares the thread of its first voice. These are the entries that the voice's own page shows; the others
+# belong to the matter. "corrected" (the speaker added something) is left out, as that page lists the additions itself.
+VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {
     *("heard", "speaker_corrected", "answered", "passed_on", "referred", "withdrawn", "entered_by_mistake"),
     *("redacted", "linked_to", "unlinked_from", "opened", "petition_received", "back_to_waiting"),
 }
@@ -397,6 +399,7 @@ def _describe_actor_for_unit(entry: EntryData, actor_names: dict[str, str], work
     if "relayed" not in entry.payload:
         return _("%(unit)s（%(worker)s代录）") % params
 
+    # Who answered is given either as a login, whose name reads "<unit> · <name>", or only as a role such as "head".
     answerer_ref = entry.payload["relayed"]["by"]
     at = datetime.fromisoformat(entry.payload["relayed"]["at"]).astimezone(ZONE)
     _unit, _dot, answerer_name = actor_names.get(answerer_ref, "").rpartition(" · ")
@@ -448,7 +451,8 @@ def _load_actor_names(entries: Sequence[EntryData]) -> dict[str, str]:
 def build_thread_history(thread: Thread, *, private: bool = False, unabridged: bool = False) -> list[HistoryLine]:
     """Return a thread's history lines, oldest first, in four queries for any length.
 
-    `private` addresses the speaker. `unabridged` is for staff and includes the steps hidden from the public.
+    The steps in `PRIVATE` are hidden from the public. Both `private` and `unabridged` show them. `private` is for the
+    speaker, who is also addressed as 您; `unabridged` is for staff.
     """
     rows = list(Entry.objects.filter(thread=thread).order_by("seq"))
     entries = parse_entry_rows(rows)
@@ -456,15 +460,18 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     actor_names = _load_actor_names(entries)
 
     shows_private = private or unabridged
-    undone_seqs = find_undone_entries(entries)
+    # An entry can be taken back in two ways. `iter_standing_entries` applies corrections and leaves out the steps that
+    # they withdrew. A speaker who takes back an evaluation undoes it and its verdict, and those are found here.
+    undone_evaluation_seqs = find_undone_entries(entries)
     last_wording = next((entry for entry in reversed(entries) if entry.verb in WORDING_EVENT_TYPES), None)
 
     history = []
     for position, entry in corrections.iter_standing_entries(entries):
+        # For a corrected step, `position` is that of the latest correction, whose row holds the wording shown.
         seq = rows[position].seq
         is_step = entry.verb in _DESCRIBERS and entry.verb not in _REGISTER_ONLY_EVENT_TYPES
         is_hidden = entry.verb in PRIVATE and not shows_private
-        if not is_step or is_hidden or seq in undone_seqs:
+        if not is_step or is_hidden or seq in undone_evaluation_seqs:
             continue
 
         headline, text = describe_voice_entry(entry)

@@ -75,14 +75,16 @@ def count_unit_matters(units: tuple[int, ...], *, now: datetime) -> dict[str, in
 def list_offered_and_escalated_matters(
     *, units: tuple[int, ...], uuids: frozenset[str]
 ) -> tuple[list[Matter], list[Matter]]:
-    """Return, in one query, the matters offered to these units and those escalated after they committed.
+    """Return, in one query, the matters offered to these units and those escalated after they worked on them.
 
     `units` and `uuids` are the primary keys and the uuids of the same units. A matter's `handover` holds the uuid of
-    the unit to which it is offered, and a `round` above 1 means that it was reopened.
+    the unit to which it is offered. A matter that its speakers find unsolved is reopened and passed one level up, so
+    an escalated one has a `round` above 1 and another holder.
     """
-    promised = Commitment.with_unpromised.filter(owner__in=units).values("matter")
+    # `with_unpromised` also has the work that a unit reported as done without having promised it first.
+    worked_on = Commitment.with_unpromised.filter(owner__in=units).values("matter")
     offered = Matter.objects.filter(handover__in=uuids).exclude(handover="").order_by("pk")[:ROWS]
-    escalated = Matter.objects.filter(pk__in=promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
+    escalated = Matter.objects.filter(pk__in=worked_on, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
     latest_escalated = escalated.order_by("-pk")[:_ESCALATED_SHOWN]
 
     both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=latest_escalated))
