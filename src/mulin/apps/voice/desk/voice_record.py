@@ -31,6 +31,7 @@ from mulin.core.workbench import Action, Link, Record, serve_action, serve_recor
 from mulin.core.workbench.action_pages import get_requested_action
 from mulin.core.workbench.day_pages import CORRECT
 
+_ACCEPT = "open"  # the name of the action that accepts a voice (受理) by opening a matter for it
 NON_TRIAGE_ACTIONS = (CORRECT, "locate", "ticket", "ticket_reply")  # actions that do not end the waiting
 
 
@@ -116,7 +117,7 @@ def _find_voice_next_action(viewer: Viewer, voice: Voice) -> str | Link:
     matter = _find_linked_matter(voice)
     if matter:
         return Link(_("打开事项"), reverse("voice:matter_desk", args=[matter.thread.number]), "arrow-right")
-    return "open"
+    return _ACCEPT
 
 
 def _list_other_triage_actions(actions: dict[str, Action], shown: str) -> list[tuple[str, object]]:
@@ -141,24 +142,26 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     actions = voice_actions.build_permitted_actions()
     if gate.has_permission(viewer, "voice.record", voice):
         actions[CORRECT] = build_voice_correction_action(request, voice, now)
+    # For an action that is not permitted, a GET just shows the page. A POST keeps the name and so gets a 404.
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)
 
-    is_sent_to_accept = voice_actions.back_url == BACK_TO_NEXT or "together" in request.GET
-    opens_at_once = voice_actions.is_waiting and voice_actions.may_open and is_sent_to_accept
+    is_working_in_turn = voice_actions.back_url == BACK_TO_NEXT  # `?back=next` is a mode rather than a URL
+    has_ticked_voices = "together" in request.GET  # further voices, chosen to be accepted as one matter with this one
+    opens_at_once = voice_actions.is_waiting and voice_actions.may_open and (is_working_in_turn or has_ticked_voices)
     action_name = get_requested_action(request)
     if not action_name:
-        action_name = "open" if opens_at_once else ""
+        action_name = _ACCEPT if opens_at_once else ""
 
     in_turn_context: dict[str, object] = {}
-    if voice_actions.back_url == BACK_TO_NEXT:
+    if is_working_in_turn:
         in_turn_context = {"in_turn": True, "back": BACK_TO_NEXT, "following": voice_actions.next_voice_number}
     other_actions = _list_other_triage_actions(actions, shown=action_name)
     record = build_voice_detail_page(
         viewer, voice, now, ways=voice_actions, other_ways=other_actions, **in_turn_context
     )
 
-    if opens_at_once and action_name == "open":
+    if opens_at_once and action_name == _ACCEPT:
         return serve_action(request, record, actions[action_name], action_name)
     return serve_record(
         request,

@@ -226,7 +226,11 @@ class KnownMessage(NamedTuple):
         )
 
     def compare_message(self, message: ImportedMessage) -> MatchResult:
-        """Return whether an imported message is this one, this one with changed text, or a different one."""
+        """Return whether an imported message is this one, this one with changed text, or a different one.
+
+        If both have a ticket number, that decides. Otherwise they are the same if their keys are equal. A voice
+        from an earlier release has a key of another form, so it is compared by its words and time instead.
+        """
         # Erased words cannot be compared, and a confidential caller's are stored without name and phone.
         has_same_words = self.words in {None, message.normalized_text, normalize_for_comparison(message.nameless_words)}
         ticket = normalize_ticket_number(message.number)
@@ -242,7 +246,9 @@ class KnownMessage(NamedTuple):
         if self.key == message.key:
             return MatchResult.SAME
 
-        matches_legacy_import = self.key.startswith(LEGACY_KEY_PREFIX) and message.nth == 1 and has_same_words
+        # The keys of earlier releases have no `nth`, so such a voice stands only for the first of identical rows.
+        is_first_of_identical_rows = message.nth == 1
+        matches_legacy_import = self.key.startswith(LEGACY_KEY_PREFIX) and is_first_of_identical_rows and has_same_words
         may_be_same_minute = is_undated or self.heard_at == message.minute
         if matches_legacy_import and may_be_same_minute:
             return MatchResult.SAME
@@ -262,11 +268,14 @@ def find_by_register_number(number: str) -> KnownMessage | None:
 
 def find_duplicate_candidates(message: ImportedMessage) -> Iterable[KnownMessage]:
     """Return the stored reports that may be the same message, except those entered by mistake."""
-    since = message.minute or LONG_AGO
-    until = since + MINUTE if message.minute else since
+    # No voice has the ticket NOTHING, so a message without a ticket is found only by its keys.
     ticket = normalize_ticket_number(message.number) or NOTHING
     may_match = Q(source_key__in=[message.key, *message.old_keys]) | Q(ticket=ticket)
-    # An earlier version keyed a message by its row number even beside a ticket, so only time and words can match it.
+
+    # An earlier release may have keyed a voice by its row number, which differs from one export to the next. Such
+    # voices are therefore also looked up by the minute. For a message without a time, the range is empty.
+    since = message.minute or LONG_AGO
+    until = since + MINUTE if message.minute else since
     may_match |= Q(
         heard_at__gte=since, heard_at__lt=until, channel=Channel.IMPORT, source_key__startswith=LEGACY_KEY_PREFIX
     )

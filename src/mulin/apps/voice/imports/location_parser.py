@@ -64,8 +64,9 @@ class LocationResolver:
         return self._doors[cache_key]
 
     def _get_community_by_name(self, name: str) -> Place:
-        """Return a community by name, allowing the sub-district's name before it or its committee's after it.
+        """Return the community of a name, which may begin with the sub-district's name.
 
+        `find_place_by_name` itself accepts the name of a community's committee, such as 桂花新村社区居委会.
         A sub-district's lists name the sub-district itself when no community is meant.
         """
         if self._street and self._atlas.find_place_by_name(name, (Kind.STREET,)):
@@ -78,7 +79,7 @@ class LocationResolver:
         return (
             self._atlas.find_place_by_name(name, tuple(COMMUNITIES))
             or self._atlas.find_place_by_name(short_name, tuple(COMMUNITIES))
-            or self._atlas.get_community(name, field="community")  # raises `Wrong` if there is none
+            or self._atlas.get_community(name, field="community")  # repeats the first lookup, only to raise `Wrong`
         )
 
     def _infer_community_from_address(self, text: str) -> Place:

@@ -1,4 +1,9 @@
-"""The import of reports received elsewhere, such as a hotline's export; each row becomes a voice once."""
+"""The import of reports received elsewhere, such as a hotline's export; each row becomes a voice once.
+
+A message is recognised in a later import by its ticket number, or else by a key made from its time, caller and text.
+Two rows may be identical and still be two messages, as with two anonymous complaints on one day. `nth` numbers such
+rows 1, 2 and so on within the file, and is part of the key.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +66,7 @@ _24_HOUR_TIME = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 2
 _SECRECY_HEADING = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
 _NO_SECRECY_ANSWERS = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *EMPTY_WORDS})
 _REPLY_HEADINGS = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
+# The row's field for the answer to `ask_about_confidential_callers`, and also the answer "record no caller at all".
 SECRET = "secret"  # noqa: S105 - the name of a field
 REPLY = "reply"
 SPREADSHEET_PRECISION = 15  # of a number that a spreadsheet keeps
@@ -77,7 +83,14 @@ def join_title_and_text(title: str, words: str) -> str:
 
 
 def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> datetime | None:
-    """Parse a message's time from a date cell, a time cell or both; return None if both are empty."""
+    """Parse a message's time from a date cell, a time cell or both; return None if both are empty.
+
+    A "day part" is a word such as 上午 (morning). Without an hour it is no usable time, so it is ignored. For example:
+
+    - "2026-11-03" and "14:30" are combined.
+    - "2026-11-03" and "2026-11-04 14:30" give the second, which has a date of its own.
+    - "2026-11-03" and "上午" give only the date.
+    """
     if day and _has_more_than_day_part(time):
         if not _is_time_of_day(time):  # the time cell gives a date of its own
             return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
@@ -89,6 +102,7 @@ def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> dat
     written = day or time
     if not written:
         return None
+    # If nothing but a day part is written, it is passed on as it is, so that the error quotes it.
     without_day_part = _TRAILING_DAY_PART.sub("", written)
     return _parse_datetime_requiring_date(without_day_part or written, twenty_four=twenty_four)
 
@@ -230,14 +244,16 @@ class VoicesImport:
 
     def _add_ticket_details(self, message: ImportedMessage, row: ImportRow) -> ImportedMessage:
         handed_at = parse_handover_time(self._handover_texts.get(row.line, ""))
-        # The answer to `ask_about_confidential_callers`: SECRET records no caller at all, KEEP a confidential one.
-        secrecy = row.text(SECRET)
+        # For a caller who asked for confidentiality, the worker has chosen either SECRET (store no caller at all) or
+        # KEEP (store the caller, but as confidential). For any other caller the field is empty.
+        secrecy_answer = row.text(SECRET)
+        omits_caller = secrecy_answer == SECRET
+        is_confidential = bool(secrecy_answer)
+
         due = parse_ticket_deadline(row.text("due"), handed_at or message.heard_at)
         if row.text("due") and due is None and not message.closed:
             self._bad_deadline_lines.append(row.line)
-        return replace(
-            message, handed_at=handed_at, due=due, omits_caller=secrecy == SECRET, confidential=bool(secrecy)
-        )
+        return replace(message, handed_at=handed_at, due=due, omits_caller=omits_caller, confidential=is_confidential)
 
     def _parse_report_time(self, day: str, time: str) -> datetime | None:
         heard = parse_message_time(day, time, twenty_four=self._is_24_hour_clock)
@@ -245,11 +261,15 @@ class VoicesImport:
         return heard
 
     def _get_ordinal_among_identical_rows(self, row: ImportRow) -> int:
-        """Count a row and return its ordinal among identical rows; rows with the very same second count as one."""
+        """Remember a row and return its `nth` among the rows that say the same in the same minute; call it once a row.
+
+        Two such rows that agree even in the second, as with 14:30:07 twice, are one message listed twice and get the
+        same number. Seconds of ":00" prove nothing, because a program may only have padded the time.
+        """
         written_time = row.text("time") or row.text("day")
         earlier_times = self._times_by_row_key[_build_duplicate_row_key(row.texts)]
         seconds = _SECONDS_OF_TIME.search(written_time)
-        has_nonzero_seconds = seconds is not None and seconds.group().strip(":0.") != ""
+        has_nonzero_seconds = seconds is not None and seconds.group().strip(":0.") != ""  # not ":00" or ":00.000"
         if has_nonzero_seconds:
             distinct_times = list(dict.fromkeys([*earlier_times, written_time]))
             nth = distinct_times.index(written_time) + 1
@@ -320,16 +340,22 @@ class VoicesImport:
             heard_at=heard,
             name=name,
             phone=phone,
+            # "id" is the sender's ticket or row number. "number" is a register number in a list that Mulin exported;
+            # it was not found here, so it serves like any other number.
             number=row.text("id") or row.text("number"),
             is_problem_location=bool(row.text("where")),
             home=row.text("door"),
             category=match_hotline_category(row.text("category")),
         )
-        # Only a message that neither caller and time nor a row number identify needs its ordinal.
-        if not (message.has_caller_and_time or message.has_only_row_number):
+        # A caller with a time of day tells messages apart, and so does the row's number, which is part of the key of
+        # an undated message. Any other message keeps its `nth`, or identical rows would be taken for duplicates.
+        is_told_apart = message.has_caller_and_time or message.has_only_row_number
+        if not is_told_apart:
             message = replace(message, nth=nth)
+
+        closed_state = row.text(ENDED)  # answered or withdrawn; empty if the ticket is still open
         reply = row.text(REPLY) or row.text(ENDED_WORDS)
-        return self._add_ticket_details(replace(message, closed=row.text(ENDED), reply=reply), row)
+        return self._add_ticket_details(replace(message, closed=closed_state, reply=reply), row)
 
     def _note_differences_from_earlier(self, message: ImportedMessage, earlier: KnownMessage) -> None:
         """Remember a repeated message's line for the plan's notes if it brings news that the import ignores."""
@@ -373,6 +399,11 @@ class VoicesImport:
             journal.track_created([self._record_voice(message) for message in self._messages])
 
     def _record_voice(self, message: ImportedMessage) -> Voice:
+        """Record one message; `message.place` is where the problem is if the row says so, else the caller's home.
+
+        A door in a voice's `place` means that the speaker lives there. A problem's door is therefore stored in the
+        location's `spot`, and the voice gets only the building.
+        """
         is_below_community = message.place.path != get_community_path(message.place.path)
         spot = message.place if is_below_community else None
         if message.is_problem_location:
@@ -441,14 +472,20 @@ def _collect_earlier_identical_rows(full_sheet: Sheet, part: Sheet, mapped: Mapp
 def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[int]:
     """Return the lines whose ticket number a spreadsheet rounded because it took it for a number.
 
-    It keeps 15 digits and makes noughts of the others, or writes 2.02511E+13. One long number of the column that ends
-    in other digits shows that the noughts of the others are their own.
+    A spreadsheet keeps only 15 digits of a number. It turns the further digits into zeros, or shows 2.02511E+13.
+    `cell.fault` is the message with which the file's reader marks a damaged cell. It marks a rounded number if it is
+    written with "E+", or if the file stores it as a number of more than 15 digits.
+
+    A long number without a fault may have been rounded before it was saved as text. If all such numbers have only
+    zeros after the 15th digit, they count as rounded. If even one has other digits there, the column was never
+    rounded, and the zeros in the rest are real.
     """
     column = mapped.get("id")
     if column is None:
         return frozenset()
 
     all_cells = ((line.number, line.cells[column]) for line in sheet.lines)
+    # A rounded number with "E+" has a fault already. The reader does not recognise the lower-case form.
     suspect_cells = [
         (line_number, cell)
         for line_number, cell in all_cells

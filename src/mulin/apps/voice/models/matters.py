@@ -70,9 +70,13 @@ class Matter(models.Model):
 
     @property
     def next_milestone(self) -> str:
-        """Return the milestone that the matter is working towards, or ""."""
-        is_under_resolution = self.phase == "promised" and self.milestone.startswith(IN_THE_PLAN)
-        if self.phase == "planned" or is_under_resolution:
+        """Return the milestone that the matter is working towards, or "".
+
+        A "planned" matter always has one. A "promised" matter has one only if a meeting's resolution imposed its
+        commitments and the unit then named a step on the way. Such a milestone's text begins with `IN_THE_PLAN`.
+        """
+        is_step_towards_commitment = self.phase == "promised" and self.milestone.startswith(IN_THE_PLAN)
+        if self.phase == "planned" or is_step_towards_commitment:
             return self.milestone
         return ""
 
@@ -173,7 +177,10 @@ class Commitment(models.Model):
 
     @property
     def days(self) -> str:
-        """Return the due date, with any earlier ones, as public text such as "答应 12月12日，现在 2027年1月20日"."""
+        """Return the commitment's dates in order as public text, such as "原定 12月12日，现为 2027年1月20日".
+
+        Unlike `staff_days`, it presents a requested date as the present one (现为) even before that is approved.
+        """
         requested_on = self.wanted_on if self.asks else None
         days = [format_short_date(day) for day in (self.first_on, self.due_on, requested_on) if day]
         if len(days) == 1:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from datetime import datetime
-from functools import cache, partial
+from functools import cache
 
 from django.db.models import (
     Case,
@@ -80,7 +80,12 @@ def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
 
 
 def select_past_round_result(until: datetime) -> Combinable:
-    """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges."""
+    """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges.
+
+    If a round had ended by `until` and its matter has changed since, the stored result may be newer, so it is read
+    from the last closing entry before `until`. A round that was merged afterwards was still running then. Any other
+    round keeps today's result, also one that ended later: results are counted only for rounds that had ended.
+    """
     closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
     last_outcome = _select_first_payload_value(exclude_undone_verdicts(closures).order_by("-seq"), "outcome")
 
@@ -127,14 +132,11 @@ def find_matters_overdue_at_times(ends: Sequence[datetime]) -> list[OverdueByThr
     compute_for_all_ends = cache(lambda: _compute_overdue_matters_from_entries(ends))
 
     def get_matters_overdue_at_time(until: datetime) -> OverdueByThread:
-        return compute_for_all_ends()[until]
+        # `get_cached_count` caches any kind of result, not only a count. "late with" merely names this query in
+        # the cache key. `now` is part of the key too, so passing `until` keeps the key from changing every minute.
+        return get_cached_count(lambda: compute_for_all_ends()[until], "late with", until, now=until)
 
-    overdue_at_each_end = []
-    for until in ends:
-        compute = partial(get_matters_overdue_at_time, until)
-        cache_key_parts = ("late with", until)
-        overdue_at_each_end.append(get_cached_count(compute, *cache_key_parts, now=until))
-    return overdue_at_each_end
+    return [get_matters_overdue_at_time(until) for until in ends]
 
 
 def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:
@@ -156,7 +158,11 @@ def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[date
 
 
 def rewind_overdue_matters_in_memory(rows: Iterable[Matter], until: datetime) -> list[Matter]:
-    """Give overdue matters, in memory, their unit and deadline as of a past moment; longest overdue first."""
+    """Give overdue matters, in memory, their unit as of a past moment and a deadline that had passed by then.
+
+    A matter keeps its present deadline if that too had passed by `until`. If the deadline has since been moved beyond
+    `until` or cleared, it gets the one that it had then. The longest overdue at that moment come first.
+    """
     overdue = find_matters_overdue_at_time(until)
     due_times = {thread: due for thread, (due, _holder) in overdue.items()}
     holders = {thread: holder for thread, (_due, holder) in overdue.items()}

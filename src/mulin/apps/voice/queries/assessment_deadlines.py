@@ -24,6 +24,8 @@ SHORT_REQUEST = "，请您评价"  # in the short form of a notification
 # A stored notification is recognised as a request to evaluate by its words; the last is that of earlier versions.
 REQUESTS = (ASK_IF_SOLVED, ASK_IF_ACCEPTED, "，请反映人评一评")
 ASKS_TO_EVALUATE = Q(*(Q(text__contains=request) for request in REQUESTS), _connector=Q.OR)
+# The kind of notification which tells a speaker, who was notified late or never, that a closed matter can still be
+# evaluated. It counts as a request to evaluate whatever its words are.
 KEPT_SAY_KIND = "voice.kept_say"
 
 
@@ -48,9 +50,11 @@ def is_evaluation_window_over(matter: Matter, *, now: datetime) -> bool:
 
 
 def _load_speakers(matter: Matter) -> tuple[dict[str, int], set[int]]:
-    """Return the speaker of each report that may evaluate, by number, and those who declined in this round's calls.
+    """Return `{voice's number: speaker}` for the voices that may evaluate, and the speakers who declined to.
 
-    A speaker is the id of a voice: one who has several voices is asked through one of them.
+    One resident may have several voices in a matter but evaluates only once. A speaker is therefore represented by
+    the id of one of those voices, to which the others point with `same_as`. Declining counts only if it happened in
+    a follow-up call of the matter's current round.
     """
     links = VoiceLink.objects.filter(matter=matter, undone_at=None, judges=True)
     link_rows = links.values_list("voice__thread__number", "voice", "same_as", "rung_round", "declined_at")
@@ -65,16 +69,18 @@ def _load_speakers(matter: Matter) -> tuple[dict[str, int], set[int]]:
 
 
 def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
-    """Return each resident's deadline for evaluating the unit's latest result, keyed by their reports' numbers.
+    """Return each speaker's deadline for evaluating the unit's latest result, keyed by the numbers of their voices.
 
-    A speaker is told once a request to evaluate arrives. Whoever declined in a follow-up call has only the window.
+    The matter has one common window. A speaker who is told later gets the full time from then on, but never beyond
+    `UNTOLD_DAYS` after the window, which is also the deadline of a speaker who has not been told yet. Whoever declined
+    in a follow-up call has only the window.
     """
-    reports = Entry.objects.filter(thread=matter.thread_id, verb__in=("delivered", "explained")).order_by("-seq")
-    report = reports.values_list("at", "payload").first()
-    if report is None:
+    results = Entry.objects.filter(thread=matter.thread_id, verb__in=("delivered", "explained")).order_by("-seq")
+    latest_result = results.values_list("at", "payload").first()
+    if latest_result is None:
         return {}
 
-    reported_at, payload = report
+    reported_at, payload = latest_result
     window_ends = datetime.fromisoformat(json.loads(payload)["window_ends"])
     latest = window_ends + timedelta(days=UNTOLD_DAYS)
     open_days = OpenDays()
