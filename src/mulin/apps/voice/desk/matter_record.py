@@ -77,13 +77,21 @@ def _list_history_tabs(items: list[TimelineItem], selected: str) -> tuple[list[_
 
 
 def _list_extension_requests(lines: Sequence[HistoryLine], commitments: Iterable[Commitment]) -> list[HistoryLine]:
-    """Return the latest request for a later date of each commitment that awaits approval."""
+    """Return the history lines that the form for reviewing an extension quotes.
+
+    A unit asks for more time in two ways. It proposes a later date for a commitment ("date_proposed"), or it files a
+    plan ("milestone") whose date is later than it may set without the community's approval.
+    """
     date_requests = [line for line in lines if line.verb in {"date_proposed", "milestone"}]
+    # `asks` is true while a commitment's requested date awaits approval.
     waiting_ids = {str(commitment.uuid) for commitment in commitments if commitment.asks}
     latest_by_commitment = {line.facts["id"]: line for line in date_requests if line.facts.get("id") in waiting_ids}
     if latest_by_commitment:
         return list(latest_by_commitment.values())
-    return date_requests[-1:]  # a request about a plan's date belongs to no commitment
+
+    # A request about a plan's date names no commitment, so the latest request is quoted. It may already be decided,
+    # but the form is only offered while some request awaits approval.
+    return date_requests[-1:]
 
 
 def _build_matter_context(request: Request, matter: Matter, next_step: NextStep, now: datetime) -> dict[str, Any]:
@@ -199,7 +207,11 @@ def _list_menu_links(matter: Matter, viewer: Viewer, actions: Mapping[str, Actio
 
 
 def _serve_matter(request: Request, number: str, action_name: str, url_name: str) -> HttpResponse:
-    """Serve a matter's page at the staff's or the unit's URL; `action_name` comes from an earlier version's URL."""
+    """Serve a matter's page at the staff's or the unit's URL, whichever `url_name` names.
+
+    The URL decides the page's layout and links. The viewer's permissions decide its actions and what it reveals.
+    `action_name` is empty except at the URLs of earlier versions, which name the action in their path.
+    """
     viewer = request.viewer
     now = timezone.now()
     matter = find_matter_by_number(number)
@@ -209,15 +221,18 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     actions = MatterActions(request, matter, now).build_permitted_actions()
     actions[CORRECT] = build_matter_correction_action(request, matter, now)
     actions |= build_assistance_actions(matter, viewer, now)
+    # `serve_record` answers 404 to an action that is not in `actions`. That is right for a posted form, whereas an old
+    # link to such an action only opens the matter's page.
     if action_name and (action_name in actions or request.method == "POST"):
         set_requested_action(request, action_name)
 
     follow_ups = _list_follow_up_links(matter, viewer)
-    progress = compute_matter_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
-    progress = find_assisting_unit_next_step(matter, viewer, actions) or progress
+    may_record_follow_up_call = bool(follow_ups)
+    next_step = compute_matter_next_step(matter, viewer, actions, now, rings=may_record_follow_up_call)
+    next_step = find_assisting_unit_next_step(matter, viewer, actions) or next_step
 
-    is_staff = url_name == "voice:matter_desk"
-    finishes_here = not is_staff and _is_unit_ready_to_finish(matter, viewer, actions)
+    is_staff_page = url_name == "voice:matter_desk"
+    finishes_here = not is_staff_page and _is_unit_ready_to_finish(matter, viewer, actions)
     if finishes_here:  # the page's one filled button is that of its form
         actions = {name: replace(action, frequent=False) for name, action in actions.items()}
 
@@ -226,26 +241,26 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
         title=matter.title,
         number=number,
         url=reverse(url_name, args=[number]),
-        parent=list_link if is_staff else Link(_("本单位事项"), reverse("voice:unit")),
+        parent=list_link if is_staff_page else Link(_("本单位事项"), reverse("voice:unit")),
         template="voice/matter_finish.html" if finishes_here else "voice/matter_desk.html",
-        group_post=number if is_staff else "",
+        group_post=number if is_staff_page else "",
         facts="voice/matter_side.html",
-        context=lambda: _build_matter_context(request, matter, progress, now) | {"actions": actions},
+        context=lambda: _build_matter_context(request, matter, next_step, now) | {"actions": actions},
     )
 
-    links = _list_menu_links(matter, viewer, actions, is_staff=is_staff)
+    links = _list_menu_links(matter, viewer, actions, is_staff=is_staff_page)
 
-    next_step: str | Link
+    main_button: str | Link  # a link, the name of an action, or "" for no button
     if matter.merged_into:
-        merged_url = reverse(url_name if is_staff else "voice:thread", args=[matter.merged_into])
-        next_step = Link(_("打开合并后的事项"), merged_url, "arrow-right")
+        merged_url = reverse(url_name if is_staff_page else "voice:thread", args=[matter.merged_into])
+        main_button = Link(_("打开合并后的事项"), merged_url, "arrow-right")
     elif finishes_here:
-        next_step = ""
-    elif progress.step == FOLLOW_UP:
-        next_step = follow_ups[0]
+        main_button = ""
+    elif next_step.step == FOLLOW_UP:
+        main_button = follow_ups[0]
     else:
-        next_step = progress.step
-    return serve_record(request, record, actions, next_step=next_step, links=links)
+        main_button = next_step.step
+    return serve_record(request, record, actions, next_step=main_button, links=links)
 
 
 @declare_page_access(verb="voice.read", post=True)

@@ -1,4 +1,8 @@
-"""Counter pages where a worker acts on a voice for its speaker; the register keeps both names."""
+"""Counter pages where a worker acts on a voice for its speaker; the register keeps both names.
+
+A voice is a resident's report, and its speaker is that resident. In the names of URLs, templates and drafts, "hers"
+stands for the page on which a worker acts for the speaker.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +45,8 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
 
     def run_chosen_action(form: SpeakerActionForm) -> str:
         data = form.cleaned_data
+        # `for_unit` states that the speaker knows that the responsible unit will read the text. The form's help text
+        # asks the worker to tell them so.
         speaker_actions.run_action_on_own_voice(
             number=number, what=data["what"], text=data["text"], for_unit=True, by=viewer, now=now, key=data["key"]
         )
@@ -51,6 +57,8 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         return request.path
 
     speaker_page = build_speaker_page(voice, now=now)
+    # In a follow-up (回访), a worker records the speaker's evaluation of the matter. The speaker must therefore be
+    # entitled to evaluate it now (`may_judge`), and the worker must have no conflict of interest.
     may_follow_up = False
     if speaker_page.may_judge and speaker_page.matter:
         may_follow_up = bool(list_voices_for_follow_up(viewer, speaker_page.matter, [voice]))
@@ -69,7 +77,8 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         button=_("代本人保存"),
         draft=f"hers-{number}",
     )
-    return serve_action(request, replace(record, facts="voice/hers.html"), action)
+    side_panel_template = "voice/hers.html"
+    return serve_action(request, replace(record, facts=side_panel_template), action)
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import date
 from functools import partial
 from typing import Any
 
@@ -106,7 +107,7 @@ def list_petitions(request: Request) -> HttpResponse:
             ),
             DateFilter(_("收到日期"), "voice__heard_at__date"),
         ],
-        export=Export(NOBODY),
+        export=Export(discloses=NOBODY),  # the exported file holds nobody's personal data
         empty=_("暂无信访事项"),
     )
     return serve_list(request, listing)
@@ -201,10 +202,14 @@ def show_petition(request: Request, number: str) -> HttpResponse:
     """Show a petition's file to staff, with the actions for its next steps."""
     petition = get_petition_or_404(request.viewer, number, queries.HANDLE_PERMISSION)
     petition_context = build_petition_context(petition)
-    staff = queries.list_staff_with_permission(petition.voice, "voice.read", petition_context["today"])
-    # `aside` holds the references of the recused staff, separated by spaces. They are taken out of `staff`, so that
-    # the recusal form does not offer them again.
-    recused_names = [staff.pop(ref) for ref in petition.aside.split() if ref in staff]
+    today: date = petition_context["today"]
+    letters: Sequence[queries.PetitionLetter] = petition_context["letters"]  # those issued so far, oldest first
+    state: rules.PetitionState = petition_context["state"]
+
+    names_by_ref = queries.list_staff_with_permission(petition.voice, "voice.read", today)
+    recused_refs = petition.aside.split()  # `aside` holds the references of the recused staff, separated by spaces
+    recused_names = [names_by_ref[ref] for ref in dict.fromkeys(recused_refs) if ref in names_by_ref]
+    recusable_staff = {ref: name for ref, name in names_by_ref.items() if ref not in recused_refs}
     status = {
         "aside": recused_names,
         "stage": _describe_petition_stage(petition),
@@ -212,7 +217,7 @@ def show_petition(request: Request, number: str) -> HttpResponse:
     }
 
     def build_context() -> dict[str, Any]:
-        timeline = _build_petition_timeline(petition, petition_context["letters"])
+        timeline = _build_petition_timeline(petition, letters)
         return petition_context | status | {"timeline": timeline}
 
     record = Record(
@@ -220,10 +225,10 @@ def show_petition(request: Request, number: str) -> HttpResponse:
         url=request.path,
         parent=Link(_("信访事项"), reverse("voice:petitions")),
         template="voice/petition_desk.html",
-        facts="voice/petition_side.html",
-        dated=petition,
+        facts="voice/petition_side.html",  # the template of the side panel
+        dated=petition,  # lets the page correct the dates that were typed for the petition
         context=build_context,
-        default_post=request.POST.get("step", ""),
+        default_post=request.POST.get("step", ""),  # earlier versions' forms name their action in `step`, not `do`
     )
 
     links = [
@@ -232,15 +237,15 @@ def show_petition(request: Request, number: str) -> HttpResponse:
             reverse("voice:petition_letter", args=[number, order]),
             "printer",
         )
-        for order, letter in enumerate(petition_context["letters"], 1)
+        for order, letter in enumerate(letters, 1)
     ]
     links.append(Link(_("查看信访人及补充内容"), reverse("voice:voice_desk", args=[number]), "user-round"))
 
-    next_verbs = list(petition_context["state"].next)
+    next_verbs = list(state.next)  # the steps that may follow; each is also the name of an action
     return serve_record(
         request,
         record,
-        _build_petition_actions(request, petition, next_verbs, staff),
+        _build_petition_actions(request, petition, next_verbs, recusable_staff),
         next_step=next_verbs[0] if next_verbs else "",
         links=links,
     )

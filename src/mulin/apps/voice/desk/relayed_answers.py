@@ -35,7 +35,10 @@ def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
 
 
 def _is_dated_back(form: forms.BaseForm) -> bool:
-    """Return whether a sent form names an earlier time than it proposed; that needs somebody who said so."""
+    """Return whether the posted `told_at` lies further in the past than filling in the form explains.
+
+    The field opens with the current time, so a value older than `TIME_TO_FILL_IN` is taken to be backdated.
+    """
     try:
         told_at = form.fields["told_at"].to_python(form["told_at"].data)
     except forms.ValidationError:
@@ -58,6 +61,8 @@ def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, vie
     form.fields["told_by"] = forms.ChoiceField(label=_("单位答复人"), choices=_list_unit_contact_choices(matter))
     label = _("办结时间") if is_delivery else _("答复时间")
     form.fields["told_at"] = MomentField(label=label, initial=timezone.localtime)
+    # A worker may report work as finished just now without naming anybody. Any other answer, and a backdated
+    # delivery, must name the person in the unit who said so.
     is_delivery_of_just_now = is_delivery and not _is_dated_back(form)
     form.fields["told_by"].required = not is_delivery_of_just_now
     return form

@@ -103,12 +103,17 @@ def manage_saved_replies(request: Request) -> HttpResponse:
     """List the worker's saved replies, with actions to add and delete them."""
     by = request.viewer
 
-    def delete_ticked_replies(rows: list[SavedReplyRow]) -> None:
+    def delete_replies(rows: list[SavedReplyRow]) -> None:
         for row in rows:
             delete_saved_phrase(text=row.text, by=by)
 
-    if "drop" in request.POST:  # names one reply by its text, unlike the bulk action below
-        delete_ticked_replies([SavedReplyRow(request.POST["drop"])])
+    def build_delete_confirmation(ticked_rows: list[SavedReplyRow]) -> Action:
+        return Action(_("删除"), run=lambda _form: delete_replies(ticked_rows), success=_("已删除。"))
+
+    # An earlier version of this page deleted one reply by posting its text in a field named "drop". The bulk action
+    # of the same name does not come this way, because it is sent as `do=drop`.
+    if "drop" in request.POST:
+        delete_replies([SavedReplyRow(request.POST["drop"])])
         messages.success(request, _("已删除。"))
         return redirect("voice:sentences")
 
@@ -119,11 +124,7 @@ def manage_saved_replies(request: Request) -> HttpResponse:
         button=_("保存"),
         icon="plus",
     )
-    delete_action = BulkAction(
-        _("删除"),
-        lambda rows: Action(_("删除"), lambda _form: delete_ticked_replies(rows), success=_("已删除。")),
-        icon="trash-2",
-    )
+    delete_action = BulkAction(_("删除"), build=build_delete_confirmation, icon="trash-2")
 
     listing = Listing(
         title=_("常用语"),
@@ -136,6 +137,6 @@ def manage_saved_replies(request: Request) -> HttpResponse:
         actions={"add": add_action},
         primary="add",
         default_post="add",
-        export=Export(NOBODY),
+        export=Export(discloses=NOBODY),  # the exported file holds nobody's personal data
     )
     return serve_list(request, listing)

@@ -88,6 +88,11 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
 
 
 def _resolve_or_add_person(lookup: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
+    """Return the person whom a name field means, and register a new resident if it means nobody on record.
+
+    If several people may be meant, the form is shown again with a choice among them. The lookup then runs once more,
+    with the worker's pick in `lookup.answer`.
+    """
     is_new_person = disambiguation.is_none_of_them_answer(lookup.answer, lookup.name, lookup.form.cleaned_data["door"])
     person = None if is_new_person else _find_picked_or_identified_person(lookup, viewer)
     if person is not None:
@@ -96,6 +101,8 @@ def _resolve_or_add_person(lookup: _NameLookup, viewer: Viewer, now: datetime, p
     match = find_or_add_person(
         name=lookup.name, place=lookup.home, phone=phone, by=viewer, now=now, another=is_new_person
     )
+    # `match.candidates` may include people who have left or are registered in another community. The lookup above
+    # does not find those, so the worker's pick is looked for among them too.
     person = match.person or disambiguation.find_chosen_person(lookup.answer, match.candidates)
     if person is None:
         disambiguation.add_person_choice_field(
@@ -126,25 +133,36 @@ def _find_resident_by_name_and_door(lookup: _NameLookup, viewer: Viewer) -> Pers
 
 
 def _find_picked_or_identified_person(lookup: _NameLookup, viewer: Viewer) -> Person | None:
-    """Return the person whose card number or initials were typed, or who was picked; None for a full name."""
+    """Return the person identified by a name with a door, a card number or initials, or else the worker's pick.
+
+    None means that the field is to be treated as a plain name, which the caller matches or registers.
+    """
     try:
         resident = _find_resident_by_name_and_door(lookup, viewer)
         if resident is not None:
             return resident
-        people, is_certain = find_people_by_card_or_initials(lookup.name, viewer, home=lookup.home)
+        matches, is_certain = find_people_by_card_or_initials(lookup.name, viewer, home=lookup.home)
     except Refusal as refusal:
         lookup.form.add_error(lookup.field, str(refusal))
         raise Unclear from refusal
 
     if is_certain:
-        return people[0]
+        return matches[0]
+    if matches:
+        return _require_pick_among(matches, lookup)
+    if not lookup.answer:
+        return None
 
-    candidates = [build_namesake_details(namesake) for namesake in people]
-    if lookup.answer and not candidates:  # a full name was typed, and the worker has picked among its namesakes
-        candidates = list_visible_namesakes(lookup.name, lookup.form.cleaned_data["community"].path, viewer=viewer)
+    # A plain name was typed, and the worker has since picked one of the people of that name.
+    namesakes = list_visible_namesakes(lookup.name, lookup.form.cleaned_data["community"].path, viewer=viewer)
+    return disambiguation.find_chosen_person(lookup.answer, namesakes)
 
-    person = disambiguation.find_chosen_person(lookup.answer, candidates)
-    if person is None and people:
+
+def _require_pick_among(people: list[Person], lookup: _NameLookup) -> Person:
+    """Return the person whom the worker picked; if there is none yet, add the choice to the form and raise."""
+    candidates = [build_namesake_details(person) for person in people]
+    picked = disambiguation.find_chosen_person(lookup.answer, candidates)
+    if picked is None:
         disambiguation.add_person_choice_field(lookup.form, lookup.question, candidates, other=lookup.none_of_them)
         raise Unclear
-    return person
+    return picked

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from functools import cache, partial
+from functools import partial
 from typing import Any
 
 from django.db import transaction
@@ -51,7 +51,6 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
     """Build the actions for replying to and editing a voice's hotline ticket."""
     arguments: dict[str, Any] = {"number": voice.thread.number, "by": viewer, "now": now}
 
-    @cache
     def load_reply() -> HotlineReply:
         return next(build_ticket_replies([voice]))
 
@@ -63,13 +62,18 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
 
     @transaction.atomic
     def save_reply(form: TicketReplyForm) -> None:
+        """Save the worker's wording of the reply if it has changed, and whether the hotline has been answered.
+
+        Every reply has a `draft`, generated from the voice's history. Its `text` is that draft, unless a worker has
+        saved a wording of their own (`edited`). Saving an empty wording goes back to the draft.
+        """
         data = form.cleaned_data
-        current_reply = next(build_ticket_replies([voice]))
-        # An empty text stands for the generated draft.
-        text = "" if data["text"].strip() == current_reply.draft else data["text"]
-        saved_text = current_reply.text if current_reply.edited else ""
-        if text.split() != saved_text.split():  # a change of spacing alone is not saved
-            tickets.save_ticket_reply(**arguments, text=text, key=data["key"])
+        current_reply = load_reply()
+        is_unedited_draft = data["text"].strip() == current_reply.draft
+        new_wording = "" if is_unedited_draft else data["text"]
+        old_wording = current_reply.text if current_reply.edited else ""
+        if new_wording.split() != old_wording.split():  # a change of spacing alone is not saved
+            tickets.save_ticket_reply(**arguments, text=new_wording, key=data["key"])
         tickets.mark_ticket_replied(**arguments, replied=data["replied"])
 
     return {

@@ -58,11 +58,16 @@ def _count_matters_due_soon(unit_ids: tuple[int, ...], now: datetime) -> int:
 
 @declare_page_access(unit=True)
 def show_unit_home(request: Request) -> HttpResponse:
-    """List a unit's matters, earliest deadline first, with a warning about those that will soon be overdue."""
+    """List a unit's matters, earliest deadline first, with a warning about those that will soon be overdue.
+
+    A viewer may belong to several units. The list and its counts cover all of them. The rates are computed for one
+    unit at a time, so the page shows those of the first, which the subtitle names.
+    """
     viewer = request.viewer
     now = timezone.now()
     units = list_units_by_uuid(viewer.groups)
     unit_ids = tuple(unit.pk for unit in units)
+    # The default tab lists only active matters. A state filter may ask for finished ones, which `past` adds.
     is_filtered_by_state = any(request.GET.getlist("state"))
     matters = annotate_matter_list(list_unit_matters(unit_ids, past=is_filtered_by_state))
 
@@ -70,14 +75,13 @@ def show_unit_home(request: Request) -> HttpResponse:
     if units:
         scope = replace(scope, unit=str(units[0].uuid))
     minimum_sample = rates.get_minimum_sample_size(to_local_date(now))
-    # Cached counts are keyed by the register's latest hash; pinning it saves querying it for each of them.
+    # The cache keys of the counts and rates contain the register's latest hash, so that any new entry invalidates them.
+    # Pinning the hash saves querying it for each key.
     with pin_latest_register_hash(get_latest_register_hash()):
         counts = count_unit_matters(unit_ids, now=now)
+        cache_key_parts = (scope, minimum_sample)
         unit_rates = get_cached_count(
-            lambda: rates.compute_performance_rates(scope, now=now, least=minimum_sample),
-            scope,
-            minimum_sample,
-            now=now,
+            lambda: rates.compute_performance_rates(scope, now=now, least=minimum_sample), *cache_key_parts, now=now
         )
 
     def match_state(state: str) -> Q:
@@ -122,6 +126,7 @@ def show_unit_home(request: Request) -> HttpResponse:
         "climbed": escalated,
         "offered": offered,
         "calls": list_unit_call_requests(units=unit_ids),
+        # For `rate_cards.html`: the answered, solved and satisfied rates, and the query string of their links.
         "three": unit_rates.list_rates_with_kinds(),
         "link": rates_query,
     }

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from datetime import datetime
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.contrib import messages
@@ -42,6 +42,13 @@ from mulin.core.workbench import Action
 MAX_LISTED_MATTERS = 100
 EXCERPT_LENGTH = 40
 BACK_TO_NEXT = "next"  # as `back`: the worker goes through the list one voice after the other
+
+
+class _TriageResult(NamedTuple):
+    """The success message of a step that handles a waiting voice, and the page to which the step leads."""
+
+    message: str
+    url: str
 
 
 def _format_voice_choice(voice: Voice) -> tuple[str, str]:
@@ -128,11 +135,13 @@ class VoiceActions:
             return default_url
 
     def _wrap_triage_action_with_redirect(
-        self, step: Callable[[dict[str, Any]], tuple[str, str]]
+        self, step: Callable[[dict[str, Any]], _TriageResult]
     ) -> Callable[[Any], str]:
-        """Wrap an action that handles a waiting report and returns a success message and a redirect URL."""
+        """Turn `step`, which takes cleaned data, into an `Action.run`, which takes a form and returns a URL."""
 
         def run_and_redirect(form: Any) -> str:
+            # A speaker can add to a report while a worker has it open. The form posts how many additions its page
+            # showed, and the step is refused if there are more by now.
             attention.require_nothing_added_since(self.voice, read_seen_additions(self.request))
             try:
                 message, url = step(form.cleaned_data)
@@ -146,8 +155,11 @@ class VoiceActions:
 
             # The tag tells the browser to discard its saved draft of the acceptance form.
             messages.success(self.request, message, extra_tags=f"draft-open-{self.number}")
-            is_reply_to_send = url == reverse("group-post", args=[self.number])
-            return url if is_reply_to_send else self._find_next_url(url)
+
+            # The writer of a report pasted from a chat group gets the reply only if the worker posts it in that group.
+            # The page with that post is therefore never skipped in favour of the next voice.
+            leads_to_group_post = url == reverse("group-post", args=[self.number])
+            return url if leads_to_group_post else self._find_next_url(url)
 
         return run_and_redirect
 
@@ -155,7 +167,8 @@ class VoiceActions:
         voice = self.voice
         today = to_local_date(self.now)
         units = list_units_for_place(self.voice.place_path)
-        # The problem's location decides which units are responsible, wherever the speaker lives.
+        # `spot` is where the problem is, if known, and `place_path` is where the speaker lives. The problem's location
+        # decides which units are responsible.
         location_path = voice.spot.path if voice.spot else voice.place_path
         if not location_path.startswith(voice.place_path):
             units = list(dict.fromkeys([*list_units_for_place(location_path), *units]))
@@ -166,7 +179,8 @@ class VoiceActions:
             "title": propose_title(voice, category, self.category_suggestions),
             "category": category,
             "klass": urgency.propose_response_class(voice, [code for code, _name in classes]),
-            "ask": OpenMatterForm.ROUTED,  # the unit that is asked to handle the matter
+            # `ask` is the unit to assign. `ROUTED` is the choice "the unit that `routes` gives for the category".
+            "ask": OpenMatterForm.ROUTED,
             "where": get_public_place_name(voice),
             "together": [other.thread.number for other in self.ticked_voices],
         }
@@ -180,8 +194,8 @@ class VoiceActions:
             routes=routes.suggest_responsible_units(
                 location_path, categories.get_current_category_names(), units=units, day=today, words=voice.words.text
             ),
-            near=[_format_voice_choice(candidate) for candidate in candidates],
-            same=self.identical_count,
+            near=[_format_voice_choice(candidate) for candidate in candidates],  # the choices of `together`
+            same=self.identical_count,  # if above 0, a checkbox offers to accept the identical voices too
             suggested=self.category_suggestions,
             category_note=category_note,
             initial=initial,
@@ -216,39 +230,40 @@ class VoiceActions:
             return True
         return False
 
-    def _open_matter(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _open_matter(self, data: dict[str, Any]) -> _TriageResult:
         best_category = self.category_suggestions[0].code if self.category_suggestions else ""
         matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best_category, **data)
         message = _("已受理，编号仍为 %(number)s。") % {"number": self.number}
         assigned_unit = data["ask"]
         if assigned_unit:
             message += _("已派给%(unit)s。") % {"unit": assigned_unit.title}
-        return message, reverse("voice:matter_desk", args=[self.number])
+        return _TriageResult(message, reverse("voice:matter_desk", args=[self.number]))
 
-    def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _link_to_matter(self, data: dict[str, Any]) -> _TriageResult:
         into = parse_register_number(data["number"])
         by = self.viewer
         linking.link_voice_to_matter(
             voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now
         )
         message = _("%(number)s 已合并到 %(into)s。") % {"number": self.number, "into": into}
-        return message, reverse("voice:matter_desk", args=[into])
+        return _TriageResult(message, reverse("voice:matter_desk", args=[into]))
 
     def _get_url_after_reply(self) -> str:
-        """Return the list, or for a pasted report its reply for the group, since its writer has no receipt."""
+        """Return the waiting list's URL, or for a report pasted from a chat group, that of the reply to post there."""
         return reverse("group-post", args=[self.number]) if is_pasted_from_group(self.voice) else reverse("voice:pile")
 
-    def _answer_directly(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _answer_directly(self, data: dict[str, Any]) -> _TriageResult:
         intake.answer_voice_directly(number=self.number, text=data["text"], by=self.viewer, now=self.now)
-        return _("%(number)s 已答复。") % {"number": self.number}, self._get_url_after_reply()
+        return _TriageResult(_("%(number)s 已答复。") % {"number": self.number}, self._get_url_after_reply())
 
-    def _refer_elsewhere(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _refer_elsewhere(self, data: dict[str, Any]) -> _TriageResult:
         intake.refer_voice_elsewhere(number=self.number, where=data["text"], by=self.viewer, now=self.now)
-        return _("%(number)s 已转外部门。") % {"number": self.number}, self._get_url_after_reply()
+        return _TriageResult(_("%(number)s 已转外部门。") % {"number": self.number}, self._get_url_after_reply())
 
-    def _transfer_to_community(self, data: dict[str, Any]) -> tuple[str, str]:
+    def _transfer_to_community(self, data: dict[str, Any]) -> _TriageResult:
         location.transfer_voice_to_community(number=self.number, by=self.viewer, now=self.now, **data)
-        return _("已转给%(place)s，编号和时限不变。") % {"place": data["community"].title}, reverse("voice:pile")
+        message = _("已转给%(place)s，编号和时限不变。") % {"place": data["community"].title}
+        return _TriageResult(message, reverse("voice:pile"))
 
     def _build_triage_actions(self) -> dict[str, Action]:
         triage_action = partial(

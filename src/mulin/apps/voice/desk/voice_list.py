@@ -171,21 +171,24 @@ def _build_in_turn_link(waiting: QuerySet[Voice], viewer: Viewer) -> Link | str:
 
 @declare_page_access(verb="voice.read", post=True)
 def list_waiting_voices(request: Request) -> HttpResponse:
-    """List the waiting voices, one row per identical text; a bulk form acts on the voices that its page showed.
+    """List the waiting voices, and serve the bulk actions on the ticked ones.
 
-    The parameter `n` holds the numbers of the ticked voices.
+    A community's voices with identical text share one row, and the parameter `n` holds the numbers of the ticked rows.
+    The GET that opens a bulk form widens `n` to every voice of those rows. The POST acts only on the numbers that
+    the form sends back, so that a voice that has arrived in between is not handled unseen.
     """
     translate_legacy_query(request, OLD_SORTS)  # also makes `request.GET` a mutable copy
     viewer = request.viewer
     now = timezone.now()
     action_name = get_requested_action(request)
+    # `ground_path` is the path of the problem's place, or else of the speaker's. It decides a voice's grid.
     waiting = (
         gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
         .defer(None)  # load all columns, not only those that `list_unhandled_voices` picks
         .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
     )
     is_post = request.method == "POST"
-    # `heaps` adds the voices whose text is identical to a ticked one's; a POST acts only on the numbers that it sends.
+    # `heaps` adds the voices whose text is identical to a ticked one's.
     ticked = voices.list_ticked_voices(viewer, read_selected_reference_numbers(request), heaps=not is_post)
     ticked = ticked.annotate(ground_path=voices.PROBLEM_PLACE_PATH)
 
@@ -197,19 +200,21 @@ def list_waiting_voices(request: Request) -> HttpResponse:
 
     has_ticked_rows = "n" in request.GET
     if has_ticked_rows and not is_post:
-        # A ticked row stands for every voice with its text, so the selection is widened to all of them.
+        # `serve_list` reads the selection from the request, so the widened selection is written back there.
         numbers = ticked.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE]
         request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
 
     late = Q(due_at__lte=now)
     in_turn_link = _build_in_turn_link(waiting, viewer)
     grids = GridListing(request, "voice.read", "ground_path")
+    # A bulk action looks its voices up in the listing's rows, which must then include every voice of a shared row.
+    rows = waiting if action_name else voices.collapse_identical_voices(waiting)
     exported_voices = ticked if has_ticked_rows else waiting
 
     listing = Listing(
         title=_("诉求受理"),
         subtitle=_("紧急和录音未听的诉求置顶，其余按受理时限排序"),
-        rows=waiting if action_name else voices.collapse_identical_voices(waiting),
+        rows=rows,
         columns=[
             Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),
             Column(_("位置"), _build_place_cell, sort="place_path"),
@@ -236,7 +241,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         primary=in_turn_link,
         links=[Link(_("常用语"), reverse("voice:sentences"))],
         export=Export(
-            lambda rows: build_speaker_disclosure(rows, gettext_noop("导出等处理的民声"), field="words"),
+            lambda exported: build_speaker_disclosure(exported, gettext_noop("导出等处理的民声"), field="words"),
             iter_waiting_voice_rows,
             exported_voices,
         ),
