@@ -43,12 +43,21 @@ def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, r
 
 
 def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryData) -> RoundState:
-    # The round had ended and no late evaluation has arrived since, so the problem has recurred.
-    if last.ended_at and len(before.evaluations_by_speaker) <= last.judged:
-        return replace(last, result=RoundResult.AGAIN)
+    """Return the round `last` as it stands once its matter is reopened.
 
-    ended = _end_matter_round(last, before, entry, RoundResult.NOT_SOLVED)
-    return replace(ended, ended_at=last.ended_at or entry.at)
+    A round's `judged` is the number of evaluations when it was ended or last recounted. If the matter has more than
+    that now, a late evaluation has arrived since.
+    """
+    if last.ended_at is None:  # the speakers' verdict ends the round
+        return _end_matter_round(last, before, entry, RoundResult.NOT_SOLVED)
+
+    has_late_evaluation = len(before.evaluations_by_speaker) > last.judged
+    if has_late_evaluation:  # it overturned the verdict: the round is counted again, but keeps the time it ended
+        recounted = _end_matter_round(last, before, entry, RoundResult.NOT_SOLVED)
+        return replace(recounted, ended_at=last.ended_at)
+
+    # No new evaluation caused the reopening, so the problem is taken to have come back.
+    return replace(last, result=RoundResult.AGAIN)
 
 
 def _get_answer_time(entry: EntryData) -> datetime:

@@ -22,18 +22,26 @@ TIME_TO_CHOOSE_AGAIN = timedelta(hours=1)  # left to the speaker even if the eva
 
 
 def track_undoable_verdict(before: MatterState | None, entry: EntryData) -> UndoableVerdict | None:
-    """Return the verdict that taking back an evaluation would undo, or None once the matter has moved on."""
+    """Return the verdict that taking back an evaluation would undo; None if `entry` is not such a verdict.
+
+    This is called for each new entry with the matter's state `before` it, so a verdict can be undone only until the
+    matter moves on. The result names the voices (reports) whose evaluations may be taken back.
+    """
     if before is None or entry.verb not in VERDICT_EVENT_TYPES:
         return None
 
-    if before.phase in JUDGING:
-        voices = frozenset(before.evaluations_by_voice)
-    elif len(before.evaluations_by_speaker) > before.rounds[-1].judged:  # a late evaluation has changed a closed matter
-        latest_voice = list(before.evaluations_by_voice)[-1]
-        voices = frozenset({latest_voice})
-    else:
-        return None  # the problem came back, or a report left: no evaluation caused this
-    return UndoableVerdict(entry.at, voices, replace(before, verdict=None))
+    if before.phase in JUDGING:  # the evaluation period ends with this verdict, and every evaluation contributed
+        return UndoableVerdict(entry.at, frozenset(before.evaluations_by_voice), replace(before, verdict=None))
+
+    # The matter was closed already. Its last round's `judged` is the number of speakers who had evaluated at the
+    # previous verdict, so a higher number now means that a late evaluation caused this one.
+    has_late_evaluation = len(before.evaluations_by_speaker) > before.rounds[-1].judged
+    if not has_late_evaluation:
+        return None  # the problem came back, or a report that had been evaluated was unlinked from the matter
+
+    # A speaker with several voices counts once, but an evaluation is stored, and taken back, under one voice.
+    latest_voice = list(before.evaluations_by_voice)[-1]
+    return UndoableVerdict(entry.at, frozenset({latest_voice}), replace(before, verdict=None))
 
 
 def can_undo_evaluation(state: MatterState, voice: str) -> bool:
@@ -59,7 +67,11 @@ def apply_evaluation_undone(state: MatterState, entry: EntryData) -> MatterState
 
 
 def _count_satisfaction(round_state: RoundState, satisfied: int) -> RoundState:
-    """Move one evaluation of an ended round from unrated to rated; a running round is counted when it ends."""
+    """Move one evaluation of an ended round from unrated to rated.
+
+    A round's counts are zero until it ends, when they are taken from its evaluations. A running round therefore has
+    no `unrated` evaluation to move, and is returned unchanged.
+    """
     if not round_state.unrated:
         return round_state
     is_pleased = satisfied >= SATISFIED_THRESHOLD
@@ -72,11 +84,15 @@ def _add_answers_to_evaluation(state: MatterState, voice: str, answers: dict[str
 
 
 def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterState:
-    """Add the answers that an evaluation had left out, also to a round that it has ended."""
+    """Add the answers that an evaluation had left out, also to a round that it has ended.
+
+    The evaluation belongs to the round numbered `payload["round"]`, which is an earlier one if it reopened the matter.
+    """
     payload = entry.payload
     voice = payload["voice"]
     answers = {name: payload[name] for name in ("heard", "satisfied") if name in payload}
 
+    # `evaluations_by_voice` holds the current round only, whereas `rounds` has the counts of every round.
     if payload["round"] == state.round and voice in state.evaluations_by_voice:
         state = _add_answers_to_evaluation(state, voice, answers)
 
@@ -87,7 +103,8 @@ def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterSt
         state = replace(state, rounds=tuple(rounds))
 
     if state.verdict:
-        # The answers must survive if a neighbour takes back the press that decided the matter.
+        # `before` is the state just before the verdict. It is restored if a neighbour takes back the evaluation that
+        # decided the matter, so it needs the answers too. Its round takes its counts from them at the next verdict.
         before = state.verdict.before
         if voice in before.evaluations_by_voice:
             before = _add_answers_to_evaluation(before, voice, answers)

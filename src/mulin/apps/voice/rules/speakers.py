@@ -10,8 +10,9 @@ Each speaker has one say, however many voices they have:
 A withdrawn voice does not count. A voice that an unverified speaker linked to the matter only follows it,
 and does not evaluate until somebody has confirmed the speaker's identity.
 
-Entries record only which voices share a speaker. Where they record nothing, as before these marks
-existed, each voice is a speaker.
+A voice is one report, and its speaker is the report's author. The marks, also called evaluator flags, say of a voice
+that it repeats another of the same speaker, only follows, or is withdrawn. Entries record only which voices share a
+speaker. Where they record nothing, as before these marks existed, each voice is a speaker.
 """
 
 from __future__ import annotations
@@ -91,15 +92,16 @@ def group_voices_by_speaker(voices: Iterable[str], same: Mapping[str, str]) -> I
 
 
 class SpeakerMark(NamedTuple):
-    """A report's evaluator flags: whether its author may evaluate, and their `first` report if that is another."""
+    """A voice's marks: `first` is its speaker's first voice if that is another; `judges` is false for a follower."""
 
     first: str = ""
     judges: bool = True
 
 
 def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
-    """Return the evaluator flags of the reports that only follow a matter or share another report's author."""
+    """Return the marks of the voices that only follow a matter or repeat another voice of their speaker."""
     flags = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.follower_voices}
+    # A "moved evaluator" is a voice that evaluated this round and has since been moved to another matter.
     for group in group_voices_by_speaker(state.voices_and_moved_evaluators, state.first_voice_by_repeat):
         # The speaker is asked through their first voice that is still in the matter and not withdrawn.
         remaining = [voice for voice in group if voice in state.voices and voice not in state.withdrawn_voices]
@@ -109,8 +111,11 @@ def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
 
 
 def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
-    """Record in a matter's state whether a newly linked report is a repeat, only follows it, or is withdrawn."""
-    # An earlier link may have left marks.
+    """Record in a matter's state whether a newly linked voice is a repeat, only follows it, or is withdrawn.
+
+    The payload says so with "same_as", "follows" and "gone". These replace any marks from an earlier link of the voice.
+    """
+    # This is only a shortcut: with no mark to remove and none to add, the code below would copy the state unchanged.
     may_be_marked_already = (
         state.first_voice_by_repeat or voice in state.withdrawn_voices or voice in state.follower_voices
     )
@@ -122,11 +127,15 @@ def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str
     if "same_as" in payload:
         earlier_voice = payload["same_as"]
         same[voice] = same.get(earlier_voice, earlier_voice)  # that one may itself point to the speaker's first
+
+    withdrawn_voices = state.withdrawn_voices - {voice}
+    if payload.get("gone"):
+        withdrawn_voices |= {voice}
+    follower_voices = state.follower_voices - {voice}
+    if payload.get("follows"):
+        follower_voices |= {voice}
     return replace(
-        state,
-        first_voice_by_repeat=same,
-        withdrawn_voices=state.withdrawn_voices | {voice} if payload.get("gone") else state.withdrawn_voices - {voice},
-        follower_voices=state.follower_voices | {voice} if payload.get("follows") else state.follower_voices - {voice},
+        state, first_voice_by_repeat=same, withdrawn_voices=withdrawn_voices, follower_voices=follower_voices
     )
 
 

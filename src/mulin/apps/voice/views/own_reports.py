@@ -62,8 +62,10 @@ def _render_uncached(request: Request, template: str, context: dict[str, Any], s
 def render_own_report_list(request: Request, form: ReceiptForm, *, status: int = 200) -> HttpResponse:
     """Render the list of the resident's reports, with the form that adds one from a paper receipt."""
     viewer = receipt_session.build_phone_viewer(request)
+    # A viewer's `slips` are the numbers of the reports whose receipts this browser holds. In a worker's browser those
+    # are the receipts of residents who came to the counter, and must not be listed as the worker's own reports.
     if receipt_session.is_signed_in_for_work(request):
-        viewer = viewer.with_slips(frozenset())  # they are the receipts of those who came to the counter
+        viewer = viewer.with_slips(frozenset())
     reports = own_reports.build_own_reports(own_reports.list_own_voices(viewer), now=timezone.now())
     context = {"cards": [_build_card(report) for report in reports], "form": form, "may_clear": bool(viewer.slips)}
     return _render_uncached(request, "voice/slip_door.html", context, status)

@@ -101,7 +101,11 @@ def list_remembered_voices(request: Request) -> list[Voice]:
 
 
 def build_phone_viewer(request: Request) -> Viewer:
-    """Return the viewer as holder of the reports that the phone remembers; never show it the speaker's words."""
+    """Return the viewer with the reports in the cookie added to its `slips`, as if their receipts had been opened.
+
+    Nothing in the returned viewer limits it to what the cookie allows. Callers must therefore check `request.viewer`
+    instead before they show, publish or erase the speaker's words.
+    """
     remembered = {voice.thread.number for voice in list_remembered_voices(request)}
     return request.viewer.with_slips(request.viewer.slips | remembered)
 

@@ -1,4 +1,9 @@
-"""The receipt holder's pages: a voice and its status, with evaluating, supplementing and withdrawing."""
+"""The receipt holder's pages: a voice and its status, with evaluating, supplementing and withdrawing.
+
+A browser has one of two levels of access to a report. With the receipt opened in this session, or the speaker signed
+in, `request.viewer` has the "own" permission and sees everything. Otherwise a long-lived cookie may still remember the
+report. Then only `build_phone_viewer(request)` has the permission: it may evaluate and add, but not read the words.
+"""
 
 from __future__ import annotations
 
@@ -67,8 +72,9 @@ def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
 def show_new_receipt(request: Request, number: str) -> HttpResponse:
     """Thank the resident and show the new receipt to copy or print, for as long as the session lasts."""
     _viewer, own_voice = _get_viewer_and_own_voice(request, number)
-    if not gate.has_permission(request.viewer, "own", own_voice):
-        return redirect("voice:slip", number=number)  # reopened from the browser's history, weeks later
+    is_only_remembered = not gate.has_permission(request.viewer, "own", own_voice)
+    if is_only_remembered:  # for example, the page was reopened from the browser's history weeks later
+        return redirect("voice:slip", number=number)
 
     voice, secret = _get_voice_and_secret(request, number)
     viewer = request.viewer
@@ -206,16 +212,21 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
     matter_page: MatterPage | None = None
     matter_html = ""
     if speaker_page.matter and speaker_page.may_judge:
+        # The evaluation form needs the page's `to_judge`, so the data is loaded anyway and the body is made from it.
         matter_page = build_matter_page(speaker_page.matter, now=now)
         matter_html = render_loaded_matter_body(matter_page, now=now)
     elif speaker_page.matter:
-        with pin_latest_register_hash(speaker_page.head):  # the hash that was loaded with the page
+        # The cache looks up the hash of the register's latest entry to tell whether its copy is current. That hash
+        # was loaded with the page as `head`, so pinning it saves a query.
+        with pin_latest_register_hash(speaker_page.head):
             matter_html = get_cached_matter_body(speaker_page.matter)
 
     fresh_evaluation = None
     if speaker_page.matter and speaker_page.is_active:
         fresh_evaluation = find_fresh_evaluation(voice, now=now)
 
+    # An unverified speaker who joined an existing matter only follows it and cannot evaluate. Signing in with a
+    # resident's card is a way to prove who they are.
     card_sign_in_url = ""
     if speaker_page.only_follows and not request.viewer.person:
         card_sign_in_url = build_card_sign_in_url(voice.thread.number)

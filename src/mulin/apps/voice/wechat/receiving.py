@@ -77,8 +77,12 @@ def derive_message_secret(message: IncomingMessage, number: str) -> str:
 
 
 def _find_sender_recent_waiting_voice(sender: links.Sender, person: Person | None, now: datetime) -> Voice | None:
-    """Return the voice of the sender's last message if that is recent, still theirs and still waiting."""
+    """Return the voice of the sender's last message if that is recent, still theirs and still waiting.
+
+    `sender` is a list: the MAC of the WeChat user's openid under the current secret key and under each older one.
+    """
     recent = WeChatMessage.objects.filter(sender_mac__in=sender, at__gte=now - SUPPLEMENT_WINDOW).order_by("-pk")
+    # Without a resident's card, the sender's voices are those whose receipts are linked to their WeChat account.
     own_voices = Voice.objects.filter(speaker=person) if person else links.list_linked_receipts(sender)
     last_voice_pk = recent.values_list("voice", flat=True).first()
     if not last_voice_pk:
@@ -89,13 +93,19 @@ def _find_sender_recent_waiting_voice(sender: links.Sender, person: Person | Non
 def _add_message_to_voice(
     message: IncomingMessage, voice: Voice, named_community: Place | None, by: Viewer, now: datetime
 ) -> None:
-    """Add a message's text to a voice, and move a voice that has no community yet to the one it names."""
+    """Add a message's text to a voice, and move a voice that has no community yet to the one it names.
+
+    A photo or recording is not added here: it must first be fetched from WeChat, which `media.JOB` does later.
+    """
     if not message.media_type:
         number = voice.thread.number
+        # A supplement is accepted from whoever holds the voice's receipt, and `slips` lists the receipts that a viewer
+        # holds. The caller has established that the voice is the sender's.
         receipt_holder = replace(by, slips=frozenset([number]))
         intake.add_voice_supplement(number=number, words=message.text, by=receipt_holder, now=now)
 
     if named_community and voice.place.kind == Kind.STREET:
+        # A transfer requires the permission "matter.open" at the voice's place, and `SYSTEM` has no permissions.
         sorter = replace(SYSTEM, grants=(Grant("matter.open", voice.place_path),))
         location.transfer_voice_to_community(
             number=voice.thread.number, community=named_community, text="", by=sorter, now=now

@@ -51,7 +51,10 @@ def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
         sessions.start_session(request, card.person.login, method=sessions.CARD)
     if numbers:
         request.session[RECEIPTS_SESSION_KEY] = sorted({*request.session.get(RECEIPTS_SESSION_KEY, ()), *numbers})
-    if card or (numbers and not was_signed_in):
+    # A session that rests on WeChat alone is kept short. A card always starts a new session. Receipts are only added
+    # to the present one, so a user who had signed in before keeps the time limit of that sign-in.
+    rests_on_wechat = card or (numbers and not was_signed_in)
+    if rests_on_wechat:
         request.session.set_expiry(int(SESSION_LENGTH.total_seconds()))
     return bool(card or numbers)
 
@@ -117,9 +120,12 @@ def _list_session_receipts(request: Request) -> list[Voice]:
     """Return the voices whose receipts were issued or entered in this session and not replaced since."""
     opened_at_by_number = request.session.get(OPENED_AT_SESSION_KEY, {})
     numbers = request.viewer.slips & opened_at_by_number.keys()  # a `slip` is a receipt
+    # `slip_mac` is the hash of the receipt's secret, and is empty if the voice has no valid receipt. `left_on` is the
+    # day on which a registered speaker moved away or died; their receipts can no longer be used through WeChat.
     voices = Voice.objects.filter(thread__number__in=numbers).exclude(slip_mac="").filter(speaker__left_on=None)
 
     def is_receipt_unreplaced(voice: Voice) -> bool:
+        # `slip_printed_at` is when the current receipt was issued, on paper or on screen. It is None if there is none.
         if not voice.slip_printed_at:
             return False
         return voice.slip_printed_at <= datetime.fromisoformat(opened_at_by_number[voice.thread.number])
