@@ -169,7 +169,18 @@ def _solve_with_highs(cost: Ints, p: int) -> int:
     x_count = clients * sites
     variable_count = x_count + sites
 
-    # Each block of constraints is its columns for x beside its columns for y.
+    # A block of constraints has a row for each constraint and a column for each variable, so it is built from its
+    # columns for x beside its columns for y. For example, with two clients and two sites:
+    #
+    #                       x_00 x_01 x_10 x_11    y_0  y_1
+    #     served_once          1    1    0    0      0    0    = 1
+    #                          0    0    1    1      0    0    = 1
+    #     only_open_sites      1    0    0    0     -1    0   <= 0
+    #                          0    1    0    0      0   -1   <= 0
+    #                          0    0    1    0     -1    0   <= 0
+    #                          0    0    0    1      0   -1   <= 0
+    #     site_count           0    0    0    0      1    1    = p
+
     # For each client i: the sum of x_ij over all sites is 1.
     x_of_own_client = kron(eye_array(clients), np.ones((1, sites)))
     served_once = hstack([x_of_own_client, csr_array((clients, sites))])

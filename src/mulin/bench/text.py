@@ -242,9 +242,15 @@ def _bench_classifier_speed(
     *,
     with_peer: bool,
 ) -> Iterator[Figure]:
+    """Yield the training time, the figures for automatic filing, the model's size and the time of one suggestion.
+
+    `model` was trained on the last fold with `measure=False`. The timed training is the full one, which trains three
+    more times to measure how far a suggestion must lead to be trusted (see `_list_filing_figures`). Only the full
+    training fills `Model.qualities`; the classifiers are the same, so either model serves for timing suggestions.
+    """
     training, held_out = folds[-1]
     trained_models: list[Model] = []
-    contestants: dict[str, Any] = {"ours": lambda: trained_models.append(train(training, words))}
+    contestants: dict[str, Any] = {"ours": lambda: trained_models.append(train(training, words, measure=True))}
     if with_peer:
         contestants["peer"] = lambda: TfidfBaseline(training, labels)
 
@@ -264,17 +270,23 @@ def _bench_classifier_speed(
         note=note,
     )
 
-    measured_model = trained_models[-1]  # unlike `model`, it was trained with its margins measured
+    measured_model = trained_models[-1]
     yield from _list_filing_figures(measured_model, held_out)
     yield Figure("model.mb", len(measured_model.to_bytes()) / 1e6, "MB")
     yield from _bench_suggestion_speed(model, held_out[:300])
 
 
 def _list_filing_figures(model: Model, held_out: Sequence[Example]) -> Iterator[Figure]:
-    """Yield the share of messages whose best category leads by the published margin, and how many of them are right."""
-    for kind, quality in model.qualities.items():
-        has_title = kind != "detail"
-        has_detail = kind != "title"
+    """Yield the share of messages that could be filed under a category unaided, and the share of those filed rightly.
+
+    A message's `ranking.margin` is the lead of its best category's score over the second best. Training sets
+    `quality.margin`, the "published margin", to the lead from which at least 98 % of suggestions are right. A message
+    counts as filed if its lead reaches that threshold.
+    """
+    # The model has one threshold for each combination of parts that a message can have: "title", "detail" or "both".
+    for parts, quality in model.qualities.items():
+        has_title = parts in {"title", "both"}
+        has_detail = parts in {"detail", "both"}
         cases = [
             example for example in held_out if bool(example.title) == has_title and bool(example.detail) == has_detail
         ]
@@ -290,8 +302,8 @@ def _list_filing_figures(model: Model, held_out: Sequence[Example]) -> Iterator[
 
         if filed_count:
             note = f"above the published margin {quality.margin:.3f}"
-            yield Figure(f"{kind}.filed", filed_count / len(cases), note=note)
-            yield Figure(f"{kind}.filed_right", right_count / filed_count, target=0.98, at_most=False)
+            yield Figure(f"{parts}.filed", filed_count / len(cases), note=note)
+            yield Figure(f"{parts}.filed_right", right_count / filed_count, target=0.98, at_most=False)
 
 
 def _bench_suggestion_speed(model: Model, examples: Sequence[Example]) -> Iterator[Figure]:

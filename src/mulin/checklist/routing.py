@@ -79,8 +79,18 @@ class RoutingTable:
             unit for unit in self._units if unit.kind == GroupKind.PROPERTY and place.path.startswith(unit.place_path)
         ]
 
+    @property
+    def _has_been_saved(self) -> bool:
+        """Whether an earlier save of this table left routes that are still in force."""
+        return bool(self._saved)
+
     def find_firm(self, place: Place) -> Group | None:
-        """Return a place's property firm by the routing rules or, before the first save, its only firm."""
+        """Return the property firm that the table shows for a place, or None if it shows no firm.
+
+        The choice of a firm is stored only as routes. The place's firm is therefore the one to which the routes send
+        some category of its reports. If they send none to a firm and the table has been saved, the place has no firm.
+        Before the first save nobody has chosen yet, so the firm is guessed from the firms' service areas.
+        """
         firms = self.list_firms(place)
         routes = [*self._saved.values(), *self.custom_routes]
         categories = {route.category for route in routes}
@@ -90,9 +100,11 @@ class RoutingTable:
             # The route of the smallest place wins, and then the latest.
             return max(firm_routes, key=lambda route: (len(route.place_path), route.pk)).unit
 
-        if self._saved:
+        if self._has_been_saved:
             return None
 
+        # The guess is the only firm whose service area is exactly this place. If there is none, an estate is assumed
+        # to be served by the firm of its whole community. A hamlet (a rural village) is assumed to have no firm.
         local_firms = [firm for firm in firms if firm.place_path == place.path]
         if not local_firms and place.kind != Kind.HAMLET:
             local_firms = [firm for firm in firms if firm.place_path == get_community_path(place.path)]
@@ -116,17 +128,18 @@ class RoutingTable:
     def _choose_unrouted_handler(self, category: str) -> str:
         """Return the handler of a category that no route gives to a firm or a sub-district unit.
 
-        Before the first save, that is the default. Afterwards, the lack of a route means the committee.
+        A save stores no route for a category that is left to the committee, so a missing route usually means
+        COMMITTEE. The category keeps its default handler where a missing route proves nothing: before the first save,
+        and for a FIRM category if no place had a firm, because choosing FIRM then stores no route either.
         """
         default_handler = DEFAULT_HANDLERS.get(category, COMMITTEE)
         if default_handler == OFFICE:
-            if self._saved or is_community_alone():
+            if self._has_been_saved or is_community_alone():
                 return COMMITTEE
             return next(iter(self.street_units))  # the office comes first
 
-        # Saved routes that name no firm at all cannot say which categories would be a firm's.
-        names_firms = any(route.unit.kind == GroupKind.PROPERTY for route in self._saved.values())
-        return COMMITTEE if names_firms else default_handler
+        has_saved_route_to_firm = any(route.unit.kind == GroupKind.PROPERTY for route in self._saved.values())
+        return COMMITTEE if has_saved_route_to_firm else default_handler
 
     def plan_routes(self, firms: Mapping[Place, Group | None], handlers: Mapping[str, str]) -> Routes:
         """Return the fewest routing rules that express the chosen firms and handlers, leaving custom rules alone."""

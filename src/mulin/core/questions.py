@@ -267,11 +267,18 @@ def _split_into_option_numbers(question: Question, raw: str | Sequence[str]) -> 
         _refuse_ambiguous_range(parsing.normalize_input(text), question.top)
 
     pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
+
+    # With at most nine options, every digit is an option number however the answer was given: "135" is 1, 3 and 5.
+    # If the question takes only one option, `parse_question_answer` then refuses the answer for having several.
     is_one_run_of_digits = len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1
     has_one_digit_options = question.top <= 9
     if is_one_run_of_digits and has_one_digit_options:
-        return list(pieces[0])  # "135" is 1, 3 and 5
-    if was_typed and takes_several and re.fullmatch(r"\d{2,}", text.strip()):  # "12." with its dot stays 12
+        return list(pieces[0])
+
+    # With ten or more options, "12" may be option 12 or options 1 and 2. It can only be option 12 if it was ticked on
+    # a screen or the question takes one option. A typist asks for option 12 by typing "12.", so this test reads
+    # `text`, which still has the dot, and not `pieces`.
+    if was_typed and takes_several and re.fullmatch(r"\d{2,}", text.strip()):
         return _split_unspaced_option_numbers(text.strip(), question.top)
     return pieces
 

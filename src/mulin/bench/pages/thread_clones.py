@@ -133,7 +133,9 @@ class PayloadRewriter:
     """The replacement identifiers, MACs and date shift for the entry payloads of one clone."""
 
     by: timedelta  # how far dates are shifted
-    names: dict[str, str] = field(default_factory=dict)  # from an original's UUID, number or path to the clone's
+    # From a string in the original's payloads to the string that replaces it in the clone's. The strings are the UUIDs
+    # of sealed texts, commitments and reporters, the threads' reference numbers, and the reporters' place paths.
+    names: dict[str, str] = field(default_factory=dict)
     macs: dict[str, str] = field(default_factory=dict)  # by the UUID of a clone's sealed text
 
     @singledispatchmethod
@@ -282,8 +284,11 @@ def _clone_sealed_texts(source: CloneSource, rewriter: PayloadRewriter, batch: C
 def clone_thread(
     source: CloneSource, shift: timedelta, town: CloneContext, related: RelatedRows, batch: CloneBatch
 ) -> None:
-    """Add a clone of a matter or voice, with all its rows and entries, to the batch."""
-    # The rewriter collects every new identifier, so the entries, which mention them, are cloned last.
+    """Add a clone of a matter or voice, with all its rows and entries, to the batch.
+
+    The entries' payloads mention sealed texts, thread numbers, commitments and reporters, and the clone has its own
+    of each. Every step that chooses one records the replacement in `rewriter`, so the entries are cloned last.
+    """
     rewriter = PayloadRewriter(shift)
     sealed = _clone_sealed_texts(source, rewriter, batch)
 
@@ -308,17 +313,15 @@ def clone_thread(
             continues_in=rewriter.names.get(thread.continues_in, ""),
         )
         threads[thread.pk] = cloned_thread
-        words_uuid = next(
-            sealed_uuid for sealed_uuid in source.sealed if _is_original_text_of_voice(source, thread, sealed_uuid)
-        )
+        words_uuid = _find_uuid_of_reported_words(source, thread)
         voices[voice.pk] = clone_row(
             voice,
             shift,
             thread=cloned_thread,
             words=sealed[words_uuid],
             place_path=path,
-            slip_mac="",
-            stack=None,
+            slip_mac="",  # the hash of the secret on the original's receipt, which must not open the clone
+            stack=None,  # the clone is not among the paper notes that were typed in together with the original
             **reporter_fields,
         )
 
@@ -340,10 +343,17 @@ def clone_thread(
         batch.entries.append((threads[entry.thread_id], entry_data))
 
 
-def _is_original_text_of_voice(source: CloneSource, thread: Thread, sealed_uuid: str) -> bool:
-    return any(
-        entry.thread_id == thread.pk and entry.verb == "heard" and sealed_uuid in entry.payload
-        for entry in source.entries
+def _find_uuid_of_reported_words(source: CloneSource, thread: Thread) -> str:
+    """Return the UUID of the sealed text that holds what the resident first said in this thread.
+
+    The arrival of a report is recorded as an entry with the verb "heard". Its payload is a JSON string, which refers
+    to the resident's words by that UUID.
+    """
+    heard_payloads = [
+        entry.payload for entry in source.entries if entry.thread_id == thread.pk and entry.verb == "heard"
+    ]
+    return next(
+        sealed_uuid for sealed_uuid in source.sealed if any(sealed_uuid in payload for payload in heard_payloads)
     )
 
 
