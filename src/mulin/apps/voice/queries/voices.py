@@ -284,10 +284,14 @@ def get_own_voice_or_404(viewer: Viewer, number: str) -> Voice:
 def claims_registered_speaker_identity(voice: Voice, matter: Matter) -> bool:
     """Return whether an unverified voice claims the identity of a registered speaker in the same matter.
 
-    Nobody checked a name and number that were entered online, so only the verified voice may evaluate.
+    Voices with the same name and phone number count as one speaker. Nobody checked a name and number that were
+    entered online, so of such voices only the registered speaker's may evaluate.
     """
-    if voice.speaker_id is not None or voice.by_another_hand:
+    was_recorded_for_speaker = voice.by_another_hand  # so it was not entered online
+    if voice.speaker_id is not None or was_recorded_for_speaker:
         return False
+
+    # `same_as` points from a speaker's later voices to their first, so all voices of a speaker have the same `first`.
     links = VoiceLink.objects.filter(matter=matter, undone_at=None).annotate(first=Coalesce("same_as", "voice"))
     first_voice = links.filter(voice=voice).values("first")
     return links.filter(first__in=first_voice, voice__speaker__isnull=False).exists()
@@ -320,17 +324,33 @@ def _find_evaluation_chance(voice: Voice, matter: Matter, *, follows: bool, now:
     return _EvaluationChance(late_deadline, is_staff, needs_other_credential, may_judge)
 
 
-def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
-    """Build the data of a voice's page for its speaker."""
+def _find_active_link(voice: Voice) -> VoiceLink | None:
+    """Return the link from a voice to its matter, if it has one; should there be several, the oldest matter's."""
     active_links = _get_active_voice_links_queryset().filter(voice=voice)
-    link = min(active_links, key=lambda active_link: active_link.matter_id, default=None)
+    return min(active_links, key=lambda active_link: active_link.matter_id, default=None)
+
+
+def _find_speaker_evaluation(voice: Voice, link: VoiceLink) -> Evaluation | None:
+    """Return the evaluation that a voice's speaker gave in the matter's current round, through any of their voices."""
+    has_evaluated = getattr(link, "said", False)  # annotated by `_get_active_voice_links_queryset`
+    if not has_evaluated:
+        return None
+    first_voice_id = link.same_as_id or voice.pk  # `same_as` is empty on the link of the first voice itself
+    return _list_speaker_evaluations(link.matter_id, first_voice_id, link.matter.round).first()
+
+
+def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
+    """Build the data of a voice's page for its speaker.
+
+    A voice without a matter shows its own history and any direct answer. A voice that is linked to a matter shows
+    whether and until when its speaker may evaluate that matter.
+    """
+    link = _find_active_link(voice)
     matter = link.matter if link else None
-    evaluation = None
-    if link and getattr(link, "said", False):  # an annotation: the speaker has evaluated this round
-        first_voice_id = link.same_as_id or voice.pk
-        evaluation = _list_speaker_evaluations(link.matter_id, first_voice_id, link.matter.round).first()
+    evaluation = _find_speaker_evaluation(voice, link) if link else None
 
     live = voice.state not in Voice.GONE
+    # `link.judges` is False for an unverified speaker who joined the matter: they follow it, but may not evaluate.
     follows = live and link is not None and not link.judges
     added = list_voice_supplements(voice, matter)
 
@@ -403,6 +423,12 @@ def list_voices_awaiting_evaluation(viewer: Viewer) -> QuerySet[Voice]:
 
 @cache
 def _get_unevaluated_voices_queryset() -> QuerySet[Voice]:
+    """Return the voices whose speaker is still to be asked for an evaluation, the earliest end of a window first.
+
+    A speaker is asked once, through their first voice in the matter, whose link has no `same_as`. A link without
+    `judges` belongs to a mere follower, who is not asked. Each `filter()` joins `links` anew, so the conditions are
+    about the same link only for a voice that has just one.
+    """
     return (
         Voice.objects.filter(links__undone_at__isnull=True, links__matter__phase__in=[*JUDGING])
         .filter(links__same_as=None, links__judges=True, speaker__left_on=None)

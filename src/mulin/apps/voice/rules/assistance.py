@@ -27,7 +27,10 @@ def apply_assistance_asked(state: MatterState, entry: EntryData) -> MatterState:
     require(unit != state.holder, _("该单位已是本事项的承办单位。"))
     require(earlier is None or earlier.done, _("该单位已在协办。"))
 
-    assistance = AssistanceState(involved=unit in state.involved_units)
+    # `involved` means that the unit stays barred from evaluating when its assistance ends. That is so if it was
+    # barred before it was asked, and becomes so when it reports on its part.
+    was_already_barred = unit in state.involved_units
+    assistance = AssistanceState(involved=was_already_barred)
     acceptance = state.acceptance  # undoing an acceptance restores its `involved_units`, so the unit goes there too
     if acceptance is not None:
         acceptance = replace(acceptance, involved_units=acceptance.involved_units | {unit})
@@ -60,5 +63,5 @@ def apply_assistance_ended(state: MatterState, entry: EntryData) -> MatterState:
     }
     stays_barred = state.assistants[unit].involved or unit in responsible
     assistants = {other: part for other, part in state.assistants.items() if other != unit}
-    owners = state.involved_units if stays_barred else state.involved_units - {unit}
-    return replace(state, assistants=assistants, involved_units=owners)
+    barred_units = state.involved_units if stays_barred else state.involved_units - {unit}
+    return replace(state, assistants=assistants, involved_units=barred_units)

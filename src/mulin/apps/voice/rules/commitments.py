@@ -95,17 +95,21 @@ def apply_extension_requested(state: MatterState, entry: EntryData) -> MatterSta
 def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterState:
     """Make the requested later date the due date of a commitment or plan."""
     require(state.latest_requested_day, _("没有待审核的延期申请。"))
-    if state.phase is Phase.PLANNED and state.proposed_day:
+    is_for_plan_milestone = state.phase is Phase.PLANNED
+    if is_for_plan_milestone and state.proposed_day:
         return replace(state, due=end_of_day(state.proposed_day), proposed_day=None)
 
     if "id" in entry.payload:
         commitment = _get_open_commitment(state, entry)
+        # A request that an earlier version recorded named no commitment, so its date is in `proposed_day`.
         day = commitment.requested_due or state.proposed_day
         if day is None:
             raise Refusal(_("没有待审核的延期申请。"))
+        # `with_due_date` clears the granted `requested_due`, and keeps the first date as `original_due`.
         after = _replace_commitment(state, commitment.with_due_date(day))
     else:
-        # An entry that names no commitment, as in earlier versions, moves all that are still open.
+        # An entry that names no commitment, as in earlier versions, moves all that are still open. It changes only
+        # their `due`, and records no `original_due`.
         commitments = tuple(
             commitment if commitment.delivered else replace(commitment, due=state.proposed_day or commitment.due)
             for commitment in state.commitments
@@ -126,7 +130,11 @@ def apply_extension_refused(state: MatterState, entry: EntryData) -> MatterState
 
 
 def apply_commitment_missed(state: MatterState, entry: EntryData) -> MatterState:
-    """Make a matter's earliest open commitment its deadline, even if the latest commitment was so before."""
+    """Recompute the deadline of a matter on which a commitment has been missed.
+
+    Earlier versions made the farthest date the deadline, so such a matter is not overdue when a nearer date passes.
+    The system then adds this entry, always with `NEAREST_DEADLINE_MARKER`, and the missed date becomes the deadline.
+    """
     require(state.phase is Phase.PROMISED, _("该事项尚无承诺，无法修改日期。"))
     return replace(state, due=_compute_commitment_deadline(state, entry))
 

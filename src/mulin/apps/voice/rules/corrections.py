@@ -2,6 +2,9 @@
 
 Entries never change. A correction is a further entry that names the wrong step by its type and by how many entries
 of that type came before it, as a corrected day does. Its reason and the wrong version are sealed texts.
+
+A matter's deadline is `state.due`. If a hotline (12345) ticket has an earlier one, `hotline_due`, then `due` is capped
+to it and the matter's own deadline waits in `uncapped_due`. `own_due` is the matter's own deadline in either case.
 """
 
 from __future__ import annotations
@@ -130,7 +133,11 @@ def _remember_result(before: MatterState, after: MatterState, verb: str) -> Matt
 
 
 def _hold_round_to_missed_deadline(state: MatterState) -> MatterState:
-    """Keep a deadline that passed unanswered before the urgency was corrected as the current round's deadline."""
+    """Keep a deadline that passed unanswered before the urgency was corrected as the current round's deadline.
+
+    Every entry sets an unanswered round's `answer_due` to the matter's deadline, which the correction has moved. So
+    `missed_due` is put back after every entry, or a round that was late would count as answered in time.
+    """
     *earlier, current = state.rounds
     if current.missed_due is None or current.answer_due == current.missed_due:
         return state
@@ -169,7 +176,7 @@ def _resume_handling(state: MatterState, before: MatterState) -> MatterState:
         paused_at=before.paused_at,
         paused_until=before.paused_until,
         unpaused_due=before.unpaused_due,
-        watched=state.watched and before.watched,
+        watched=state.watched and before.watched,  # a supervision (督办) that has ended since does not start again
         window_ends=None,
         outcome=Outcome.NONE,
         closed_at=None,
@@ -180,12 +187,14 @@ def _resume_handling(state: MatterState, before: MatterState) -> MatterState:
 def _reopen_commitments(commitments: Sequence[CommitmentState], result: ReportedResult) -> tuple[CommitmentState, ...]:
     """Return the commitments with those that a result delivered open again.
 
-    Work that was finished without a commitment leaves nothing behind.
+    When a unit finishes work that it never promised, the result itself adds a delivered commitment for that work.
+    Such a commitment is dropped, because nothing was owed before the result.
     """
+    ids_delivered_by_result = result.commitments
     ids_promised_before = {commitment.id for commitment in result.before.commitments}
     reopened = []
     for commitment in commitments:
-        if commitment.id not in result.commitments:
+        if commitment.id not in ids_delivered_by_result:
             reopened.append(commitment)
         elif commitment.id in ids_promised_before:
             reopened.append(replace(commitment, delivered=False))
@@ -193,6 +202,15 @@ def _reopen_commitments(commitments: Sequence[CommitmentState], result: Reported
 
 
 def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterState:
+    """Return a matter's state without one of this round's results.
+
+    A result is "delivered" (a unit finished its part) or "explained" (the matter cannot be solved). Deliveries are
+    independent of each other, so any of them can be taken back. An explanation ends the work on the whole matter, so
+    it must be taken back before any earlier result.
+
+    For example, unit A delivers, then unit B delivers, which finishes the matter. Taking back A's result resumes the
+    matter as it ran just before B's, and reopens only A's commitment. B's stays delivered, and the deadline is A's.
+    """
     target = (entry.payload["verb"], entry.payload["nth"])
     result = next((result for result in state.results if (result.verb, result.nth) == target), None)
     if result is None:
@@ -201,21 +219,27 @@ def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterStat
     last_result = state.results[-1]
     was_finished = state.phase in JUDGING | {Phase.CLOSED}
     require(result is last_result or last_result.verb == "delivered", _("请先撤回之后提交的“无法办理”。"))
-    if was_finished:
-        state = _resume_handling(state, last_result.before)
+    # It was the last result that finished the matter, whichever one is taken back.
+    running = _resume_handling(state, last_result.before) if was_finished else state
 
-    remaining_results = tuple(other for other in state.results if other is not result)
-    state = replace(state, commitments=_reopen_commitments(state.commitments, result), results=remaining_results)
+    remaining_results = tuple(other for other in running.results if other is not result)
+    after = replace(running, commitments=_reopen_commitments(running.commitments, result), results=remaining_results)
 
     # Make the phase and the deadline fit the commitments that are open now.
-    if not state.open_commitments:
-        return replace(state, phase=Phase.ACCEPTED) if state.phase is Phase.PROMISED else state
-    if was_finished and result is last_result:  # they have just been restored as they were before this result
-        return state
-    return replace(state, phase=Phase.PROMISED, due=state.nearest_due, milestone="")
+    if not after.open_commitments:  # nothing is owed, so the phase cannot be PROMISED
+        return replace(after, phase=Phase.ACCEPTED) if after.phase is Phase.PROMISED else after
+    if was_finished and result is last_result:  # `_resume_handling` restored the phase and deadline before this result
+        return after
+    return replace(after, phase=Phase.PROMISED, due=after.nearest_due, milestone="")
 
 
 def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterState:
+    """Return a matter's state in another response class, with the dates that `correct_matter_urgency` computed.
+
+    The payload has the matter's own new deadline as "due", and the new dates of commitments by id as "days". It has
+    the key "missed" if the old deadline had already passed. Both `state` and the returned state hold the matter's own
+    deadline in `due`; the caller caps it with a hotline's afterwards.
+    """
     payload = entry.payload
     require(state.phase in LIVE, _("该事项不在办理中，无需更正紧急程度。"))
     require(payload["class"] != state.klass, _("紧急程度没有变化。"))
@@ -225,11 +249,15 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
         commitment.with_due_date(new_day_by_id[commitment.id]) if commitment.id in new_day_by_id else commitment
         for commitment in state.commitments
     )
-    due = parse_entry_datetime(payload["due"])
-    shift = due - state.due if state.due else timedelta()
-    capped_due = min(due, state.hotline_due) if state.hotline_due else due
+    own_due = parse_entry_datetime(payload["due"])
+    capped_due = min(own_due, state.hotline_due) if state.hotline_due else own_due  # the deadline that will be in force
 
-    # An unanswered round gets the new deadline, unless it has already missed its old one.
+    # During a pause, `unpaused_due` is the deadline as it would be without the pause, so it moves by as much as `due`.
+    shift = own_due - state.due if state.due else timedelta()
+    unpaused_due = state.unpaused_due + shift if state.unpaused_due else None
+
+    # A round's `answer_due` is the deadline against which its first answer is measured. An unanswered round gets the
+    # new deadline, unless it has already missed its old one: that is kept as `missed_due`, so the round stays late.
     *earlier, current = state.rounds
     if current.answered_at is None:
         missed_due = current.missed_due
@@ -245,24 +273,30 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
         klass_from=parse_entry_date(payload["class_from"]),
         pause_limit=payload["pause_days"],
         commitments=commitments,
-        due=due,
-        unpaused_due=state.unpaused_due + shift if state.unpaused_due else None,
+        due=own_due,
+        unpaused_due=unpaused_due,
         escalation_steps=state.escalation_steps if is_still_overdue else 0,  # otherwise the escalation starts again
         rounds=(*earlier, current),
     )
 
 
 def apply_matter_corrected(state: MatterState, entry: EntryData) -> MatterState:
-    """Return a matter's state after a correction; a hotline's earlier deadline still rules afterwards."""
-    state = replace(state, verdict=None)  # the matter has moved on, so no evaluation can be taken back over it
-    uncapped = tickets.restore_matter_own_deadline(state) or state
+    """Return a matter's state after a correction.
+
+    A correction that moves the deadline works on the matter's own deadline, and a hotline's is applied again
+    afterwards. `before=None` makes that last step leave `escalation_steps` as the correction set them.
+    """
+    # `verdict` holds an earlier state to which speakers may return by undoing their evaluation. Returning to it
+    # would lose this correction, so it is dropped.
+    state = replace(state, verdict=None)
+    uncapped = tickets.restore_matter_own_deadline(state) or state  # never None here; `or state` narrows the type
     if entry.payload["what"] == Corrected.URGENCY:
         corrected = _apply_urgency_corrected(uncapped, entry)
         return tickets.cap_with_hotline_deadline(before=None, after=corrected)
 
     obstacle = find_obstacle_to_correcting_report(state.phase, state.outcome, judged=bool(state.evaluations_by_speaker))
     require(not obstacle, obstacle)
-    if "undone" not in entry.payload:  # only a report's text or photos change
+    if "undone" not in entry.payload:  # only a report's text or photos change, so the deadline stays capped as it is
         return state
 
     # Stricter than above: this includes the evaluations that no longer count, such as those of withdrawn voices.

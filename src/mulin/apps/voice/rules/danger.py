@@ -67,11 +67,16 @@ def _is_supposed(kind: Danger, clause_before: str, after: str) -> bool:
 
 
 def _is_present(text: str) -> bool:
+    """Return whether a text has a word for "happening now", such as 正在, 又 or "hurry"."""
     return _has(text, words.PRESENT, words.ENGLISH_PRESENT)
 
 
 def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
-    """Return whether a sign is the subject of a lecture, a film, a claim or a general question."""
+    """Return whether a sign is the subject of a lecture, a film, a claim or a general question.
+
+    `words.TALK` has words such as 讲座 (lecture), 电影 (film) and 理赔 (claim). The nearer one stands to the sign, the
+    more it takes for the sign to count as a real danger.
+    """
     clause_before = _get_last_clause(before)
     clause_after, _comma, _later_clauses = after.partition(",")
     clause = clause_before + sign + clause_after
@@ -80,18 +85,23 @@ def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
     is_told_as_fact = "了" in sign + after[:1] and not is_asked_how  # 着火了
     has_happened = is_told_as_fact or _is_present(clause_before[-4:] + sign + after)
 
-    # The lecture, film or claim is named in the sign's own clause.
+    # The talk is named in the sign's own clause. A story is also told as a fact (电影里房子着火了), so `has_happened`
+    # proves nothing here. Only a word of surprise or a cry for help makes the sign real (培训时突然着火了).
     if _has(clause, words.TALK, words.ENGLISH_TALK):
         sounds_real = _has(clause_before[-6:] + after, "突然|真的|快来|救命")
         return not sounds_real
 
-    # It is named elsewhere in the sentence.
+    # The talk is named in another clause, so it may be a separate event. A sign that has happened is then real
+    # (刚听完讲座,楼道着火了), and one that has not is the topic (想办个讲座,说说煤气泄漏). After a drill or a story
+    # (今天消防演练,楼道着火了), it is real only if its own clause says "really" or "suddenly".
     if _has(before + after, words.TALK, words.ENGLISH_TALK):
         if _has(clause, "真的|突然"):
             return False
         is_drill_or_story = _has(before, "演[练习]|模拟|电影|电视|新闻")
         return is_drill_or_story or not has_happened
 
+    # A general question opens like a question (请问) and asks who, how or where (应该找谁): 请问有人晕倒应该找谁.
+    # It still reports a danger that has happened, or that the writer meets first-hand: 请问我家有煤气味应该找谁.
     is_general_question = _has(before, words.QUESTION) and _has(before + after, words.GENERAL_QUESTION)
     if not is_general_question or has_happened:
         return False
@@ -100,7 +110,11 @@ def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
 
 
 def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
-    """Return whether a sign lies in the past or was put right, and nothing later says that it is back."""
+    """Return whether a sign lies in the past or was put right, and nothing later says that it is back.
+
+    `rest` is the text that follows the sign's sentence.
+    """
+    # It was put right (着火了,已经扑灭了), unless that is a plea (请快扑灭) or it is back (修好了,今天又漏).
     following = (after + rest)[:CONTEXT]
     settled = _compile(words.SETTLED, words.ENGLISH_SETTLED).search(following)
     if settled:
@@ -110,10 +124,12 @@ def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
             is_back = _has(following[settled.end() :], "又|还是|还在|还有|仍|again|still")
             return not is_back
 
+    # The writer gives thanks for help with it: 感谢社区处理煤气泄漏.
     shows_relief = _has(before[-20:], "[谢感]谢|多亏|虚惊")
     if shows_relief and not _is_present(before[-8:] + sign + after):
         return True
 
+    # It is dated in the past (去年楼道着火了), unless it goes on (去年就有煤气味,越来越重).
     past_markers = list(_compile(words.PAST, words.ENGLISH_PAST).finditer(before))
     if past_markers:
         since_marker = before[past_markers[-1].end() :]
@@ -134,6 +150,8 @@ def _shows_danger(kind: Danger, patterns: tuple[str, ...], sentence: str, rest: 
 
             if _is_denied(clause_before, sign) or _is_supposed(kind, clause_before, after):
                 continue
+            # A sign can span several words, so a "what if" may stand inside it, where `_is_supposed` does not look.
+            # That does not cancel FALLING: in 广告牌松了万一砸到人, the harm is supposed, but the board is loose.
             is_supposed_within_sign = _has(sign, "万一|如果|一旦|防止|以免|避免")
             if is_supposed_within_sign and kind is not Danger.FALLING:
                 continue
