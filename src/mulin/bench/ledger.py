@@ -41,9 +41,12 @@ _WORKERS_BY_MODE = {
     "hot_orm": 4,  # the ORM code, with every transfer leaving the pool's account
     "hot": 1,  # the ledger in batches, with every transfer leaving the pool's account
 }
+# Three more modes also post through the ledger: "sqlite" (one transfer at a time) and "sqlite_batch" use a SQLite
+# file, and "crash" is "post" on a server that is crashed meanwhile.
 _CRASH_WRITERS = 8
 
-# The peers: a transfer, two legs, two balances, written the way a Django tutorial would, and the same in one function.
+# The baselines that the ledger is compared with. The `peer_` tables serve the ORM code, which stores a transfer, two
+# legs and two balances as a Django tutorial would. The `func_` tables serve `func_post`, which does it in one call.
 PEER_TABLES = """
 CREATE TABLE peer_account (id bigint PRIMARY KEY, posted bigint NOT NULL CHECK (posted >= -1000000000));
 CREATE TABLE peer_transfer (id bigserial PRIMARY KEY, key text NOT NULL UNIQUE, minutes bigint NOT NULL);
@@ -55,20 +58,31 @@ CREATE TABLE func_account (id bigint PRIMARY KEY, seq bigint NOT NULL, posted bi
 CREATE TABLE func_transfer (id bigserial PRIMARY KEY, key text NOT NULL UNIQUE, src bigint NOT NULL,
  dst bigint NOT NULL, minutes bigint NOT NULL CHECK (minutes > 0), src_seq bigint, dst_seq bigint, src_after bigint,
  dst_after bigint, CHECK (src <> dst), UNIQUE (src, src_seq), UNIQUE (dst, dst_seq));
-CREATE FUNCTION func_post(k text, a bigint, b bigint, m bigint) RETURNS bigint LANGUAGE plpgsql AS $$
-DECLARE t func_transfer; s1 bigint; p1 bigint; s2 bigint; p2 bigint; r bigint;
- sign int := CASE WHEN a < b THEN 1 ELSE -1 END;
+CREATE FUNCTION func_post(new_key text, giver bigint, receiver bigint, amount bigint) RETURNS bigint
+LANGUAGE plpgsql AS $$
+DECLARE earlier func_transfer; new_id bigint;
+ first_seq bigint; first_balance bigint; second_seq bigint; second_balance bigint;
+ sign int := CASE WHEN giver < receiver THEN 1 ELSE -1 END;  -- 1 if the account with the lower id gives
 BEGIN
- SELECT * INTO t FROM func_transfer WHERE key = k;
- IF FOUND AND (t.src, t.dst, t.minutes) = (a, b, m) THEN RETURN t.id; END IF;
- UPDATE func_account SET seq = seq + 1, posted = posted - sign * m WHERE id = least(a, b)
-  RETURNING seq, posted INTO STRICT s1, p1;
- UPDATE func_account SET seq = seq + 1, posted = posted + sign * m WHERE id = greatest(a, b)
-  RETURNING seq, posted INTO STRICT s2, p2;
- IF a > b THEN SELECT s1, p1, s2, p2 INTO s2, p2, s1, p1; END IF;
+ -- A retry returns the transfer that is already there.
+ SELECT * INTO earlier FROM func_transfer WHERE key = new_key;
+ IF FOUND AND (earlier.src, earlier.dst, earlier.minutes) = (giver, receiver, amount) THEN RETURN earlier.id; END IF;
+
+ -- The account with the lower id is always updated, and so locked, first. Two transfers therefore cannot deadlock.
+ UPDATE func_account SET seq = seq + 1, posted = posted - sign * amount WHERE id = least(giver, receiver)
+  RETURNING seq, posted INTO STRICT first_seq, first_balance;
+ UPDATE func_account SET seq = seq + 1, posted = posted + sign * amount WHERE id = greatest(giver, receiver)
+  RETURNING seq, posted INTO STRICT second_seq, second_balance;
+
+ -- The transfer stores the values of the giver first, so they are swapped if the giver was updated second.
+ IF giver > receiver THEN
+  SELECT first_seq, first_balance, second_seq, second_balance
+   INTO second_seq, second_balance, first_seq, first_balance;
+ END IF;
  INSERT INTO func_transfer (key, src, dst, minutes, src_seq, dst_seq, src_after, dst_after)
-  VALUES (k, a, b, m, s1, s2, p1, p2) RETURNING id INTO r;
- RETURN r;
+  VALUES (new_key, giver, receiver, amount, first_seq, second_seq, first_balance, second_balance)
+  RETURNING id INTO new_id;
+ RETURN new_id;
 END $$;
 """
 PEER_ROWS = f"""  -- own figures only
@@ -420,8 +434,10 @@ def _make_transfer_function_for_mode(mode: str, database: str) -> Any:
     store: ledger.Store
     if mode.startswith("sqlite"):
         store = ledger.SqliteStore(_connect_sqlite(Path(database)), POLICIES)
+        # SQLite admits one writer at a time but has no queue, so a writer can lose the race for seconds. The turnstile
+        # is a file lock that makes the processes take turns.
         turnstile = ledger.Turnstile(Path(database))
-    else:
+    else:  # "post", "batch", "hot" or "crash"
         store = ledger.PostgresStore(_connect_django_to_bench_postgres(database).connection, POLICIES)
         turnstile = None
 

@@ -1,4 +1,11 @@
-"""Benchmark of helper pairing against SciPy, OR-Tools and a greedy method, and of repairs against a full re-solve."""
+"""Benchmark of helper pairing against SciPy, OR-Tools and a greedy method, and of repairs against a full re-solve.
+
+A problem lists the possible pairs as edges. Edge `e` joins household `rows[e]` to helper `cols[e]` at `cost[e]`
+seconds. A helper takes at most `capacity` households, and their first, second and third add `load_cost[0]`, `[1]` and
+`[2]`. A household without a helper is charged its `risk` (1 to 4) times `unmet`, a penalty above all costs together.
+
+`pairing.verify` returns a plan's `cost`, which covers edges and loads, and its `objective`, which adds the penalties.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +36,7 @@ TITLE = "Pairing: 50,000 helpers with 20,000 households, proven; a helper leaves
 FULL = (50_000, 20_000)  # helpers and households
 QUICK = (12_000, 5_000)
 NEAREST_HELPERS = 50
+_PRICE_OF_CHANGE = 300  # a repair breaks an existing pair only if that saves this many seconds
 
 
 def run(options: Options) -> Iterator[Figure]:
@@ -106,11 +114,12 @@ class _ScipyBaseline:
         first_slot = np.concatenate(([0], np.cumsum(problem.capacity)))  # each helper's first column, then the total
         slot_count = int(first_slot[-1])
 
-        # An edge, from household `rows` to helper `cols`, becomes one entry for each slot of that helper.
+        # An edge becomes one entry for each slot of its helper. For example, two edges to helpers with 2 and 3 slots
+        # give `first_entry` [0, 2], `entry_edge` [0, 0, 1, 1, 1] and `entry_slot` [0, 1, 0, 1, 2].
         entry_counts = problem.capacity[problem.cols]  # by edge
         first_entry = np.cumsum(entry_counts) - entry_counts  # by edge
         entry_edge = np.repeat(np.arange(len(problem.rows)), entry_counts)  # by entry, as are the following
-        entry_slot = np.arange(len(entry_edge)) - first_entry[entry_edge]  # 0, 1, 2 among the helper's slots
+        entry_slot = np.arange(len(entry_edge)) - first_entry[entry_edge]
         entry_helper = problem.cols[entry_edge]
         entry_row = problem.rows[entry_edge]
         entry_column = first_slot[entry_helper] + entry_slot
@@ -311,7 +320,7 @@ def _bench_pairing_plan_repairs(problem: pairing.Problem, departures: int) -> It
         # Collect now, so that a garbage collection is less likely to fall inside the timing.
         gc.collect()
         repair_start = time.process_time()
-        repaired = pairing.repair(problem, plan, leave=[leaver], price=300)
+        repaired = pairing.repair(problem, plan, leave=[leaver], price=_PRICE_OF_CHANGE)
         repair_end = time.process_time()
         fresh_plan = pairing.solve(problem.without([leaver]))
         solve_end = time.process_time()
@@ -323,8 +332,11 @@ def _bench_pairing_plan_repairs(problem: pairing.Problem, departures: int) -> It
         changed_counts.append(len(other_households))
 
         fresh_proof = pairing.verify(problem.without([leaver]), fresh_plan)
-        repaired_proof = pairing.verify(problem, repaired)
-        gaps.append((repaired_proof.objective - fresh_proof.objective) / max(1, fresh_proof.cost))
+        repaired_proof = pairing.verify(problem, repaired)  # a repaired plan records its leavers, which `verify` omits
+        # Equal penalties for unpaired households cancel out in the difference. They would dwarf the divisor, so the
+        # excess is measured against the cost alone.
+        excess = repaired_proof.objective - fresh_proof.objective
+        gaps.append(excess / max(1, fresh_proof.cost))
 
         # If changing a pair has no price, the repair must be as good as solving afresh.
         free_repair_proof = pairing.verify(problem, pairing.repair(problem, plan, leave=[leaver], price=0))

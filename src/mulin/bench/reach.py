@@ -15,6 +15,7 @@ import time
 import warnings
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from fractions import Fraction
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -31,10 +32,13 @@ TITLE = "Reach: nearest facility of ten needs from every junction, what-if, read
 
 Ints = NDArray[np.int64]
 LIMIT_S = 800  # at a metre per second: 800 m, as the peers measure
+_LIMIT_METRES = LIMIT_S
 ONE_METRE_PER_SECOND = replace(
     reach.walkers()["adult"], speed_mm_s=1000, stairs_ms_per_m=1000, kerb_ms=0, crossing_ms={}, slope="none"
 )
 NEEDS = 10
+_GRID_FACILITIES = 1700
+_FACILITIES_PER_JUNCTION = Fraction(1700, 62770)  # about 27 per 1,000, as on the tiled networks
 
 
 def run(options: Options) -> Iterator[Figure]:
@@ -47,8 +51,8 @@ def run(options: Options) -> Iterator[Figure]:
 
     # The peers know no barriers, so no junction is shut.
     cost = replace(reach.costs(net, ONE_METRE_PER_SECOND), shut=np.zeros(net.size, bool))
-    # An extract gets 1,700 facilities for every 62,770 junctions.
-    facility_count = 1700 * net.size // 62770 if path else 1700
+    # Map extracts differ in size, so they get facilities at a fixed density. The grid is always the same.
+    facility_count = int(net.size * _FACILITIES_PER_JUNCTION) if path else _GRID_FACILITIES
     shops = _place_random_facilities(net, facility_count)
     yield from _bench_nearest_facility(cost, shops, rounds)
     yield from _compare_with_pandana(cost, shops, rounds)
@@ -150,6 +154,19 @@ def _bench_nearest_facility(cost: reach.Costs, shops: dict[str, reach.Snap], rou
     )
 
 
+def _measure_worst_disagreement_with_pandana(peer_tables: list[Any], our_times_ms: tuple[NDArray[Any], ...]) -> float:
+    """Return the largest difference, in metres, between pandana's distance to the nearest facility and ours."""
+    worst_metres = 0.0
+    for peer_table, our_ms in zip(peer_tables, our_times_ms, strict=True):  # one of each for every need
+        peer_metres = peer_table[1].to_numpy()  # the column of the nearest facility
+        our_metres = our_ms / 1000  # at a metre per second
+        # Where no facility is within the limit, pandana reports the limit itself. Its last metre is therefore left out.
+        both_reach = (peer_metres < _LIMIT_METRES - 1) & (our_ms < reach.UNREACHED)
+        errors = np.abs(peer_metres - our_metres)[both_reach]
+        worst_metres = max(worst_metres, float(errors.max()))
+    return worst_metres
+
+
 def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> Iterator[Figure]:
     if not is_comparison_library_installed("pandana"):
         yield Figure("nearest.ratio_pandana", None, peer="pandana", target=20, at_most=False)
@@ -173,10 +190,11 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
         )
         build_s = time.perf_counter() - build_start
         for need, nodes in zip(shops, _list_facility_junctions(cost, shops), strict=True):
-            peer_network.set_pois(need, 800, 5, pandas.Series(xy[nodes, 0]), pandas.Series(xy[nodes, 1]))  # 5 in 800 m
+            x, y = pandas.Series(xy[nodes, 0]), pandas.Series(xy[nodes, 1])
+            peer_network.set_pois(need, maxdist=_LIMIT_METRES, maxitems=5, x_col=x, y_col=y)
 
         def query_nearest_pois(count: int) -> list[Any]:
-            return [peer_network.nearest_pois(800, need, num_pois=count) for need in shops]
+            return [peer_network.nearest_pois(_LIMIT_METRES, need, num_pois=count) for need in shops]
 
         timings = time_callables_in_alternation(
             rounds,
@@ -187,13 +205,7 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
         )
 
         nearest = reach.nearest(cost, shops, LIMIT_S)
-        worst_metres = 0.0
-        for peer_table, our_ms in zip(query_nearest_pois(1), nearest.time_ms, strict=True):
-            peer_metres = peer_table[1].to_numpy()  # the column of the nearest facility
-            our_metres = our_ms / 1000  # at a metre per second
-            both_reach = (peer_metres < 799) & (our_ms < reach.UNREACHED)  # within the limit
-            errors = np.abs(peer_metres - our_metres)[both_reach]
-            worst_metres = max(worst_metres, float(errors.max()))
+        worst_metres = _measure_worst_disagreement_with_pandana(query_nearest_pois(1), nearest.time_ms)
 
     our_s = timings["ours"].wall_s
     peer_s = timings["peer"].wall_s
@@ -380,25 +392,27 @@ def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
 
     size = copies * net.size
     edges = len(u)
+    # The tiled network is simplified: every point is a junction, every edge is one segment, and all segments belong to
+    # one plain, level way.
     tiled_raw = replace(
         raw,
         lon7=lon7,
         lat7=lat7,
-        spot=np.zeros(size, np.int64),
+        spot=np.zeros(size, np.int64),  # each point's flags: no gate, kerb or crossing
         height_cm=np.full(size, reach.NO_HEIGHT),
-        flags=np.zeros(1, np.int64),
+        flags=np.zeros(1, np.int64),  # the flags of the one way: no stairs or the like
     )
     tiled_network = reach.Network(
         raw=tiled_raw,
         node_point=np.arange(size),
         u=u,
         v=v,
-        seg_start=np.arange(edges + 1),
+        seg_start=np.arange(edges + 1),  # each edge's first segment, then the total
         seg_a=u,
         seg_b=v,
-        seg_way=np.zeros(edges, np.int64),
+        seg_way=np.zeros(edges, np.int64),  # each segment's way
         length_mm=length,
-        component=np.zeros(size, np.int64),
+        component=np.zeros(size, np.int64),  # each junction's connected part; all count as the main one
     )
     return reach.costs(tiled_network, ONE_METRE_PER_SECOND)
 

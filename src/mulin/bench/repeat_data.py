@@ -155,9 +155,11 @@ def find_repeated_complaints(messages: Sequence[Message], patterns: Sequence[tup
     A text that was sent twice counts once, and a complaint has at most eight repeats, so that the largest do not
     decide the figure. A message that names a complaint's place but not its subject is left out.
     """
-    # Each text is kept as the message that first had it, at the position of the one that last had it.
-    messages_by_text = {message.text: message for message in reversed(messages)}
-    distinct = list(reversed(messages_by_text.values()))
+    # Of the messages with one text, the first is kept, but in the place of the last. For example, the texts A, B, A
+    # come out as B, A. The order decides which message is a complaint's first report and how the rest are dealt out,
+    # so another order would change the benchmark's figures.
+    first_by_text = {message.text: message for message in reversed(messages)}
+    distinct = list(reversed(first_by_text.values()))
 
     complaints = []
     for pattern in patterns:

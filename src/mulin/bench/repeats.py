@@ -1,4 +1,9 @@
-"""Benchmark of recognising repeated complaints, through the query that a worker's page uses."""
+"""Benchmark of recognising repeated complaints, through the query that a worker's page uses.
+
+A trial is a `RepeatSet`. Each of its `complaints` is opened as a matter from its `first` report, and its later
+`repeats` should be offered that matter. `other_matters` are opened as well, as distractions. The `unrelated` messages
+should be offered no matter at all.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +28,11 @@ Row = TypeVar("Row")
 
 
 def _load_repeat_sets(options: Options, everyday: RepeatSet) -> dict[str, RepeatSet]:
-    """Return the sets of long messages, real or generated, each under the prefix of its trials' names."""
+    """Return the sets of long messages, real or generated, each under the prefix of its trials' names.
+
+    The settings of the comparison were chosen on the "tuning_" complaints, so their figures may flatter it. The set
+    without a prefix holds complaints that played no part in that choice.
+    """
     if options.data:
         file = text_data.get_benchmark_messages_folder(options) / "messages_hot_topics.xlsx"
         messages = text_data.read_topic_test_messages_xlsx(file)
