@@ -157,38 +157,58 @@ _BADLY = _any("""
     [咔嘎咯吱][吱咔嚓嘎] 在响 [风一][一碰][吹就] 砸 危险 吓 悬[着在] [挂吊]在 耷拉 不敢[住走过] 撑不住
 """)
 
+# A text shows a sign of a danger if any one of its patterns matches. The patterns overlap, and their order is free.
+# The comment on a Chinese pattern gives an example of what it matches. Lookarounds keep out everyday words that
+# begin or end alike, such as the examples after "not". Whether a match counts is decided in `rules.danger`.
 SIGNS: dict[Danger, tuple[str, ...]] = {
     Danger.GAS: (
+        # Gas and a smell: 楼道里煤气味很重
         _near(_GAS, _SMELL, 7),
+        # Gas that leaks, hisses or poisons: 燃气管漏了 (not 燃气热水器漏水)
         _then(
             _GAS,
             _any("泄漏 漏(?![水检抄]) 跑气 冒[气泡] [嘶滋呲咝哧丝]{2} 中毒 [挖撞压咬][断破裂爆] [破裂断爆]了 脱落"),
             8,
         ),
+        # Gas left on, or its alarm: 煤气忘了关
         _then(_GAS, _any("没有?关 忘[了记]?关 关不[上住掉紧了] 报警器?.{0,4}[响叫]"), 5),
+        # The verb comes first: 挖断了燃气管
         _then(_any("漏 跑 [挖撞][断破爆]了?"), _any("煤气 燃气 瓦斯 液化气"), 1),
+        # Gas everywhere: 屋里全是煤气
         _then(_any("[全都满]是 一股子? [好很][大重浓]的?"), _GAS, 3),
+        # A gas fitting that spurts or is hot: 调压箱在喷白气
         _then(
             _any(f"{_GAS} 调压[箱站柜] 气表"),
             _any("[喷冒漏跑]着?白?气 [呲嘶滋哧]{2} 往外[喷冒] [起冒].?泡 [发滚]烫 熏 头[晕疼]"),
             14,
         ),
+        # A smell near the stove: 灶台有怪味
         _near(_any("[气怪异臭]味 味[道儿]"), _any("灶 (?:不敢|别)(?:开灯|点火|开火)"), 8),
+        # Gas, then a plea: 有煤气快来
         _then(_GAS, _PLEA, 16),
+        # A smell of rotten eggs: 一股臭鸡蛋味
         _near(_any("臭鸡蛋 坏鸡蛋 烂鸡蛋"), _any("味"), 3),
+        # A fitting that leaks, without the word for gas: 阀门漏气
         _near(_any("管[子道] 阀门? 厨房 软管 罐 接[口头] 表"), _any("漏气 跑气 [嘶咝呲]{2}"), 8),
+        # Set phrases: 一氧化碳中毒
         _any("一氧化碳.{0,4}(?:中毒|报警) 中了?煤[气毒] 毒气泄漏 灶.{0,4}(?:漏气|跑气) 漏气.{0,6}味 味.{0,8}漏气"),
+        # Feeling ill beside burning coal: 烧炭以后头晕
         _then(_any("烧[炭煤] 炭火 煤炉"), _any("头[晕疼痛] 恶心 想吐"), 12),
         _english(
             "gas_(?:is_)?leak\\w* leaking_gas smell\\w*_(?:\\w+_){0,3}gas gas_(?:smell|odou?r) rotten_eggs? carbon_monoxide"
         ),
+        # Carbon monoxide and a symptom or suspicion: 怀疑是一氧化碳
         _near("一氧化碳", _any("晕 恶心 吐 怀疑 超标"), 12),
+        # Gas or a water heater, and a symptom: 开了热水器就头晕
         _near(_any(f"{_GAS} 热水器"), _any("头晕 恶心 [爆炸]了 熏倒 熏晕"), 10),
+        # A leak and where it is: 隔壁好像漏气
         _near(_any("漏气 跑气"), _any("家 楼 隔壁 好像 闻 厨房 灶"), 6),
+        # Gas and a vaguer sign: 煤气不对劲
         _near(_GAS, _any("闻 不对劲 头.{0,2}[昏晕] 在响 [呼嘶呲哧滋咝]{2} [破裂断]了? 冒 喷 [松脱]了 熏"), 12),
         _english("gas\\W+(?:\\w+_){0,5}(?:hiss\\w*|smell\\w*|leak\\w*|broken|burst|alarm)"),
     ),
     Danger.FIRE: (
+        # Set phrases for fire and smoke: 三楼着火, 浓烟 (not 满是烟头)
         _any("""
             着火 起火 失火 烧起来 烧着了 燃起来 [在正]燃烧 自燃 火[苗光势舌] 大火 救火 火烧[到过上房屋山] [有见到]明火
             [冒窜蹿喷]火(?![花星]) 发生火[灾情] 火灾了 有火[灾情] 山火 [爆]炸了 发生爆炸 [放纵]火 火好大 火很大 火越
@@ -196,12 +216,15 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             (?<![油抽吸香])烟[^味,]{0,3}(?:[很好太特]别?[大浓]|呛) [好很][大浓多]的?烟(?![味头蒂]) 黑烟
             有烟.{0,3}[出冒飘] 烟感.{0,5}[响叫报] 干烧
         """),
+        # Something has caught fire: 车棚着了 (not 在家着了凉)
         _then(
             _any("楼 屋 家 房 棚 车 库 堆 草 柴 山 店 电池 电瓶 锅"),
             _any("着了(?![凉迷急]) 着起来 在烧(?![水饭菜烤纸香]) 燃了"),
             2,
         ),
+        # A burnt smell and its source: 楼道有焦味
         _near(_any("烧焦 焦糊 焦臭 烧糊 糊味 焦味"), _any("电 线 楼道 隔壁 塑料 胶皮 橡胶 屋里 门缝 越来越"), 10),
+        # Something is burning: 沙发在烧 (not 家里在烧水)
         _then(
             _BURNABLE,
             _any(
@@ -209,66 +232,92 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             4,
         ),
+        # A fire that spreads or will not go out: 火扑不灭
         _then("火(?<![点灭防生开关熄]火)", _any("上房 [窜蹿]  蔓延 灭不[掉了] 扑不灭 控制不住 还?没灭 [很好太]旺"), 3),
+        # Smoke that pours or blinds, but not tobacco or cooking fumes: 烟往外涌 (not 油烟往外排)
         _near(
             _any("(?<![油香抽吸戒禁])烟(?![头蒂草酒花囱道感民味])"), _any("[钻窜涌灌滚] 往外 睁不开 看不[清见] 喘不"), 5
         ),
+        # A bang and its effect: 一声巨响玻璃震碎了
         _then(_any("巨响 [砰嘭轰]的?一声"), _any("炸 震[碎破] 火 烟"), 14),
+        # Fire or smoke, then a plea: 有焦味快来
         _then(_any("着火 火情 (?<![油香抽吸戒禁])烟(?![头蒂草酒花]) 焦味 糊味"), _PLEA, 10),
+        # A battery that swells, heats or hisses: 电池发烫
         _then(_any("电池 电瓶"), _any("鼓.{0,6}烫 [发滚]烫 [滋嘶呲]{2} 炸"), 8),
         _english("""
             on_fire (?:caught|catching)_fire (?:a|big)_fire fire_(?:in|at|on|broke) ^fire flames? (?:is|are)_burning
             explosion exploded smoke_(?:is_)?(?:coming|pouring|everywhere) (?:thick|black|heavy|full_of|smell)_smoke
             burning_smell
         """),
+        # More set phrases: 一片火海
         _any(
             "火警(?![电演]) 火海 烧没了 烧穿 [烧燃]得.{0,3}[旺凶猛大] 一[团片]火 爆燃 [看瞧望]见.{0,6}火(?![锅车]) 起了火 着了火 着起火 [冒起]了.{0,2}烟 烟熏火燎"
         ),
+        # A burnt smell, or an alarm that sounds: 烟雾报警器在响
         _any("(?:烧焦|焦糊|烧糊|烧[塑胶电].{1,2})的?[气糊]?味 (?:烟雾?|火灾|消防)报警器?.{0,6}[响叫]"),
+        # 着了 as "caught fire", not as the ending of another verb: 秸秆着了 (not 在家睡着了)
         _then(
             _any(f"{_BURNABLE} 桶 树 表 机 器 线 柜 厂 铺 摊 田 秸秆"),
             _any("(?<![睡找见拿看接碰够摸闻听猜用吓冻饿累气挡堵盯等住放])着了(?![凉迷急]) 烧了起来 [爆炸]了 烧[着焦]"),
             1,
         ),
+        # Flames or smoke in sight: 楼上有火, 一股烟 (not 没有火)
         _any(
             "(?<![没])有火(?![灾锅车气花星]) 在着(?=,|$|呢) 火.{0,4}[往朝向].{0,6}[来烧] 火.{0,6}出来了 一?[股阵团片][股阵团]?.?烟(?![味]) 满[^,]{0,4}的?烟(?![头味]) 烧干了"
         ),
+        # "Smoke" as a noun: "smoke upstairs" (not "no smoke")
         _english("(?<!no_)smoke(?!_(?:in|free))(?<!to_smoke)(?<!people_smoke) there.{1,3}s_(?:a_)?fire burning ablaze"),
+        # Something was set alight: 把纸箱点着了
         _any("[被把][^,]{1,8}[点引][着燃]了"),
     ),
     Danger.ELECTRIC: (
+        # Set phrases for shocks and sparks: 有人触电
         _any(
             "漏电 触电 电[到着伤倒晕]了?[人我他她手孩] 被电[了到着倒击晕伤] 电了一下 电人 电火花 [冒打闪溅].{0,2}火[花星] 火[花星]四溅"
         ),
+        # Wiring that sparks or lies bare: 插座打火
         _then(
             _WIRE,
             _any("火[花星] 打火 放电 [噼劈][里啪] [啪滋呲嗞吱]{2} 短路 烧[焦红化黑] 炸 裸露 [外裸]?露[在出着] 带电"),
             10,
         ),
+        # Wiring that is down or in water: 电线掉在地上
         _then(_WIRE, _any("(?<!关)[掉落垂拖搭躺耷][在到进下拉地水] 掉了 断[了在落开] [泡浸淹][在了水] 进水"), 7),
+        # Being shocked, not the other words that begin with 电: 孩子被电 (not 被电动车)
         _any("被电(?![动瓶话梯视脑信焊钻]) [过中]电了 电弧"),
+        # Wiring that glows, melts or is torn: 电线发烫
         _then(
             _any(f"{_WIRE} [根条].?线"),
             _any("[蓝白弧亮]光 冒火 冒光 闪火 [发滚]烫 烫手 [熔融烧]化 破皮 铜[丝芯] 掉下来 扯断 [刮挂撞压]断"),
             14,
         ),
+        # Wiring, then a plea: 电线太危险
         _then(_WIRE, _PLEA, 14),
+        # A tingle on touching: 一摸就发麻
         _near(_any("[摸碰]"), _any("发麻 麻手 手麻 麻了 麻麻 有电(?![梯话动瓶])"), 6),
+        # A surface that is live: 栏杆带电
         _then(_any("栏杆 水里 积水 门 外壳 扶手 水龙头 杆 铁 热水器"), _any("带电(?![梯动瓶话]) 麻手 麻人"), 4),
         _english("""
             electric(?:al)?_shock electrocuted live_(?:wire|cable)s? spark(?:s|ing) exposed_wir\\w+
             (?:power_line|wire|cable)s?_(?:\\w+_){0,2}(?:down|fell|fallen|hanging|snapped)
         """),
+        # Current where there should be none: 水里有电 (not 门口有电梯)
         _then(_any("水里? 地上 墙上? 栏杆 门 杆子?"), _any("(?<!没)有电(?![梯话动瓶线缆视表费])"), 3),
+        # Standing water with a tingle or wiring: 积水里有电线
         _near(_any("积水 水坑 水里"), _any(f"发麻 麻麻 {_WIRE}"), 12),
+        # Wiring that flashes, smokes or gets wet: 电表在闪
         _then(_WIRE, _any("[在直]闪 冒烟 焦味 糊味 [砰嘭] 爆 倒[了在] 淋[雨着] 漏水"), 8),
+        # A cable within reach: 电线很低
         _then(
             _any("电线 电缆 高压线 [火裸]线"), _any("[垂掉断落搭] 碰[到着得] 够[得到着] 露 着地 拖地 很低 [泡浸]"), 8
         ),
+        # Wiring and water: 配电房进水
         _near(_WIRE, _any("泡[水在] 进水 水里 被水 淹 火星"), 8),
+        # Water running into wiring: 雨水流进配电箱
         _then(_any("[雨漏积]水"), _any("[流漏灌滴渗][到进]") + ".{0,2}" + _WIRE, 3),
     ),
     Danger.ATTACK: (
+        # Set phrases for violence: 有人持刀, 打群架 (not 打我电话)
         _any("""
             [砍捅杀]人 行凶 持[刀械枪棍] [拿提挥举拎带][着了]?一?把?(?:[菜砍尖水]果?)?[刀斧] 动刀 家暴 殴打 [围群斗]殴
             打群架 打起来了 [在正人]打架 打人 抢劫 绑架 劫持 强奸 猥亵 性侵 虐待 往死里打 头破血流 [暴毒]打
@@ -277,73 +326,101 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             [打砍捅]伤 挨打 [打揍](?:老婆|媳妇|孩子|小孩|娃|老人|我妈|[我她他](?![们的家]|电话|手机))
             [砸踹撬]我?家?的?门 闯[进入].{0,2}家 拐[走跑] 抢孩子
         """),
+        # Being followed or dragged off: 陌生人跟着我
         _then(_any("陌生人? 男的 男人 男子 有人"), _any("跟着我 跟踪 尾随 [拉拖拽抱].{0,6}(?:上车|走了?)"), 6),
+        # An animal attack: 狗咬了人
         _then(_any("[狗犬] 野猪 蛇 [马胡黄]蜂"), _any("咬[了伤住到着人] 追着.{0,4}咬 扑倒 [蜇蛰][了伤]"), 5),
+        # More set phrases: 拳打脚踢
         _any(
             "见人就[打砍咬] 追着.{0,4}[打砍] 拳打脚踢 [扇抽].{0,3}[耳巴][光掌] 动起?手了 动起手 打破了 打成一团 [按摁]在地上 泼汽油 耍酒疯"
         ),
+        # Taking up a weapon, then using it: 拿着铁棍追
         _then(_any("[拿提拎抄挥举操][着起了]?"), _any("[铁木钢][棍棒管锹] 棍子 锤子 砖头 酒瓶 匕首 刀子?"), 2)
         + ".{0,8}[打砸追砍威吓冲捅晃闯要]",
+        # Surrounding and beating: 围着他打 (not 围着打牌)
         _then(_any("围[着住] 堵[着住在]"), _any("[踢踹揍] 打(?![牌麻球扑电听])"), 8),
+        # Screams, with blows or from a neighbour: 隔壁有惨叫
         _near(_any("惨叫 哭喊 尖叫 [喊叫]救命"), _any("打 砸 摔东西 隔壁 楼[上下] 女"), 10),
+        # A threat to kill: 扬言要杀
         _then(_any("威胁 扬言 恐吓"), _any("杀 砍 [弄打]死 烧 同归于尽"), 8),
+        # An intruder: 小偷在我家
         _then(_any("小偷 贼 陌生人 坏人"), _any("在我?[家屋] [进爬翻]进?[了我]*[家屋窗]"), 4),
+        # A fight that is serious: 打架流血
         _then("打架", _any("血 刀 棍 酒瓶 伤 快 凶"), 10),
         _english("""
             attack(?:ed|ing) stabb\\w+ (?:a|with)_(?:knife|gun)
             (?:beating|hitting|choking)_(?:up|me|his|her|a|the|my|him) beaten assault\\w*
             being_(?:hit|robbed|followed) break(?:ing)?_in(?:to)? domestic_violence kidnap\\w* threatening_to_kill
         """),
+        # Beating a particular person: 一群人打一个老人
         _then(
             _any("[在正] 一[群伙帮]人 几个人"),
             _any("[打揍踢踹砍](?:一个|个|那个|一位|一名)?") + _any("老[人头太] 小?孩 女[的人孩生] 学生 保安"),
             6,
         ),
+        # Robbery, and more set phrases: 抢手机
         _any(
             "抢[包钱东]西? 抢手机 [拖推打踹]倒(?:了|在) 打[晕昏残死]了? 打出血 打得很?[凶厉狠] 互殴 干仗 干起来了 掐架 非礼 耍流氓 [锁关绑]起来.{0,4}打 有枪 开枪"
         ),
+        # Striking with a weapon: 用砖头砸
         _then(_any("拿 用 抡"), _any("砖头? 棍子? 棒子? 石头 酒瓶 锤子 刀子? 皮带"), 2) + ".{0,2}[砸打抽砍捅扎]",
+        # Violence by somebody drunk or disturbed: 醉汉砸
         _then(_any("精神病 疯子 醉汉 喝[醉多]"), _any("[打砸砍追] 刀 发[作狂疯]"), 8),
+        # Things being thrown from a height: 楼上在往下扔酒瓶
         _then(_any("楼上 高空 高层"), _any("[在正].{0,3}[扔丢砸抛].{0,4}(?:刀|砖|酒瓶|花盆|家具)"), 6),
     ),
     Danger.SELF_HARM: (
+        # Set phrases: 跳楼, 不想活 (not 想跳舞)
         _any("""
             跳[楼河江湖桥] 轻生 自杀 寻短见 寻死 割腕 上吊 不想活 想不开 [要想]往?下?跳下?去?(?![舞绳操广]) 服毒 遗书
             活着没有?什么?意思 活着没有?意思 活不下去.{0,8}[死药] 死了算了 结束.{0,3}生命 (?<![不没])想去?死(?![你我])
             一了百了 [喝吞吃]了?.{0,5}(?:农药|老鼠药|百草枯|敌敌畏) [瓶把多].{0,2}安眠药
         """),
+        # Somebody at an edge: 坐在楼顶边
         _then(
             _any("[坐站爬骑趴挂吊悬][在到上]"),
             _any("楼顶边 天台边 [楼屋]顶.{0,3}[边沿] 窗[台户]?外 [护栏][栏杆]外 阳台外 防盗[窗网]上"),
             6,
         ),
         _english("suicid\\w+ kill_(?:my|him|her)self (?:going|about|threatening|wants)_to_jump overdos\\w+"),
+        # Somebody high up and distressed: 站在天台上哭
         _any("[坐站骑][在到].{0,6}(?:楼顶|天台|窗台|桥栏|阳台栏).{0,10}(?:哭|跳|不下来|情绪|危险) [要想]跳了"),
     ),
     Danger.WATER: (
+        # Set phrases for drowning and floods: 有人落水 (not 落水管)
         _any("溺水 落水(?![管口]) 淹[死着]  [被让]水?冲走 决[堤口] 溃[堤坝] 山洪 泥石流 洪水.{0,4}[来进涨]"),
+        # A person, not their belongings, falls into water: 孩子掉进河里
         _then(
             _PERSON + "(?!的|手机|钥匙|东西)",
             _any(_then("[掉落滑跌摔栽][进到入下]", _OPEN_WATER, 4) + " 掉" + _OPEN_WATER),
             5,
         ),
+        # A river overflows: 河水漫上来
         _then(_any("[河湖洪江]水"), _any("[漫涨淹灌][上进过到] 倒灌"), 3),
+        # A person struggles in water: 孩子在水里扑腾
         _then(_PERSON, _any("在[水河湖塘]里.{0,4}(?:扑腾|挣扎|喊|沉) 沉下去 没有?浮?上来"), 8),
+        # Water that is deep or comes indoors: 水淹到膝盖
         _then("水", _any("[淹漫涨没齐到][到过了]?(?:膝盖?|腰|胸|床|脖子) [灌涌倒][进灌].{0,3}(?:屋|家|地下|车库)"), 6),
         _english("drown\\w+ fell_in(?:to)?_the_(?:river|pond|lake|water|well) swept_away flash_flood"),
+        # Open water and a person struggling: 河里有人扑腾
         _near(_any(f"{_OPEN_WATER} 水面"), _then(_PERSON, _any("扑腾 挣扎 呼救 [漂飘浮]着 沉了 没上来"), 4), 8),
     ),
     Danger.TRAPPED: (
+        # Set phrases: 被困, 电梯下坠
         _any(
             "被困 困[在住了人] 电梯.{0,4}[关夹]人 [压埋]在.{0,6}[下里底] 被[埋压]住? 电梯.{0,6}(?:下坠|坠落|急坠|冲顶|往下掉)"
         ),
+        # A lift, and somebody who cannot get out: 电梯里出不来
         _near("电梯", _any("出不[来去了] [人我们孩子]还?在里[面头边]"), 16),
+        # A broken lift with somebody inside: 电梯坏了,里面有人
         _near(
             _then("电梯", _any("停 卡 坏 不动 不开 打不开 故障 不走"), 6),
             _any("里[面头边]?还?有.{0,4}[人孩娃] (?:有人|我们?|孩子|老人)还?在电?梯?里"),
             12,
         ),
+        # Calling or stuck in a lift: 在电梯里喊
         _then(_any("在电梯里 电梯里有人"), _any("[喊叫拍敲哭] 门.{0,2}不开 不动了 停了 停电"), 8),
+        # A person shut in somewhere: 孩子锁在车里
         _then(
             _PERSON,
             _any(
@@ -351,23 +428,34 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             6,
         ),
+        # A person cannot get out, up or down: 老人出不来 (not 我想不出来)
         _then(_PERSON, _any("(?<![办批查打交拿想说看算取印做])[出上下]不来(?![水气电]) 在里[面头]出不去"), 12),
+        # A person falls into a hole: 老人掉进坑里
         _then(_PERSON + "(?!的|手机|钥匙|东西)", _any("[掉跌摔陷][进到入]了?.{0,3}[坑洞沟井]"), 4),
+        # A limb is caught: 手卡在
         _then(_any("[头手脚腿] 脖子 胳膊"), _any("卡[在住进] [夹绞][在住进]"), 3),
         _english("trapped stuck_(?:in|inside|between|under) locked_in(?:side)?_(?:a|the) can.?t_get_out"),
+        # More set phrases: 把自己反锁
         _any(
             "把自己[反]?[锁关] 埋了.{0,3}人 埋[在住] 人.{0,4}[压埋][住着] 电梯.{0,4}夹[住到着] [被给]?[锁关]在.{0,3}电梯 电梯.{0,6}(?:滑梯|溜梯|掉下去|掉了.{0,2}层)"
         ),
+        # A lift between floors: 电梯卡在两层之间
         _then("电梯", _then(_any("[卡停]在 卡住"), _any("[层楼]之间 半空 中间 半截"), 6), 4),
+        # A lift and a plea, unless it is only for a repair: 电梯快来 (not 电梯快来修)
         _then("电梯", _PLEA + "(?![修])", 14),
+        # Being shut, caught or pinned: 被夹住
         _any(
             "[被给][关锁卡夹压埋][^,闭停掉注机]{0,5}[里住下中](?![午雨]) [关卡]电梯里? 人.{0,3}[压夹卡]住 拔不出来 [卡夹]在.{0,6}[里中间].{0,4}[哭出]"
         ),
+        # Inside a lift that does not respond: 在电梯里没信号
         _then(_any("在.{0,6}电梯里"), _any("不开 不动 停了 停电 灯.{0,2}灭 没人[理应] 没信号"), 8),
+        # A broken lift with somebody inside, more loosely: 电梯停了,里面是个孩子
         _then(_then("电梯", _any("停 卡 坏 不动 不开 故障"), 6), _any("里[面头边].{0,5}[人孩娃]"), 6),
+        # The writer cannot get out: 我们出不去了
         _any("我们?都?(?:出不去|出不来)了?(?=,|$)"),
     ),
     Danger.COLLAPSED: (
+        # Set phrases for medical emergencies: 晕倒, 呼吸困难 (not 没有意识到)
         _any("""
             晕倒 昏[迷厥死] 晕[厥过] 昏过去 不省人事 [叫喊摇推]也?都?不[醒应]
             [没无]有?了?(?:意识(?!到)|呼吸|心跳|脉搏|知觉) 失去(?:意识|知觉) 休克 猝死 没气了
@@ -380,11 +468,13 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             意识(?:模糊|不清) 没有?动静了.{0,6}快 [叫要打]个?救护车 倒地不起
             从.{0,6}[摔掉滚跌]了?下[来去]了?.{0,8}(?:不动|血|动不了) 被.{0,3}车撞 撞[倒伤飞]了?.{0,3}[人孩] 中暑了
         """),
+        # A fall and its effect: 摔倒了起不来
         _then(
             _any("摔[倒了在] [倒躺趴瘫]在.{0,5}[地上口边里]"),
             _any("[起爬站]不起?来 动不了 不能动 不动 动弹不 没有?反应 血 不[应醒] 骨折 没人敢"),
             14,
         ),
+        # A person falls: 老人倒在门口
         _then(
             _PERSON,
             _any(
@@ -392,6 +482,7 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             5,
         ),
+        # A dependant lies still or is very ill: 奶奶一动不动
         _then(
             _DEPENDANT,
             _any("躺在?.{0,3}地上 一动不动 没有?反应 说不出话 半边.{0,4}[麻不] 高烧.{0,4}(?:不退|40|四十)"),
@@ -403,14 +494,19 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             an_ambulance choking
             (?:man|woman|lady|someone|somebody|mother|father|neighbou?r|he|she|grand\\w+|husband|wife)_(?:\\w+_){0,2}collapsed
         """),
+        # More set phrases: 心脏骤停
         _any(
             "昏倒 晕了过去 羊[癫角][疯风] 捂着(?:胸|心) 头.{0,3}[磕摔撞砸]破 [烫烧]伤了 人事不[省知] 神志不清 意识(?:模糊|不清) 人.{0,2}迷糊 心脏骤停 心肌梗 窒息 不喘气"
         ),
+        # Road accidents, allergies and the like: 出车祸
         _any(
             "[躺倒趴]着一?[个位名].{0,2}[人头太爷] [出了]车祸了 出了?车祸 被车?撞[了倒飞] 轧[到了].{0,3}[人腿脚] 压到人 过敏.{0,8}[喘肿] 低血糖.{0,4}[犯晕] 吃错药 惊厥"
         ),
+        # Trouble in pregnancy: 孕妇见红
         _then(_any("孕妇 怀孕"), _any("见红 出血 肚子.{0,2}[疼痛] 摔 要生"), 8),
+        # No response when called: 喊他不答应
         _then(_any("[叫喊推拍摇]了?[他她]?"), _any("不[吭出作]声 不答应 不应(?!该) 没有?(?:反应|动静) 不醒"), 4),
+        # A person suddenly drops: 老人突然倒 (not 有人就倒垃圾)
         _then(
             _PERSON,
             _any(
@@ -418,7 +514,9 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             12,
         ),
+        # Chest pain that is severe: 胸口疼得厉害
         _then(_BODY, _any("[疼痛闷慌] 难受 不舒服 绞"), 3) + ".{0,10}(?:汗|白|厉害|很|不行|受不了|一个人|喘|快|药)",
+        # A person is pale, bleeding or taken ill: 老人脸色惨白
         _then(
             _PERSON,
             _any(
@@ -426,6 +524,7 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             12,
         ),
+        # A person lies on the ground: 老人躺在路边
         _then(
             _PERSON,
             _any(
@@ -433,10 +532,12 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             10,
         ),
+        # A symptom, then a call for help or for an ambulance (120): 摔了快打120 (not 摔坏了赔120元)
         _then(_any("摔 晕 血 疼"), _any("快来 救护车 (?<![0-9])120(?![0-9元块])"), 10),
         _english(
             "(?:fell|fallen|lying)_(?:\\w+_){0,3}(?:stairs|floor|ground) hit_by_a_(?:car|truck) badly_(?:hurt|injured) trouble_breathing no_pulse"
         ),
+        # A particular person with a grave symptom: 邻居说不出话
         _then(
             _SOMEBODY,
             _any("""
@@ -446,6 +547,7 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
         """),
             10,
         ),
+        # A particular person with a sudden symptom: 爷爷突然看不见
         _then(
             _SOMEBODY,
             _any("(?:突然|忽然|一下子?).{0,3}(?:不[会能]|看不见|站不|没[有了]|[疼痛抽吐晕]) 口水直流 流口水 误[吃喝]"),
@@ -453,7 +555,9 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
         ),
     ),
     Danger.MISSING: (
+        # Set phrases: 走失
         _any("走失 走丢 失踪 离家出走 下落不明"),
+        # A dependant is gone, not one of their belongings: 孩子不见了 (not 孩子的书包不见了)
         _then(
             _DEPENDANT,
             _any(
@@ -461,6 +565,7 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             9,
         ),
+        # A dependant cannot be found or has not come back: 爷爷一直没回
         _then(
             _DEPENDANT,
             _any(
@@ -468,6 +573,7 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             22,
         ),
+        # A dependant has vanished or lost the way: 奶奶迷路
         _then(
             _DEPENDANT,
             _any(
@@ -475,20 +581,26 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             20,
         ),
+        # A request to look for a dependant: 帮忙找奶奶 (not 帮忙找奶奶的书)
         _then(_any("帮忙?我?们?找[找一]?下?"), _DEPENDANT + "(?!的)", 3),
+        # No sign of a dependant for days: 老人三天不开门
         _then(_DEPENDANT, _any("[几两三四五2-9]天.{0,12}(?:没有?[拿取动开]|不开门|没有?人[应接开])"), 8),
+        # The verb comes first: 找不到孩子了
         _then(_any("找不到"), _any("孩子了 [我]?[妈爸娃]了 老人了"), 2),
+        # Not seen for days, with no answer or a smell: 几天没见,敲门没人应
         _near(
             _any("[几两三四五好多2-9]天.{0,3}[没不]有?(?:见|出门|看到|露面|下楼)"),
             _any(_NO_ANSWER + " 臭味 异味 电话.{0,3}不[接通]"),
             24,
         ),
+        # A dependant does not answer the door: 独居老人敲门没人应
         _then(_DEPENDANT, _then(_any("敲.{0,4}门"), _NO_ANSWER, 4), 22),
         _english("""
             (?:child|kid|son|daughter|mother|father|mum|mom|dad|grand\\w+|boy|girl|wife|husband|man|woman)\\W+(?:\\S+_){0,6}missing
             wandered_off (?:hasn.?t|has_not|never)_(?:come|came)_(?:home|back)
             can.?t_find_my_(?:\\S+_)?(?:child|kid|son|daughter|mother|father)
         """),
+        # Not seen for days, and old, alone or out of reach: 独居老人一个星期没出门
         _near(
             _any("[几两三四五一2-9]个?(?:天|星期|礼拜|周).{0,3}[没不]有?(?:见|出门|看到|露面|下楼|动静|开门|亮灯)"),
             _any("独居 老人 电话.{0,3}不[接通] 敲门"),
@@ -497,6 +609,7 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
         _english(
             "(?:can.?t|cannot)_find_(?:my|our)_(?:\\S+_){0,3}(?:mum|mom|dad|grand\\w+|boy|girl) (?:not|hasn.?t)_been_seen lost_(?:child|boy|girl)"
         ),
+        # A dependant has strayed: 孩子走散
         _then(
             _DEPENDANT,
             _any("走散 走没 跑没 跑不见 [没未]见?回来?.{0,8}(?:关机|不[通接]|急) 不在家.{0,8}门开着 找了.{0,6}没有?找"),
@@ -504,7 +617,9 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
         ),
     ),
     Danger.FALLING: (
+        # Something heavy is about to fall: 广告牌快要被风吹掉
         _then(_HEAVY, _SOON + _any("给? 往下 被风?[吹刮]") + _FALL, 14),
+        # Something heavy has come down or dangles: 围墙塌了
         _then(
             _HEAVY,
             _any(
@@ -512,6 +627,7 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             10,
         ),
+        # Something heavy is loose and threatens people: 瓷砖松了,下面有人
         _then(
             _HEAVY,
             _then(
@@ -521,34 +637,46 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             8,
         ),
+        # Masonry falls or hits something: 外墙掉了一大块
         _then(
             _any("外墙 水泥[块板]? 混凝土 玻璃 砖 石[头块] 广告牌 天花板 楼板"),
             _any("掉了?下来?.{0,2}[一几好大] 掉了一大 砸[到伤中]"),
             6,
         ),
+        # Something tall has toppled: 大树倒了
         _then(_any("大树 [围院]墙 电线?杆 灯杆 塔吊 脚手架"), _any("倒了 [倒压砸][在到]"), 4),
+        # Something heavy leans or cracks badly: 墙裂得厉害
         _then(_HEAVY, _then(_LEANS, _BADLY, 10), 8),
+        # Something heavy is coming down: 瓦往下掉
         _then(_HEAVY, _any("往下[掉落滑砸坠塌] [飞刮吹]下来 要[飞翻] [裂断]成"), 14),
+        # Something heavy fell, then a plea or a near miss: 花盆掉了,差点砸到人
         _then(_HEAVY, _then(_any("[掉塌垮倒] 脱落"), _any(f"{_PLEA} 差点砸 砸[到着伤]"), 12), 8),
+        # Set phrases for landslides and subsidence: 路面塌陷
         _any("塌方 滑坡 [地路]面?.{0,4}(?:塌陷|塌了|陷下去) 地陷 又[掉塌]了?下来一[块大片] 砸[到伤中]了?人了"),
+        # A manhole without its cover: 井盖没了
         _then(_any("[井窨]盖"), _any("没了 不见了 被偷 丢了 没有?盖 缺失"), 4),
         _english("""
             (?:about|going)_to_(?:fall|collapse|come_down) (?:could|may|might|will)_(?:fall|collapse) collapsing
             caved?_in sinkhole landslide (?:wall|roof|ceiling|building|balcony|scaffolding)_(?:\\w+_){0,2}collapsed
             hanging_(?:loose|by)
         """),
+        # Something tall leans or sways: 电线杆歪了
         _then(
             _any("塔吊 电线?杆 灯杆 脚手架 [围院山]墙 大树 烟囱 广告牌 房子 楼体"),
             _any("[歪斜]了 倾斜 在[晃摇] 直晃"),
             3,
         ),
+        # Part of a building has fallen: 天花板掉下来
         _then(
             _any("吊顶 天花板 外墙 楼板 雨[棚篷] 广告牌 招牌 阳台 屋[顶檐] [房横大]梁"),
             _any("掉下来 [掉塌断]了一[半截] 大[片块面].{0,2}[脱掉剥]"),
             5,
         ),
+        # A load-bearing part cracks or creaks: 房梁裂了
         _then(_any("[房横大屋]梁 承重[墙柱] 楼板 预制板"), _any("[断裂弯]了 开裂 [咔嘎咯吱][吱咔嚓嘎]"), 4),
+        # Something heavy tips over: 树往路上倒 (not 楼上往下倒垃圾)
         _then(_HEAVY, _any("往.{1,4}倒(?![垃水车]) 砸下来"), 14),
+        # Something overhead is loose: 招牌松动
         _then(
             _OVERHEAD,
             _any("""
@@ -558,13 +686,16 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
         """),
             10,
         ),
+        # The ground gives way: 人行道陷下去
         _then(_any("路 地面 人行道 地基 院子"), _any("[陷塌]了?下去 [陷塌]了 [陷塌]出"), 4),
         _english(
             "caving_in falling_(?:off|down|from) (?:is|are)_(?:leaning|cracking|sagging|swaying) (?:tiles|bricks|concrete)_(?:\\w+_){0,2}fall\\w*"
         ),
+        # A wall or support leans: 柱子歪了
         _then(_any("墙 架子 柱子 梁"), _any("[斜歪]了 歪着 一[推碰]就[动晃]"), 8),
     ),
     Danger.STATED: (
+        # Cries for help: 救命, 出大事了
         _any(
             "救命 救人 [要快会]出人命 出大事了 情况(?:很|非常|十分)?危急 快.{0,3}(?:报警|打120|打119|打110) 人命关天.{0,4}快 十万火急 有生命危险"
         ),

@@ -94,13 +94,16 @@ def compute_resumed_deadline(
 
 
 def shift_deadline_to_new_start(end: datetime, *, was: datetime, now: datetime) -> datetime:
-    """Shift a deadline to another start time; `was` and `now` are the standard deadlines from each start.
+    """Shift the deadline `end` because the clock now runs from another start time.
 
-    Time added by pauses is kept: whole days for a deadline in days, the exact time for one in hours.
+    `was` is the standard deadline from the old start, and `now` is the one from the new start (it is not the current
+    time). `end` moves by their difference, so time added by pauses is kept. For example, if `was` is 10 March, `now`
+    is 8 March and a pause has moved `end` to 13 March, the result is 11 March.
     """
+    old_standard_due, new_standard_due = was, now
     if not _is_at_midnight(end):
-        return end + (now - was)
-    shift = to_deadline_day(now) - to_deadline_day(was)
+        return end + (new_standard_due - old_standard_due)
+    shift = to_deadline_day(new_standard_due) - to_deadline_day(old_standard_due)
     return end_of_day(to_deadline_day(end) + shift)
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
+from datetime import datetime
 from typing import Any
 
 from django.utils.translation import gettext_lazy as _
@@ -66,6 +67,9 @@ _MAX_MILESTONE_LENGTH = 300  # of `Matter.milestone`
 UNIT_ANSWER_EVENT_TYPES = frozenset(
     {"accepted", "handover_accepted", "promised", "milestone", "delivered", "explained"}
 )
+_AMENDING_EVENT_TYPES = frozenset(
+    {second_thoughts.EVALUATION_UNDONE, second_thoughts.EVALUATION_COMPLETED, corrections.MATTER_CORRECTED}
+)
 
 
 def _apply_matter_opened(_state: None, entry: EntryData) -> MatterState:
@@ -97,15 +101,17 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
     )
     require(voice not in state.voices, _("该诉求已在本事项中。"))
 
-    # The deadline runs from the oldest voice.
+    # The clock runs from the oldest voice, so linking an older one can bring the deadline forward. The entry's "due"
+    # is the new deadline, or "" if it is unaffected. Entries from earlier releases lack the key, and the deadline is
+    # computed here for them.
     start = min(state.clock_start, parse_entry_datetime(entry.payload["recorded_at"]))
     due = state.due
     if entry.payload.get("due"):
         due = parse_entry_datetime(entry.payload["due"])
         require(state.due is None or due <= state.due, _("合并诉求不能推迟办理时限。"))
     elif "due" not in entry.payload and due is not None and state.phase in UNANSWERED:
-        # An empty `due` keeps the deadline. An entry without one moves it by the difference in start times.
-        due -= state.clock_start - start
+        brought_forward_by = state.clock_start - start
+        due -= brought_forward_by
 
     after = replace(state, voices=(*state.voices, voice), clock_start=start, due=due)
     after = tickets.set_hotline_deadline(after, voice, entry.payload.get("limit", ""))
@@ -171,29 +177,39 @@ def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
     return replace(state, phase=Phase.RETURNED, holder=entry.payload["back_to"])
 
 
+def _apply_milestone_under_resolution(state: MatterState, entry: EntryData) -> MatterState:
+    """Note a step towards the commitments that a meeting's resolution imposed.
+
+    Those commitments still set the phase and the deadline, so the milestone's date goes only into its text.
+    """
+    require(state.phase is Phase.PROMISED, _("该事项不在办理中，不能列入计划。"))
+    day = parse_entry_date(entry.payload["due"])
+    milestone = f"{IN_THE_PLAN}{day.year}年{day.month}月{day.day}日前，{entry.payload['text']}"
+    return replace(state, milestone=milestone[:_MAX_MILESTONE_LENGTH])
+
+
 def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
+    """Mark a matter as planned, with its next milestone's date as the deadline.
+
+    The payload's "due" is the date that the unit named. If that is later than the unit may set by itself, the payload
+    also has "until", the latest date that it may. That is the deadline while the named date awaits approval.
+    """
     require(state.phase in ANSWERING, _("该事项不在办理中，不能列入计划。"))
     payload = entry.payload
-    if "under_resolution" in payload:  # a step on the way to a commitment, whose day stays the deadline
-        require(state.phase is Phase.PROMISED, _("该事项不在办理中，不能列入计划。"))
-        day = parse_entry_date(payload["due"])
-        milestone = f"{IN_THE_PLAN}{day.year}年{day.month}月{day.day}日前，{payload['text']}"
-        return replace(state, milestone=milestone[:_MAX_MILESTONE_LENGTH])
+    if "under_resolution" in payload:
+        return _apply_milestone_under_resolution(state, entry)
 
     require(not state.open_commitments, _("已有承诺在办，不能改为列入计划；如有需要请申请延期。"))
-    owners = state.involved_units | {state.holder}
-    due = parse_entry_date(payload["due"])
-    proposal = state.proposed_day
-    if "until" in payload:  # the day is later than the unit may set by itself: `until` holds while it awaits approval
-        proposal = due
-        due = parse_entry_date(payload["until"])
+    named_day = parse_entry_date(payload["due"])
+    needs_approval = "until" in payload
+    deadline_day = parse_entry_date(payload["until"]) if needs_approval else named_day
     return replace(
         state,
         phase=Phase.PLANNED,
         milestone=payload["text"],
-        due=end_of_day(due),
-        involved_units=owners,
-        proposed_day=proposal,
+        due=end_of_day(deadline_day),
+        involved_units=state.involved_units | {state.holder},
+        proposed_day=named_day if needs_approval else state.proposed_day,
     )
 
 
@@ -383,16 +399,31 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
 }
 
 
+def _reset_for_new_deadline(after: MatterState, old_due: datetime | None) -> MatterState:
+    """Clear what belonged to the old deadline, after an entry other than a pause or a resume has changed it.
+
+    `unpaused_due` is the deadline from before a running pause, which an early resume goes back to. It is cleared so
+    that resuming cannot overwrite the new deadline.
+
+    `escalation_steps` counts the levels that were told of the missed deadline. It starts again unless the deadline
+    only came forward. A `due` of None means that the clock is stopped, so stopping or starting it resets the count too.
+    """
+    is_brought_forward = after.due is not None and old_due is not None and after.due < old_due
+    return replace(after, unpaused_due=None, escalation_steps=after.escalation_steps if is_brought_forward else 0)
+
+
 def _apply_entry_with_hotline_deadline(state: MatterState | None, entry: EntryData) -> MatterState:
-    """Apply a register entry using the matter's own deadline, then cap that deadline at the hotline's again."""
+    """Apply a register entry using the matter's own deadline, then cap that deadline at the hotline's again.
+
+    While a hotline ticket is due before the matter, `due` is the hotline's deadline and `uncapped_due` holds the
+    matter's own. The transitions know nothing of this, and expect the matter's own deadline in `due`.
+    """
     uncapped = tickets.restore_matter_own_deadline(state)
     after = _TRANSITIONS[entry.verb](uncapped, entry)
     if uncapped is not None and after.due != uncapped.due and entry.verb not in {"paused", "resumed"}:
-        is_postponed = after.due is None or uncapped.due is None or after.due > uncapped.due
-        # A later deadline restarts the escalation of an overdue matter.
-        after = replace(after, unpaused_due=None, escalation_steps=0 if is_postponed else after.escalation_steps)
+        after = _reset_for_new_deadline(after, old_due=uncapped.due)
 
-    was_capped = uncapped is not state
+    was_capped = state is not None and state.uncapped_due is not None
     if after.hotline_deadlines or was_capped:
         return tickets.cap_with_hotline_deadline(state, after)
     return after
@@ -414,6 +445,33 @@ def _drop_outdated_handover(before: MatterState | None, after: MatterState, entr
     return after
 
 
+def _note_answer_author(after: MatterState, entry: EntryData) -> MatterState:
+    """Remember the login that recorded a unit's answer, because that login may not record the evaluation.
+
+    A commitment with a "resolution" was imposed by a meeting. Whoever recorded it did not answer for the unit.
+    """
+    is_answer_by_staff = entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:")
+    if is_answer_by_staff and "resolution" not in entry.payload:
+        return replace(after, answer_authors=after.answer_authors | {entry.actor})
+    return after
+
+
+def _track_rounds_and_undo_data(before: MatterState | None, after: MatterState, entry: EntryData) -> MatterState:
+    """Keep the handling rounds up to date, and what is needed to undo a verdict, an acceptance or a result.
+
+    A verdict is a closure, reopening or recount that evaluations caused. It is undone if one of them is taken back.
+    """
+    verdict = second_thoughts.track_undoable_verdict(before, entry)
+    if verdict is not after.verdict:
+        after = replace(after, verdict=verdict)
+
+    new_rounds = rounds.update_matter_rounds_for_entry(before, after, entry)
+    acceptance = handovers.track_undoable_acceptance(before, after, entry)
+    if new_rounds != after.rounds or acceptance != after.acceptance:
+        after = replace(after, rounds=new_rounds, acceptance=acceptance)
+    return corrections.track_corrections(before, after, entry)
+
+
 def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterState | None:
     """Return a matter's state after one more entry, or raise a refusal if the entry is not allowed.
 
@@ -424,30 +482,15 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
         return state
     _require_entry_in_order(state, entry)
 
-    if entry.verb in {second_thoughts.EVALUATION_UNDONE, second_thoughts.EVALUATION_COMPLETED}:
-        return transition(state, entry)  # these bring their own rounds and move no clock
-    if entry.verb == corrections.MATTER_CORRECTED:  # it sets the clock and the round itself
+    # These entries amend an earlier step. Their transitions return the complete state, with its clock and rounds.
+    if entry.verb in _AMENDING_EVENT_TYPES:
         return transition(state, entry)
 
     is_escalation = entry.verb == "late_told"  # it needs the deadline in force, even if that is a hotline's
     after = transition(state, entry) if is_escalation else _apply_entry_with_hotline_deadline(state, entry)
     after = _drop_outdated_handover(state, after, entry)
-
-    is_answer_by_staff = entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:")
-    if is_answer_by_staff and "resolution" not in entry.payload:
-        # Whoever records a unit's answer is barred from recording its evaluation.
-        after = replace(after, answer_authors=after.answer_authors | {entry.actor})
-
-    # Keep the rounds up to date, and what is needed to undo an evaluation, an acceptance or a result.
-    verdict = second_thoughts.track_undoable_verdict(state, entry)
-    if verdict is not after.verdict:
-        after = replace(after, verdict=verdict)
-
-    new_rounds = rounds.update_matter_rounds_for_entry(state, after, entry)
-    acceptance = handovers.track_undoable_acceptance(state, after, entry)
-    if new_rounds != after.rounds or acceptance != after.acceptance:
-        after = replace(after, rounds=new_rounds, acceptance=acceptance)
-    return corrections.track_corrections(state, after, entry)
+    after = _note_answer_author(after, entry)
+    return _track_rounds_and_undo_data(state, after, entry)
 
 
 def compute_matter_state_from_entries(entries: Iterable[EntryData]) -> MatterState | None:

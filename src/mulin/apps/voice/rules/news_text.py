@@ -57,7 +57,9 @@ def compute_commitment_status(due: date, done: date | None, today: date) -> Comm
 
 
 def describe_commitment_status(promise: CommitmentStatus, state: str) -> str:
-    """Return a commitment's status text; a failed one adds its matter's state, if the newspaper issue has it.
+    """Return a commitment's status text for the table; for an `UNSOLVED` one, say where its matter stands now.
+
+    `state` is the `MatterStory.state` of the matter's story in the same issue, such as 已解决, or "" if it has none.
 
     >>> describe_commitment_status(UNSOLVED, "已解决")
     '曾重新办理，目前：已解决'
@@ -66,7 +68,9 @@ def describe_commitment_status(promise: CommitmentStatus, state: str) -> str:
         return promise.text
     if not state:
         return "当时未解决"
-    return state if state.startswith(UNSOLVED.text) else f"曾重新办理，目前：{state}"
+    # A state such as 未解决，重新办理，再次逾期 already says that the matter was reopened.
+    is_still_reopened = state.startswith(UNSOLVED.text)
+    return state if is_still_reopened else f"曾重新办理，目前：{state}"
 
 
 def summarise_commitments(states: Sequence[CommitmentStatus], listed: int, today: date) -> tuple[str, ...]:
@@ -270,31 +274,42 @@ def write_matter_story(
 ) -> MatterStory:
     """Write a matter's newspaper story, from its opening to its state today.
 
-    `history` has the entries as written where `lines` leaves out steps that were taken back.
+    `lines` are the entries to retell, without the steps that were taken back. They must include one whose verb is in
+    `DECK_BUILDERS`. `history` are all the entries as they were written, which are replayed to find the open
+    commitments; it defaults to `lines`.
     """
     opened = next(entry for entry in lines if entry.verb == "opened")
     opened_on = to_local_date(opened.at)
     paragraphs = [_write_opening_paragraph(key, description, opened_on, voices), *_narrate_entries(key, lines)]
 
-    # The latest turn gives the deck and the weight, unless the matter is overdue or has an open commitment.
     turning_point = next(entry for entry in reversed(lines) if entry.verb in DECK_BUILDERS)
+    status_deck, status_weight = _describe_current_status(
+        turning_point, history or lines, opened_on=opened_on, today=today, overdue=overdue
+    )
+    outcome = turning_point.payload.get("outcome", "")  # only the entry that closes a matter has one
+    state = OUTCOMES.get(outcome, status_deck or "办理中")
+
+    if outcome == "solved":
+        result = next((entry.payload["text"] for entry in reversed(lines) if entry.verb == "delivered"), "")
+        headline, deck = _choose_solved_matter_headline(key, title, extract_subheading(result), status_deck)
+    else:
+        headline, deck = title, status_deck
+
+    was_reopened = any(entry.verb == "reopened" for entry in lines)
+    weight = status_weight + 1 if was_reopened else status_weight
+    return MatterStory(headline, deck, tuple(paragraphs), weight, state)
+
+
+def _describe_current_status(
+    turning_point: EntryData, history: Sequence[EntryData], *, opened_on: date, today: date, overdue: bool
+) -> tuple[str, int]:
+    """Return the subheading and weight of the matter's latest turn, unless it is overdue or has an open commitment."""
     days_taken = (to_local_date(turning_point.at) - opened_on).days
     deck, weight = DECK_BUILDERS[turning_point.verb](turning_point.payload, days_taken)
     if overdue:
-        deck = f"{deck}，再次逾期" if turning_point.verb == "reopened" else "已逾期，尚未办好"
-        weight = max(weight, _OVERDUE_WEIGHT)
-    elif commitment_deck := _describe_next_commitment(history or lines, today):
-        deck, weight = commitment_deck
-
-    outcome = turning_point.payload.get("outcome", "")
-    state = OUTCOMES.get(outcome, deck or "办理中")
-    if outcome == "solved":
-        result = next((entry.payload["text"] for entry in reversed(lines) if entry.verb == "delivered"), "")
-        title, deck = _choose_solved_matter_headline(key, title, extract_subheading(result), deck)
-
-    if any(entry.verb == "reopened" for entry in lines):
-        weight += 1
-    return MatterStory(title, deck, tuple(paragraphs), weight, state)
+        overdue_deck = f"{deck}，再次逾期" if turning_point.verb == "reopened" else "已逾期，尚未办好"
+        return overdue_deck, max(weight, _OVERDUE_WEIGHT)
+    return _describe_next_commitment(history, today) or (deck, weight)
 
 
 def _describe_next_commitment(entries: Sequence[EntryData], today: date) -> tuple[str, int] | None:

@@ -40,36 +40,40 @@ def _require_pause_within_limit(state: MatterState, until: date, days: int) -> N
 def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
     """Pause a matter's clock until a date, within its response class's total pause allowance.
 
-    The payload's "due" is the new deadline, and its "days" are the commitments' new dates; old entries lack them.
+    The payload has these keys:
+
+    - "until" is the last day of the pause.
+    - "due" is the matter's extended deadline. Entries from earlier releases lack it.
+    - "days" maps the id of each open commitment to its extended date, if there are any. The nearest of those dates
+      then becomes the deadline, and "due" is only checked.
     """
-    require(state.phase in ANSWERING and state.due, _("该事项当前未在计时。"))
+    due = state.due
+    if state.phase not in ANSWERING or due is None:
+        raise Refusal(_("该事项当前未在计时。"))
     require(state.paused_until is None, _("该事项已挂起。"))
 
     until = parse_entry_date(entry.payload["until"])
-    due = state.due
     require(end_of_day(until) > entry.at, _("挂起截止日期不能早于今天。"))
 
-    pause_days = deadlines.count_pause_days(entry.at, until)
-    _require_pause_within_limit(state, until, pause_days)
+    pause_length = deadlines.count_pause_days(entry.at, until)
+    _require_pause_within_limit(state, until, pause_length)
 
-    new_due: datetime | None
     if "due" in entry.payload:
-        new_due = parse_entry_datetime(entry.payload["due"])
-        require(due and new_due >= due, _("挂起不能使办理时限提前。"))
+        extended_due = parse_entry_datetime(entry.payload["due"])
+        require(extended_due >= due, _("挂起不能使办理时限提前。"))
     else:
-        new_due = deadlines.extend_legacy_deadline(due or entry.at, at=entry.at, until=until)
+        extended_due = deadlines.extend_legacy_deadline(due, at=entry.at, until=until)
 
     shifted = _shift_commitment_dates(state, entry)
-    if "days" in entry.payload:  # the commitments have new dates, and the nearest is the deadline
-        new_due = shifted.nearest_due
+    has_commitment_dates = "days" in entry.payload
 
     return replace(
         shifted,
         paused_until=until,
         paused_at=entry.at,
-        paused_days=state.paused_days + pause_days,
+        paused_days=state.paused_days + pause_length,
         unpaused_due=due,
-        due=new_due,
+        due=shifted.nearest_due if has_commitment_dates else extended_due,
         escalation_steps=0,  # no level above has been told that the new deadline was missed
     )
 
@@ -92,8 +96,13 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
 def _compute_deadline_after_early_resume(
     state: MatterState, entry: EntryData, paused_due: datetime, until: date
 ) -> datetime:
-    if "due" not in entry.payload:
+    """Return the deadline that a "resumed" entry sets; `paused_due` is the one extended by the whole planned pause."""
+    is_from_earlier_release = "due" not in entry.payload
+    if is_from_earlier_release:
         return deadlines.shorten_legacy_deadline(paused_due, at=entry.at, until=until)
+
+    # An empty "due" means that there is nothing to shorten here. Either the commitments' dates decide the deadline,
+    # and the caller applies them, or a new deadline was set during the pause and stands.
     if not entry.payload["due"]:
         return paused_due
 
@@ -103,7 +112,11 @@ def _compute_deadline_after_early_resume(
 
 
 def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
-    """Resume a matter's paused clock, giving back the unused days of the pause."""
+    """Resume a matter's paused clock, giving back the unused days of the pause.
+
+    If the pause ends early, the payload has the shortened dates: "days" maps commitment ids to their new dates, or
+    else "due" is the matter's new deadline. "due" is "" whenever it sets nothing, as after a pause that ran in full.
+    """
     require(state.paused_until, _("该事项未挂起。"))
 
     until = state.paused_until or entry.at.date()  # the fallback is only for the type checker
