@@ -176,7 +176,12 @@ class _LoginForm(IdempotentForm):
 
 
 class _RoleAtPlaceMixin(PlaceChoicesMixin):
-    """A form mixin for a role and its place; a community alone has no office, and the role decides the place."""
+    """A form mixin for the fields `role` and `place`, which say where a staff member holds a role.
+
+    An installation serves either a sub-district with its communities, or one community by itself
+    (`is_community_alone`). In the second case there is no sub-district office and no place to choose, so the
+    form has neither the role "office" nor the field `place`.
+    """
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -186,7 +191,11 @@ class _RoleAtPlaceMixin(PlaceChoicesMixin):
             self.fields["role"].choices = choices  # type: ignore[attr-defined]
 
     def clean(self) -> dict[str, Any]:
-        """Supply the place that was not asked for."""
+        """Fill in `place` if the form has no such field, because the installation serves one community.
+
+        The place tree still has a sub-district at its top, above that community. The administrator (the role
+        "steward") manages the whole tree, so that role is granted at the top. Any other is granted at the community.
+        """
         cleaned_data = super().clean() or {}
         if "place" in self.fields:
             return cleaned_data

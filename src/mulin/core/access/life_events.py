@@ -1,4 +1,8 @@
-"""Ending a departed person's cards and logins; a worker who only moves keeps the account, pending review."""
+"""What happens to a person's cards and logins when she departs, that is, moves away or dies.
+
+Her cards and her resident login end in either case. A work login is disabled only by her death; after a move it
+stays active, and an administrator (the role "steward") gets a task to review it.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +44,7 @@ def _end_cards_and_logins(work: DepartureContext) -> None:
         end_sessions(login)
     work.update_rows(resident_logins, is_active=False)
 
+    # A work login is linked to its owner by `person` if her card also opens it, and otherwise by `resident`.
     work_logins = Login.objects.filter(Q(person=work.person) | Q(resident=work.person), is_active=True)
     for login in work_logins.order_by("pk"):
         _hand_over_work_login(work, login)
@@ -70,13 +75,28 @@ def _restore_cards_and_logins(work: DepartureUndoContext) -> None:
         enable_login(login, by=SYSTEM, now=work.now)
 
 
+def _list_logins_that_death_must_end(_now: datetime) -> QuerySet[Login]:
+    """Return the active logins that `mulin verify` reports if their owner has died.
+
+    The last administrator's login stays active after her death. This query does not work out who was the last,
+    so it leaves out every login that has ever been granted that role.
+    """
+    return Login.objects.filter(is_active=True).exclude(role_grants__role="steward")
+
+
+# Each link declares what becomes of the rows of one foreign key to a person: after a move (`left`), a death (`died`),
+# an undone departure (`back`) and a merge of two records of one person (`merged`). `why` is a note for developers.
+# `running` lists the rows that are still active, so that `mulin verify` can report those that should have ended.
 life_events.register(
     "access",
     LifeEventHandlers(
         links=(
-            build_ending_link("access.Card.person", "it works again when she is back", _list_active_cards),
+            build_ending_link("access.Card.person", why="it works again when she is back", running=_list_active_cards),
             build_ending_link(
-                "access.Login.person", "her sessions end with it", _list_active_resident_logins, OnMerge.ONE
+                "access.Login.person",
+                why="her sessions end with it",
+                running=_list_active_resident_logins,
+                merged=OnMerge.ONE,  # the merged person cannot keep two logins
             ),
             PersonLink(
                 key="access.Login.resident",
@@ -85,11 +105,11 @@ life_events.register(
                 back=OnUndo.RESTORED,
                 merged=OnMerge.MOVES,
                 why="moving house ends no employment, so a steward is asked; the last steward's account stays open",
-                running=lambda _now: Login.objects.filter(is_active=True).exclude(role_grants__role="steward"),
+                running=_list_logins_that_death_must_end,
             ),
         ),
         end=_end_cards_and_logins,
         undo=_restore_cards_and_logins,
-        returns=True,
+        returns=True,  # `undo` also runs when she moves back, and not only when the departure was a mistake
     ),
 )

@@ -1,4 +1,12 @@
-"""Personal data held by `core.access`: logins, cards, access log rows and references in the register."""
+"""Personal data held by `core.access`: logins, cards, access log rows and references in the register.
+
+A login can be linked to a person in two ways:
+
+- `Login.person` (reverse: `person.login`) is the one login that her card opens. It is normally a resident login,
+  but a staff login can be created with this link too.
+- `Login.resident` (reverse: `person.work_logins`) only records that a staff login belongs to her. Her card does not
+  open it. An administrator sets this link on the account's page.
+"""
 
 from __future__ import annotations
 
@@ -107,7 +115,8 @@ def _preview_sign_in_erasure(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Delete a resident's cards, sessions and login; a staff login stays, anonymised and unlinked.
 
-    `person.work_logins` are the staff accounts linked to the resident's record; `sentences` are their stock phrases.
+    A staff login may be linked through `person.work_logins` or through `person.login`. It is treated the same under
+    either link, and the erasure is refused while it is active. Its `sentences` are the worker's stock phrases.
     """
     if person.work_logins.filter(is_active=True).exists():
         raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))

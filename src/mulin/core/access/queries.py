@@ -1,4 +1,8 @@
-"""Queries about logins, cards, one-time links, API keys and the access log."""
+"""Queries about logins, cards, one-time links, API keys and the access log.
+
+A login has two foreign keys to a person. `Login.person` is the person whose card opens the login. `Login.resident`
+is the resident record of a worker whose card does not open it. A query for all of somebody's logins matches both.
+"""
 
 from __future__ import annotations
 

@@ -9,11 +9,14 @@ from mulin.core.gate import Viewer
 from mulin.core.people.facts import Selection
 from mulin.core.refusals import catch_refusal
 
-_IGNORED_PARAMETERS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parameters of the residents' list
+# The parameters of the residents' list that are not the key of a `Selection` condition. "sort" and "page" do not
+# filter, and "on" is the day for which the list is drawn up. The other three do filter, but `Selection.from_query`
+# keeps them under another key: "age_from" and "age_to" become one "age" condition, and "also" holds a whole condition.
+_IGNORED_PARAMETERS = {"sort", "page", "on", "also", "age_from", "age_to"}
 
 
 def _list_filter_keys(query: str) -> set[str]:
-    """Return the parameters of a list's query string that have a value and filter the list."""
+    """Return the filled-in parameters of a query string that a selection must have as the keys of its conditions."""
     parameters = (parameter.partition("=") for parameter in query.split("&"))
     return {key for key, _equals, value in parameters if value} - _IGNORED_PARAMETERS
 

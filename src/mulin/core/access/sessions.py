@@ -145,7 +145,11 @@ def _get_last_seen_cookie_name() -> str:
 
 
 def _build_last_seen_cookie_values(request: HttpRequest, timestamp: int) -> list[str]:
-    """Return the session's last-request cookie value, "timestamp.MAC", under the current and then each former key."""
+    """Return the unsigned last-seen cookie value, "timestamp.MAC", under the current and then each former secret key.
+
+    The MAC is computed from the session key alone, so it ties the cookie to this session without revealing that key.
+    It does not protect the timestamp; `set_last_seen_cookie` signs the whole value for that.
+    """
     return [f"{timestamp}.{mac}" for mac in tokens.compute_macs_for_all_keys("seen", request.session.session_key or "")]
 
 
@@ -169,7 +173,11 @@ def has_served_staff(request: HttpRequest) -> bool:
 
 
 def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
-    """Write the time of this request into the last-seen cookie, for logins with an idle limit."""
+    """Write the time of this request into the last-seen cookie, for logins with an idle limit.
+
+    The middleware calls this after the view. If nothing has read the session by then, it is not loaded just for
+    this, and the request does not count as activity.
+    """
     if not request.session.accessed or SINCE not in request.session:
         return
 
@@ -181,7 +189,8 @@ def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
         return
 
     timestamp = int(timezone.now().timestamp())
-    if timestamp - max(_read_last_request_time(request), 0) < LAST_SEEN_REFRESH_SECONDS:
+    last_seen_at = max(_read_last_request_time(request), 0)  # 0 without a valid cookie, so that one is written
+    if timestamp - last_seen_at < LAST_SEEN_REFRESH_SECONDS:
         return
 
     current_value, *_under_former_keys = _build_last_seen_cookie_values(request, timestamp)

@@ -1,7 +1,9 @@
 """The assignee of a task: the first of its candidates who is at work and has the task in her own list.
 
 The candidates are, in order: whoever claimed it or was assigned it, whoever last worked on it, its grid's worker, and
-the staff of its place from the nearest head up to the office. A stand-in takes the place of a candidate who is away.
+the heads of its place. A grid is a part of a community that one worker looks after. The heads are all the staff whose
+role permits the task at its place, from the nearest up to the sub-district office. A stand-in takes the place of a
+candidate who is away.
 Whether somebody may do a task is asked of the task type's own query, so no app states its rules twice.
 """
 
@@ -32,12 +34,23 @@ from mulin.core.records.tasks import Task, find_listed_tasks
 
 @dataclass(frozen=True)
 class Assignee:
-    """The person shown as responsible for a task; `name` is empty if nobody is known."""
+    """The person shown as responsible for a task; `name` is empty if nobody is known.
+
+    These flags follow from the ground on which she was chosen. Those in brackets are set only if she is the
+    viewer; either of them makes the task one of the viewer's own.
+
+    Ground                                 Flags
+    CLAIM                                  taken, (is_viewer)
+    LAST_STEP                              (worked)
+    GRID                                   head, grid, (is_viewer)
+    HEAD, with no other kind of candidate  head
+    HEAD, in place of another candidate    head, passed_on, (is_viewer)
+    """
 
     name: str = ""
     taken: bool = False  # the assignee claimed the task or was assigned it
     is_viewer: bool = False  # the assignee is the viewer, and the task is in their name
-    head: bool = False  # the assignee is only responsible by default
+    head: bool = False  # the assignee is responsible by default, and not because of a claim or of earlier work
     worked: bool = False  # nobody claimed it, and the viewer last worked on it
     grid: bool = False  # the assignee is responsible as the worker of the task's grid
     passed_on: bool = False  # the colleague who had the task may not do it or is away
@@ -51,10 +64,10 @@ class Assignee:
 class _Ground(Enum):
     """Why somebody is a candidate for a task."""
 
-    CLAIM = auto()
-    LAST_STEP = auto()
-    GRID = auto()
-    HEAD = auto()
+    CLAIM = auto()  # she claimed the task or was assigned it
+    LAST_STEP = auto()  # she arranged the task, or is the last staff member who wrote in its thread
+    GRID = auto()  # she is the worker of the grid in which the task lies
+    HEAD = auto()  # her role permits the task at its place
 
 
 class _Candidate(NamedTuple):
@@ -191,27 +204,31 @@ class _Roster:
     def _choose_among(
         self, preferred_by_task: Sequence[tuple[Task, list[_Candidate]]], *, start: int, stop: int | None
     ) -> dict[str, _Candidate]:
-        """Return each task's first permitted candidate within a slice of its candidates, by task hash."""
-        candidates_by_task = []
-        pairs: list[tuple[str, Task]] = []
+        """Return each task's first permitted candidate among its candidates `[start:stop]`, by task hash.
+
+        Checking a permission runs the task type's query, so the candidates of all tasks are collected first and
+        checked in one call. A task none of whose candidates is permitted is left out.
+        """
+        candidates_by_task: list[tuple[Task, list[_Candidate]]] = []
         for task, preferred in preferred_by_task:
             candidates_in_slice = islice(self.iter_candidates(task, preferred), start, stop)
-            candidates = self._end_at_viewer(candidates_in_slice)
-            candidates_by_task.append((compute_task_hash(task), candidates))
-            pairs.extend((candidate.ref, task) for candidate in candidates)
+            candidates_by_task.append((task, self._end_at_viewer(candidates_in_slice)))
 
-        permitted_pairs = self.find_permitted(pairs)
+        permitted_refs_and_hashes = self.find_permitted(
+            (candidate.ref, task) for task, candidates in candidates_by_task for candidate in candidates
+        )
 
         chosen_by_hash = {}
-        for task_hash, candidates in candidates_by_task:
+        for task, candidates in candidates_by_task:
+            task_hash = compute_task_hash(task)
             for candidate in candidates:
-                if (candidate.ref, task_hash) in permitted_pairs:
+                if (candidate.ref, task_hash) in permitted_refs_and_hashes:
                     chosen_by_hash[task_hash] = candidate
                     break
         return chosen_by_hash
 
     def _end_at_viewer(self, candidates: Iterable[_Candidate]) -> list[_Candidate]:
-        """Drop the candidates behind the viewer, who is known to be permitted."""
+        """Drop the candidates after the viewer: she is always permitted, so none of them could be chosen."""
         candidates_to_ask = []
         for candidate in candidates:
             candidates_to_ask.append(candidate)
@@ -220,10 +237,17 @@ class _Roster:
         return candidates_to_ask
 
     def build_assignee(self, candidate: _Candidate, claim: _Claim | None, *, had_owner: bool) -> Assignee:
-        """Describe a task's chosen candidate; `had_owner` means that somebody came before the heads of its place."""
+        """Describe a task's chosen candidate, with the flags that the table in `Assignee` gives for her ground.
+
+        `had_owner` means that the task has a candidate on a ground other than HEAD. If a head was chosen all the
+        same, that colleague is away or may not do the task, and it has been passed on.
+        """
         ground = candidate.ground
         chosen_is_viewer = candidate.ref == self.viewer.ref
         passed_on = ground is _Ground.HEAD and had_owner
+        is_responsible_by_default = ground in {_Ground.GRID, _Ground.HEAD}
+        # A task that merely falls to a head is shown as unclaimed, so it is not in her name. Having done the last
+        # step is reported by a flag of its own, `worked`.
         is_in_own_name = passed_on or ground in {_Ground.CLAIM, _Ground.GRID}
 
         assigned_by = ""
@@ -238,7 +262,7 @@ class _Roster:
             name=chosen.name,
             taken=ground is _Ground.CLAIM,
             is_viewer=chosen_is_viewer and is_in_own_name,
-            head=ground in {_Ground.GRID, _Ground.HEAD},  # responsible by default, as a grid's worker is too
+            head=is_responsible_by_default,
             worked=chosen_is_viewer and ground is _Ground.LAST_STEP,
             grid=ground is _Ground.GRID,
             passed_on=passed_on,

@@ -92,9 +92,16 @@ def create_staff_login(
 
 
 def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, now: datetime) -> None:
-    """Link a staff login to its owner's resident record, or to none, so that nobody checks their own case.
+    """Record which resident a staff login belongs to, so that she cannot check her own case; None removes the link.
 
-    The worker's card keeps its own login: the register names workers in public, and any colleague can issue a card.
+    A login has two foreign keys to a person, and `login.owner` is whichever of them is set:
+
+    - `login.person` lets that person open the login with her neighbour card, the card by which residents sign in.
+    - `login.resident` only says who the worker is.
+
+    This sets `resident` and clears `person`, so that the worker's card opens a separate resident login. Otherwise any
+    colleague could issue a card for her and sign in to her staff login, and what she does as a resident would appear
+    in the public register under her name as a worker.
 
     Raises
     ------
@@ -109,7 +116,8 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
         raise BadLogin
     if login.owner == person:
         return
-    if login.owner is not None and by.ref == f"login:{login.uuid}":
+    is_changing_own_link = login.owner is not None and by.ref == f"login:{login.uuid}"
+    if is_changing_own_link:
         raise BadLogin(_("此事与您本人有关，请交由同事办理。"))
 
     with open_access_register_transaction(login.home, by=by, now=now) as entries:
@@ -119,7 +127,6 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
         if login.person is not None:
             end_sessions(login)  # one of them may have been opened with the previous resident's card
 
-        # `person` would let the resident's card open this login; `resident` only says who the worker is.
         login.person = None
         login.resident = person
         login.save(update_fields=["person", "resident"])

@@ -164,6 +164,8 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
 def show_account(request: Request, login: UUID) -> HttpResponse:
     """Show one account, or serve one of its actions."""
     account = _get_login(request, login)
+    # A form names its action in the parameter `do`, but the pages of earlier releases did not. `default_post` is the
+    # action for such a POST, and of the two forms that those pages sent here only one has the field "resident".
     default_post = "resident" if "resident" in request.POST else "grant"
     record = _build_account_detail_page(account, default_post=default_post)
     next_step = "grant" if account.is_active else "enable"
@@ -175,6 +177,8 @@ def show_account(request: Request, login: UUID) -> HttpResponse:
 def post_account_action(request: Request, login: UUID, what: str) -> HttpResponse:
     """Process an account action posted to the URL it had in earlier releases."""
     account = _get_login(request, login)
+    # Only the "password" action has a form, and its one field is the hidden form token. A POST without a valid token
+    # did not come from the account's page, and has no error that the user could correct.
     if what == "password" and not IdempotentForm(request.POST).is_valid():
         raise Http404
 
