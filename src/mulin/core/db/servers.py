@@ -34,9 +34,11 @@ def get_server_id() -> str:
 
 @contextmanager
 def hold_cross_server_lock(lock: int) -> Iterator[None]:
-    """Run the block under an advisory lock shared by all servers, waiting no longer than the lock timeout.
+    """Run the block under an advisory lock shared by all servers, or without it if the lock cannot be had in time.
 
-    A machine that lost power holds its locks until the database notices, and must not stop the others.
+    A machine that lost power holds its locks until the database notices, and must not stop the others. The wait is
+    limited by the connection's `lock_timeout`, which `operations/database_settings.py` sets. A statement that times
+    out would abort a surrounding transaction, so inside one the lock is not requested at all.
     """
     if not supports_multiple_servers() or connection.in_atomic_block:
         yield

@@ -37,7 +37,8 @@ def _start_cache_invalidation_listener(connection: Any, **_signal: Any) -> None:
     if connection is connections["default"]:
         with suppress(connection.Database.Error):  # a standby server refuses LISTEN
             connection.connection.execute("LISTEN mulin_cache")
-            # Not `notifies()`: it would take away those of the practices' switches, which have a handler too.
+            # `core.practices.state` listens on this connection too, for changes of the feature switches. Reading with
+            # psycopg's `notifies()` would consume its notifications, whereas every handler gets every notification.
             connection.connection.add_notify_handler(_on_cache_notification)
 
 

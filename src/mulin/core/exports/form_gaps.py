@@ -1,4 +1,8 @@
-"""The empty cells of a higher office's form: one app finds them, and another asks residents for the answers."""
+"""The empty cells of a higher office's form: one app finds them, and another asks residents for the answers.
+
+`apps.sheets` fills the form from the roll, which is the register of residents. For the cells that stay empty,
+`apps.rounds` starts a round: a task in which workers go from door to door and ask.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,8 @@ from mulin.core.workbench import Action
 class FormGap:
     """A column that is empty for some `people`, given by primary key.
 
-    `fact` is the fact of the roll that would fill it. One that is not `proposed`, such as 备注, is offered unticked.
+    `fact` is the key of the resident's detail on the roll that would fill the column, or "" if the roll has no such
+    detail. A gap that is not `proposed`, such as 备注 (remarks), is offered to the user unticked.
     """
 
     column: str
@@ -59,9 +64,13 @@ class GapRound:
 
 @dataclass(frozen=True)
 class GapFiller:
-    """The functions of the app that has gaps asked; the last two take a form's key, a place path and the viewer.
+    """The functions through which `apps.sheets` uses the app that asks residents.
 
-    `load_answers` gives values by person and column. "" means that she was asked and the cell stays empty.
+    `build_action` returns the button that starts a round, or None if the user may not start one. `list_rounds` and
+    `load_answers` take a form's key, a place path and the viewer.
+
+    `load_answers` returns the answers by the person's primary key and then by column. A bool answers a yes-or-no
+    question. "" means that the resident was asked and the cell is to stay empty.
     """
 
     build_action: Callable[[Request, Callable[[], GappedForm]], Action | None]
@@ -73,10 +82,10 @@ _fillers: Registry[str, GapFiller] = Registry()
 
 
 def register(filler: GapFiller) -> None:
-    """Set the app that has a form's gaps asked at the doors."""
+    """Register the functions of the app that asks residents for a form's missing values."""
     _fillers.add("filler", filler)  # one key, because a column has one answer
 
 
 def get_gap_filler() -> GapFiller:
-    """Return the functions of the app that has a form's gaps asked."""
+    """Return the functions of the app that asks residents for a form's missing values."""
     return _fillers["filler"]

@@ -24,7 +24,8 @@ class SourceColumn:
     """One column of the data an app offers for spreadsheets; `headings` are its Chinese column titles.
 
     A text is written in Chinese, a truth value as the sheet spells yes and no, and None leaves the cell empty. An
-    `optional` column is not reported where it is empty. A `private` one is masked in the preview and for the wall.
+    `optional` column is not reported where it is empty. A `private` one is masked in the preview, and in a copy that
+    is made for posting in public.
     """
 
     key: str
@@ -57,9 +58,13 @@ class RowQuery:
 
 @dataclass(frozen=True)
 class RowSource:
-    """An app's provider of spreadsheet rows, open to users with the permission `verb`; rows match by `key`.
+    """An app's provider of spreadsheet rows, open to users with the permission `verb`.
 
-    `list_rows` passes the gate and returns the rows in their order. `field` names them in the access log.
+    `key` is the key of the column that identifies a row, such as a ticket's number. If an uploaded sheet has rows
+    already, its values in that column are passed as `RowQuery.keys`, and each row is completed from its match.
+
+    `list_rows` must return only the rows that the query's viewer may read, in the order in which they are written.
+    `field` is the kind of personal data that the access log records as read; "words" is what a resident said.
     """
 
     name: str

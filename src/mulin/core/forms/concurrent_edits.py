@@ -25,7 +25,8 @@ from mulin.core.forms.fields import TokenField
 from mulin.core.forms.text_diff import DiffLine, diff_texts
 
 SNAPSHOT = "opened_with"
-# Hidden fields with which an action refuses a changed row. After a merge they cover only the time of the request.
+# Hidden fields that identify the version of the row that a form was opened with. An action refuses to save if the row
+# has changed since that version.
 VERSION_FIELDS = ("based_on", "version", "seen")
 HASH_LENGTH = 10
 LONGEST_QUOTED_TEXT = 40  # a longer text is compared phrase by phrase
@@ -141,13 +142,19 @@ def describe_edit_conflict(stored: str, submitted: str) -> str:
 
 
 def _merge_ticked_choices(opened_hashes: set[str], stored_texts: list[str], sent_texts: list[str]) -> list[str]:
-    """Merge a set of ticks choice by choice; two users cannot change one tick in different ways."""
-    ticked_by_user = [text for text in sent_texts if _hash_text(text) not in opened_hashes]
-    ticked_by_colleague = [text for text in stored_texts if _hash_text(text) not in opened_hashes]
+    """Merge a set of ticks choice by choice; two users cannot change one tick in different ways.
 
-    # A tick that the form was opened with, and that is no longer stored, was removed by the colleague.
-    kept_ticks = [text for text in sent_texts if text in stored_texts or text in ticked_by_user]
-    return kept_ticks + [text for text in ticked_by_colleague if text not in sent_texts]
+    A choice that was ticked when the form was opened stays ticked only if both users left it so. Any other choice is
+    ticked if either of them ticked it. For example, if the form was opened with A and B, the user sent B and C, and
+    the colleague stored A, B and D, the result is B, C and D.
+    """
+
+    def is_new(text: str) -> bool:
+        return _hash_text(text) not in opened_hashes
+
+    user_ticks = [text for text in sent_texts if is_new(text) or text in stored_texts]
+    added_by_colleague = [text for text in stored_texts if is_new(text) and text not in sent_texts]
+    return user_ticks + added_by_colleague
 
 
 def _build_conflict(field: forms.BoundField, stored_texts: list[str], sent_texts: list[str]) -> ValidationError:
@@ -208,6 +215,8 @@ def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> For
         if conflict:
             conflicts[field.name] = conflict
 
+    # The colleague's changes are merged in now, so the action must not refuse the form for its old version. With the
+    # current version it refuses only a change that somebody makes during this request.
     for field in current_form.hidden_fields():
         if field.name in VERSION_FIELDS:
             merged_data.setlist(field.html_name, _read_stored_texts(field))

@@ -133,7 +133,11 @@ def read_sent_day(field: forms.BoundField) -> date | None:
 
 
 class _TimeReadbackField(_ParsedField, ReadbackField):
-    """A time field that asks the user to confirm a time typed in words, or a newly entered time before dawn."""
+    """A time field that asks the user to confirm a time typed in words, or a newly entered time before dawn.
+
+    `ReadbackField` supplies `bound`, the field's `BoundField`, and `require_confirmation`. That method calls `describe`
+    and, unless the result is "" or the user has been shown it already, raises a `ValidationError` that shows it.
+    """
 
     def clean(self, value: Any) -> Any:
         """Return the cleaned time, once the user has been shown how it was parsed."""

@@ -154,9 +154,11 @@ def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None =
 
         locked_group.ended_on = day
         locked_group.save(update_fields=["ended_on"])
+        # Check constraints allow a membership to end on its first day, but a term of office only on a later one.
         Membership.objects.filter(group=locked_group, ends_on=None, starts_on__lte=day).update(ends_on=day)
         Office.objects.filter(group=locked_group, ends_on=None, starts_on__lt=day).update(ends_on=day)
 
+        # `fill_vacancy` closes a task to find a successor, which a dissolved group no longer needs.
         # The empty title stands for a vacant seat among delegates, who are members without an office.
         for title in {"", *locked_group.offices.values_list("title", flat=True)}:
             fill_vacancy(build_office_vacancy_key(locked_group, title))

@@ -42,8 +42,9 @@ def build_office_vacancy_key(group: Group, title: str) -> str:
 def _list_active_offices(now: datetime) -> QuerySet[Office]:
     """Return the terms of office that can still be ended.
 
-    A term lasts at least until the day after its first. If a departure has already cut one to that length, it cannot
-    be ended any sooner and is left out; `filter_offices_held_on` omits its departed holder all the same.
+    A check constraint requires `ends_on` to be after `starts_on`, so the shortest term ends on the day after its
+    first. If its holder has departed and the term has that length already, there is nothing left to shorten. It is
+    left out even though `ends_on` has not passed.
     """
     today = to_local_date(now)
     offices = Office.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
@@ -135,6 +136,10 @@ def _preview_offices_ended_by_departure(person: Person, now: datetime) -> Iterat
         yield _("职务：%(group)s %(title)s") % {"group": office.group.title, "title": _(office.title)}
 
 
+# These handlers run when a person moves away or dies. `build_ending_link` declares a foreign key whose rows end then,
+# with a remark and the function that lists the rows still running. `OnMerge.ONE` says that merging two records of one
+# person leaves one of two equal rows, and `once` names the columns in which a person's running rows must not repeat.
+# `dated` says that `end` writes the day of the departure, so it is run again when that day is corrected.
 life_events.register(
     "groups",
     LifeEventHandlers(

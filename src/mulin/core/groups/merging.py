@@ -32,15 +32,21 @@ def _resolve_duplicate_memberships(work: MergeContext) -> None:
 
 
 def _end_duplicate_term_of_office(work: MergeContext) -> None:
-    """End the shorter of two terms in one office, and leave it with the record that is merged away."""
+    """End the shorter term if both records of a person hold the same office.
+
+    A term that began yesterday or today cannot be ended before today, so the person would still hold the office twice.
+    The ended term therefore goes to `work.other`, the record that is merged away, whose offices never count as held.
+    """
     today = to_local_date(work.now)
     offices = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
 
     # Open-ended terms and late ends come first, so the first term seen of each group and title is the longest.
     longest_terms: dict[tuple[int, str], Office] = {}
     for office in offices.order_by(F("ends_on").desc(nulls_first=True), "starts_on", "pk"):
-        longest_term = longest_terms.setdefault((office.group_id, office.title), office)
-        if longest_term.person_id != office.person_id:
+        longest_term = longest_terms.get((office.group_id, office.title))
+        if longest_term is None:
+            longest_terms[office.group_id, office.title] = office
+        elif longest_term.person_id != office.person_id:  # two terms of one record are not the merge's doing
             earliest_end = office.starts_on + timedelta(days=1)  # a term must end after the day it starts
             last_day = max(earliest_end, today - timedelta(days=1))
             work.exclude_from_move(office)

@@ -36,7 +36,8 @@ PHRASE_TEMPLATES = (
     gettext_noop("商议：%(name)s"),
 )
 DAYS = {"first": r"\d{4}年\d\d?月\d\d?日", "last": r"\d\d?月\d\d?日"}  # the last day is in the same year as the first
-BLANK = re.compile(r"%\\\((\w+)\\\)s")  # a placeholder such as %(name)s, after `re.escape`
+# A placeholder as `re.escape` leaves it: %(name)s has become %\(name\)s. The group captures "name".
+BLANK = re.compile(r"%\\\((\w+)\\\)s")
 
 
 def _compile_phrase_template(template: str) -> re.Pattern[str]:
@@ -74,7 +75,10 @@ def _format_date_placeholders(blanks: dict[str, str]) -> dict[str, str]:
 
 
 def translate_stored_text(text: str, named: Callable[[str], str] = str) -> str:
-    """Translate a stored text that Mulin composed, leaving others as they are; `named` translates names in it."""
+    """Translate a stored text that Mulin composed, leaving others as they are.
+
+    `named` translates each name that fills a placeholder. The default, `str`, leaves the names as they are.
+    """
     if not text or not is_english_active():
         return text
     if text in FIXED_PHRASES or text in _phrases:
@@ -87,8 +91,9 @@ def translate_stored_text(text: str, named: Callable[[str], str] = str) -> str:
 
         blanks = match.groupdict()
         try:
-            values = {name: named(words) for name, words in blanks.items()}
-            return gettext(template) % (values | _format_date_placeholders(blanks))
+            names = {placeholder: named(words) for placeholder, words in blanks.items() if placeholder not in DAYS}
+            dates = _format_date_placeholders(blanks)
+            return gettext(template) % (names | dates)
         except ValueError:  # an impossible date, so a person typed this text
             break
 

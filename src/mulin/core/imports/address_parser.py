@@ -1,4 +1,7 @@
-"""Parsing of an address, whose places may not exist yet, into estate, building, entrance and door."""
+"""Parsing of an address, whose places may not exist yet, into estate, building, entrance and door.
+
+An estate (小区) is what `core.places.address` calls a compound.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ GROUP = "组"
 _NUMERAL = "[零〇一二三四五六七八九十]"
 # The word after a building's or village group's number: the 幢 of 3幢, the 组 of 五组.
 _BUILDING_WORD = re.compile(rf"(?:[\da-z]|{_NUMERAL})(号楼|#楼?|幢|栋|棟|座|排|(?:村民)?小?组|队|社(?!区)|号(?!院))")
-_STANDARD_SPELLINGS = {"#": "号楼", "#楼": "号楼", "棟": "栋", "队": "队"}
+_STANDARD_SPELLINGS = {"#": "号楼", "#楼": "号楼", "棟": "栋"}
 _NAME_THEN_DOOR = re.compile(r"(\D+?(?:\d+弄)?)(\d{1,5}(?:-\d{1,3})?)([号室]?)")  # 人民路12号, 敬老楼201室
 _DISTRICT = r"\D{1,2}[^\W小社园苑东南西北中a-zA-Z一二三四五][区县]"  # 西湖区, but not 桂花小区 or 桂花东区
 # The 浙江省杭州市西湖区 at the start of an address, or any part of it.
@@ -69,7 +72,9 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
 
     word_match = _BUILDING_WORD.search(name_key, pos=len(parsed_address.compound))
     word = word_match[1] if word_match else ""
-    if word == "号" and not parsed_address.door:  # a house number in a village without groups
+    if word == "号" and not parsed_address.door:
+        # A bare 12号 is a house in a village without groups. `parse_address` took its only number for a building's, but
+        # here it is a door of the village itself. After an estate's name that reading is not possible.
         if parsed_address.compound:
             return None
         village_name = above[-1]
@@ -88,20 +93,27 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
 
 
 def _parse_named_house(name_key: str) -> ParsedHome | None:
-    """Parse a door on a road or in a house that has a name and no number; None for any other address."""
+    """Parse a door on a road or in a house that has a name and no number; None for any other address.
+
+    For example, 人民路12号 is door 12 of 人民路, and 敬老楼201室 is door 201 of 敬老楼. In contrast, 桂花园3-201 is
+    door 201 of building 3 in the estate 桂花园, and gives None.
+    """
     match = _NAME_THEN_DOOR.fullmatch(name_key)
     if not match:
         return None
 
     house, door, ending = match.groups()
-    is_named_house = (
-        house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_numbered_entrances(house)
-    )
-    if not is_named_house:
+    is_building_name = house.endswith(("楼", "公寓", "大厦"))  # 敬老楼201
+    has_house_number = ending == "号"  # 桂花园12号
+    # `has_numbered_entrances` looks only at how a name ends, and is false for a road, lane, village or village group.
+    is_road_or_village = not address.has_numbered_entrances(house)  # 人民路12
+    if not (is_building_name or has_house_number or is_road_or_village):
         return None
 
-    is_part_of_numbering = _BUILDING_WORD.search(house) or house.isascii() or house == "第"
-    if is_part_of_numbering:
+    # What stands before the digits may be part of a number instead of a name.
+    if _BUILDING_WORD.search(house):  # the 五组 of 五组12号, or the 三号楼 of 三号楼201
+        return None
+    if house.isascii() or house == "第":  # the letter of A201号, or the ordinal prefix of 第3号
         return None
 
     door_numbers = map(address.normalize_address_number, door.split("-"))

@@ -122,6 +122,8 @@ def manage_second_factor(request: Request) -> HttpResponse:
     now = timezone.now()
 
     if get_posted_action(request) == "forget":
+        # The cookie of a remembered computer is tied to the login's session hash. `end_sessions` changes that hash,
+        # which voids those cookies and every session. This session is then given the new hash to stay signed in.
         end_sessions(login)
         auth.update_session_auth_hash(request, login)
         messages.success(request, _("已清除记住的电脑，其他设备已退出登录。"))
