@@ -159,6 +159,7 @@ def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -
         batch = sheet.slice_rows(start, end)
         batch_line_numbers = {line.number for line in batch.lines}
         earlier_counts = {name: work.told.get(name, 0) for name in RESULT_LABELS}  # `told`: the counters so far
+        known_batch_problems = [problem for problem in known_problems if problem.line in batch_line_numbers]
         with work.step(done=end, size=row_count, row=end):
             plan = import_list(
                 kind,
@@ -167,9 +168,9 @@ def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -
                 by=draft.by,
                 now=work.now(),
                 community=draft.community,
-                leave_out=True,
-                whole=sheet,
-                wrong=[problem for problem in known_problems if problem.line in batch_line_numbers],
+                leave_out=True,  # invalid rows are skipped; otherwise one of them would stop the whole batch
+                whole=sheet,  # some checks compare a row with the entire list, for example to tell namesakes apart
+                wrong=known_batch_problems,  # these rows are skipped without being checked again
                 source=source,
             )
 
@@ -181,6 +182,7 @@ def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -
             }
             work.report_counters(**{name: earlier_counts[name] + batch_counts[name] for name in RESULT_LABELS})
 
+            # `plan.problems` holds `known_batch_problems` as well as any new ones, so it replaces this batch's share.
             other_problems = [problem for problem in known_problems if problem.line not in batch_line_numbers]
             known_problems = sorted([*other_problems, *plan.problems], key=lambda problem: problem.line)
             staging.save_upload_problems(upload_uuid, known_problems)

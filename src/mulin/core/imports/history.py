@@ -53,8 +53,13 @@ def create_import_record(
 
 
 def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal) -> None:
-    """Record the rows that a batch of an import created and changed; call it in the batch's transaction."""
-    # Only the lowest and the highest path are kept: the prefix that these two share, all paths share.
+    """Record the rows that a batch of an import created and changed; call it in the batch's transaction.
+
+    `source.place_path` is widened to the smallest place that contains every row written so far. For example, rows in
+    "BG/GH/3/" and "BG/GH/7/" give "BG/GH/".
+    """
+    # In sorted order, a string that lies between two strings with the same prefix has that prefix too. The common
+    # prefix of all paths is therefore that of the first and the last, and only these two need to be kept.
     outer_paths = [source.place_path] if source.place_path else []
     written_rows = journal.list_written_rows()
     while chunk := list(islice(written_rows, CHUNK)):

@@ -65,13 +65,15 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    """Delete every upload that names the person; the uploader has the file and is told to remove them from it."""
+    """Delete every pending upload that names the person, as a whole; the uploader still has the original file."""
     try:
         uploads = [upload for upload in list_pending_uploads() if _is_person_in_upload(person, upload)]
         for upload in uploads:
             staging.delete_staged_upload(upload.uuid)
         staging.delete_orphaned_upload_files(before=now)  # they are unreachable and may name the person
-    except StorageUnavailable:  # the name will be gone when storage is back, so all earlier uploads are deleted
+    except StorageUnavailable:
+        # The uploads cannot be searched now. Nor can they be searched later, because this erasure removes the name and
+        # phone number to search for. A job therefore deletes every upload made up to now, once the storage is back.
         jobs.enqueue_job(DROP_EARLIER, by=SYSTEM, now=now)
         return ErasureResult(0)
 

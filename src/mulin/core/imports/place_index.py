@@ -209,7 +209,11 @@ class PlaceIndex:
         return houses
 
     def _find_door(self, house: Place, parsed_address: address.Address, field: str) -> ResolvedHome:
-        """Resolve an address within a building: to the building, a registered door, or a door to be created."""
+        """Resolve an address within a building: to the building, a registered door, or a door to be created.
+
+        A door's code is its entrance (`unit`) and its number (`door`), or the number alone: "2-301" or "301". The
+        address and the registered door may each lack the entrance, so "301" can match "2-301", and the reverse.
+        """
         if not parsed_address.door:
             return ResolvedHome(house)
 
@@ -221,12 +225,10 @@ class PlaceIndex:
         if address.has_numbered_entrances(house.name):
             same_number_doors = self._doors_by_number.get((house.path, parsed_address.door), [])
         if parsed_address.unit:
-            # A door stored without an entrance fits, unless the list names it with several entrances.
-            same_number_doors = [
-                door
-                for door in same_number_doors
-                if door.code == parsed_address.door and len(self._entrances[door.path]) < 2
-            ]
+            # The address names an entrance, so only a door stored under its bare number can still fit. It does not fit
+            # if the list has that number in several entrances: 1-301 and 2-301 cannot both be the stored door 301.
+            doors_without_entrance = [door for door in same_number_doors if door.code == parsed_address.door]
+            same_number_doors = [door for door in doors_without_entrance if len(self._entrances[door.path]) < 2]
         if len(same_number_doors) > 1:
             raise Wrong(
                 field, _("%(house)s有多个 %(n)s，请注明单元。") % {"house": house.name, "n": parsed_address.door}

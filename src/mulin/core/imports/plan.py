@@ -219,7 +219,11 @@ def _read_import_row(sheet: Sheet, line: SheetRow, mapped_fields: list[ImportFie
 def validate_import_rows(
     sheet: Sheet, fields: tuple[ImportField, ...], mapped: Mapped, take: RowHandler, progress: ProgressCallback | None
 ) -> ImportPlan:
-    """Run a validator on each row, which says "new", "changed" or "same" or records errors; return the plan."""
+    """Call the validator `take` on each row of the sheet and return the resulting plan.
+
+    `take` returns the row's outcome ("new", "changed" or "same"). It rejects a row by raising `Wrong` or `Refusal`,
+    or by leaving errors in `row.faults`.
+    """
     plan = ImportPlan()
     labels = {import_field.code: str(import_field.label) for import_field in fields}
     field_order = [_WHOLE_ROW, *labels]
@@ -228,8 +232,10 @@ def validate_import_rows(
     for line in sheet.lines:
         plan.rows += 1
         row = _read_import_row(sheet, line, mapped_fields, mapped)
+        # This calls `take(row)`. It goes through `parse_field` so that a `Refusal` is recorded as a fault of the whole
+        # row; the outcome of such a row is `no_outcome`.
         no_outcome = ""
-        outcome = row.parse_field(_WHOLE_ROW, no_outcome, take, row)  # a refusal becomes a fault of the whole row
+        outcome = row.parse_field(_WHOLE_ROW, no_outcome, take, row)
         if row.faults:
             faulty_codes = sorted(row.faults, key=field_order.index)
             # Messages may quote a cell, so identity numbers in them are masked.

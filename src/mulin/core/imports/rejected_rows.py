@@ -37,6 +37,7 @@ from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow, cells
 
 REASONS_HEADING = "哪里不对"
 CHOICES_PREFIX = "上次导入时的选择（请不要改）："
+# Two keys of the line of choices; see `collect_choices_for_rejects_file`.
 DIVIDED = "divided"
 COORDINATES = "coordinates"
 MAX_CELL_LENGTH = 30_000  # the most characters written into one cell
@@ -106,13 +107,29 @@ def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
 def collect_choices_for_rejects_file(
     head: tuple[str, ...], draft: ImportDraft, coordinates: str = ""
 ) -> dict[str, str]:
-    """Collect the columns and answers that a file of rejected rows must carry, as its rows alone do not show them."""
-    # Corrected rows may name other buildings, so the question of creating them is asked again.
-    choices = {key: answer for key, answer in draft.answers.items() if not key.startswith((totals.KEY, "buildings:"))}
+    """Collect what a file of rejected rows must carry so that its rows are read as they were in the whole list.
+
+    The result has these keys:
+
+    - The key of each question that the import asked, with its answer.
+    - "map:" and a field's code, such as "map:phone", for each field whose column could not simply be guessed from the
+      headings. The value is the heading of the chosen column, or "" if the field was given no column.
+    - `DIVIDED`, if the list was divided into buildings or village groups, by a column or by section titles.
+    - `COORDINATES`, with the coordinate system that was chosen, if any.
+    """
+    # Two kinds of answer hold only for the rows as they were uploaded: the confirmation of a total row that is not the
+    # sum of those rows, and the decision on creating the buildings that they name. Corrected rows may differ in both.
+    one_time_key_prefixes = (totals.KEY, "buildings:")
+    choices = {key: answer for key, answer in draft.answers.items() if not key.startswith(one_time_key_prefixes)}
+
+    # In a village, a bare door number such as "12" is a whole address, unless the list is divided into buildings or
+    # groups. The rejected rows alone may no longer show that division. When they are uploaded again, DIVIDED sets
+    # `Sheet.has_section_titles`, so that a row which lacks its building is refused again.
     if draft.sheet.has_section_titles or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
-        choices[DIVIDED] = "yes"  # so that a door without its building is still refused
-    columns = RememberedChoices().with_latest_choices(head, draft.mapped, draft).export_column_headings(head)
-    choices |= columns
+        choices[DIVIDED] = "yes"
+
+    choices_of_this_import = RememberedChoices().with_latest_choices(head, draft.mapped, draft)
+    choices |= choices_of_this_import.export_column_headings(head)  # the "map:" keys
     if coordinates:
         choices[COORDINATES] = coordinates
     return choices
@@ -172,8 +189,11 @@ def build_rejected_rows_file(
     """
     reasons_by_line = _group_reasons_by_line(sheet, problems, quantities)
 
-    # Extra cells of a CSV row were joined to one cell in reading; undo that, unless the user chose to join them.
     choices = choices or {}
+
+    # A CSV row with an unquoted comma has more cells than there are headings. The reader joins the surplus into the
+    # cell under `sheet.overflow_head`, and keeps that cell's own content in `sheet.overflow`, by line number. The cell
+    # gets its own content back, unless the user answered that the joined text belongs together.
     has_overflow = sheet.overflow_head in sheet.head and sheet.overflow
     if has_overflow and choices.get(commas.KEY) != commas.JOIN:
         sheet = commas.split_overflow_cells(sheet)
@@ -187,8 +207,11 @@ def build_rejected_rows_file(
         if line.number in reasons_by_line
     ]
 
-    # Columns that were only left unread need no line: the same headings recall that (`remembered_choices.py`).
-    needs_choices_line = choices and (added_headings or any(choices.values()))
+    # A choice of "" only says that a field was given no column. The user's column choices are also remembered for
+    # their next upload with the same headings, so such choices alone are not worth a line. With added headings that
+    # memory no longer applies, and the line has to carry them.
+    has_non_empty_choice = any(choices.values())
+    needs_choices_line = choices and (added_headings or has_non_empty_choice)
     choices_line = format_import_choices_line(choices) if needs_choices_line else ""
     title_lines = [text[:MAX_CELL_LENGTH] for text in (sheet.title, choices_line) if text]
     return _build_file_like_upload(data, title_lines, head, rows)
@@ -204,8 +227,11 @@ def _build_file_like_upload(
     all_cells = [cell for row in rows for cell in row]
     has_date_without_year = any(cell.date and _parse_cell_datetime(cell) is None for cell in all_cells)
     has_merged_cells = any(cell.group for cell in all_cells)
+    # A web page that poses as an Excel file may hold a date without a year, such as 3月12日, which a workbook cannot
+    # store as a date. Such rows go into a CSV file. If there are merged cells, which only a workbook can keep, the
+    # workbook is built all the same and holds that date as text.
     if has_date_without_year and not has_merged_cells:
-        # A web page may say 3月12日, which a workbook cannot store as a date.
+        # The upload was no CSV file and has no separator or encoding to copy. Empty `data` gives commas and UTF-8.
         return _build_csv_file(data=b"", title_lines=title_lines, head=head, rows=rows)
 
     return _build_xlsx_file(title_lines, head, rows)
@@ -310,7 +336,8 @@ def _parse_cell_datetime(cell: SheetCell) -> datetime | None:
 def _get_xlsx_value_and_format(cell: SheetCell, *, struck: bool) -> tuple[Any, str]:
     """Return the value and number format that reproduce a cell in a workbook.
 
-    A cell's `fault` says that its text cannot be what was meant; being `struck` through is one such fault.
+    A cell's `fault` says that its text cannot be what was meant; being `struck` through is one such fault. A faulty
+    cell is written so that it is rejected again if the user uploads the file without correcting it.
     """
     text = cell.text
     moment = _parse_cell_datetime(cell) if cell.date else None
@@ -319,6 +346,8 @@ def _get_xlsx_value_and_format(cell: SheetCell, *, struck: bool) -> tuple[Any, s
             return moment, "m-d"
         return moment, ("yyyy-mm-dd hh:mm:ss" if " " in text else "yyyy-mm-dd")
 
+    # A spreadsheet keeps only 15 digits of a number, so a longer one, such as an identity number, is read as digits
+    # with a fault. Written as text, the rounded digits would look intact, so they are written as a number again.
     has_damaged_value = bool(cell.fault) and not struck
     is_rounded = has_damaged_value and text.isdecimal()
     if cell.number or cell.format or is_rounded:

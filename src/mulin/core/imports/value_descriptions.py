@@ -139,19 +139,21 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
     return values
 
 
-def _format_parsed_cell_value(row: ImportRow, code: str, text: str, value: str | None) -> str:
-    """Return the parsed value to display beside a cell, or "" if it equals the cell's text.
+def _format_parsed_cell_value(row: ImportRow, code: str, cell_text: str, formatted_value: str | None) -> str:
+    """Return what the preview shows beside a cell, or "" if the cell is imported just as it is written.
 
-    `text` is the cell as it stands in the file, and `row.text` what the import takes from it. A `value` of None has no
-    display form, and an empty one is not imported.
+    `cell_text` is the cell as it stands in the file. `formatted_value` is its parsed value as text: None if the field
+    has no parsed value that can be displayed, and "" if parsing left nothing to import.
     """
     if code in row.faults:
         return UNREAD
-    if not row.text(code) or value == "":
-        return _("不予导入") if text else ""
-    if value is None:
-        value = row.text(code)
-    return "" if value == text else value
+
+    text_to_import = row.text(code)  # the import's steps may have rewritten or emptied the cell's text
+    if not text_to_import or formatted_value == "":
+        return _("不予导入") if cell_text else ""
+
+    imported_value = text_to_import if formatted_value is None else formatted_value
+    return "" if imported_value == cell_text else imported_value
 
 
 def _build_parsed_cell_previews(
@@ -161,6 +163,8 @@ def _build_parsed_cell_previews(
     for field in fields:
         text = draft.get_raw_text(line, field.code)
         value = formatter.format_value(field.code, values[field.code]) if field.code in values else None
+        # The date of birth has no column of its own. If the import found a full date, in the column of the year or in
+        # the identity number, the preview shows that date and not only its year.
         if field.code == "birth_year" and row.text("birth_date"):
             value = row.text("birth_date")
 
