@@ -109,29 +109,39 @@ def _choose_worksheets_to_import(
 def _preview_or_import_worksheet(
     request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet
 ) -> HttpResponse:
-    """Render the parsed list, or store it if the posted form leaves no question open."""
+    """Render the parsed list, or store it if the posted form leaves no question open.
+
+    The `draft` is the list with the chosen columns and answers applied. The `plan` says what its rows would change.
+    """
     last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, request.viewer)
+    # A corrected file of rejected rows carries the columns that were chosen for its original list, and those win.
     last_choices = last_choices.with_returned_columns(sheet)
     form = _build_mapping_form(request, upload, kind, sheet, last_choices)
-    draft = _apply_posted_answers(request, upload, sheet, form, last_choices) if form.is_valid() else None
+    if not form.is_valid():
+        return _render_preview(
+            request, upload, kind, sheet, form=form, last_choices=last_choices, draft=None, plan=None
+        )
+
+    draft = _apply_posted_answers(request, upload, sheet, form, last_choices)
+    is_posted = request.method == "POST"
+    if is_posted and _needs_preview_again(request, draft):
+        return redirect(f"{request.path}?{urlencode(form.as_query())}")
 
     plan = None
-    if draft and request.method == "POST":
-        if _needs_preview_again(request, draft):
-            return redirect(f"{request.path}?{urlencode(form.as_query())}")
+    if is_posted and not draft.open_questions:
+        _save_choices_with_upload(upload, sheet, draft)
+        # An import type that is `partly` skips invalid rows, and is written by a job however short the list is.
+        if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
+            return _queue_import_job(request, upload, form, draft)
 
-        if not draft.open_questions:
-            choices = last_choices.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
-            _save_choices_with_upload(upload, sheet, draft)
-            always_needs_job = kind.partly
-            if len(draft.sheet.lines) > MAX_INLINE_ROWS or always_needs_job:
-                return _queue_import_job(request, upload, form, draft)
-            plan, source = _store_valid_rows(request, upload, kind, draft, choices)
-            if source is not None:
-                return redirect("imports:one", source.uuid)
+        # These are offered again for the next list with the same headings. A job works them out by itself.
+        choices_to_remember = last_choices.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
+        plan, source = _store_valid_rows(request, upload, kind, draft, choices_to_remember)
+        if source is not None:
+            return redirect("imports:one", source.uuid)
 
     # Nothing was stored. If that was tried and no row was valid, its plan says why.
-    if draft and plan is None:
+    if plan is None:
         plan = _build_preview_plan(kind, draft)
     return _render_preview(request, upload, kind, sheet, form=form, last_choices=last_choices, draft=draft, plan=plan)
 
@@ -153,9 +163,10 @@ def _render_preview(
     mapped = draft.mapped if draft else {}
     context |= _build_preview_context(request, upload, kind, shown_sheet, mapped)
     if draft and plan:
-        context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": plan.rows}
+        checked_row_count = plan.rows  # of a long list, only the first rows may have been checked
+        context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": checked_row_count}
         context["column_offers"] = _list_column_offers(request, kind, draft)
-        context["readings"] = build_parsed_preview(kind.code, draft, plan)
+        context["readings"] = build_parsed_preview(kind.code, draft, plan)  # how the cells were understood
 
     has_reviewed_columns = form.chosen
     ambiguous_fields = [] if has_reviewed_columns else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
@@ -163,9 +174,11 @@ def _render_preview(
     context["remembered"] = not has_reviewed_columns and bool(last_choices.columns)
 
     if draft and plan and not ambiguous_fields:
+        # `_build_preview_context` fills "maps" if the list has a point, with a link for each coordinate system.
         awaits_coordinate_system = context.get("maps") and not upload.coordinates
-        context["asks"] = bool(draft.asked_questions)
-        context["can_store"] = plan.good and not (draft.open_questions or awaits_coordinate_system)
+        valid_row_count = plan.good
+        context["asks"] = bool(draft.asked_questions)  # whether the page shows questions, answered or not
+        context["can_store"] = valid_row_count and not (draft.open_questions or awaits_coordinate_system)
 
     problems = plan.problems if plan else staging.load_upload_problems(upload.uuid)
     context |= _paginate_problems(request, problems)
@@ -183,9 +196,11 @@ def _list_column_offers(request: Request, kind: ImportType, draft: ImportDraft) 
 
 
 def _save_choices_with_upload(upload: staging.StagedUpload, sheet: Sheet, draft: ImportDraft) -> None:
-    """Save the user's answers with the upload, for its rejected-rows file and its background job.
+    """Save with the upload what its background job and its file of rejected rows need later.
 
-    The job's arguments may hold no free text.
+    The job reads `answers` from here, because they may quote cells and a job's own arguments may hold no free text.
+    The file of rejected rows carries `choices` (the columns and answers), so that it is read the same way when it is
+    uploaded again. `quantities` tells that file which columns hold amounts, such as money or areas.
     """
     choices = rejected_rows.collect_choices_for_rejects_file(sheet.head, draft, upload.coordinates)
     quantities = [column for _code, column, _measure in list_quantity_columns(draft)]

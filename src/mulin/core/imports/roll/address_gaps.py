@@ -35,7 +35,10 @@ _ROOM_OR_ENTRANCE_ALONE = re.compile(r"\d{3,4}室?|.单元.*")  # 201室, 2单�
 
 def ask_about_unread_address_columns(draft: ImportDraft) -> None:
     """Ask where the door or the building stands, if the headings name none."""
-    if "name" not in draft.mapped or "column:door" in draft.asked_questions:
+    # The earlier step in `steps/columns.py` asks for the door's column if several could be it, or the only one is
+    # doubtful. The user has then already been asked where the address stands, so nothing more is asked here.
+    was_asked_for_door_column = "column:door" in draft.asked_questions
+    if "name" not in draft.mapped or was_asked_for_door_column:
         return
 
     if not _has_values(draft, "door"):
@@ -49,12 +52,15 @@ def _has_values(draft: ImportDraft, code: str) -> bool:
 
 
 def _lacks_building(draft: ImportDraft, line: SheetRow) -> bool:
-    """Return whether a row has a room number or an entrance, and its door names no building."""
-    door = draft.get_row_text(line, "door")
-    if not draft.get_row_text(line, "unit"):  # the column of the entrance (单元)
-        return _ROOM_OR_ENTRANCE_ALONE.fullmatch(door) is not None
+    """Return whether a row has a room number or an entrance, and its door cell names no building."""
+    door_cell = draft.get_row_text(line, "door")
+    entrance_cell = draft.get_row_text(line, "unit")  # 单元
+    if not entrance_cell:  # then only the door cell can show that the home is in a building
+        return _ROOM_OR_ENTRANCE_ALONE.fullmatch(door_cell) is not None
 
-    parsed_address = address.parse_address(door)
+    # The parser takes the first number for the building and only a further one for the door, so 3-201 has a
+    # parsed `door` and a bare 201 has none.
+    parsed_address = address.parse_address(door_cell)
     return not (parsed_address and parsed_address.door)
 
 
@@ -145,6 +151,7 @@ def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> No
     """Give each row without a door the address above it; reject it if there is none or its own cells differ."""
     numbers_without_door = set(numbers)
     address_above: dict[str, str] = {}
+    # Unlike `sheet.lines`, `all_lines` includes the rows that earlier steps left out; one may hold the address above.
     for line in draft.all_lines:
         own_address = {code: draft.get_row_text(line, code) for code in ADDRESS_FIELDS}
         if line.number not in numbers_without_door:

@@ -24,6 +24,7 @@ MOST_NAMED = 8
 
 
 def _names_changed_people(draft: ImportDraft) -> bool:
+    """Return whether the list names anybody in whose record a value has ever been replaced."""
     names = sorted({build_name_key(draft.get_row_text(line, "name")) for line in draft.sheet.lines})
     scope = get_viewer_for_resident_lookups(draft.by).build_scope_filter("people.read", "person__place_path")
     changes = FormerValue.objects.filter(scope)
@@ -38,7 +39,11 @@ def _may_overwrite_corrected_dwellings(draft: ImportDraft) -> bool:
 
 
 def ask_about_newer_corrections(draft: ImportDraft) -> None:
-    """Ask which values win, if the list names somebody whose record, or gives a door's use, that was changed since."""
+    """Ask whether the list or the stored records win where they differ, if the list may be the older of the two.
+
+    It may be older if it names somebody whose record has been changed, or if it gives uses or owners of doors while
+    a worker has corrected any door by hand. The answer is not used here: `NewerCorrections` reads it from the sheet.
+    """
     if draft.open_questions or "name" not in draft.mapped:
         return
 

@@ -52,6 +52,7 @@ class DwellingChanges:
 
     def accept_row(self, row: ImportRow, home: ResolvedHome) -> bool:
         """Take a valid row's use and owner, and return whether they change anything."""
+        # A door that is yet to be created is `home.door`, in the building `home.place`. A stored door is `home.place`.
         is_door = home.door is not None or home.place.kind == Kind.DOOR
         if not is_door or not (row.text(USE) or row.text(OWNER)):
             return False
@@ -59,6 +60,8 @@ class DwellingChanges:
         door_code = home.door.code if home.door else ""
         title = f"{home.place.title}{door_code}"
         stored_dwelling = self._stored.get(home.path) or Dwelling()
+        # Several rows may name one door, so this row adds to what earlier ones changed. The entry is put back below
+        # only if it holds a change.
         listed_dwelling = self._changes.pop(home.path, None) or _ListedDwelling(home)
         values_before = (listed_dwelling.use, listed_dwelling.owner)
 
@@ -116,7 +119,7 @@ class DwellingChanges:
                 dwelling = update_dwelling(
                     door=door, use=listed_dwelling.use, owner=listed_dwelling.owner, by_hand=False, by=by, now=now
                 )
-                journal.track_created([dwelling])
+                journal.track_created([dwelling])  # ignored for a stored dwelling, which `track_changes` has seen
 
             journal.track_created(Dwelling.objects.bulk_create(new_dwellings_without_owner))
 

@@ -52,8 +52,15 @@ class FactColumnFinder:
     def _find_column_owners(self, fact: Fact) -> dict[int, ColumnOwner]:
         """Return whom each free, non-empty column with one of a fact's headings is about."""
         draft = self._draft
-        spellings = [key for key in self._heads.keys if key.startswith("是否") and find_fact_by_heading(key, [fact])]
-        field = ImportField(fact.key, fact.headings[0], (*fact.headings, *spellings), others=RELATIVES, personal=True)
+        # A yes/no heading words a fact freely, such as 是否享受低保待遇 for 是否低保. `find_column_owners` would not
+        # recognise it, so this list's own wordings are added to the fact's headings.
+        yes_no_headings = [
+            key for key in self._heads.keys if key.startswith("是否") and find_fact_by_heading(key, [fact])
+        ]
+        # `find_column_owners` works on import fields, so the fact is described as one. It is about the row's person
+        # (`personal`), and a word of `RELATIVES`, such as 配偶 (spouse), marks a column as somebody else's.
+        headings = (*fact.headings, *yes_no_headings)
+        field = ImportField(fact.key, fact.headings[0], headings, others=RELATIVES, personal=True)
 
         owners: dict[int, ColumnOwner] = {}
         for column, owner in self._heads.find_column_owners(field, draft.mapped["name"]).items():
@@ -136,6 +143,8 @@ def ask_about_unknown_values(
     # A question quotes its value, so long texts and texts with numbers to be masked share one question too.
     is_askable = all(len(word) <= LONGEST_WORD and mask_identity_numbers_in_text(word) == word for word in words)
     can_only_skip = len(offered_choices) == 1
+    # `unread_columns` has the headings of the columns that no import field or earlier step reads. The words of a
+    # column that already serves another purpose get no questions of their own.
     if can_only_skip or len(words) > MOST_QUESTIONS or not is_askable or heading not in draft.unread_columns:
         ask_about_dropped_values(draft, column, words)
         return {}

@@ -34,9 +34,11 @@ def read_management_grid_column(draft: ImportDraft) -> None:
 
     finder = FactColumnFinder(draft)
     fact = facts.get_facts([GRID])[GRID]
-    # A grid belongs to the row's door, so a plain heading is read whoever is named before it.
-    named_columns = finder.claim_columns_named(fact.headings)
-    columns = [named_columns[0]] if named_columns else finder.claim_fact_columns(fact)
+    # A row may name several people, and `claim_fact_columns` takes a column that follows a relative's name to be
+    # about that relative. A grid belongs to the door and not to a person, so a column with exactly one of the grid's
+    # headings is taken wherever it stands. Only without one is `claim_fact_columns` tried. At most one column is read.
+    columns_with_exact_heading = finder.claim_columns_named(fact.headings)
+    columns = columns_with_exact_heading[:1] or finder.claim_fact_columns(fact)
     for column in columns:
         names_by_word = _parse_grid_names(draft, column)
         for line in draft.sheet.lines:

@@ -2,6 +2,13 @@
 
 A community without buildings gets them from its first list. If it already has some, an unknown building
 may be a typo, so its rows are rejected unless the user decides otherwise.
+
+A `ParsedHome` holds the parts of an address. 桂花园3幢2单元201 has the `estate` 桂花园, the building's `number` 3 and
+`word` 幢, the `unit` 2 and the `door` 201. In a village, a group of houses (`GROUP`, 组) takes the building's place.
+A road or a named house has `house` in place of `number`: 人民路12号 has the `house` 人民路 and the `door` 12.
+
+A question's `preselected` answer is accepted unless the user changes it. Its `default` is what the import command
+assumes, while the page still has the user confirm it. With neither, nothing is imported until it is answered.
 """
 
 from __future__ import annotations
@@ -94,9 +101,11 @@ def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) 
     ):
         return
 
+    # With a building column, the door cell holds only the room, so no row is taken to name an estate.
+    has_building_column = "building" in draft.mapped
     doors = {line.number: address.parse_address(draft.get_row_text(line, "door")) for line in draft.sheet.lines}
     lines_without_estate = [
-        line for line, door in doors.items() if "building" in draft.mapped or (door and not door.compound)
+        line_number for line_number, door in doors.items() if has_building_column or (door and not door.compound)
     ]
     if not lines_without_estate:
         return
@@ -104,8 +113,8 @@ def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) 
     text = _("工作表名为“%(name)s”。未填写小区的行是否都属于该小区？") % {"name": name}
     question = ImportQuestion(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no")
     if draft.ask_question(question) == "yes":
-        for line in lines_without_estate:
-            draft.set_text(line, "compound", name)
+        for line_number in lines_without_estate:
+            draft.set_text(line_number, "compound", name)
 
 
 def _collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> dict[Place, Homes]:
@@ -127,7 +136,10 @@ def _collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> 
 
 
 def _add_word_to_bare_building_number(draft: ImportDraft, row: ImportRow) -> None:
-    """Turn a bare number in the row's building cell into 3组 if the heading says so, or 3幢 if the row has no door."""
+    """Turn a bare number in the row's building cell into 3组 if the heading says so, or 3幢 if the row has no door.
+
+    With a door, the cells are joined to 3-201, which is an address without any word. A 3 alone is not.
+    """
     if not row.text("building").isdecimal():
         return
 
@@ -149,18 +161,26 @@ def _parse_unregistered_address(
 
     _add_word_to_bare_building_number(draft, row)
     text = join_address_cells(row)
-    houses = place_index.find_buildings(community, text)
-    if len(houses) == 1 and _is_certain_building_match(place_index, houses[0], text):
+    registered_matches = place_index.find_buildings(community, text)
+    is_registered = len(registered_matches) == 1 and _is_certain_building_match(
+        place_index, registered_matches[0], text
+    )
+    if is_registered:
         return None, None
 
     street = place_index.by_path[place_index.get_parent_path(community.path)]
     home = parse_home_address(text, [street.name, community.name])
-    if home is None or len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE:
-        return None, None
-    if len(houses) > 1 and not (home.estate or home.house):  # validation asks the user to name the estate
+    if home is None:
         return None, None
 
-    # A bare door number is a whole address only in a village, and in a list without a building column or sections.
+    is_too_long = len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE
+    is_ambiguous = len(registered_matches) > 1 and not (home.estate or home.house)  # validation asks for the estate
+    if is_too_long or is_ambiguous:
+        return None, None
+
+    # `parse_home_address` reads a bare door number, such as 12号, as a door in a `house` named after the community.
+    # That is a whole address only in a village without groups. A building column, or section titles such as 第三组
+    # between the rows, show that there are groups or buildings, so the number alone is incomplete.
     is_bare_number = home.house == community.name
     allows_bare_numbers = (
         community.kind == Kind.VILLAGE and "building" not in draft.mapped and not draft.sheet.has_section_titles
@@ -228,10 +248,15 @@ class _CommunityPlanner:
             key = _get_building_key(home)
             name = names[key]
             if key in new_buildings and not may_create:
+                # Validation looks for a row without a planned home among the registered buildings, and rejects it
+                # if it finds none.
                 continue
 
-            # Such as 3组 where the building is named 3幢; the number 1 only makes the word an address.
+            # The row says 3组 where the building is named 3幢, or the reverse. `matches_building_type` recognises
+            # the word only after a number, and any number will do.
             is_other_type = home.word and not address.matches_building_type(f"1{home.word}", name)
+            # If one row has 3幢201 and another 3幢2单元201, a new building has no stored doors to tell whether
+            # they are the same.
             lacks_unit = not home.unit and (key, home.door) in doors_with_unit
             if is_other_type:
                 message = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
@@ -256,17 +281,20 @@ class _CommunityPlanner:
         counts_by_name = Counter(home.estate for home in self._homes.values())
         listed_names = [name for name, _count in counts_by_name.most_common() if name]
         registered_names = list(self._estates.values())
+        # Spellings of one name share a key, which gets the first of them: registered names, then by frequency.
         names_by_key: dict[str, str] = {}
         for name in (*registered_names, *listed_names):
             names_by_key.setdefault(build_estate_key(name), name)
 
-        # Of two similar names the user may merge the later, if it is new, into the earlier.
+        # Of two similar names the user may merge the later, if it is new, into the earlier. A merge gives the later
+        # key the earlier name, so two keys may already have the same name when their pair comes up.
         listed_keys = set(map(build_estate_key, listed_names))
         for first_key, second_key in combinations(list(names_by_key)[:MOST_COMPARED], 2):
             first_name = names_by_key[first_key]
             second_name = names_by_key[second_key]
             is_second_new = second_key in listed_keys and second_name not in registered_names
-            may_be_same = is_second_new and first_name != second_name and is_similar_estate_name(first_key, second_key)
+            are_merged = first_name == second_name
+            may_be_same = is_second_new and not are_merged and is_similar_estate_name(first_key, second_key)
             if may_be_same and self._ask_if_same_estate(first_key, second_key, names_by_key):
                 names_by_key[second_key] = first_name
 
@@ -281,12 +309,18 @@ class _CommunityPlanner:
             ("other", _("否，是两个地点")),
         ]
         pair = "|".join(sorted((first_key, second_key)))
+        # A community's first list creates all its places, so there the question has no default and must be answered.
         default = "other" if self._buildings else ""
         return self._ask_for_community(f"same:{pair}", text, choices, default=default) == "same"
 
     def _group_lines_without_estate(self) -> dict[tuple[tuple[str, ...], bool], list[int]]:
-        """Group the lines that name no estate by the estates they may mean, and whether those have their number."""
-        # Buildings and village groups are kept apart, by `is_group`.
+        """Group the lines that name no estate by the estates that other lines name and that they may mean.
+
+        Each key is `(estates, is_number_taken)`. For example, the list has 桂花园3幢 and 梅园5幢. A line 3-201 gets
+        `(("桂花园",), True)`, because that estate has a building 3. A line 7-201 gets both estates and False.
+        """
+        # A village group (3组) can only be in an estate that has groups, and a building in one that has buildings.
+        # So both of these are keyed by `is_group`, and the second also by the building's number.
         estates_by_kind: dict[bool, set[str]] = defaultdict(set)
         estates_by_number: dict[tuple[bool, str], set[str]] = defaultdict(set)
         for home in self._homes.values():
@@ -307,7 +341,9 @@ class _CommunityPlanner:
         """Return the estate chosen for some lines, or `NONE` or `BACK`."""
         text = _("%(n)s 行未填写小区或自然村（首次出现在第 %(line)s 行），请选择其所在位置。")
         choices = [(name, name) for name in estates]
-        if is_number_taken:  # an estate already has a building of this number
+        # If one of `estates` has a building of the lines' number, they are taken to mean such a building. `NONE`
+        # is then not offered, as it would create one more building of that number outside any estate.
+        if is_number_taken:
             default = estates[0] if len(estates) == 1 else BACK
         else:
             choices.append((NONE, _("都不是，直接登记在社区（村）下")))
