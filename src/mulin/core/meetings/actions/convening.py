@@ -22,12 +22,12 @@ from mulin.core.refusals import Refusal, require
 
 @dataclass(frozen=True)
 class CallDetails:
-    """The details of a meeting's announcement that only some procedures need; `MeetingState` explains each."""
+    """The details of a meeting's announcement that only some procedures need; an empty value means "not stated"."""
 
-    urgent: str = ""
-    part: Place | None = None
-    women: int = 0
-    area: int = 0
+    urgent: str = ""  # the reason why the meeting is called at short notice
+    part: Place | None = None  # the village group, compound or building that meets, if not the whole community
+    women: int = 0  # how many of the representatives are women
+    area: int = 0  # the floor area of all owners together, in hundredths of a square metre
 
 
 def build_convening_details_payload(details: CallDetails | None, state: MeetingState) -> dict[str, Any]:

@@ -55,6 +55,8 @@ class AgeUnclear(Refusal):
 def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of_age: bool = False) -> None:
     """Refuse a voter who lives elsewhere or is too young; `of_age` means that the birthday was checked.
 
+    `path` is the path of the place that meets. A place's path begins with the paths of the places that contain it.
+
     Raises
     ------
     NoVote, AgeUnclear
@@ -62,9 +64,12 @@ def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of
 
     """
     placeholders = {"name": person.name, "age": age}
+    has_home_within = person.place_path.startswith(path)
+    # Somebody who is registered at the community itself, without a door, may live in any part of it.
+    is_registered_at_wider_place = path.startswith(person.place_path)
+    # If two records of one person were merged with `two_homes`, the person also lives at the `other` record's address.
     second_homes = Merge.objects.filter(kept=person, two_homes=True, other__place_path__startswith=path)
-    # Somebody registered without a door may live in any part of the community.
-    lives_here = person.place_path.startswith(path) or path.startswith(person.place_path) or second_homes.exists()
+    lives_here = has_home_within or is_registered_at_wider_place or second_homes.exists()
     has_left = person.left_on is not None and person.left_on <= day
     if not lives_here or has_left:
         raise NoVote(_("%(name)s 登记的住址不在本次会议范围内，没有表决权。") % placeholders)
@@ -155,7 +160,12 @@ def require_removable_from_roll(locked: MeetingTransaction, line: Listed | None)
 def require_proxy_from_household(
     locked: MeetingTransaction, absent: Person | None, proxy: UUID, name: str = ""
 ) -> None:
-    """Refuse a proxy for a rural collective's member unless an adult member of the same household (article 27)."""
+    """Refuse a proxy for a rural collective's member unless an adult member of the same household (article 27).
+
+    `absent` and `name` identify the member who is represented; `absent` is None if they are not a registered resident.
+    `proxy` is the uuid of the proxy's `Attendance`. No age is checked here: the proxy must be signed in as a voting
+    member (`STAKEHOLDER`), and the collective puts only adults on that roll.
+    """
     if _get_procedure(locked).eligible != "stakeholders":
         return
 

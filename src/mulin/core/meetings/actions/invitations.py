@@ -70,19 +70,25 @@ def _is_on_meeting_roll(person: Person, meeting: Meeting, unsaved_lines: Sequenc
 
 
 class _RollTracker:
-    """Who is on a roll so far, as a resident or by a typed name alone."""
+    """Who is on a roll so far, as a resident or by a typed name alone.
+
+    A line with only a name is taken to be the first resident of that name who is added afterwards. For example, after
+    the typed name 王芳, the resident 王芳 is not new, but a second resident called 王芳 is.
+    """
 
     def __init__(self) -> None:
         self.people: set[Person] = set()
-        self.name_keys: set[str] = set()
-        self.name_only_keys: set[str] = set()  # names without a resident behind them
+        self.name_keys: set[str] = set()  # the names of all lines
+        self.name_only_keys: set[str] = set()  # the names of typed lines that no resident has been matched with yet
 
     def add(self, person: Person | None, name_key: str) -> bool:
         """Note one line, and return whether it stands for somebody new."""
         if person:
-            is_new = person not in self.people and name_key not in self.name_only_keys
+            matches_typed_line = name_key in self.name_only_keys
+            is_new = person not in self.people and not matches_typed_line
             self.people.add(person)
-            self.name_only_keys.discard(name_key)  # the typed line is this person's; a namesake gets another line
+            if matches_typed_line:
+                self.name_only_keys.remove(name_key)
         else:
             is_new = name_key not in self.name_keys
             if is_new:
@@ -250,12 +256,15 @@ def enlist_branch_members(*, number: str, by: Viewer, now: datetime) -> list[Lis
     with meeting_transaction(number, by=by, now=now) as locked:
         state = locked.state
         branch = locked.meeting.convenor
-        locked.is_unchanged = True  # only read here; `add_to_meeting_roll` writes in a transaction of its own
+        # This block only reads, so the meeting need not be saved at its end. `add_to_meeting_roll` does the writing.
+        locked.is_unchanged = True
 
-    # The branch's committee proposes; all other meetings of party members are of the whole branch.
+    # Every procedure for Party members is a meeting of the whole branch, except "branch_proposes" (党支部提议), at
+    # which only the branch's committee meets.
     is_for_members = (
         state.procedure and state.procedure.eligible == "party" and state.procedure.code != "branch_proposes"
     )
+    # Who may vote is stated either by name, in `roll`, or only as a number of voters, in `entitled`.
     is_already_stated = state.roll or state.entitled
     if not is_for_members or is_already_stated:
         return []

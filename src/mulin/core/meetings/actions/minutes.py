@@ -28,7 +28,8 @@ def post_minutes(
 ) -> Minutes:
     """Publish a meeting's minutes; a new version supersedes the last, which stays readable.
 
-    The text of the last version makes no new one, so that a form that is sent twice counts once.
+    If the text equals that of the last version, that version is returned, so a form that is sent twice counts once.
+    Confirmed minutes are final, so then even the same text goes on to `apply_entry`, which refuses it.
 
     Raises
     ------
@@ -84,7 +85,8 @@ def object_to_minutes(
 def _require_valid_signatures(locked: MeetingTransaction, signed: set[str], refused: set[str]) -> None:
     """Require signatures from attendees, at least one of whom did not write the minutes.
 
-    Checked here and not in the fold, because earlier releases confirmed minutes without signatures.
+    `apply_entry` runs its rules again whenever a meeting's state is rebuilt from its entries (`locked.lines`). Earlier
+    releases confirmed minutes without signatures, and those entries must stay valid, so this check is kept apart.
     """
     if not signed:
         raise Refusal(_("请勾选已在纪要上签字的人员，无人签字不能确认。"))
@@ -118,6 +120,7 @@ def confirm_minutes(
                 "refused": sorted(str(seat) for seat in refused),
             }
             locked.apply_entry("minutes_confirmed", payload)
+            # The entry's own refusals, such as an outdated version, come first. A refusal here rolls the entry back.
             _require_valid_signatures(locked, set(map(str, signed)), set(map(str, refused)))
             publish_event(MinutesConfirmed(number, sha256, now))
 

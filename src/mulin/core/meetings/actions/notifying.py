@@ -46,7 +46,8 @@ def notify_meeting_changes(
     """Notify the people concerned of the changes that one action made to a meeting."""
     number = meeting.thread.number
     if before.starts_at and _get_phase_time_and_room(before) != _get_phase_time_and_room(after):
-        # Pending calls would announce a date that no longer holds.
+        # Pending notices would announce a date that no longer holds. Those that `appointments` queues have a `kind`,
+        # and it corrects them itself; any without one can only be expired.
         delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)
 
     _expire_notices_to_removed_names(before.roll.keys() - after.roll.keys(), now)
@@ -99,7 +100,8 @@ def _has_announcement_changed(before: rules.MeetingState, after: rules.MeetingSt
     return _fingerprint_agenda_and_invitees(before) != _fingerprint_agenda_and_invitees(after)
 
 
-def _get_phase_time_and_room(state: rules.MeetingState) -> tuple[object, ...]:
+def _get_phase_time_and_room(state: rules.MeetingState) -> tuple[bool, datetime | None, str]:
+    """Return whether the meeting is announced and still to be held (`NOTICED`), with its time and room."""
     return state.phase is MeetingPhase.NOTICED, state.starts_at, state.room
 
 
@@ -217,9 +219,10 @@ def _announce_schedule_change(
         number, MEETING_WORDING, shorten_title(title), reverse("deliberation:meeting", args=[number])
     )
     notices = [DateChangeNotice(recipient.draft, subject, change, recipient.app) for recipient in recipients]
-    # A change of an earlier date also corrects the pending messages of people who are no longer concerned.
-    bystanders = [(subject, change)] if change.before else []
-    appointments.announce_date_changes(notices, now=now, bystanders=bystanders)
+    # Somebody who is no longer a recipient may still have an unsent message with the old date (`change.before`).
+    # `bystanders` takes the changes with which such messages are corrected too.
+    changes_for_bystanders = [(subject, change)] if change.before else []
+    appointments.announce_date_changes(notices, now=now, bystanders=changes_for_bystanders)
 
 
 def _notify_meeting_time_and_room(

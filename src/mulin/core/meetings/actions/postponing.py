@@ -56,9 +56,13 @@ def request_follow_up_meetings(locked: MeetingTransaction) -> None:
 
     Items carried over from an earlier meeting also survive the cancellation of a dated meeting. To drop
     them, with a public reason, cancel a meeting that has no date yet.
+
+    An item can qualify in more than one of the three steps below. Each step skips an item whose thread (`about`) is
+    on the agenda of another pending meeting, including one that an earlier step has just created.
     """
     items = locked.state.items
     was_called = locked.state.starts_at is not None
+    # 1. Postponed items continue at a meeting of the same kind.
     postponed_orders = []
     for order, item in items.items():
         # `earlier` lists the meetings that left the item over; `disposition` is its result.
@@ -67,21 +71,21 @@ def request_follow_up_meetings(locked: MeetingTransaction) -> None:
             postponed_orders.append(order)
     carry_agenda_items_to_new_meeting(locked, postponed_orders)
 
+    # 2. So do the undecided items of a statutory meeting.
+    undecided_orders = [order for order, item in items.items() if item.about and not item.disposition]
     if _is_statutory_meeting(locked):
-        undecided_orders = [order for order, item in items.items() if item.about and not item.disposition]
         carry_agenda_items_to_new_meeting(locked, undecided_orders)
 
-    # Every thread (`about`) whose item has no result still needs a meeting.
-    for item in locked.state.unsettled:
-        if item.about:
-            request_meeting(
-                number=item.about,
-                title=item.title,
-                place_path=locked.meeting.place_path,
-                now=locked.writer.now,
-                by=locked.writer.by,
-                besides=locked.meeting,
-            )
+    # 3. Any undecided item that still has no meeting gets a council meeting of its own.
+    for order in undecided_orders:
+        request_meeting(
+            number=items[order].about,
+            title=items[order].title,
+            place_path=locked.meeting.place_path,
+            now=locked.writer.now,
+            by=locked.writer.by,
+            besides=locked.meeting,
+        )
 
 
 def carry_agenda_items_to_new_meeting(locked: MeetingTransaction, orders: Iterable[int]) -> None:

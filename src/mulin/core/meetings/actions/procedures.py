@@ -2,12 +2,16 @@
 
 No register entry is written: each version records who set it and when. A meeting or an election keeps
 the rules it began with, which are copied into its entry.
+
+A set of rules is a frozen dataclass: a `Procedure`, or an app's own class, which is why it is typed `Any`. Each of its
+adjustable attributes, such as `quorum`, is a figure, and `sources` names the authority for each figure. The rules come
+in three layers: those shipped with Mulin, the sub-district's ("street") versions, and a community's override.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Any
@@ -49,7 +53,9 @@ _LONGEST_SOURCE = 200
 def _clean_basis_for_rule_change(source: str, starts_on: date, now: datetime) -> str:
     """Return the cleaned authority cited for a rule change; refuse an unusable one or a past start date.
 
-    A source that looks like a stored citation is refused: its figure would be shown as the law's own.
+    Some stored sources have a special meaning, so a typed one must not imitate them. A leading `UNVERIFIED` ("?") marks
+    a figure that was not checked against the official text, `LOCAL` ("local") stands for no named authority, and a
+    citation would make the figure appear as the law's own.
     """
     source = collapse_whitespace(source).lstrip(UNVERIFIED)[:_LONGEST_SOURCE]
     if not parsing.normalize_input(source) or source == LOCAL or parse_citation(source):
@@ -81,8 +87,9 @@ def create_procedure_version(
     source = _clean_basis_for_rule_change(source, starts_on, now)
     with transaction.atomic():
         versions = ProcedureVersion.objects.filter(code=code)
-        last_version = versions.select_for_update().order_by("-starts_on").first()
-        known_versions = list_rule_versions(code)  # newest first
+        last_row = versions.select_for_update().order_by("-starts_on").first()
+        # These are parsed rules, newest first. They include an app's shipped rules, which have no row.
+        known_versions = list_rule_versions(code)
         if not known_versions:
             raise Http404
 
@@ -99,6 +106,7 @@ def create_procedure_version(
         if not changed_figures and starts_on >= newest_rules.starts_on:
             raise Refusal(_("内容未修改。"))
 
+        # The limit is the law as shipped, not the newest version, so a figure that was tightened can be relaxed again.
         shipped_rules = rule_kinds.get_rule_kind(code).shipped.get(code, newest_rules)
         _refuse_rules_laxer_than_law(shipped_rules, changed_figures)
 
@@ -109,12 +117,14 @@ def create_procedure_version(
         # Earlier versions that would still run on that day now end the day before.
         versions.exclude(ends_on__lt=starts_on).update(ends_on=starts_on - timedelta(days=1))
         columns = {
-            "order": last_version.order if last_version else 0,
+            "order": last_row.order if last_row else 0,
             "set_by": by.ref,
             "set_at": now,
             **build_procedure_columns(new_rules),
         }
-        versions.update_or_create(starts_on=starts_on, defaults=columns)  # an app's first version has no row to lock
+        # Before an app's rules are first changed there is no row to lock, so a concurrent request may have created
+        # this day's row since the deletion above.
+        versions.update_or_create(starts_on=starts_on, defaults=columns)
 
     return new_rules
 
@@ -130,9 +140,21 @@ def _require_valid_local_override(street_rules: Procedure, place: Place, figures
 
 
 def _read_override_sources_in_force(override: LocalFigures | None, local_rules: Any) -> dict[str, str]:
-    """Return the source of each figure of a community's override, leaving out those that no longer hold."""
+    """Return the source of each figure of a community's override, leaving out those that no longer hold.
+
+    A community's figure stops holding when the sub-district's rule becomes stricter than it. `local_rules` then has
+    the sub-district's figure and source in its place, so its source differs from the one stored in the override.
+    """
     sources = json.loads(override.sources) if override else {}
     return {name: source for name, source in sources.items() if local_rules.source(name) == source}
+
+
+def _collect_differing_figures(community_rules: Any, street_rules: Any, names: Iterable[str]) -> dict[str, Any]:
+    """Return the community's value of each named figure that differs from the sub-district's, ready for JSON."""
+    # `facts()` returns all figures of a set of rules by name, as JSON values.
+    community_figures = community_rules.facts()
+    street_figures = street_rules.facts()
+    return {name: community_figures[name] for name in names if community_figures[name] != street_figures[name]}
 
 
 def override_procedure_locally(
@@ -163,22 +185,20 @@ def override_procedure_locally(
 
         overrides = LocalFigures.objects.filter(place=place, code=code)
         last_override = overrides.order_by("starts_on").last()
-        # The community's figures are those of its last row that still hold, and the changed ones.
-        sources = _read_override_sources_in_force(last_override, local_rules)
-        sources |= dict.fromkeys(changed_figures, source)
-
-        # Only those that differ from the sub-district's are stored.
-        new_figures = replace(local_rules, **changed_figures).facts()
-        street_figures = street_rules.facts()
-        local_figures = {name: new_figures[name] for name in sources if new_figures[name] != street_figures[name]}
+        # The new row replaces the last one, so it must have every figure that the community has set for itself: those
+        # of the last row that still hold, and those changed now. `own_sources` maps each of them to its source.
+        own_sources = _read_override_sources_in_force(last_override, local_rules)
+        own_sources |= dict.fromkeys(changed_figures, source)
+        new_rules = replace(local_rules, **changed_figures)
+        stored_figures = _collect_differing_figures(new_rules, street_rules, names=own_sources)
 
         overrides.filter(starts_on__gte=starts_on).delete()
         override = LocalFigures.objects.create(
             place=place,
             code=code,
             starts_on=starts_on,
-            figures=canon.to_canonical_json(local_figures),
-            sources=canon.to_canonical_json({name: sources[name] for name in local_figures}),
+            figures=canon.to_canonical_json(stored_figures),
+            sources=canon.to_canonical_json({name: own_sources[name] for name in stored_figures}),
             set_by=by.ref,
             set_at=now,
         )

@@ -40,15 +40,17 @@ class PastMeeting:
     convenor: Group | None = None
     attendees: Sequence[Person | str] = ()
     headcount: int = 0
-    results: Mapping[int, str] = field(default_factory=dict)
+    results: Mapping[int, str] = field(default_factory=dict)  # the text of each result, by its agenda item's order
 
 
 def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting) -> None:
-    state = locked.state
+    """Write the entry that records a past meeting, and publish the events that follow from it."""
+    before = locked.state  # immutable, so `apply_entry` does not change it
     meeting = locked.meeting
     erased_count = meeting.attendance.filter(name=ERASED_NAME).count()
     unnamed_count = max(past_meeting.headcount - len(past_meeting.attendees) - erased_count, 0)
-    kind = state.kind if meeting.thread.public else past_meeting.kind
+    # A public meeting was requested or announced in Mulin, and keeps the kind under which it was published.
+    kind = before.kind if meeting.thread.public else past_meeting.kind
     payload = {
         "kind": kind,
         "title": past_meeting.title,
@@ -57,7 +59,7 @@ def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting)
         "convenor": str(past_meeting.convenor.uuid) if past_meeting.convenor else "",
         "unnamed": unnamed_count,
         "results": [[order, text] for order, text in sorted(past_meeting.results.items())],
-        "minutes_by": compute_minutes_deadline(state.procedure, past_meeting.starts_at),
+        "minutes_by": compute_minutes_deadline(before.procedure, past_meeting.starts_at),
     }
     locked.apply_entry("recorded", payload)
 
@@ -66,10 +68,12 @@ def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting)
 
     number = meeting.thread.number
     for order, text in sorted(past_meeting.results.items()):
-        about = state.items[order].about
+        about = before.items[order].about  # the number of the thread that the item discusses, such as a matter's
         if about:
             publish_event(MeetingDecided(number, about, text, locked.writer.by.ref, locked.writer.now))
-    if not state.is_recorded:
+
+    is_correction = before.is_recorded
+    if not is_correction:
         publish_event(MeetingHeld(number, meeting.place_path, locked.writer.now))
 
 
@@ -90,6 +94,7 @@ def _build_sign_in_lines(meeting: Meeting, past: PastMeeting, attendees: Sequenc
             lines.append(SignInLine(name=attendee, another=True, at=past.starts_at))
         else:
             is_unlisted_member = attendee.pk in member_ids and attendee.pk not in listed_ids
+            # An empty capacity leaves the choice to the sign-in: the capacity on the roll, or else "resident".
             capacity = Capacity.PARTY if is_unlisted_member else ""
             lines.append(SignInLine(person=attendee, capacity=capacity, another=True, at=past.starts_at))
     return lines

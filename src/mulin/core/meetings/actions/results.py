@@ -44,10 +44,16 @@ def record_agenda_item_result(
 
 
 def correct_agenda_item_result(locked: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
-    """Replace the result of an agenda item whose vote turned out otherwise; the register keeps the old one."""
+    """Replace the result of an agenda item whose vote turned out otherwise; the register keeps the old one.
+
+    `postponed` says that the new result is a postponement, as when the vote was void. The thread that the item is about
+    has already received the old result, so it is sent the new text in either case.
+    """
     item = locked.state.items[order]
     writer = locked.writer
-    if not item.disposition or item.postponed:
+    # `disposition` is the result so far. An item that has none, or was postponed, has no decision to correct.
+    was_decided = item.disposition and not item.postponed
+    if not was_decided:
         return
 
     locked.apply_entry("result_corrected", {"order": order, "text": text, "postponed": postponed})
