@@ -204,7 +204,7 @@ def test_a_session_that_cannot_be_saved_is_answered_in_her_language(world: World
         pages.append(response.text)
 
     assert pages
-    assert all("It will not be recorded twice" in page for page in pages)
+    assert all("it will not be recorded twice" in page for page in pages)
 
 
 def test_photos_too_large_to_carry_are_asked_for_again(world: World, settings: Any) -> None:
