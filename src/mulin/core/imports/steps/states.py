@@ -79,6 +79,20 @@ def _split_into_clauses(remark: str) -> list[str]:
     return [clause for clause in clauses if clause]
 
 
+def _summarize_clause(clause: str, status_match: re.Match[str], *, subject: str) -> str:
+    """Return a clause behind its subject, without dates, filler words and the destination of a move.
+
+    For example, 2020年迁出至上海 gives 迁出, and 已迁至上海 gives 迁至.
+    """
+    status_word = status_match[0]
+    before = _DAY_OR_FILLER.sub("", subject + clause[: status_match.start()])
+    if status_word.endswith(("至", "往", "到", "去")):  # the word itself ends in "to", so the rest is the destination
+        return before + status_word
+
+    after = _DAY_OR_FILLER.sub("", clause[status_match.end() :])
+    return before + status_word + _DESTINATION.sub("", after)
+
+
 @dataclass(frozen=True)
 class EndedStatus:
     """One way in which an imported record can have ended, such as lost or deceased.
@@ -120,7 +134,8 @@ class StatusVocabulary:
     state_field
         A field that stores the state itself. It is given the code of the ending.
     exists
-        A pattern of the harmless words whose denial ends a row: 是否在世.
+        A pattern of the words that make a yes/no column in which "no" ends a row, such as 在世 in 是否在世. Such a
+        row gets the first of `endings`, which is the usual way for a record of this type to end.
     about_people
         Every unread column counts as a remark, and a denial or a plan is asked about too. As 老伴去世 and 已去世 need
         different answers, remarks share a question only if they differ in no more than dates and destinations.
@@ -174,7 +189,8 @@ class StatusVocabulary:
     def _summarize_remark(self, remark: str) -> tuple[str, EndedStatus] | None:
         """Return what like remarks have in common, with the status of their first word.
 
-        That is the clauses with a status word, without dates and destinations: 老伴，2020年去世 gives 老伴去世.
+        That is the clauses with a status word, each as `_summarize_clause` shortens it. A short clause without such a
+        word is taken as the subject of the next one, so 老伴，2020年去世 gives 老伴去世.
         """
         clauses = []
         matches = []
@@ -182,12 +198,9 @@ class StatusVocabulary:
         for clause in _split_into_clauses(remark):
             match = self._words.search(clause)
             if match:
-                before = _DAY_OR_FILLER.sub("", subject + clause[: match.start()])
-                is_followed_by_destination = match[0].endswith(("至", "往", "到", "去"))
-                after = "" if is_followed_by_destination else _DAY_OR_FILLER.sub("", clause[match.end() :])
-                clauses.append(before + match[0] + _DESTINATION.sub("", after))
+                clauses.append(_summarize_clause(clause, match, subject=subject))
                 matches.append(match)
-            may_be_subject = not match and len(clause) <= LONGEST_SUBJECT  # 老伴，2020年去世
+            may_be_subject = not match and len(clause) <= LONGEST_SUBJECT
             subject = clause if may_be_subject else ""
 
         if not matches:
@@ -201,19 +214,24 @@ class StatusVocabulary:
 
     def ask_about_status_words(self, draft: ImportDraft) -> None:
         """Ask about each status word in a list and apply the answers, which may drop rows."""
+        # `column.sort` is the column's `StatusColumnType`. The most explicit columns and their groups come first.
         columns = sorted(_find_status_columns(draft, self), key=lambda column: column.sort)
         groups = list(_group_rows_by_status(draft, self, columns))
         answers = [(group, draft.ask_question(_build_status_question(draft, self, group))) for group in groups]
 
         # Columns that exist only to state a status count as read; so do remark columns that raised a question.
-        read_columns = [column for column in columns if column.sort < StatusColumnType.NAME]  # STATE to DETAIL
+        read_columns = [
+            column for column in columns if column.sort not in {StatusColumnType.NAME, StatusColumnType.REMARK}
+        ]
         read_columns += [
             group.column for group in groups if _is_remark_heading(draft.sheet.head[group.column.position])
         ]
         draft.mark_columns_read(*(column.position for column in read_columns))
 
         skipped_lines = {line for group, answer in answers if answer == SKIP for line in group.cells}
-        for group, answer in reversed(answers):  # so that the word of a state column is the one that stays
+        # A row can be in the groups of several columns, and each answer overwrites what an earlier one set. The answers
+        # are therefore applied in reverse, so that the one for the most explicit column stays.
+        for group, answer in reversed(answers):
             for line in group.cells:
                 _apply_status_answer(draft, self, group, answer, line)
 
@@ -303,12 +321,17 @@ def _parse_status_heading(index: int, key: str, vocabulary: StatusVocabulary) ->
     ending = vocabulary.match_status_word(status_word)
     if ending:
         return StatusColumn(index, StatusColumnType.FLAG, ending)
+
+    # In a column such as 是否在世 it is "no" that ends a row. The heading names no ending, so the usual one is assumed.
+    # Most import types share one `exists` pattern; `is_active_status` narrows it to the words that apply to this type.
     is_yes_no_heading = status_word != key
     if is_yes_no_heading and re.fullmatch(vocabulary.exists, status_word) and vocabulary.is_active_status(status_word):
-        return StatusColumn(index, StatusColumnType.NEGATED_FLAG, vocabulary.endings[0])
+        usual_ending = vocabulary.endings[0]
+        return StatusColumn(index, StatusColumnType.NEGATED_FLAG, usual_ending)
 
     # 注销日期 has the subject 注销 and the date word 日期; 注销原因 has no date word.
     match = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
+    # The heading of an ordinary import field is no sign of an ending: a running contract has its 终止日期 too.
     if not match or key in get_known_headings():
         return None
 
@@ -364,16 +387,24 @@ def _read_flag_column_cell(
 
 
 def _read_status_column_cell(vocabulary: StatusVocabulary, text: str) -> tuple[str, EndedStatus | None] | None:
-    """Read a cell of a column such as 状态, where any word that is not known to be harmless is asked about."""
-    key = build_name_key(text)
-    word_and_ending = None if vocabulary.is_active_status(key) else vocabulary.search_remark(text)
-    if word_and_ending is None:
-        key_without_brackets = build_name_key(BRACKETED_TEXT.sub("", text))
-        return None if vocabulary.is_active_status(key_without_brackets) else (key, None)
+    """Read a cell of a column such as 状态, where any word that is not known to be harmless is asked about.
 
-    word, ending = word_and_ending
-    is_single_word = len(key) <= LONGEST_WORD and key.isalpha()
-    return (key, ending) if is_single_word else (word, ending)
+    Cells for which the same word is returned share one question. For example, if 注销 is an ending:
+
+    - 正常 and 正常（新开） are harmless and give None.
+    - 待定 is unknown and gives ("待定", None).
+    - 已注销 and 注销中 are single words that may need different answers, so each is returned whole, with the ending.
+    - 2020年注销 is read like a remark and gives ("注销", ending), so that there is no question for each year.
+    """
+    whole_cell = build_name_key(text)
+    word_and_ending = None if vocabulary.is_active_status(whole_cell) else vocabulary.search_remark(text)
+    if word_and_ending is None:
+        cell_without_brackets = build_name_key(BRACKETED_TEXT.sub("", text))
+        return None if vocabulary.is_active_status(cell_without_brackets) else (whole_cell, None)
+
+    matched_word, ending = word_and_ending
+    is_single_word = len(whole_cell) <= LONGEST_WORD and whole_cell.isalpha()
+    return (whole_cell, ending) if is_single_word else (matched_word, ending)
 
 
 def _group_rows_by_status(
@@ -397,25 +428,31 @@ def _group_rows_by_status(
         for group in known_groups:
             ended_lines.update(group.cells)
 
-        yield from _merge_rare_status_words(known_groups, mixed=vocabulary.about_people)
+        yield from _merge_rare_status_words(known_groups, are_remarks_on_people=vocabulary.about_people)
         yield from _merge_rare_status_words(unknown_groups)
 
 
-def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) -> Iterator[StatusGroup]:
-    """Merge the rarer words of a free-text column by status, to keep the questions few.
+def _merge_rare_status_words(
+    groups: list[StatusGroup], *, are_remarks_on_people: bool = False
+) -> Iterator[StatusGroup]:
+    """Keep a column's largest groups and merge the others by ending, because each group becomes a question.
 
-    With `mixed`, words of one status may still need different answers, so the merged rows cannot come in as ended.
+    The groups are of one column, and either all or none of them have an ending. `are_remarks_on_people` means that
+    their words are summaries such as 已故 and 老伴去世. These name the same ending but need different answers, so
+    more of them keep a question of their own, and the merged rows cannot be imported as ended.
     """
-    limit = MOST_REMARKS if mixed else MOST_UNKNOWN
+    limit = MOST_REMARKS if are_remarks_on_people else MOST_UNKNOWN
     has_few_words = len(groups) <= limit + 1  # merging a single word would save no question
     if has_few_words:
         yield from groups
         return
 
-    # The groups are of one column, and either all or none of them have an ending.
+    # Only words that are taken from the cells can be arbitrarily many: unknown words, the cells of a state column and
+    # summaries of remarks on people. Any other group is named by a word of the vocabulary and keeps its question.
     is_state_column = groups[0].column.sort is StatusColumnType.STATE
-    are_known_endings = groups[0].ending is not None
-    if are_known_endings and not is_state_column and not mixed:
+    are_unknown_words = groups[0].ending is None
+    are_words_from_cells = are_unknown_words or is_state_column or are_remarks_on_people
+    if not are_words_from_cells:
         yield from groups
         return
 
@@ -429,15 +466,17 @@ def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) 
         if len(rare_groups) == 1:
             yield rare_groups[0]
         else:
-            yield _combine_status_groups(rare_groups, ending, mixed=mixed)
+            yield _combine_status_groups(rare_groups, ending, are_remarks_on_people=are_remarks_on_people)
 
 
-def _combine_status_groups(groups: list[StatusGroup], ending: EndedStatus | None, *, mixed: bool) -> StatusGroup:
+def _combine_status_groups(
+    groups: list[StatusGroup], ending: EndedStatus | None, *, are_remarks_on_people: bool
+) -> StatusGroup:
     # Named by all its words, so that the answer is not remembered for other ones.
     all_words = "\0".join(sorted(group.word for group in groups))
     digest = hashlib.sha256(all_words.encode()).hexdigest()[:_DIGEST_LENGTH]
     cells = dict(sorted(cell for group in groups for cell in group.cells.items()))
-    if ending and mixed:
+    if ending and are_remarks_on_people:
         # Without a label, importing the rows as ended is not offered.
         ending = replace(ending, label="", default=BACK, default_elsewhere=BACK)
     return StatusGroup(column=groups[0].column, word=digest, ending=ending, cells=cells)
@@ -502,6 +541,8 @@ def _apply_status_answer(
     column = group.column
     text = group.cells[line]
     is_state_field = draft.mapped.get(vocabulary.state_field) == column.position
+    # The row's own validation parses the state field, and must not see a word that is to be ignored (KEEP), is reported
+    # below (BACK) or is still being asked about (""). For an ending, the word is replaced by its code further down.
     if is_state_field and answer in {KEEP, BACK, ""}:
         draft.set_text(line, vocabulary.state_field, "")
 

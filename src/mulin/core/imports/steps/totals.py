@@ -41,6 +41,10 @@ class CandidateSums:
     """The sums that a total row may stand for: the whole list, or the rows up to or from another total.
 
     `values` holds each row's value by line number. A written total may be off by as much as `slack`.
+
+    The total rows divide the list into sections, and a boundary is the running sum at which a section begins or ends.
+    For example, the rows 10, 20, subtotal, 5, subtotal have the boundaries 0, 30 and 35. The second subtotal stands
+    at 35, so it may say 5 (back to 30) or 35 (back to 0).
     """
 
     def __init__(self, values: Mapping[int, int], totals: Sequence[SheetRow], slack: int = 0) -> None:
@@ -61,13 +65,12 @@ class CandidateSums:
             self._section_sums[line_number] = sum_above - previous_sum
             previous_sum = sum_above
 
-        # The running sums at which a section begins or ends.
         self._boundaries = [0, *self._sums_above.values(), self.grand_total]
 
     def matches_total(self, total: SheetRow, written: int) -> bool:
         """Return whether a written total equals one of the candidate sums."""
         sum_above = self._sums_above[total.number]
-        if written == 0:
+        if written == 0:  # the test below would always accept 0, because the total row itself stands at a boundary
             return self._section_sums[total.number] == 0
         if abs(written - self.grand_total) <= self._slack:
             return True
@@ -83,6 +86,7 @@ class CandidateSums:
         return self._section_sums[total.number] if is_subtotal else self.grand_total
 
     def _is_section_boundary(self, value: int) -> bool:
+        """Return whether a running sum is within the slack of a boundary; the boundaries are in ascending order."""
         index = bisect_left(self._boundaries, value - self._slack)
         return index < len(self._boundaries) and self._boundaries[index] <= value + self._slack
 
@@ -129,9 +133,13 @@ def _read_column_quantities(draft: ImportDraft, code: str, measure: Measure) -> 
             continue
 
         seen_merged_groups.add(cell.group)
-        if not text and cell.text[:1].isdecimal():  # a column of areas and numbers of things
+        # `text` is the cell as the earlier import steps left it. An asset list may have one column for both areas and
+        # counts of items (数量或建筑面积), where a step blanks the counts. Its total cannot be checked.
+        was_figure_blanked = not text and cell.text[:1].isdecimal()
+        if was_figure_blanked:
             return None
 
+        # "count" is a book's number of copies, and a row that leaves it empty is imported as one copy.
         empty_value = "1" if code == "count" else "0"
         unit = draft.get_row_text(line, format_measurement_unit_key(code))
         try:
@@ -144,7 +152,8 @@ def _read_column_quantities(draft: ImportDraft, code: str, measure: Measure) -> 
         hundredths_by_line[line.number] = quantity.hundredths
         rounded_count += int(quantity.rounded)
 
-    if unreadable_count and not hundredths_by_line:  # each of these rows goes back with its reason
+    # If no figure can be read, validation rejects each of these rows, and a question about the total adds nothing.
+    if unreadable_count and not hundredths_by_line:
         return None
     return _ColumnQuantities(hundredths_by_line, rounded_count, unreadable_count)
 
@@ -178,7 +187,11 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
 
 
 def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
-    """Return a total's possible values: in its column's or its label's unit, or else in every unit."""
+    """Return the values, in hundredths, that a total row's figure may stand for; it often does not state its unit.
+
+    If the column's unit is known, the figure is read in that unit and in any that the row's label names: a column
+    in 元 may be summed up as 合计（万元）. Otherwise it is read in every unit of the measure.
+    """
     column = draft.mapped[code]
     text = total.cells[column].text.lstrip("共计") if column < len(total.cells) else ""
     label = next(cell.text for cell in total.cells if cell.text)
@@ -189,7 +202,7 @@ def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str,
     if column_unit:
         units = [column_unit, *(unit for unit in measure.units if unit in label)]
     else:
-        units = list(measure.units) or [""]
+        units = list(measure.units) or [""]  # a count has no units
 
     values = []
     for unit in units:

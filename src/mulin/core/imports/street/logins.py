@@ -274,19 +274,18 @@ class LoginsImport:
         ]
 
     def _resolve_workplace(self, row: ImportRow, roles: list[str]) -> Place:
-        """Resolve a row's community or sub-district, which may be named by its committee or in the unit column."""
+        """Return the community or sub-district at which a row's staff member works.
+
+        The community column, or else the unit column, gives either the place's name or that of one of its own bodies,
+        such as its residents' committee.
+        """
         text = row.text("community") or row.text("group")
         streets = [place for place in self._atlas.by_path.values() if place.kind == Kind.STREET]
-        has_street_role = "office" in roles or "steward" in roles
-        if not text and self._community and not has_street_role:
-            return self._community
-
-        has_community_role = not COMMUNITY_ROLES.isdisjoint(roles)
-        means_street = build_name_key(text) in _STREET or (not text and not has_community_role)
-        if len(streets) == 1 and means_street:
-            return streets[0]
+        only_street = streets[0] if len(streets) == 1 else None
         if not text:
-            raise Wrong("community", _("请填写所属社区。"))
+            return self._choose_default_workplace(roles, only_street)
+        if only_street and build_name_key(text) in _STREET:
+            return only_street
 
         body_places = {group.place for group in self._find_groups_by_name(text) if group.kind in OWN_BODIES}
         place = self._atlas.find_place_by_name(text, (Kind.STREET, *COMMUNITIES))
@@ -294,7 +293,24 @@ class LoginsImport:
             return place
         if len(body_places) == 1:
             return body_places.pop()
+        # The search above also fails if a community has the same name as the sub-district. This one looks only at
+        # communities, and rejects the row if it finds none.
         return self._atlas.get_community(text, field="community")
+
+    def _choose_default_workplace(self, roles: list[str], only_street: Place | None) -> Place:
+        """Return the workplace of a row that names none.
+
+        That is the community for which the list is imported, if any, unless a role belongs at the sub-district.
+        Failing that it is the sub-district, unless a role belongs at a community; such a row is rejected.
+        """
+        has_street_role = "office" in roles or "steward" in roles
+        if self._community and not has_street_role:
+            return self._community
+
+        has_community_role = not COMMUNITY_ROLES.isdisjoint(roles)
+        if only_street and not has_community_role:
+            return only_street
+        raise Wrong("community", _("请填写所属社区。"))
 
     def _resolve_unit(self, row: ImportRow, _roles: list[str]) -> Group:
         """Resolve a row's unit, among those that handle matters (`answers`)."""

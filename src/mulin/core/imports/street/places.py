@@ -56,16 +56,29 @@ def _parse_place_kind(text: str) -> Kind | None:
 def _is_place_code_match_accidental(stored_place: Place, name: str) -> bool:
     """Return whether a row shares a known place's code only because two lists both number their rows from 1.
 
-    The code of a building or door is its number, so a new name is another place only if it has another number.
+    A row with a stored place's code normally renames that place. But if the code is a bare number of up to four
+    digits, it may be a mere row number, and then the two names decide:
+
+    - A building's or door's code is its number, so a name with only other numbers in it is another place. With the
+      code 3, 5幢 is another building, while 3号楼 and 桂花楼 are new names.
+    - For any other place, a name that contains the old one or is contained in it, such as 桂花苑小区 for 桂花苑, is
+      a new name. An unrelated name is another place.
     """
     old_key = stored_place.name_key
     new_key = build_name_key(name, LONGEST_NAME)
-    if old_key == new_key or not find_row_numbers([stored_place.code]):
+    if old_key == new_key:
         return False
-    if stored_place.kind not in {Kind.BUILDING, Kind.DOOR}:
-        return old_key not in new_key and new_key not in old_key
-    numbers = [int(number) for number in re.findall(r"\d{1,9}", new_key)]
-    return bool(numbers) and int(stored_place.code) not in numbers
+
+    is_code_short_number = bool(find_row_numbers([stored_place.code]))
+    if not is_code_short_number:
+        return False
+
+    if stored_place.kind in {Kind.BUILDING, Kind.DOOR}:
+        numbers_in_name = [int(number) for number in re.findall(r"\d{1,9}", new_key)]
+        return bool(numbers_in_name) and int(stored_place.code) not in numbers_in_name
+
+    are_names_related = old_key in new_key or new_key in old_key
+    return not are_names_related
 
 
 class PlacesImport:
@@ -132,8 +145,11 @@ class PlacesImport:
         return parent
 
     def _plan_place_row_import(self, row: ImportRow) -> str:
-        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults."""
-        # The second argument of `parse_field` is its result if the cell is refused.
+        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults.
+
+        `parse_field` records a refused cell in `row.faults` and returns its second argument, so that all faulty cells
+        are reported at once. A fault that ends the checking of the row is raised as `Wrong`, which the caller records.
+        """
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
         kind = row.parse_field("kind", None, _parse_place_kind, row.text("kind"))
@@ -156,21 +172,26 @@ class PlacesImport:
             message = _("代号 %(code)s 已被%(name)s使用。如已更名，请在“楼栋房屋”中修改；如为另一地点，请更换代号。")
             raise Wrong("code", message % {"code": code, "name": stored_place.title})
 
+        # A number that is already stored is accepted as it is, even if it would not pass as a new one.
         stored_phones = [stored_place.phone] if stored_place else []
-        phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), stored_phones)
+        typed_phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), stored_phones)
         if row.faults:
             return ""
 
+        # A door's name is stored with its building's name in front: 201室 in 7幢 becomes 7幢201室.
         keeps_stored_name = stored_place is not None and stored_place.name == name
         if parent and kind == Kind.DOOR and not keeps_stored_name:
             name = derive_door_name(name, code, parent.name, parent.code)
 
-        name_en = collapse_whitespace(row.text("name_en"))[:_MAX_ENGLISH_NAME_LENGTH]
-        lon, lat = point or (None, None)
+        typed_name_en = collapse_whitespace(row.text("name_en"))[:_MAX_ENGLISH_NAME_LENGTH]
         if stored_place:  # an empty cell keeps what is stored
-            name_en = name_en or stored_place.name_en
-            phone = phone or stored_place.phone
+            name_en = typed_name_en or stored_place.name_en
+            phone = typed_phone or stored_place.phone
             lon, lat = point or (stored_place.lon_e7, stored_place.lat_e7)
+        else:
+            name_en = typed_name_en
+            phone = typed_phone
+            lon, lat = point or (None, None)
 
         place = Place(
             kind=kind,

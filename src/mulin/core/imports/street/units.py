@@ -86,6 +86,10 @@ class UnitsImport:
         self._pending_units: list[_PendingUnit] = []
         self._units_to_dissolve: list[Group] = []
         self._seen_keys: set[str] = set()
+        # What `_survey_listed_keys` finds out about the list that is being checked.
+        self._listed_names: set[str] = set()  # the name key of the first row with each key
+        self._row_numbers: set[str] = set()  # the list's keys that may be mere row numbers, such as 1, 2, 3
+        self._is_another_list = False
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
@@ -98,14 +102,17 @@ class UnitsImport:
     def _survey_listed_keys(self, sheet: Sheet, mapped: Mapped) -> None:
         """Store what `_should_use_row_number_as_key` needs to know about the list as a whole.
 
-        That is the names it gives keys to, the keys that may be mere row numbers, and whether the units stored
-        under those numbers came from another list.
+        Many lists fill the key column with 1, 2, 3, so two unrelated lists use the same keys for different units. If
+        at least half of the units stored under this list's row numbers have another name than the list gives them,
+        they are taken to have come from another list (`_is_another_list`).
         """
-        lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one key, the first has it
-        names_by_key = {
-            collapse_whitespace(line.cells[mapped["key"]].text): build_name_key(line.cells[mapped["name"]].text)
-            for line in lines
-        }
+        names_by_key: dict[str, str] = {}
+        if "key" in mapped:
+            for line in sheet.lines:
+                listed_key = collapse_whitespace(line.cells[mapped["key"]].text)
+                listed_name = build_name_key(line.cells[mapped["name"]].text)
+                names_by_key.setdefault(listed_key, listed_name)  # of two rows with one key, the first has it
+
         self._listed_names = set(names_by_key.values())
         self._row_numbers = find_row_numbers(names_by_key)
         stored_names = {key: unit.name_key for key, unit in self._units_by_key.items() if key in self._row_numbers}
@@ -152,6 +159,7 @@ class UnitsImport:
         # The second argument of `parse_field` is its result if the cell is refused.
         kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
+        # A number that a unit already has is accepted as it is, even if it would not pass as a new one.
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
         place = row.parse_field("community", None, self._resolve_unit_place, collapse_whitespace(row.text("community")))
         typed_key = row.parse_field("key", "", _parse_unit_key, row.text("key"))
@@ -173,13 +181,16 @@ class UnitsImport:
             name_en = name_en or stored_unit.name_en
             phone = phone or stored_unit.phone
 
+        # `ENDED` is not a column of the list. An earlier step fills it if the row has a word such as 注销 or 解散 and
+        # the user chose to import such rows as dissolved.
+        is_dissolved = bool(row.text(ENDED))
         pending = _PendingUnit(key, kind, name, name_en, place, phone, hours, answers, stored_unit)
         if stored_unit is None:
             self._require_edit_permission(place)
-            self._pending_units.append(replace(pending, ended=bool(row.text(ENDED))))
+            self._pending_units.append(replace(pending, ended=is_dissolved))
             return "new"
 
-        if row.text(ENDED):
+        if is_dissolved:
             return self._plan_unit_dissolution(row, stored_unit, place)
 
         stored_values = (
@@ -216,15 +227,22 @@ class UnitsImport:
         a stored unit that may be either this one under an old name or another one.
         """
         name_key = build_name_key(name, LONGEST_NAME)
-        if (place.path, name_key) in self._units_by_name or self._is_another_list:
+        is_found_by_name = (place.path, name_key) in self._units_by_name
+        if is_found_by_name or self._is_another_list:
             return False
 
         stored_unit = self._units_by_key.get(key)
-        if stored_unit is None:
+        if stored_unit is None:  # the number is free, so a new unit can have it
             return True
-        if stored_unit.name_key in self._listed_names:  # that unit is in the list too: the rows were numbered anew
+
+        were_rows_renumbered = stored_unit.name_key in self._listed_names  # the number's unit is elsewhere in the list
+        if were_rows_renumbered:
             return False
-        if stored_unit.name_key == name_key or (phone and phone == stored_unit.phone):
+
+        # The same name gets this far if the row repeats an earlier row's key, as `_listed_names` leaves such rows out.
+        has_same_name = stored_unit.name_key == name_key
+        has_same_phone = bool(phone) and phone == stored_unit.phone  # the same unit under a new name
+        if has_same_name or has_same_phone:
             return True
 
         message = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位与组织”中修改；如为另一单位，请将代号留空。")
