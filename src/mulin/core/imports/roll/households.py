@@ -134,7 +134,10 @@ class _Door:
         self.assigned.append(household)
 
     def _find_household(self, key: _HouseholdKey, members: Sequence[Person]) -> Household | None:
-        """Return the household with the key's 户号, else the head's present one; None if a new one is needed."""
+        """Return the household with the key's 户号, else the head's present one; None if a new one is needed.
+
+        If the key names no head who lives at this door, the first of `members` stands in for the head.
+        """
         if key.number:
             for household in self.households:
                 if household.number == key.number:
@@ -150,15 +153,17 @@ class _Door:
         if current_household is None or not other_members:
             return current_household
 
-        # Others live in it too, so it is taken only if nothing shows that it is theirs.
-        has_another_head = (
-            any(person.relation == Relation.HEAD for person in other_members) and head.relation == Relation.HEAD
-        )
-        has_other_number = key.number and current_household.number
-        was_given_to_other_head = not key.number and current_household in self.assigned
-        if has_another_head or has_other_number or was_given_to_other_head:
+        # Others live in the head's present household too, so it may be theirs. A household has only one head (户主):
+        # if `head` and one of the others are both recorded as heads, they belong to different households.
+        if head.relation == Relation.HEAD and any(person.relation == Relation.HEAD for person in other_members):
             return None
-        return current_household
+
+        if key.number:
+            # No household has the key's 户号, or the first loop would have returned it. Any 户号 is therefore another.
+            return None if current_household.number else current_household
+
+        # Without a 户号 to go by, the first household of the list that claims a stored one keeps it.
+        return None if current_household in self.assigned else current_household
 
 
 def _load_doors(paths: Sequence[str]) -> dict[str, _Door]:
@@ -175,10 +180,15 @@ def _load_doors(paths: Sequence[str]) -> dict[str, _Door]:
 def _save_doors(doors: Collection[_Door], journal: ImportJournal, new_ids: Collection[int], now: datetime) -> None:
     Household.objects.bulk_create(household for door in doors for household in door.households if household.pk is None)
 
-    # A household that holds only new residents goes with them when the import is undone.
-    lasting_ids = {person.household_id for door in doors for person in door.household_of if person.pk not in new_ids}
+    # The journal keeps the old values that undoing the import restores. That matters only for households that held a
+    # resident before the import, since the others go with their new residents. Nobody has been moved yet, so
+    # `household_id` is still the stored one.
+    earlier_residents = [person for door in doors for person in door.household_of if person.pk not in new_ids]
+    lasting_household_ids = {person.household_id for person in earlier_residents}
     renumbered = [household for door in doors for household in door.renumbered]
-    journal.track_changes(Household, [household.pk for household in renumbered if household.pk in lasting_ids])
+    journal.track_changes(
+        Household, [household.pk for household in renumbered if household.pk in lasting_household_ids]
+    )
     Household.objects.bulk_update(renumbered, ["number"], batch_size=BATCH)
 
     moved_people = []

@@ -23,15 +23,15 @@ def match_resident_by_identity_number(
 ) -> MatchResult:
     """Match a row to a resident by identity number first, then by name, door, birth year and phone number.
 
-    `listed_person.is_same_person` is the user's answer to an earlier question, or None if there is none. The
-    result's `ask` holds the candidates to ask the user about.
+    `has_left` is true if the row says that the person has moved away or died. `listed_person.is_same_person` is the
+    user's answer to an earlier question, or None if there is none.
+
+    The result holds either the matched `person`, or in `ask` the candidates to ask the user about. An empty
+    `MatchResult()` means that the row describes a new person.
     """
-    # The residents who are registered under the row's number.
-    holders = [
-        residents.numbered[person_id]
-        for person_id in stored_details.holders.get(row.text(NUMBER), ())
-        if person_id in residents.numbered
-    ]
+    holder_ids = stored_details.holders.get(row.text(NUMBER), ())  # who is registered under the row's identity number
+    residents_by_id = residents.numbered  # only those whose identity number occurs in the list
+    holders = [residents_by_id[person_id] for person_id in holder_ids if person_id in residents_by_id]
     if holders:
         # Of several holders, prefer the one of the same name, then at the same door, then in the same community.
         best_holder = max(
@@ -66,7 +66,11 @@ def _is_in_other_community(resident: RegisteredPerson, listed_person: PersonInRo
 def _confirm_identity_number_match(
     holder: RegisteredPerson, name: str, listed_person: PersonInRow, *, has_left: bool
 ) -> MatchResult:
-    """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
+    """Accept a match by identity number, unless something about the number's `holder` needs the user's confirmation.
+
+    Another name must be confirmed in the row. So must a holder who is registered as gone or in another community,
+    unless the row too says that the person is gone (`has_left`).
+    """
     has_unconfirmed_other_name = holder.name != listed_person.name and not listed_person.is_same_person
     if listed_person.is_same_person is False or has_unconfirmed_other_name:
         text = _("该身份证号已登记在%(name)s名下。如为同一人，请在“同一位”列填“是”，将按名单更新；否则请核对号码。")

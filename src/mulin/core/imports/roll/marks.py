@@ -1,5 +1,12 @@
 """Parsing of residents' marks (tags such as "lives alone") from flag, detail or multi-value columns.
 
+A mark, also called a tag, is either a flag (a yes or a no, such as 独居) or a text (such as the emergency contact). A
+`Fact` describes what one column can hold, and its `key` tells which sort of column that is:
+
+- "mark" lists several flags in one cell, as in "独居、残疾（二级）".
+- "mark.disabled" is the yes/no column of one flag, and "mark.disabled.detail" holds that flag's detail, as in "二级".
+- `CONTACT`, `CONTACT_PHONE`, `REMARK` and a community's own columns hold a text or a telephone number.
+
 An empty cell changes nothing, and 否 ends a current mark. The result is passed to each row's validation
 under `MARKS`.
 """
@@ -69,6 +76,9 @@ class ImportedMark(NamedTuple):
     ends_on: str = ""
 
 
+_MarksByText = dict[str, list[ImportedMark]]  # each distinct cell text of a column, with the marks that it states
+
+
 def load_imported_resident_marks(text: str) -> list[ImportedMark]:
     """Deserialise the resident's status tags (marks, such as living alone) attached to an import row."""
     return [ImportedMark(*fields) for fields in json.loads(text or "[]")]
@@ -80,33 +90,50 @@ def _parse_optional_day(text: str) -> date | None:
     return None
 
 
+def _parse_end_day(text: str) -> date | None:
+    match = _UNTIL_DAY.fullmatch(text)
+    return _parse_optional_day(match["after_word"] or match["before_word"]) if match else None
+
+
+def _parse_start_day(text: str) -> date | None:
+    match = _SINCE_DAY.fullmatch(text)
+    return _parse_optional_day(match["day"]) if match else None
+
+
+def _parse_optional_day_range(text: str) -> tuple[date, date] | None:
+    with suppress(Refusal):
+        return parsing.parse_date_range(text)
+    return None
+
+
+def _casts_doubt_on_mark(text: str) -> bool:
+    """Return whether a text hints that a mark has ended or is uncertain, as 至年底, 去年已取消 and 申请中 do."""
+    return bool(_UNTIL_DAY.fullmatch(text) or _UNSURE_WORD.search(text) or _ENDED_WORD.search(text))
+
+
 def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
-    """Parse the bracketed text after a resident's status tag: a detail, dates, or a note that it has ended."""
+    """Parse the bracketed text after a resident's status tag: a detail, dates, or a note that it has ended.
+
+    For example, "二级，至2026-03-31" gives the value 二级 and an end date. A part that casts doubt on the tag without
+    giving a readable date or a plain "ended" is refused, so that it is not stored as a mere detail.
+    """
     mark = ImportedMark(name, applies=True)
     details = []
     parts = [part.strip() for part in re.split("[;；,，]", text)]
     for part in filter(None, parts):
-        until_match = _UNTIL_DAY.fullmatch(part)
-        since_match = _SINCE_DAY.fullmatch(part)
-        if until_match:
-            ends_on = _parse_optional_day(until_match["after_word"] or until_match["before_word"])
-            if ends_on:
-                mark = mark._replace(ends_on=ends_on.isoformat())
-                continue
-
-        starts_on = _parse_optional_day(since_match["day"]) if since_match else None
-        if starts_on:
+        if ends_on := _parse_end_day(part):
+            mark = mark._replace(ends_on=ends_on.isoformat())
+        elif starts_on := _parse_start_day(part):
             mark = mark._replace(starts_on=starts_on.isoformat())
-        elif _ENDED_WORD.fullmatch(part):
+        elif _ENDED_WORD.fullmatch(part):  # nothing but a word such as 已取消
             mark = mark._replace(applies=False)
-        elif until_match or _UNSURE_WORD.search(part) or _ENDED_WORD.search(part):
-            raise Refusal(part)  # it may say that the tag has ended or is not certain, so it is no mere detail
+        elif _casts_doubt_on_mark(part):
+            raise Refusal(part)
+        elif day_range := _parse_optional_day_range(part):
+            first_day, last_day = day_range
+            mark = mark._replace(starts_on=first_day.isoformat(), ends_on=last_day.isoformat())
         else:
-            try:
-                first_day, last_day = parsing.parse_date_range(part)
-                mark = mark._replace(starts_on=first_day.isoformat(), ends_on=last_day.isoformat())
-            except Refusal:
-                details.append(part)
+            details.append(part)
 
     if mark.ends_on and mark.ends_on < mark.starts_on:
         raise Refusal(text)
@@ -162,7 +189,8 @@ def _parse_one_resident_mark(flags: Sequence[Fact], text: str) -> ImportedMark:
 def _parse_mark_text(fact: Fact, flags: Sequence[Fact], parent_flag: Fact | None, text: str) -> list[ImportedMark]:
     """Parse a cell, or one item of a cell that lists tags, as its column's kind requires.
 
-    `fact` is what the column holds: "mark" for a list of tags. `flags` are all the tags that are a yes or a no.
+    `fact` describes the column, and `flags` are all the tags that are a yes or a no. If the column holds the detail of
+    a flag, such as the grade of a disability, `parent_flag` is that flag.
     """
     if fact.key == "mark":
         return [_parse_one_resident_mark(flags, text.strip())]
@@ -171,12 +199,10 @@ def _parse_mark_text(fact: Fact, flags: Sequence[Fact], parent_flag: Fact | None
         return [mark] if mark else []
     if parent_flag is not None:
         return [_parse_resident_mark_detail_cell(parent_flag, text)]
-    return _parse_column_value(fact, text)
+    return _parse_column_value(fact, text)  # a text or a telephone number
 
 
-def _parse_resident_mark_column(
-    draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int
-) -> dict[str, list[ImportedMark]]:
+def _parse_resident_mark_column(draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int) -> _MarksByText:
     """Map each distinct text of a column to the resident status tags that it states."""
     marks_by_text = defaultdict[str, list[ImportedMark]](list)
     unknown_texts = dict[str, None]()  # a set that keeps its order
@@ -202,9 +228,7 @@ def _parse_resident_mark_column(
     return marks_by_text
 
 
-def _ask_whether_texts_mean_yes(
-    draft: ImportDraft, fact: Fact, column: int, unknown_texts: list[str]
-) -> dict[str, list[ImportedMark]]:
+def _ask_whether_texts_mean_yes(draft: ImportDraft, fact: Fact, column: int, unknown_texts: list[str]) -> _MarksByText:
     """Ask what the unknown texts of a yes/no column mean; one that means yes is kept as the tag's detail."""
     choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
     marks_by_text = {}
@@ -235,11 +259,13 @@ def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
 
 
 def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: Sequence[int]) -> list[int]:
-    """Claim the columns that hold a tag, or one of the roll's own columns.
+    """Find the sheet's columns for a fact, and claim them so that no other fact reads them.
 
-    A fact that is by its nature about somebody else, such as an emergency contact, is claimed by its exact headings.
+    `contact_columns` are those already claimed for the emergency contact. If a mark has several columns, a row's values
+    are later joined with spaces.
     """
     if fact.key == CONTACT:
+        # A 关系 column beside the contact's name becomes part of the contact, as in "王芳 女儿".
         columns = finder.claim_columns_named(fact.headings)
         relation_columns = []
         for column in columns:
@@ -247,15 +273,21 @@ def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: S
         return [*columns, *relation_columns]
 
     if fact.key == CONTACT_PHONE:
+        # Failing a column of its own name, a plain telephone column beside the contact's name is the contact's.
         columns = finder.claim_columns_named(fact.headings)
         if not columns and contact_columns:
             columns = finder.claim_column_beside(contact_columns[0], vocabulary.PHONE)
         return columns[:1]
 
-    if fact.key == REMARK or re.search(RELATIVES, fact.headings[0]):
+    # `claim_fact_columns` takes only columns that are about the row's own person. That test does not suit a fact about
+    # a relative or carer, or a remark, which may be about anybody. These go by their exact headings instead.
+    is_about_somebody_else = re.search(RELATIVES, fact.headings[0])
+    if fact.key == REMARK or is_about_somebody_else:
         return finder.claim_columns_named(fact.headings)
 
-    is_phone = fact.read is not None  # two numbers cannot be joined
+    # Among marks, only telephone numbers have a `read` function. Two joined numbers would not be a valid number, so a
+    # telephone gets a single column.
+    is_phone = fact.read is not None
     return finder.claim_fact_columns(fact, several=not is_phone)
 
 
@@ -268,9 +300,7 @@ def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
     return _parse_resident_mark_details(_get_resident_mark_name(flag), text)
 
 
-def _describe_resident_marks_in_cell(
-    labels: dict[str, str], marks_by_text: dict[str, list[ImportedMark]], text: str
-) -> str:
+def _describe_resident_marks_in_cell(labels: dict[str, str], marks_by_text: _MarksByText, text: str) -> str:
     return _("、").join(
         describe_imported_resident_mark(mark, labels[mark.name]) for mark in marks_by_text.get(text, ())
     )
@@ -298,8 +328,8 @@ def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[Importe
 
 def _parse_resident_mark_columns(
     draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]
-) -> dict[int, dict[str, list[ImportedMark]]]:
-    """Return the tags that each cell text states, by column, and add these columns to the preview."""
+) -> dict[int, _MarksByText]:
+    """Parse every column of tags, and add those that state any to the preview; the result is by column index."""
     # Keys such as "mark", "mark.disabled" and "newcomer"
     mark_facts = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
     flags = [fact for fact in mark_facts if fact.type is FactType.YES_NO]
@@ -308,7 +338,9 @@ def _parse_resident_mark_columns(
     marks_by_column = {}
     columns_by_fact: dict[str, list[int]] = {}
     for fact in mark_facts:
-        columns_by_fact[fact.key] = _claim_mark_columns(finder, fact, columns_by_fact.get(CONTACT, ()))
+        # The catalogue lists the emergency contact before the contact's telephone, which needs the contact's columns.
+        contact_columns = columns_by_fact.get(CONTACT, ())
+        columns_by_fact[fact.key] = _claim_mark_columns(finder, fact, contact_columns)
         for column in columns_by_fact[fact.key]:
             marks_by_text = _parse_resident_mark_column(draft, fact, flags, column)
             if any(marks_by_text.values()):

@@ -130,8 +130,13 @@ class PeopleImport:
     """The importer of residents, which updates those already registered instead of duplicating them.
 
     `check` plans each row and queues its changes, and `write` saves them. A `_plan_` method returns the row's
-    outcome: "new", "changed" or "same", or "" if the row has faults. An imported person's `said` holds the same
-    details, normalised for matching.
+    outcome: "new", "changed" or "same", or "" if the row has faults. Likewise, the `accept_row` methods of the helpers
+    for households and dwellings queue their part of a row and return whether it changes anything.
+
+    An `ImportedPerson` is a person as a row describes them. Its `said` is a property that normalises the current
+    values for matching, so it follows every `replace`. A `RegisteredPerson` is an entry in the index of residents.
+    Besides their present record, a resident has an entry with the same `pk` for each duplicate that was merged into
+    them and for a former name or door. A row may match any of these, and `get_surviving_record` gives the present one.
     """
 
     _corrections: NewerCorrections
@@ -196,6 +201,7 @@ class PeopleImport:
         return plan
 
     def _read_row_person(self, row: ImportRow) -> ImportedPerson | None:
+        """Parse a row's person, without the row number (编号) if that cannot be compared with the stored numbers."""
         imported_person = self._reader.parse_person(row)
         if imported_person and self._foreign_numbers and imported_person.said.number in self._foreign_numbers:
             return replace(imported_person, number="")
@@ -239,12 +245,17 @@ class PeopleImport:
             raise Wrong("name", _("名单中有多位%(name)s，请填写出生年份、门牌或电话以区分。") % {"name": name})
 
     def _settle_match(self, match: MatchResult, name: str, residents: ResidentIndex) -> RegisteredPerson | None:
-        """Return the matched resident, or None for a new one; refuse a repeated row or a doubtful match."""
-        if match.why is MatchDoubt.UNASKED and match.ask[0].pk in self._taken:  # that person has another row
+        """Return the matched resident, or None for a new one; refuse a repeated row or a doubtful match.
+
+        A certain match is in `match.person`. A doubtful one has its candidates in `match.ask` and the reason in `why`.
+        """
+        # `UNASKED` means that the row says "not the same person" (不是), yet fits a resident whom the user was not
+        # asked about. If an earlier row has taken that resident, the answer stands and this row is a new namesake.
+        if match.why is MatchDoubt.UNASKED and match.ask[0].pk in self._taken:
             return None
 
+        # Any other row that matches the person of an earlier row repeats it. New people have negative keys.
         resident = match.person
-        # A negative key belongs to a new person from an earlier row.
         matches_only_earlier_rows = match.why is MatchDoubt.SEVERAL and all(candidate.pk < 0 for candidate in match.ask)
         if (resident and resident.pk in self._taken) or matches_only_earlier_rows:
             raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一位”列填“不是”。"))
@@ -264,7 +275,10 @@ class PeopleImport:
         )
         resident = self._settle_match(match, imported_person.name, residents)
 
-        if resident and resident.is_former_entry:  # the row matched by a former door or name
+        # A row that matched by a former door or name is out of date, so it is compared with the present record. If that
+        # has since gone to another community, the row is skipped with a note, and is no error as it would be below.
+        # The entry of a merged duplicate is kept, because `_plan_resident_update` compares the row with both.
+        if resident and resident.is_former_entry:
             resident = residents.get_surviving_record(resident)
             if not self._reader.may_edit_at(resident.path):
                 self._corrections.note_handed_over(imported_person.name)
@@ -326,7 +340,10 @@ class PeopleImport:
     def _keep_newer_values(
         self, row: ImportRow, imported_person: ImportedPerson, resident: RegisteredPerson, residents: ResidentIndex
     ) -> ImportedPerson:
-        """Return a row's person without the name, door, telephone or year that the record has replaced since."""
+        """Return a row's person without the name, door, telephone or year that the record has replaced since.
+
+        If the row's door is out of date, so are its household cells, and they are removed from `row.texts`.
+        """
         listed_person = imported_person.said
         keeps_stored = partial(self._corrections.keeps_stored_value, resident.pk, subject=imported_person.name)
 
@@ -344,10 +361,13 @@ class PeopleImport:
 
         is_other_home = not resident.path.startswith(listed_person.path) and not resident.left
         if is_other_home and keeps_stored(former_values.HOME, listed_person.path, label=_("门牌")):
-            imported_person = replace(imported_person, home=ResolvedHome(self._reader.atlas.by_path[resident.path]))
-            for code in ("relation", household_columns.NUMBER, household_columns.HEAD):  # they are of the former home
+            imported_person = replace(imported_person, home=self._get_stored_home(resident))
+            for code in ("relation", household_columns.NUMBER, household_columns.HEAD):
                 row.texts.pop(code, None)
         return imported_person
+
+    def _get_stored_home(self, resident: RegisteredPerson) -> ResolvedHome:
+        return ResolvedHome(self._reader.atlas.by_path[resident.path])
 
     def _read_move_out_or_death(self, row: ImportRow) -> _Departure | None:
         """Read whether and when a row says that the resident left or died."""
@@ -387,40 +407,50 @@ class PeopleImport:
         stored_details: StoredDetails,
         row: ImportRow,
         imported_person: ImportedPerson,
-        resident: RegisteredPerson,
+        matched: RegisteredPerson,
     ) -> str:
-        """Queue what a row changes in a resident's `record`; the matched `resident` may be a merged duplicate of it."""
+        """Queue what a row changes in a registered resident's record.
+
+        Changes always go to the present `record`. Usually that is also the entry which the row `matched`, but the row
+        may have matched a duplicate that was merged into it. A list that still shows the duplicate's door or telephone
+        brings no news, and must not write those over the record's.
+        """
         listed_person = imported_person.said
-        home = imported_person.home
-        record = residents.get_surviving_record(resident)
-        if resident.path.startswith(home.path):  # no news, or less exact than what is known
-            home = ResolvedHome(self._reader.atlas.by_path[record.path])
+        listed_home = imported_person.home
+        record = residents.get_surviving_record(matched)
+        matched_a_duplicate = matched != record
+
+        # The resident does not move if the row gives the matched door, or only its building or community.
+        stays_at_home = matched.path.startswith(listed_home.path)
+        future_home = self._get_stored_home(record) if stays_at_home else listed_home
 
         detail_changes = stored_details.compute_detail_changes(
-            row, record.pk, imported_person.name, home.path, self._corrections
+            row, record.pk, imported_person.name, future_home.path, self._corrections
         )
-        branch = self._branches.find_branch(row, home.path, record.pk)
+        branch = self._branches.find_branch(row, future_home.path, record.pk)
         if branch:
             row.note_change(imported_person.name, _("党支部"), "", branch.title)
 
-        is_unchanged = _is_resident_unchanged(listed_person, home, record)
-        if not is_unchanged and record != resident:  # a row that only repeats the duplicate is no news either
-            is_unchanged = _is_resident_unchanged(listed_person, imported_person.home, resident)
-        if is_unchanged:
-            if not detail_changes and not branch:
-                return "same"
-            self._reader.require_edit_at(record.path)
-            # The row may have matched a merged duplicate, whose door and phone must not replace the survivor's.
-            home = ResolvedHome(self._reader.atlas.by_path[record.path])
-            unchanged_person = ImportedPerson(name="", home=home)  # empty values leave the record's as they are
-            self._rows.append(
-                _PendingResident(unchanged_person, home, record, detail_changes=detail_changes, branch=branch)
-            )
-            return "changed"
+        repeats_record = _is_resident_unchanged(listed_person, future_home, record)
+        repeats_duplicate = matched_a_duplicate and _is_resident_unchanged(listed_person, listed_home, matched)
+        repeats_known_values = repeats_record or repeats_duplicate
+        if repeats_known_values and not detail_changes and not branch:
+            return "same"
 
-        self._reader.require_edit_at(record.path)  # the resident may have a second home here
-        self._note_resident_changes(row, imported_person, home, record, stored_name=residents.get_display_name(record))
-        self._rows.append(_PendingResident(imported_person, home, record, detail_changes=detail_changes, branch=branch))
+        # The caller has checked the permission at the matched door, but the record may be in another community.
+        self._reader.require_edit_at(record.path)
+        if repeats_known_values:
+            # Only the details or the branch are written. A person with empty values leaves the record's as they are.
+            stored_home = self._get_stored_home(record)
+            blank_person = ImportedPerson(name="", home=stored_home)
+            pending = _PendingResident(blank_person, stored_home, record, detail_changes=detail_changes, branch=branch)
+        else:
+            stored_name = residents.get_display_name(record)
+            self._note_resident_changes(row, imported_person, future_home, record, stored_name)
+            pending = _PendingResident(
+                imported_person, future_home, record, detail_changes=detail_changes, branch=branch
+            )
+        self._rows.append(pending)
         return "changed"
 
     def _note_resident_changes(
@@ -525,7 +555,11 @@ def _choose_more_exact_path(home: ResolvedHome, resident: RegisteredPerson | Non
 
 
 def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) -> None:
-    """Refuse to take address 3-2-201 for the registered flat 3-201 if it has residents, none in the list."""
+    """Refuse to take address 3-2-201 for the registered flat 3-201 if it has residents, none in the list.
+
+    `home.entrance` is set only if the row names an entrance and was resolved to a flat registered without one. Such a
+    flat is assumed to be in entrance 1, so 3-1-201 is not refused here.
+    """
     if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
         message = _(
             "已登记的%(door)s没有单元，且有其他居民居住。如为同一户，请去掉单元；如为另一户，"

@@ -1,4 +1,10 @@
-"""Parsing of a person's identity and home from a row, shared by every import that names residents."""
+"""Parsing of a person's identity and home from a row, shared by every import that names residents.
+
+A full address such as 阳光苑3-2-201 consists of an estate (`compound`), a building, an entrance (`unit`, 单元) and a
+door. The estate and the entrance are optional: 3-201 is door 201 of building 3.
+
+Besides its cells, a row carries texts that earlier steps of the import have put there, such as `PLANNED` and `NUMBER`.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +37,9 @@ from mulin.core.spreadsheet import Sheet, SheetRow
 from mulin.core.spreadsheet.fields import Mapped, list_unmapped_headings
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
-PLANNED = "planned_home"  # the text that `home_tree.py` gives a row
+# A list may name estates and buildings that the import has yet to create. An earlier step (`home_tree.py`) plans them
+# and gives each such row its home under this key, as JSON: [estate, building number, building name, entrance, door].
+PLANNED = "planned_home"
 _MAX_QUOTED_LENGTH = 20  # of a cell's text in a message
 _MOBILE = re.compile(r"1[3-9]\d{9}")
 _IDENTITY_NUMBER = re.compile(r"\d{6}(?P<year>\d{4})\d{7}[\dXx]|\d{6}(?P<short_year>\d{2})\d{7}")
@@ -87,15 +95,20 @@ class PersonRowParser:
         self._homes: dict[tuple[str, ...], ResolvedHome] = {}  # by the cells that name them: a household shares one
         self._by_building = False  # the list has buildings in a column of their own, or as headings
         self._by_floor = False  # the list has floors in a column of their own
-        self.numbered: dict[str, dict[str, str]] = defaultdict(dict)  # the list's names, by community and number
+        # The list's names, by community path and row number (编号). The residents' import compares them with the stored
+        # names to tell whether these numbers are those of another list.
+        self.numbered: dict[str, dict[str, str]] = defaultdict(dict)
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> ImportedListIndex:
         """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once.
 
-        It also notes how the list writes its addresses, which parsing a row's home depends on, and fills `numbered`.
+        Call it before parsing any row. It also notes how the list writes its addresses, which `parse_home` depends on,
+        and fills `numbered`.
         """
         self._note_address_columns(sheet, mapped)
         names = self._collect_names_and_numbers(sheet, mapped)
+        # A door registered as 3-201 may be taken for the list's 3-1-201, but not if the list also has a 3-2-201.
+        # Where all doors are registered with their entrance, the question does not arise.
         if self.atlas.has_doors_without_entrance:
             self._collect_building_entrances(sheet, mapped)
 
@@ -162,15 +175,17 @@ class PersonRowParser:
         name = row.parse_field("name", "", _parse_person_name, row.text("name"))
         phone = row.parse_field("phone", "", phones.parse_imported_phone, row.text("phone"))
         stated_year = row.parse_field("birth_year", None, _parse_birth_year, row.text("birth_year"), self._now)
+        # "id_card" is the identity number as typed. `NUMBER` is the one that an earlier step has validated, which it
+        # may have found in the 编号 column instead.
         identity_number = row.text("id_card") or row.text(NUMBER)
         year = row.parse_field("id_card", None, _derive_birth_year_from_id, identity_number, stated_year, self._now)
-        number = row.parse_field("source_key", "", _parse_external_record_number, row.text("source_key"))
+        record_number = row.parse_field("source_key", "", _parse_external_record_number, row.text("source_key"))
         is_same_person = row.parse_field("same", None, _parse_same_person_flag, row.text("same"))
         home = self.parse_home(row)
         if row.faults or home is None:
             return None
 
-        return ImportedPerson(name, home, phone, year, number, is_same_person, _get_birth_date(row))
+        return ImportedPerson(name, home, phone, year, record_number, is_same_person, _get_birth_date(row))
 
     def parse_home(self, row: ImportRow) -> ResolvedHome | None:
         """Parse the home that a row names; on an error, record it in the row and return None."""
@@ -210,7 +225,7 @@ class PersonRowParser:
             raise Wrong("door", message % {"door": bare_door.group()})
 
         community = self._get_row_community(row)
-        if row.text(PLANNED):
+        if row.text(PLANNED):  # the building may not exist yet, so the address cannot be looked up
             estate, building_number, building_name, unit, door_code = json.loads(row.text(PLANNED))
             planned_address = address.Address(building_number, door=door_code, unit=unit)
             home = self.atlas.plan_home(community, estate, building_name, planned_address)
@@ -317,10 +332,13 @@ def join_address_cells(row: ImportRow) -> str:
     if row.text("unit") and not row.text("building"):
         return _join_entrance_without_building(row)
 
+    # The door cell may repeat the building, as in building "3幢" and door "3-2-201". It is then taken as the whole
+    # address within the estate, and neither the building cell nor the entrance cell is put before it.
     parsed_address = address.parse_address(door) if row.text("building") else None
     if parsed_address and parsed_address.door:
-        building_number = address.normalize_address_number(re.sub(r"\D", "", row.text("building")) or "0")
-        if parsed_address.building == building_number:  # the door names its building already
+        building_digits = re.sub(r"\D", "", row.text("building"))
+        building_number = address.normalize_address_number(building_digits or "0")  # a name such as 东楼 counts as 0
+        if parsed_address.building == building_number:
             parts_before_door = [row.text("compound")] if row.text("compound") else []
 
     text = ""
@@ -332,15 +350,23 @@ def join_address_cells(row: ImportRow) -> str:
 
 
 def _join_entrance_without_building(row: ImportRow) -> str:
-    """Return the address of a row whose door cell names the building; the entrance must never pass for it."""
-    parsed_address = address.parse_address(row.text("door"))
-    if parsed_address is None or not parsed_address.door:
+    """Return the address of a row that has an entrance cell but no building cell.
+
+    The building must then be in the door cell: entrance "2" and door "3-201" give 3-2-201. Simply joining entrance "2"
+    and door "201" would give 2-201, which reads as building 2, so such a row is refused.
+    """
+    door_cell = row.text("door")
+    in_door_cell = address.parse_address(door_cell)
+    if in_door_cell is None or not in_door_cell.door:
         raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
 
-    compound = "" if parsed_address.compound else row.text("compound")
     entrance = address.normalize_address_number(row.text("unit").removesuffix("单元"))
-    if parsed_address.unit:
-        return compound + row.text("door")
-    if parsed_address.building == entrance and "-" in row.text("door"):  # 2-701 may be entrance and room
+    if in_door_cell.unit:  # the door cell has its own entrance, so at most the estate is missing
+        return door_cell if in_door_cell.compound else row.text("compound") + door_cell
+
+    # With entrance "2", the door "2-701" may mean building 2, or may only repeat the entrance.
+    if in_door_cell.building == entrance and "-" in door_cell:
         raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
-    return f"{compound}{parsed_address.compound}{parsed_address.building}-{entrance}-{parsed_address.door}"
+
+    estate = in_door_cell.compound or row.text("compound")
+    return f"{estate}{in_door_cell.building}-{entrance}-{in_door_cell.door}"
