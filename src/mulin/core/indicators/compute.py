@@ -57,8 +57,12 @@ _EMPTY_CELL = _Cell(good=0, total=0, value=None)
 def _aggregate_indicator_observations(observations: CountedObservations, shape: Aggregation) -> dict[str, int | None]:
     """Return the columns of `Measured` for one place's observations.
 
-    One whose `good` is None is not counted in `n`. `noted` ones were written down by a worker for somebody, and
-    `rushed` ones came in a burst. A survey has the shape ASKED.
+    An observation is one item that the indicator counts, such as a household. Its `good` is 1 or 0 for yes or no,
+    except with the shape MEDIAN, where it is the measured amount. If `good` is None, the item is not counted in `n`.
+
+    `silent` marks an item whose outcome is unknown, such as a household that did not answer; these are counted whether
+    or not they are in `n`. `noted` answers were given through somebody else, and `rushed` ones came in a burst.
+    A survey has the shape ASKED.
     """
     counted_observations = [(observation, times) for observation, times in observations if observation.good is not None]
     noted_observations = [(observation, times) for observation, times in counted_observations if observation.noted]
@@ -102,7 +106,11 @@ def _group_observations_by_place(
 ) -> dict[str, CountedObservations]:
     """Group an indicator's observations by sub-district, community, kind of estate and population group.
 
-    The keys are paths, kinds of estate and names of groups. `estates` gives the kind of estate by path.
+    The keys are the values of `Measured.place`, which holds three sorts of string: the path of the sub-district or
+    of a community, a kind of estate such as "old", or a group of survey respondents such as "newcomers". One
+    observation is listed under every key that applies to it. `estates` gives the kind of estate by path.
+
+    `observations` either yields each item singly or is a `Counter` of alike items, whose counts are kept.
     """
     # Collect them by compound first, so that the places are looked up once for many observations.
     by_compound_and_groups: dict[tuple[str, tuple[str, ...]], CountedObservations] = defaultdict(list)

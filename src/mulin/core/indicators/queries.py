@@ -1,4 +1,11 @@
-"""Queries for the stored monthly indicators (the "four distances"), with small counts suppressed."""
+"""Queries for the stored monthly indicators (the "four distances"), with small counts suppressed.
+
+A "place" here is a value of `Measured.place`. It is the path of the sub-district or of one of its communities (a
+village is a kind of community), a kind of housing estate from `ESTATES`, or the survey group `NEWCOMERS` or `LANDLESS`.
+
+A figure about fewer than `MIN_SAMPLE_SIZE` (ten) people could identify them, so it is hidden. Totals are published too,
+so further figures are hidden wherever a small one could be worked out by subtraction.
+"""
 
 from __future__ import annotations
 
@@ -120,14 +127,21 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
 
 
 def _find_extra_places_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[str]:
-    """Return further places to hide, so that subtracting from a total cannot reveal a suppressed small count."""
-    if sizes.get(_REST, 0) >= MIN_SAMPLE_SIZE:  # the unpublished rest of the total is large enough to cover them
+    """Return the parts of a published total that must be hidden, so that subtraction reveals no small or hidden one.
+
+    `sizes` gives the number of people in each part. `cover_list` flags the parts of 1 to 9 people and, if there are
+    any, adds the next smallest until at least two parts with at least ten people together are flagged. For example, of
+    60, 25, 11 and 4 it flags 4 and 11, so the total less the shown parts gives only their sum, 15.
+    """
+    # The rest is never published, so a subtraction gives only its sum with the hidden parts, which is large enough.
+    if sizes.get(_REST, 0) >= MIN_SAMPLE_SIZE:
         return set()
 
     counts = []
     for place, size in sizes.items():
         if place in hidden:
-            counts.append(min(size, MIN_SAMPLE_SIZE - 1))  # so that `cover_list` treats it as a small count
+            # `cover_list` goes by size alone, so a large part that is already hidden is passed as a small one.
+            counts.append(min(size, MIN_SAMPLE_SIZE - 1))
         else:
             counts.append(size)
 
@@ -224,8 +238,8 @@ class IndicatorHistory:
         return sorted(communities, key=_get_north_to_south_key)
 
     @cached_property
-    def _estates(self) -> dict[str, set[str]]:
-        """Return the kinds of housing estate in each community."""
+    def _estate_kinds_by_community(self) -> dict[str, set[str]]:
+        """Return the kinds of housing estate in each community, by the community's path."""
         estates_by_community = {place.path: set[str]() for place in self.communities}
         for place in self._places:
             if place.kind == Kind.COMPOUND:
@@ -290,32 +304,45 @@ class IndicatorHistory:
         return (larger - smaller) * BOUNDARY_CHANGE_DIVISOR > larger
 
     def compute_suppressed_places(self, indicator: IndicatorDefinition, count: IndicatorCount) -> set[str]:
-        """Return the places whose values are hidden: those under ten people, and others that would reveal them."""
+        """Return the places whose values are hidden: those under ten people, and others that would reveal them.
+
+        Each step prevents one subtraction, and builds on the places that the steps before it have hidden.
+        """
         hidden_places = self._find_small_places(indicator, count)
         if self.top.path in hidden_places:
             return set(count.cells)
 
-        def hide_more_among(places: Iterable[str], beside: Iterable[str] = ()) -> None:
-            """Hide enough of these places that the sub-district's total, less `beside`, reveals no hidden one."""
-            sizes = self._count_smallest_group_per_place(indicator, count, places, beside)
-            hidden_places.update(_find_extra_places_to_hide(sizes, hidden_places) - {_REST})
+        def find_more_to_hide(parts: Iterable[str], hidden: set[str], beside: Iterable[str] = ()) -> set[str]:
+            """Return the `parts` to hide, so that the sub-district less `beside` and the shown parts reveals none."""
+            sizes = self._count_smallest_group_per_place(indicator, count, parts, beside)
+            return _find_extra_places_to_hide(sizes, hidden) - {_REST}
 
-        community_paths = list(self._estates)
-        # The villages' own total is published too, so villages and other communities must each cover their own.
-        if VILLAGE in count.cells:
-            villages = [place for place, kinds in self._estates.items() if VILLAGE in kinds]
+        community_paths = list(self._estate_kinds_by_community)
+        has_total_of_villages = VILLAGE in count.cells
+        if has_total_of_villages:
+            villages = [place for place, kinds in self._estate_kinds_by_community.items() if VILLAGE in kinds]
+            urban_communities = [place for place in community_paths if place not in villages]
+            # The villages' total less the shown villages would reveal a hidden village. Surveys are not broken down by
+            # kind of estate and never get here, so a village's smallest group is simply its `n`.
             village_sizes = {place: count[place].n for place in villages}
             hidden_places |= _find_extra_places_to_hide(village_sizes, hidden_places)
-            hide_more_among([place for place in community_paths if place not in villages], beside=villages)
-        hide_more_among(community_paths)
+            # The sub-district less the villages' total and the shown urban communities would reveal a hidden one.
+            hidden_places |= find_more_to_hide(urban_communities, hidden_places, beside=villages)
 
+        # The sub-district less all shown communities would reveal a hidden community.
+        hidden_places |= find_more_to_hide(community_paths, hidden_places)
+
+        # The difference between a kind of estate and the communities that have it could be a few people.
         for estate in Estate.values:
             if self._leaves_small_remainder(estate, count, hidden_places):
                 hidden_places.add(estate)
 
-        # Each of these is another way in which the sub-district's total is divided.
-        for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
-            hide_more_among(places)
+        # The sub-district less the shown kinds of estate would reveal a hidden kind, or the few who live in none.
+        hidden_places |= find_more_to_hide(ESTATES, hidden_places)
+
+        # The sub-district less a survey group would reveal the few respondents outside that group.
+        hidden_places |= find_more_to_hide([NEWCOMERS], hidden_places)
+        hidden_places |= find_more_to_hide([LANDLESS], hidden_places)
         return hidden_places
 
     def _find_small_places(self, indicator: IndicatorDefinition, count: IndicatorCount) -> set[str]:
@@ -326,7 +353,7 @@ class IndicatorHistory:
                 small_places.add(place)
 
         population = self._find_population_nearest_month(count.month)
-        for place in (self.top.path, *self._estates):
+        for place in (self.top.path, *self._estate_kinds_by_community):
             if population and population[place].n < MIN_SAMPLE_SIZE and count[place].n:
                 small_places.add(place)
         return small_places
@@ -348,13 +375,16 @@ class IndicatorHistory:
     def _leaves_small_remainder(self, estate: str, count: IndicatorCount, hidden_places: set[str]) -> bool:
         """Return whether a kind of estate differs by only a few people from the communities that have it.
 
-        Subtracting their published figures from the estate's would then reveal those few.
+        Subtracting one from the other would then reveal those few, and this works in both directions. For example, if
+        old estates have 54 people and the communities with only old estates have 50, the other 4 live in old estates
+        elsewhere. If all communities with an old estate have 57, then 3 of their people live outside the old estates.
         """
+        kinds_by_community = self._estate_kinds_by_community
         # A pure community has no other kind of estate.
         shown_pure_communities = [
-            place for place, kinds in self._estates.items() if kinds == {estate} and place not in hidden_places
+            place for place, kinds in kinds_by_community.items() if kinds == {estate} and place not in hidden_places
         ]
-        communities_with_estate = [place for place, kinds in self._estates.items() if estate in kinds]
+        communities_with_estate = [place for place, kinds in kinds_by_community.items() if estate in kinds]
         for communities in (shown_pure_communities, communities_with_estate):
             remainder = abs(count[estate].n - sum(count[place].n for place in communities))
             if 0 < remainder < MIN_SAMPLE_SIZE:
@@ -362,7 +392,7 @@ class IndicatorHistory:
         return False
 
     def list_monthly_counts(self, indicator: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
-        """Return an indicator's months, latest first, and whether each may be shown; summed ones hide each other."""
+        """Return an indicator's stored months at one place, latest first, each with whether it may be shown."""
         counts = list(reversed(self.counts[indicator.key].values()))
         hidden_months: set[str] = set()
         for count in counts:
@@ -371,8 +401,12 @@ class IndicatorHistory:
                 hidden_months.add(str(count.month))
 
         if indicator.shape is Aggregation.SUMMED:
-            # Each year's sum is published, so its months must cover each other as places do.
-            for year_counts in (counts[:YEAR], counts[YEAR:]):
+            # The sum of twelve months is published for the latest year and the year before, so a sum less its shown
+            # months would reveal a hidden month. Months are therefore hidden like places, with the date as the name.
+            # At most 24 months are loaded, and the latest twelve that are stored are taken as the latest year.
+            latest_year_counts = counts[:YEAR]
+            previous_year_counts = counts[YEAR:]
+            for year_counts in (latest_year_counts, previous_year_counts):
                 sizes = {str(count.month): count[place].n for count in year_counts}
                 hidden_months |= _find_extra_places_to_hide(sizes, hidden_months)
 

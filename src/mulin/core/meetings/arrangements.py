@@ -41,7 +41,12 @@ def _list_non_resident_addressees(meeting: Meeting) -> list[tuple[str, Addressee
 
 
 def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
-    """Yield each upcoming meeting that has a booked room, with any obstacle to using the room."""
+    """Yield each upcoming meeting that has a booked room, with any obstacle to using the room.
+
+    `arrangement_checks` warns the `people` and `others` of a meeting that has an `obstacle`. When the obstacle is gone,
+    it sends them `all_clear`, unless the dict `all_clear_after` has a message for that obstacle's cause. Here
+    `all_clear` follows a closure of the room, and `all_clear_after` holds the message that follows a change of hours.
+    """
     booked_meetings = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__gt=now, facility__isnull=False)
     meetings = list(booked_meetings.select_related("facility", "thread").order_by("starts_at", "pk"))
     history = HoursHistory(meeting.facility_id or 0 for meeting in meetings)  # `or 0` is only for the type checker

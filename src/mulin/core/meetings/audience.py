@@ -35,7 +35,11 @@ class AgendaTopics:
 
 @dataclass(frozen=True)
 class Recipient:
-    """A person or unit to notify of a meeting; `follows_matter` means they already get the matter's updates."""
+    """A person or unit to notify of a meeting; `follows_matter` means they already get the matter's updates.
+
+    `draft` is the addressee of the notification that is still to be queued. Its `number` identifies the addressee and
+    need not be a register number: for somebody who is only a name on a list, it is a code that begins with `BY_NAME`.
+    """
 
     draft: Addressee
     app: str = direct_recipients.APP
@@ -94,7 +98,11 @@ def list_meeting_recipients(
     to tell them the meeting's date.
     """
     recipients = _list_agenda_recipients(meeting, state, orders, numbers)
-    return [recipient for recipient in recipients if not recipient.draft.number.startswith(BY_NAME)]
+    return [recipient for recipient in recipients if not _is_known_only_by_name(recipient.draft)]
+
+
+def _is_known_only_by_name(addressee: Addressee) -> bool:
+    return addressee.number.startswith(BY_NAME)
 
 
 def list_meeting_date_recipients(meeting: Meeting, state: rules.MeetingState) -> list[Recipient]:

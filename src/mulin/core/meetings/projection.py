@@ -16,6 +16,9 @@ from mulin.core.meetings import rules
 from mulin.core.meetings.models import AgendaItem, Attendance, Listed, Meeting
 from mulin.core.records.writing import RegisterWriter
 
+# An agenda item that only informs the attendees or hears their opinions is never put to a vote.
+_PURPOSES_WITHOUT_VOTE = ("inform", "hear")
+
 
 def _build_meeting_columns(state: rules.MeetingState) -> dict[str, object]:
     return {
@@ -86,7 +89,9 @@ def _get_meeting_deadline(state: rules.MeetingState) -> datetime | None:
 def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
     """Return the earliest deadline for a meeting's unposted notice or unsent material.
 
-    Without its notice a meeting cannot open, and without its material an item cannot be voted on.
+    Without its notice a meeting cannot open. Late material for an agenda item prevents the vote on that item, and under
+    a procedure with `material_first`, such as a hearing's, it prevents the opening too. Material that would prevent
+    neither sets no deadline.
     """
     procedure = state.procedure
     if state.phase is not rules.MeetingPhase.NOTICED or procedure is None or state.starts_at is None:
@@ -99,9 +104,8 @@ def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
 
     # An item added after the notice was posted cannot be voted on anyway.
     unsent_items = [item for item in state.items.values() if item.material_at is None and not item.unannounced]
-    is_vote_affected = procedure.majority is not None and any(
-        item.purpose not in ("inform", "hear") for item in unsent_items
-    )
+    meeting_takes_votes = procedure.majority is not None  # `majority` is the share of votes that a motion needs
+    is_vote_affected = meeting_takes_votes and any(item.purpose not in _PURPOSES_WITHOUT_VOTE for item in unsent_items)
     is_opening_affected = procedure.material_first and unsent_items
     if state.material_by and (is_vote_affected or is_opening_affected):
         deadlines.append(state.material_by)

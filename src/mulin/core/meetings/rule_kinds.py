@@ -1,7 +1,10 @@
 """The registry of kinds of versioned rules, which share the model, pages and form of meeting procedures.
 
-Rules are frozen dataclasses with `code`, `starts_on`, `held_in`, `sources`, `name`, `source(name)` and `facts()`.
-An app's shipped rules have no row, and the rows of its later versions have no kind of meeting.
+A rules object is one version of a set of rules. It is a frozen dataclass with `code`, `starts_on`, `held_in`,
+`sources`, `name`, `source(name)` and `facts()`. A "figure" is one of its values, such as the days of notice.
+
+An app's first version is shipped in its code and has no database row. Later versions are `ProcedureVersion` rows, like
+those of meeting procedures, but with the column `kind` (the kind of meeting) left empty.
 """
 
 from __future__ import annotations
@@ -23,13 +26,17 @@ from mulin.core.registry import Registry
 class RuleKind:
     """The functions that read, display and validate one kind of versioned rules, such as meeting procedures."""
 
-    shipped: Mapping[str, Any]  # by code, which no other kind may use
-    read: Callable[[Mapping[str, Any], Mapping[str, str]], Any]  # from facts and sources
-    # Lists the figures of a version, given the earlier versions.
+    shipped: Mapping[str, Any]  # the built-in rules by code; no other kind may use these codes
+    # `read(facts, sources)` builds a rules object from its figures and the basis of each, both by the figure's name.
+    read: Callable[[Mapping[str, Any], Mapping[str, str]], Any]
+    # `figures(rules, earlier_versions)` lists the figures of a version for display.
     figures: Callable[[Any, Sequence[Any]], Iterable[procedure_text.ProcedureFigure]]
     in_short: Callable[[Any], str]  # summarises a version
-    laxer: Callable[[Any, str, Any], bool]  # whether a figure falls short of the rules above
+    # The sub-district may change the shipped figures, and a community may change the sub-district's, but neither may
+    # relax one that the law prescribes. `laxer(superior_rules, figure_name, new_value)` says whether a change would.
+    laxer: Callable[[Any, str, Any], bool]
     verb: str  # the permission needed to set a community's own figures
+    # `fields(rules)` returns the form fields for editing the figures; with None the form keeps those for meetings.
     fields: Callable[[Any], dict[str, forms.Field]] | None = None
     title: str | Promise = ""
     kept: str | Promise = ""  # the note on what continues under the old rules

@@ -31,7 +31,12 @@ def _list_correctable_dates(meeting: Meeting) -> list[CorrectableDate]:
 
 
 def _refresh_after_date_correction(meeting: Meeting, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    """Bring a meeting's rows in line with a correction, which is queued in `writer` and not yet among those stored."""
+    """Bring a meeting's rows in line with a date correction; called after its entry has been queued in `writer`.
+
+    Queued entries are stored only when the outermost register transaction ends, so `load_thread_entries` still gives
+    the state before the correction. `meeting_transaction` joins the transaction that is already open and replays its
+    queued entries too, so `locked.state` is the state after the correction.
+    """
     state_before = rules.replay_meeting_entries(load_thread_entries(meeting.thread))
     assert state_before is not None  # noqa: S101  the row exists only behind its first entry
     with meeting_transaction(meeting.thread.number, by=writer.by, now=writer.now) as locked:

@@ -185,7 +185,7 @@ def _find_rows_edited_since_import(rows: dict[int, Any], checksums_by_pk: dict[i
     return {pk: _("导入后已被修改") for pk, row in rows.items() if checksums_by_pk[pk] not in _list_row_checksums(row)}
 
 
-# The columns that the check of a person covered before the roll had more. Such imports can still be undone.
+# The columns that a person's checksum covered in the first layout of `Person`.
 _FIRST_COLUMNS = (
     "name", "name_key", "household_id", "place_id", "place_path", "phone", "birth_year", "source_key", "source_list",
     "added_at", "left_on", "left_noted_at", "merged_into_id",
@@ -193,14 +193,21 @@ _FIRST_COLUMNS = (
 
 
 def _list_row_checksums(row: Model) -> Iterator[str]:
-    """Yield a row's checksum, and for a person also those that earlier releases would have computed."""
+    """Yield a row's checksum, and for a person also those that earlier releases would have computed.
+
+    An import stores each row's checksum over the columns that exist at the time. `Person` has had two earlier
+    layouts, and imports made under them can still be undone. An earlier layout is tried only if it can hold all of the
+    person's current values; otherwise an edit to a newer column would go unnoticed.
+    """
     names = list_tracked_columns(type(row))
     yield compute_row_checksum(getattr(row, name) for name in names)
     if not isinstance(row, Person):
         return
 
-    if not (row.hukou_kind and row.hukou_area):
-        # Rural or urban was a value of `hukou_kind` before it had a column of its own.
+    # The second layout had no `hukou_area`: its values (rural, urban) were choices of `hukou_kind`. That one column
+    # could hold a kind or an area, but not both.
+    fits_one_hukou_column = not (row.hukou_kind and row.hukou_area)
+    if fits_one_hukou_column:
         values = {name: getattr(row, name) for name in names if name != "hukou_area"}
         values["hukou_kind"] = row.hukou_kind or row.hukou_area
         yield compute_row_checksum(values.values())

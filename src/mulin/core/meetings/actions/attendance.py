@@ -43,17 +43,25 @@ def sign_in_attendee(
 ) -> Attendance:
     """Sign a resident, an office holder (named publicly) or just a name in to a meeting.
 
-    `unit` is the unit that the attendee represents. `listed` is the attendee's line on the roll; a resident's line is
-    found without it. `proxy` is the seat of the attendee who stands in for an absent person. The new seat gets the
-    uuid `act`, so that an offline device can refer to it. An attendee who had left returns to the same seat.
-    `another` says that this is not the namesake who is already signed in.
+    `unit` is the unit that the attendee represents. `listed` is the uuid of the attendee's row on the roll of people
+    expected; a resident's row is found without it. `proxy` is the seat of the attendee who stands in for an absent
+    person. `another` says that this is not the namesake who is already signed in. An attendee who had left returns to
+    the same seat.
+
+    `capacity` is the role in which the person attends, such as "representative" or "guest"; if empty, it follows from
+    the roll, `office` or `unit`, and is otherwise "resident". `of_age` confirms that the birthday has passed for
+    somebody who reaches voting age this year and of whom only the year of birth is recorded.
+
+    A repeated request signs nobody in twice. A web form is recognised by its token `key`, and an action sent by an
+    offline device by its uuid `act`, which takes precedence. `act` also becomes the uuid of the new seat, so that the
+    device can refer to the seat before it has had an answer.
 
     Raises
     ------
     AlreadyThere
         The person is signed in and has not left; the exception carries the seat.
     """
-    line = SignInLine(
+    arrival = SignInLine(
         person=person,
         office=office,
         unit=unit,
@@ -66,8 +74,8 @@ def sign_in_attendee(
         act=act,
     )
     with meeting_transaction(number, by=by, now=now, key=key, act=act) as locked:
-        batch = SignInBatch(locked, [line])
-        attendance = batch.assign_seat(line, again=locked.is_replay, proxy=proxy)
+        batch = SignInBatch(locked, [arrival])
+        attendance = batch.assign_seat(arrival, again=locked.is_replay, proxy=proxy)
         batch.save()
         return attendance
 
