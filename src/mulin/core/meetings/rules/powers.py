@@ -1,4 +1,8 @@
-"""Which kind of meeting may decide which subject. A procedure without `powers` predates this check."""
+"""Which kind of meeting may decide which subject.
+
+A procedure's `powers` names the kind of meeting, and an agenda item's `subject` is a key of `SUBJECTS`.
+A procedure whose `powers` is empty, such as one stored before this check existed, is not restricted.
+"""
 
 from __future__ import annotations
 
@@ -110,7 +114,10 @@ def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, da
 def list_obstacles_to_vote(procedure: Procedure, item: AgendaItemState, day: date) -> Iterator[str]:
     """Yield the reasons why a meeting lacks the power to vote on an agenda item.
 
-    A party meeting may vote on anything, as its proposal to the meeting that decides.
+    The Party meetings that prepare a decision have the powers "advises". Their vote is only a proposal to the
+    meeting that decides, so they may vote on any subject. An item whose purpose is to "inform" the meeting or to
+    "hear" opinions decides nothing, so it needs no power either.
     """
-    if procedure.powers != "advises" and item.purpose not in ("inform", "hear"):
+    only_advises = procedure.powers == "advises"
+    if not only_advises and item.purpose not in ("inform", "hear"):
         yield from list_obstacles_to_resolution(procedure, item, day)

@@ -75,14 +75,21 @@ def count_entitled_voters(meeting: MeetingState) -> int:
 
 
 def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) -> bool:
-    """Return whether an attendee has a vote: the capacity is eligible, and on the roll if there is one."""
+    """Return whether an attendee has a vote: the capacity is eligible, and on the roll if there is one.
+
+    A capacity is the role in which a person attends, such as "resident" or "representative". The roll lists the
+    people entitled to attend, each with a capacity. An attendee who holds an `office` and is on the roll is judged
+    by the capacity on the roll, whatever the capacity of the sign-in.
+    """
     voting_capacities = ELIGIBLE[procedure.eligible]
-    if not voting_capacities:
+    if not voting_capacities:  # the procedure lets everybody vote
         return True
 
-    # An office holder who is on the roll is judged by the roll's capacity; early entries have no edition.
+    # A meeting keeps the procedure that it was called with, and its votes are counted again from its entries.
+    # A procedure with `edition` 0 is older than the rule for office holders, which must not change those counts.
+    has_office_holder_rule = bool(procedure.edition)
     is_on_roll = seat.listed in meeting.roll  # `listed` is the key of the seat's line on the roll
-    if procedure.edition and seat.office and is_on_roll:
+    if has_office_holder_rule and seat.office and is_on_roll:
         return meeting.roll[seat.listed].capacity in voting_capacities
     return seat.capacity in voting_capacities and (is_on_roll or not meeting.roll)
 

@@ -286,16 +286,22 @@ def _find_rule_value_start_date(procedure: Procedure, name: str, earlier: Sequen
 def _build_uncited_figure(
     procedure: Procedure, name: str, title: str, words: str, earlier: Sequence[Procedure]
 ) -> ProcedureFigure:
-    """Return a rule for display whose own source cites no law: it is local, unverified, or named in words."""
+    """Return a rule for display whose own source cites no law: it is local, unverified, or named in words.
+
+    `name` is the rule's field of `Procedure`, such as "notice_days". If Mulin ships that rule with a binding law,
+    and the source has since been replaced by one named in words, the law still applies and is shown after it.
+    """
     source = procedure.source(name)
     is_checked = not source.startswith(UNVERIFIED)
     has_named_source = is_checked and source != LOCAL
     source_label = _(source) if has_named_source else ""
 
-    # A stricter local figure is still bound by the law that the shipped figure cites.
     shipped_procedure = SHIPPED.get(procedure.code, procedure)
     law = parse_citation(shipped_procedure.source(name))
-    binds = bool(source_label and procedure.edition and law and law.binds)
+    # `edition` is the edition of the shipped procedures that a version derives from. A version with 0 was stored
+    # before they were corrected to the laws that they now cite, so it is not shown as bound by those laws.
+    follows_shipped_laws = bool(procedure.edition)
+    binds = bool(source_label and follows_shipped_laws and law and law.binds)
     if binds:
         source_label = f"{source_label} · {law}"
 

@@ -54,7 +54,11 @@ def apply_meeting_requested(_state: None, entry: MeetingEntry) -> MeetingState:
 
 
 def apply_meeting_called(state: MeetingState, entry: MeetingEntry) -> MeetingState:
-    """Set a meeting's time and room; after a change of day or hour its notice must be posted again."""
+    """Set a meeting's time and room, for the first time or again.
+
+    A change of day or hour voids the notices posted so far. The new notice will list the whole agenda as it now
+    stands, so items that were added or corrected after the old notice may be voted on again.
+    """
     require_meeting_not_over(state)
     payload = entry.payload
     starts_at = parse_entry_datetime(payload["starts_at"])
@@ -89,11 +93,11 @@ def apply_meeting_called(state: MeetingState, entry: MeetingEntry) -> MeetingSta
         notices=() if is_rescheduled else state.notices,
         items=_mark_agenda_items_announced(state) if is_rescheduled else state.items,
         invited=_reset_invitation_answers(state, payload.get("ask_again", ())),
-        urgent=payload.get("urgent", ""),
-        part=payload.get("part", ""),
+        urgent=payload.get("urgent", ""),  # the reason for calling the meeting at short notice
+        part=payload.get("part", ""),  # the path of the village group, compound or building, if only that meets
         part_name=payload.get("part_name", ""),
-        women=payload.get("women", 0),
-        area=payload.get("area", 0),
+        women=payload.get("women", 0),  # the number of women among the representatives
+        area=payload.get("area", 0),  # the floor area of all owners, in hundredths of a square metre
     )
 
     faults = "".join(list_meeting_announcement_faults(new_state.procedure or NO_PROCEDURE, new_state))
@@ -110,6 +114,11 @@ def _reset_invitation_answers(state: MeetingState, invitation_uuids: Collection[
 
 
 def _mark_agenda_items_announced(state: MeetingState) -> dict[int, AgendaItemState]:
+    """Return the agenda with no item marked as differing from the notice.
+
+    `unannounced` marks an item that was added or corrected after the notice was posted. `as_posted` holds a
+    corrected item's title, linked thread and purpose as they stood on that notice.
+    """
     return {order: replace(item, unannounced=False, as_posted=None) for order, item in state.items.items()}
 
 

@@ -1,7 +1,23 @@
 """The procedures a new installation starts with, and each figure's source. They are edited later, as data.
 
-A figure without a source was set by this version ("local default"); the source "?" says that its text could not
-be read. `docs/practices/procedures.md` says what was read.
+A figure is one rule of a procedure, such as `notice_days=3`. `sources` maps a figure's name to the law or practice
+behind it. A figure without a source is Mulin's own default, and `UNVERIFIED` marks one that was not checked against
+the official text. `docs/practices/procedures.md` says which texts were read.
+
+The figures whose names do not explain them:
+
+- `convenes` lists the kinds of organisation that may call the meeting, and `eligible` says who counts as a voter.
+- `quorum` is the share of the entitled voters who must be present. `Share(1, 2)` is at least half and `HALF` is
+  more than half: of 10 people, 5 and 6. `THIRD` and `TWO_THIRDS` are at least that share.
+- `majority` is the share needed to pass a motion; a meeting without one does not vote. It is a share of the voters
+  present or, with `base="entitled"`, of all who are entitled to vote. `channels` are the methods of voting.
+- `notice_days` and `material_days` are how long before the meeting its notice and reading material are due. With
+  `material_first`, late material stops the meeting from opening. `summary_days` is how soon the minutes are due,
+  and `posting_days` is how long a resolution stays posted. Those named in `working` count working days.
+- `powers="everyday"` lets a meeting decide everyday matters only. `powers="advises"` also lets it vote on any other
+  subject, but only as a proposal to the meeting that decides.
+- `affected_share` is the share of the listed representatives who must be affected by the matter.
+- `steps` makes the procedure a sequence of meetings; it lists the codes of their procedures in order.
 """
 
 from __future__ import annotations
@@ -32,7 +48,7 @@ _DEBATE_SOURCES = dict.fromkeys(_DEBATE_RULES, NANTANG)
 def _build_default_meeting_procedure(
     code: str, title: str, title_en: str, kind: str, *, sources: Mapping[str, str] | None = None, **facts: object
 ) -> Procedure:
-    """Build the first version of a procedure; `facts` are its rules, which `Procedure` explains."""
+    """Build the first version of a procedure; `facts` are its figures, as fields of `Procedure`."""
     return Procedure(code, SINCE, title, title_en, kind, edition=EDITION, sources=sources or {}, **facts)  # type: ignore[arg-type]
 
 

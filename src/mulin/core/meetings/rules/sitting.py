@@ -1,8 +1,14 @@
 """State transitions during a sitting: arriving, leaving, recusal, the chair, opening and adjourning.
 
 Each event has its own time, which may be earlier than the time of its entry: a recorder's device may
-have been offline. A `Seat` is one person's attendance, and `state.broken` lists the sittings that were
-adjourned for lack of a quorum.
+have been offline. An event can therefore belong to a sitting that has already ended.
+
+A meeting that lacks a quorum is adjourned and called again as its next sitting. `state.broken` lists the sittings
+adjourned in this way. `state.sessions` gives the start and end of those, and of the sitting that closed normally;
+it is empty once the minutes are posted or the meeting is cancelled.
+
+A `Seat` is one person's attendance, and `state.seats` holds them by UUID. An absent person who is represented has a
+seat too: its `proxy` is the UUID of the representative's seat. `proxy` is "" for anybody who attends in person.
 """
 
 from __future__ import annotations
@@ -50,6 +56,7 @@ def apply_attendee_signed_in(state: MeetingState, entry: MeetingEntry) -> Meetin
         raise Refusal(str(_("尚未确定会议的时间和地点。")))
 
     sitting, adjourned_at = _find_meeting_sitting_at_time(state, came_at)
+    # `state.phase` and `state.starts_at` describe the current sitting, so they say nothing of an adjourned one.
     if adjourned_at is None:
         require(state.phase is not MeetingPhase.INQUORATE, _("到会人数不足，会议需另定时间。"))
         sign_in_opens_at = state.starts_at - SIGN_IN_LEAD_TIME
@@ -65,7 +72,7 @@ def apply_attendee_signed_in(state: MeetingState, entry: MeetingEntry) -> Meetin
         left_at=adjourned_at,
         unit=payload.get("unit", ""),
         sitting=sitting,
-        with_seat=payload.get("with_seat", ""),
+        with_seat=payload.get("with_seat", ""),  # the household's first seat, whose one vote this person shares
         proxy=payload.get("proxy", ""),
         listed=payload.get("listed", ""),
     )
@@ -98,7 +105,9 @@ def _require_valid_proxy(state: MeetingState, seat: Seat) -> None:
 
     max_proxies = state.procedure.proxies if state.procedure else 0
     require(max_proxies, _("按规程，本次会议不能委托他人参会。"))
-    require(not get_signed_in_attendee(state, seat.proxy).proxy, _("受托人须本人在场。"))
+    proxy_seat = get_signed_in_attendee(state, seat.proxy)
+    is_proxy_there_in_person = not proxy_seat.proxy
+    require(is_proxy_there_in_person, _("受托人须本人在场。"))
     represented_count = sum(other_seat.proxy == seat.proxy for other_seat in state.seats.values())
     require(represented_count < max_proxies, _("每人最多接受 %(most)s 人委托。") % {"most": max_proxies})
 

@@ -35,10 +35,8 @@ def list_meeting_action_violations(
 ) -> list[ProcedureViolation]:
     """List the procedure violations that an action would cause at a moment; empty if there are none.
 
-    Where a meeting votes, a missing quorum at the opening is only a warning (people may talk and wait).
-    Where it does not, as at a hearing, the quorum blocks the opening; the law says the same of
-    representatives' meetings. `act` is one of `ACTS`; "vote" needs the agenda item. For "notice" the moment
-    is when the notice is posted.
+    `act` is one of `ACTS`. `item` is an agenda item's order, that is, its number on the agenda and its key in
+    `meeting.items`; the acts "vote" and "resolve" use it. For "notice", `at` is when the notice is posted.
     """
     return list(_CHECKS_BY_ACTION[act](procedure, meeting, at, item))
 
@@ -105,7 +103,7 @@ def _check_representatives_on_roll(procedure: Procedure, meeting: MeetingState) 
 
 
 def _check_notice_may_be_posted(
-    procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
+    procedure: Procedure, meeting: MeetingState, at: datetime, _order: int | None
 ) -> Iterator[ProcedureViolation]:
     if not meeting.items:
         yield ProcedureViolation("agenda", _("请先新增议题，通知须写明会议议题。"))
@@ -131,7 +129,7 @@ def _check_notice_was_posted(procedure: Procedure, meeting: MeetingState) -> Ite
 
 
 def _check_meeting_may_open(
-    procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
+    procedure: Procedure, meeting: MeetingState, at: datetime, _order: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is not MeetingPhase.NOTICED or meeting.starts_at is None:
         yield ProcedureViolation("phase", _("会议不是“已通知”状态，不能宣布开会。"))
@@ -153,8 +151,11 @@ def _check_meeting_may_open(
         yield ProcedureViolation("entitled", _("尚未填写应到人数，无法计算法定人数。"))
     elif not is_early:
         words = describe_missing_quorum(procedure, meeting, at)
-        # A meeting that votes may open and wait for its quorum; hearings and representatives' meetings may not.
-        is_blocking = procedure.majority is None or procedure.eligible == "delegates"
+        # The quorum is checked again at each vote, so a meeting that votes may open and wait for latecomers.
+        # One that never votes, such as a hearing, needs its quorum now. So does a representatives' meeting, by law.
+        never_votes = procedure.majority is None
+        is_representatives_meeting = procedure.eligible == "delegates"
+        is_blocking = never_votes or is_representatives_meeting
         if words:
             yield ProcedureViolation("quorum", words, blocks=is_blocking)
 
@@ -176,9 +177,9 @@ def _check_material_was_sent(procedure: Procedure, meeting: MeetingState) -> Ite
 
 
 def _check_quorum(
-    procedure: Procedure, meeting: MeetingState, at: datetime, item: int | None
+    procedure: Procedure, meeting: MeetingState, at: datetime, order: int | None
 ) -> Iterator[ProcedureViolation]:
-    if words := describe_missing_quorum(procedure, meeting, at, item):
+    if words := describe_missing_quorum(procedure, meeting, at, order):
         yield ProcedureViolation("quorum", words)
 
 
@@ -192,6 +193,7 @@ def _is_agenda_material_late(meeting: MeetingState, item: AgendaItemState) -> bo
 def _check_vote_may_be_held(
     procedure: Procedure, meeting: MeetingState, at: datetime, order: int | None
 ) -> Iterator[ProcedureViolation]:
+    """Check a vote on the agenda item whose number on the agenda is `order`."""
     if procedure.majority is None:
         yield ProcedureViolation("no_votes", _("按“%(title)s”的规程，本次会议不进行表决。") % {"title": procedure.name})
         return
@@ -229,7 +231,7 @@ def _check_resolution_may_pass(
 
 
 def _check_meeting_may_close(
-    _procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
+    _procedure: Procedure, meeting: MeetingState, at: datetime, _order: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is not MeetingPhase.OPEN or meeting.opened_at is None or at < meeting.opened_at:
         yield ProcedureViolation("phase", _("会议未在进行中，不能散会。"))
@@ -241,7 +243,7 @@ def _check_meeting_may_close(
 
 
 def _check_minutes_may_be_posted(
-    _procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
+    _procedure: Procedure, meeting: MeetingState, at: datetime, _order: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is MeetingPhase.CONFIRMED:
         yield ProcedureViolation("confirmed", _("纪要已确认，不能修改，可以补充说明。"))
@@ -254,7 +256,7 @@ def _check_minutes_may_be_posted(
 
 
 def _check_minutes_may_be_confirmed(
-    _procedure: Procedure, meeting: MeetingState, _at: datetime, _item: int | None
+    _procedure: Procedure, meeting: MeetingState, _at: datetime, _order: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is MeetingPhase.CONFIRMED:
         yield ProcedureViolation("confirmed", _("纪要已确认，无需重复确认。"))
@@ -263,7 +265,7 @@ def _check_minutes_may_be_confirmed(
 
 
 def _check_resolution_may_be_posted(
-    procedure: Procedure, meeting: MeetingState, _at: datetime, _item: int | None
+    procedure: Procedure, meeting: MeetingState, _at: datetime, _order: int | None
 ) -> Iterator[ProcedureViolation]:
     if procedure.majority is None:
         yield ProcedureViolation("no_votes", _("按“%(title)s”的规程，本次会议不进行表决。") % {"title": procedure.name})

@@ -28,18 +28,20 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     units = list_groups_in_meeting_area(meeting).filter(answers=True)  # those to which matters can be assigned
 
     def send_invitation(form: MeetingInvitationForm) -> str:
+        """Invite the chosen office holder or unit, and return the URL to redirect to."""
         actions.invite_to_meeting(number=number, by=by, now=now, **form.cleaned_data)
         return reverse("meetings:invitations", args=[number])
 
-    subject = build_meeting_subject(
-        meeting,
-        lambda: {
+    def build_sidebar_context() -> dict[str, object]:
+        return {
             "guests": queries.list_meeting_invitees(meeting),
             "needed": queries.list_uninvited_responsible_units(meeting, units),
+            # Show the meeting as not yet over: an invitee who has not arrived gets a link to record the answer,
+            # instead of being marked absent.
             "running": True,
-        },
-        facts="meetings/invitation_facts.html",
-    )
+        }
+
+    subject = build_meeting_subject(meeting, context=build_sidebar_context, facts="meetings/invitation_facts.html")
     action = Action(
         _("邀请参会"),
         send_invitation,
@@ -68,6 +70,8 @@ def record_invitation_answer(request: Request, number: str, invited: UUID) -> Ht
         partial(InvitationAnswerForm, initial={"answer": invitee.row.answer, "words": invitee.words}),
         note=_("答复会显示在会议的公开页面上。"),
         success=_("答复已登记。"),
-        edits=True,
+        edits=True,  # the form opens with the stored answer, and only the fields that the user changes are applied
     )
-    return serve_action(request, replace(build_meeting_subject(meeting), number=invitee.title), action)
+    # The page shows a subject's `number` as its subtitle, which here should say whose answer this is.
+    subject = replace(build_meeting_subject(meeting), number=invitee.title)
+    return serve_action(request, subject, action)

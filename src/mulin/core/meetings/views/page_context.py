@@ -18,7 +18,9 @@ PAGE_SIZE = 25
 def get_managed_meeting_or_404(request: Request, number: str) -> Meeting:
     """Return the meeting with a register number if the viewer manages it; raise 404 otherwise."""
     meetings = Meeting.objects.select_related("thread", "place", "convenor")
-    meeting = gate.get_visible_or_404(meetings, request.viewer, "desk", thread__number=number)
+    # The purpose "desk" (the staff pages) finds the viewer's own unpublished meetings, but also every public one.
+    meeting = gate.get_visible_or_404(meetings, request.viewer, purpose="desk", thread__number=number)
+    # Only those who may call meetings in its place may "keep" (manage) a meeting. This check also raises Http404.
     gate.require_permission(request.viewer, "keep", meeting)
     return meeting
 

@@ -27,7 +27,7 @@ from mulin.core.workbench import (
 from mulin.core.workbench.action_pages import Text
 
 TITLE = _("议事规程")
-# Each group is a sequence or an app's kind of rules, with its procedures and their one-line summaries.
+# A list of groups, each of the form `(heading_object, [(procedure, one_line_summary), ...])`.
 Groups = Sequence[tuple[Any, Sequence[tuple[Any, str]]]]
 
 
@@ -43,7 +43,12 @@ class ProcedureRow(NamedTuple):
 def render_staff_procedure_list(
     request: Request, sequences: Groups, app_groups: Groups, place: Place | None
 ) -> HttpResponse:
-    """Render the staff list of meeting procedures, grouped by sequence, followed by the apps' rules."""
+    """Render the staff list of meeting procedures, followed by the other rules that are versioned like them.
+
+    A sequence is a procedure made of several meetings, such as forum, council and review. Each group of `sequences`
+    is a sequence with its steps, or None with the procedures that stand alone. Each group of `app_groups` is a
+    `RuleKind` that another app has registered, such as the election rules, with its rules in force.
+    """
     groups = [(sequence.name if sequence else _("其他会议"), procedures) for sequence, procedures in sequences]
     groups += [(kind.title, procedures) for kind, procedures in app_groups]
     procedure_rows = []
