@@ -256,6 +256,9 @@ def call_meeting(
     of day or hour the notice must be posted again, and invitees who had accepted are asked again. After a
     sitting without a quorum this calls the next sitting. A meeting entered from paper may lie in the past.
     If `room` is the name of a facility, the meeting books it for `hours`.
+
+    `particulars` are the details that only some procedures ask for, such as the reason for a short notice; None keeps
+    those of the last call. `based_on` is the `compute_meeting_version` that the user's form was filled from.
     """
     with meeting_transaction(number, by=by, now=now, key=key) as locked:
         meeting = locked.meeting
@@ -298,16 +301,19 @@ def call_meeting(
 
         locked.apply_entry("called", payload)
 
-        # Booking the room sets `facility` and `hours` on the meeting, which are saved below.
-        old_booking = meeting.convenor_id, meeting.facility_id, meeting.hours
+        # The transaction saves the columns that follow from the meeting's entries. The convenor and the room booking
+        # are not among them: `book_meeting_room` only sets `facility` and `hours`, so all three are saved below.
+        stored_convenor_and_booking = meeting.convenor_id, meeting.facility_id, meeting.hours
         rooms.book_meeting_room(meeting, payload["room"], starts_at, hours=hours, now=now)
+
+        # Bring the roll and the invitations into line with the new call.
         eligibility.sync_ex_officio_roll(locked)
         invite_residents_committee(locked)
         if reopened_invitation_uuids:
             Invitation.objects.filter(meeting=meeting, uuid__in=reopened_invitation_uuids).update(answer="")
 
         meeting.convenor = new_convenor
-        if (meeting.convenor_id, meeting.facility_id, meeting.hours) != old_booking:
+        if (meeting.convenor_id, meeting.facility_id, meeting.hours) != stored_convenor_and_booking:
             meeting.save(update_fields=["convenor", "facility", "hours"])
 
         thread_numbers = tuple(item.about for item in locked.state.items.values() if item.about)

@@ -39,19 +39,23 @@ class Namesake(AlreadyThere):
 
 @dataclass(frozen=True, kw_only=True)
 class SignInLine:
-    """One line of a sign-in sheet, with the arguments of `sign_in_attendee`; `went` is the time of leaving."""
+    """One arrival at a meeting, as written on a line of the sign-in sheet.
+
+    The arrival is identified as a resident (`person`), as the holder of an `office`, by a line of the roll of people
+    entitled to attend (`listed`), or by a `name` alone.
+    """
 
     person: Person | None = None
     office: Office | None = None
-    unit: Group | None = None
-    listed: uuid.UUID | None = None
+    unit: Group | None = None  # the organisation that the attendee represents
+    listed: uuid.UUID | None = None  # the uuid of the attendee's `Listed` row on the roll
     name: str = ""
-    capacity: str = ""
-    of_age: bool = False
-    another: bool = False
-    at: datetime | None = None
-    went: datetime | None = None
-    act: uuid.UUID | None = None
+    capacity: str = ""  # if empty, it follows from the roll, the office or the unit
+    of_age: bool = False  # the recorder confirms that the attendee has reached the voting age
+    another: bool = False  # the recorder confirms that this is not the namesake who is already signed in
+    at: datetime | None = None  # the time of arrival; None means now
+    went: datetime | None = None  # the time of leaving
+    act: uuid.UUID | None = None  # chosen by an offline device; the new seat gets it, so the device can refer to it
 
 
 def require_attendance_row(seat: Attendance | None) -> Attendance:
@@ -122,22 +126,25 @@ class SignInBatch:
         unit = arrival.unit
         came_at = arrival.at or self.locked.writer.now
 
-        line = self._find_roll_line(arrival)
-        person = _get_arrival_person(arrival, line)
-        display_name = clean_place_name(_get_arrival_name(arrival, person, line), _LONGEST_NAME)
-        capacity = _get_arrival_capacity(arrival, line)
+        roll_line = self._find_roll_line(arrival)
+        person = _get_arrival_person(arrival, roll_line)
+        display_name = clean_place_name(_get_arrival_name(arrival, person, roll_line), _LONGEST_NAME)
+        capacity = _get_arrival_capacity(arrival, roll_line)
         _require_valid_capacity(capacity, office, display_name, came_at)
 
-        line = line or eligibility.find_office_holder_roll_line(locked, office, self.roll)
-        earlier_seat = self._find_earlier_sign_in(arrival, person, line, display_name)
+        # At a meeting made up of office holders, somebody who signs in by office is on the roll too. That line is
+        # looked up only now, so that the name and the capacity above come from the office and not from the roll.
+        roll_line = roll_line or eligibility.find_office_holder_roll_line(locked, office, self.roll)
+        earlier_seat = self._find_earlier_sign_in(arrival, person, roll_line, display_name)
         if again:
             return earlier_seat or require_attendance_row(self._find_last_seat_with_name(display_name))
         if earlier_seat is not None:
             return self._readmit_attendee(earlier_seat, display_name, came_at)
 
         if not arrival.another:
-            self._refuse_same_name_sign_in(person, line, display_name)
-        eligibility.require_voting_eligibility(locked, person, capacity, of_age=arrival.of_age or line is not None)
+            self._refuse_same_name_sign_in(person, roll_line, display_name)
+        is_known_to_be_of_age = arrival.of_age or roll_line is not None
+        eligibility.require_voting_eligibility(locked, person, capacity, of_age=is_known_to_be_of_age)
         if proxy:
             eligibility.require_proxy_from_household(locked, person, proxy, display_name)
 
@@ -158,7 +165,7 @@ class SignInBatch:
             office=str(office.uuid) if office else "",
             unit=str(unit.uuid) if unit else "",
             came_at=came_at.isoformat(),
-            listed=str(line.uuid) if line else "",
+            listed=str(roll_line.uuid) if roll_line else "",
             with_seat=self._find_household_first_sign_in(person),
             proxy=str(proxy) if proxy else "",
         )
@@ -198,9 +205,13 @@ class SignInBatch:
             return None
 
         line = matching_lines[0]
+        # The caller has already looked for a line with this resident's record, so this line belongs to a namesake.
         if person and line.person_id:
             return None
 
+        # Somebody may have signed in on this line already. An arrival known only by that name is taken to be the same
+        # attendee and gets the line, which leads to the earlier seat. A resident's record does not show that the
+        # earlier attendee was this resident, so the line is withheld and `assign_seat` checks for a namesake.
         is_taken = any(seat.listed == str(line.uuid) for seat in self.locked.state.sitting_seats.values())
         if is_taken and person:
             return None

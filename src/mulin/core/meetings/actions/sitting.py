@@ -1,4 +1,9 @@
-"""Actions during a sitting: taking the chair, opening, recusal and adjourning for lack of a quorum."""
+"""Actions during a sitting: taking the chair, opening, recusal and adjourning for lack of a quorum.
+
+A device in the meeting room may be offline and send its actions later, or more than once. So `at` is when the action
+happened in the room (by default `now`), and `now` is when the server records it. `act` is the action's unique id: if
+it has been seen before, `locked.is_replay` is true and nothing is recorded again.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +66,11 @@ def open_meeting_sitting(
                 eligibility.require_supervisor_in_chair(locked.state, to_local_date(opened_at))
 
             locked.apply_entry("opened", {"at": opened_at.isoformat()})
-            if locked.state.broken:  # a departure may have been recorded after the sitting was broken off
+
+            # `broken` lists this meeting's earlier sittings that were adjourned for lack of a quorum. Somebody's
+            # departure from one of them may have been recorded only after its adjournment, which can make a vote of
+            # that sitting invalid. The event makes the deliberation app check those votes again.
+            if locked.state.broken:
                 publish_event(SittingChanged(number, now))
         return locked.state
 

@@ -26,7 +26,11 @@ _guards: Registry[str, Callable[[Meeting, Viewer], None]] = Registry()
 
 
 def register_guard(name: str, guard: Callable[[Meeting, Viewer], None]) -> None:
-    """Register a check that runs before any change to a meeting, to refuse a user with a conflict of interest."""
+    """Register a check that refuses a user with a conflict of interest, such as a candidate in an election.
+
+    `meeting_transaction` calls it with the meeting and the user as part of its permission check, but only if some
+    agenda item is about another record, such as that election.
+    """
     _guards.add(name, guard)
 
 
@@ -63,22 +67,27 @@ class MeetingTransaction(FoldedTransaction[rules.MeetingState]):
 class _MeetingBatch:
     """The state that one action inside `batch_meeting_actions` leaves for the next.
 
-    `stored` counts the entries written before the batch.
+    Each action normally locks the meeting and replays all of its entries. In a batch, the next action starts from the
+    transaction of the previous one instead. New entries wait in `writer.pending` until the outermost action ends.
     """
 
-    number: str
-    stored: int
+    number: str  # the meeting's register number
+    saved_entry_count: int  # how many of the meeting's entries are in the database; the later ones are pending
+    # The transaction that the next action may start from. An action takes it away and puts its own here when it ends,
+    # so it is None while an action runs, and an action nested in that one has to replay the entries.
     last: MeetingTransaction | None = None
 
     def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
-        """Return the meeting state the previous action left; None if it still runs or the entries have changed."""
+        """Return a transaction with the state that the previous action left, or None if that state cannot be used."""
         last_transaction = self.last
         self.last = None
         if last_transaction is None:
             return None
 
-        entries_since_batch_began = last_transaction.lines[self.stored :]
-        if entries_since_batch_began != _list_unsaved_meeting_entries(writer, last_transaction.meeting):
+        # A nested action, such as an event handler's, may have queued entries for this meeting that `last_transaction`
+        # never saw. Its state is then out of date.
+        known_unsaved_entries = last_transaction.lines[self.saved_entry_count :]
+        if known_unsaved_entries != _list_unsaved_meeting_entries(writer, last_transaction.meeting):
             return None
         return MeetingTransaction(
             writer, last_transaction.state, last_transaction.meeting, lines=last_transaction.lines
@@ -143,6 +152,9 @@ def meeting_transaction(
 
     def require_meeting_permission(locked: MeetingTransaction) -> None:
         require_permission_at(by, "meeting.call", locked.meeting.place_path)
+
+        # An agenda item's `about` is the register number of the record that it deals with, such as an election, or "".
+        # The guards look for a conflict of interest in such a record, so a meeting without one skips them.
         if any(item.about for item in locked.state.items.values()):
             for guard in _guards.values():
                 guard(locked.meeting, by)
@@ -185,11 +197,12 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
     ) as locked:
         batch = outer_batch
         if batch is None:
+            # `locked.lines` ends with any entries that an enclosing action has queued but not saved yet.
             unsaved_entries = _list_unsaved_meeting_entries(locked.writer, locked.meeting)
-            batch = _MeetingBatch(number, stored=len(locked.lines) - len(unsaved_entries))
+            batch = _MeetingBatch(number, saved_entry_count=len(locked.lines) - len(unsaved_entries))
 
         token = _current_batch.set(batch)
-        batch.last = locked
+        batch.last = locked  # the first action in the block starts from this state
         try:
             yield locked
         finally:

@@ -38,7 +38,11 @@ def _format_subarea_choice(place: Place) -> str:
 
 
 def group_procedure_choices(procedures: Iterable[Procedure]) -> list[tuple[str, list[tuple[str, str]]]]:
-    """Return the choices of procedures in two groups: the few usual ones, then the rest."""
+    """Return the choices of procedures in two groups: the few usual ones, then the rest.
+
+    A procedure with `steps` is a series of meetings, each of which has a procedure of its own. One meeting can follow
+    only one of those steps, so the series itself is not offered.
+    """
     names = {procedure.code: procedure.name for procedure in procedures if not procedure.steps}
     return [
         (gettext("常用会议"), [(code, names[code]) for code in USUAL_PROCEDURES if code in names]),

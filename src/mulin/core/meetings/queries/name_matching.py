@@ -52,31 +52,45 @@ def parse_unregistered_name(typed: str) -> str | None:
     return None
 
 
+def _find_name_and_matching_residents(line: str, viewer: Viewer) -> tuple[str, list[Person]]:
+    """Return the name in a line, and the residents of that name who fit the flat that the line gives, if any."""
+    name, matches = people.find_people_by_typed_name(line, viewer)
+    if matches:
+        return name, matches
+
+    bare_line = _strip_remarks_from_name(line, viewer)
+    if bare_line == line:
+        return name, matches
+    return people.find_people_by_typed_name(bare_line, viewer)
+
+
 def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> Person | None:
-    """Find the resident meant by a name, or a name and flat; None if nobody has it, a refusal if in doubt."""
+    """Find the resident meant by a name, or a name and flat; None if nobody has it, a refusal if in doubt.
+
+    A line with the mark `UNREGISTERED` is not looked up. Only the Chinese mark counts here; the refusals below ask
+    for it in their English translation too.
+    """
     if UNREGISTERED in line:
         return None
 
     def filter_to_meeting_place(residents: list[Person]) -> list[Person]:
         return [resident for resident in residents if resident.place_path.startswith(meeting.place_path)]
 
-    name, matches = people.find_people_by_typed_name(line, viewer)
-    if not matches:
-        bare_line = _strip_remarks_from_name(line, viewer)
-        if bare_line != line:
-            name, matches = people.find_people_by_typed_name(bare_line, viewer)
-
+    name, matches = _find_name_and_matching_residents(line, viewer)
     candidates = filter_to_meeting_place(matches)
     if len(candidates) == 1:
         return candidates[0]
 
-    if not candidates and name != line:  # nobody has this name and flat: try the name alone
+    has_more_than_name = name != line  # usually a flat, as in "王桂芳 3-201"
+    if not candidates and has_more_than_name:
+        # Nobody of this name lives at that flat, so those who have the name are considered instead.
         _name, namesakes = people.find_people_by_typed_name(name, viewer)
         candidates = filter_to_meeting_place(namesakes)
 
-    # A resident who is registered without a door cannot contradict the typed one.
-    if len(candidates) == 1 and candidates[0].place.kind not in {Kind.DOOR, Kind.BUILDING}:
-        return candidates[0]
+        # A resident who is registered at a door or a building has an address, and it did not fit the typed one. One
+        # who is registered only in a larger place, such as the community, has no address that could contradict it.
+        if len(candidates) == 1 and candidates[0].place.kind not in {Kind.DOOR, Kind.BUILDING}:
+            return candidates[0]
 
     if candidates:
         doors = "、".join(candidate.place.title for candidate in candidates[:_MAX_DOORS_SHOWN])
@@ -93,7 +107,8 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
     doubts = []
     for pasted_line in text.splitlines():
         without_phone, phone = split_name_and_phone(pasted_line)
-        # A line that is marked as unregistered is read without its telephone.
+        # `extract_name_and_door` drops a telephone number itself, but only one written in one piece. On a line marked
+        # as unregistered, the text before the mark becomes a guest's name, so even "138 0000 1234" must go.
         line = extract_name_and_door(without_phone if UNREGISTERED in without_phone else pasted_line)
         is_heading = "姓名" in line.split()
         if not line or is_heading:
@@ -112,9 +127,14 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
 
 
 def list_meeting_sign_ins_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
-    """Return the meeting sign-ins of the people behind the given logins, matched as residents or else by name."""
+    """Return the meeting sign-ins of the people behind the given logins, matched as residents or else by name.
+
+    An attendee signs in as a resident, as the holder of an office (such as the committee's director), or by name alone.
+    The last two kinds need not have a resident record, so they are also compared with the login's display name.
+    `login.owner` is the resident behind a login: its `person` or else its `resident`, or None if it has neither.
+    """
     matches_login = Q(pk__in=[])  # matches nothing
-    is_matched_by_name = Q(person=None) | Q(office__isnull=False)  # no resident record, or signed in by office
+    is_matched_by_name = Q(person=None) | Q(office__isnull=False)
     for login in Login.objects.filter(uuid__in=parse_ref_uuids(refs, "login:")).select_related("person", "resident"):
         matches_login |= Q(name=login.display_name) & is_matched_by_name
         if login.owner:

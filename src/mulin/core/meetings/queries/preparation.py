@@ -78,7 +78,8 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
     """
     entitled = rules.count_entitled_voters(state)
     procedure = state.procedure or rules.NO_PROCEDURE
-    # The edition is 0 for a meeting without a procedure, and for one called before procedures had editions.
+    # A meeting keeps the rules that it was called with, and this check is part of the rules only from their first
+    # numbered `edition` on. The edition is 0 for a meeting called before that, and for one without a procedure.
     if state.starts_at is None or not entitled or not procedure.edition:
         return ""
 

@@ -1,4 +1,12 @@
-"""Queries for the stored procedures in force on a day. A value typed `Any` may be rules of any kind."""
+"""Queries for the stored procedures in force on a day.
+
+`ProcedureVersion` rows hold the procedures of meetings, and also other dated rules that apps register. A `RuleKind`
+reads and checks the rules of one such family, and a value typed `Any` may be rules of any family. The row's column
+`kind` is something else: it is the kind of meeting that a procedure is for, and is empty for an app's rules.
+
+The sub-district ("street") sets the rules for all of its communities. A community may override single figures, such
+as the days of notice, with a `LocalFigures` row.
+"""
 
 from __future__ import annotations
 
@@ -39,13 +47,19 @@ def apply_community_rule_overrides(street_rules: Any, override: LocalFigures | N
     if override is None:
         return street_rules
 
-    kind = rule_kinds.get_rule_kind(street_rules.code)
-    figures = json.loads(override.figures)
+    rule_kind = rule_kinds.get_rule_kind(street_rules.code)
+    json_figures = json.loads(override.figures)  # the community's values, by the name of the rule
     override_sources = json.loads(override.sources)
-    overridden_rules = kind.read(street_rules.facts() | figures, {})
-    # The figures are read back through the rules, which turns their JSON values into the rules' own types.
-    all_figures = {name: getattr(overridden_rules, name) for name in figures}
-    local_figures = {name: value for name, value in all_figures.items() if not kind.laxer(street_rules, name, value)}
+
+    # Reading the merged rules turns each JSON value into the type that the rules use for it.
+    merged_rules = rule_kind.read(street_rules.facts() | json_figures, {})
+    typed_figures = {name: getattr(merged_rules, name) for name in json_figures}
+
+    # A community may not relax a binding rule. `laxer` is true if its value demands less than `street_rules` do, for
+    # example fewer days of notice where a law prescribes the period. The sub-district's value then stays in force.
+    local_figures = {
+        name: value for name, value in typed_figures.items() if not rule_kind.laxer(street_rules, name, value)
+    }
 
     sources = {**street_rules.sources, **{name: override_sources[name] for name in local_figures}}
     return replace(
@@ -60,6 +74,11 @@ def list_begun_community_rule_overrides(day: date) -> QuerySet[LocalFigures]:
 
 def _list_procedure_versions_in_force(day: date) -> QuerySet[ProcedureVersion]:
     return ProcedureVersion.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
+
+
+def _list_meeting_procedure_versions_in_force(day: date) -> QuerySet[ProcedureVersion]:
+    """Return the versions in force on a day without the apps' rules, which have no kind of meeting."""
+    return _list_procedure_versions_in_force(day).exclude(kind="")
 
 
 def _pick_rule_version_for_day(versions: list[Any], day: date) -> Any:
@@ -104,7 +123,7 @@ def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
     With the path of a community they carry its own figures.
     """
     overrides = _load_overrides_by_code(day, path)
-    versions = _list_procedure_versions_in_force(day).exclude(kind="").order_by("order", "pk")
+    versions = _list_meeting_procedure_versions_in_force(day).order_by("order", "pk")
     return [
         apply_community_rule_overrides(parse_procedure_row(version), overrides.get(version.code))
         for version in versions
@@ -124,7 +143,9 @@ def list_app_rules_in_force(kind: rule_kinds.RuleKind, day: date, path: str = ""
 def group_multi_meeting_procedures(procedures: list[Procedure]) -> list[tuple[Procedure | None, list[Procedure]]]:
     """Group procedures for display: each multi-meeting procedure with its steps, then the standalone ones.
 
-    A step stored after its multi-meeting procedure is listed only under that procedure.
+    `procedures` are in display order, in which a multi-meeting procedure is followed by the steps that were defined
+    for it. These are listed only under it. A step that comes earlier is an independent procedure that it merely reuses,
+    such as the village representatives' meeting, so that step is listed among the standalone ones as well.
     """
     procedures_by_code = {procedure.code: procedure for procedure in procedures}
     positions = {procedure.code: position for position, procedure in enumerate(procedures)}
@@ -147,7 +168,7 @@ def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
 
     A procedure of several meetings is refused: one of its steps has to be chosen.
     """
-    version = _list_procedure_versions_in_force(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
+    version = _list_meeting_procedure_versions_in_force(day).filter(code=code).order_by("-starts_on").first()
     if version is None:
         raise Refusal(_("该议事规程不存在，或在所选日期尚未施行。"))
 

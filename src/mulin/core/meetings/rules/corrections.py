@@ -20,7 +20,11 @@ def _get_undecided_agenda_item(state: MeetingState, order: int) -> AgendaItemSta
 
 
 def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> MeetingState:
-    """Change an agenda item; while it differs from the posted notice it may be discussed but not voted on."""
+    """Change an agenda item; while it differs from the posted notice it may be discussed but not voted on.
+
+    A version of an item is what the notice says about it: its title, the register number of the record that it is
+    `about`, and its purpose. A correction changes `subject`, the item's category, only along with the first two.
+    """
     payload = entry.payload
     item = _get_undecided_agenda_item(state, payload["order"])
     title = payload["title"]
@@ -34,11 +38,13 @@ def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> Mee
     other_numbers = (other_item.about for order, other_item in state.items.items() if order != payload["order"])
     require(not about or about not in other_numbers, _("该事项已列入议题。"))
 
-    # The version on the posted notice, if the item stood there: `as_posted` holds it after a first correction.
-    was_posted = state.notices and not item.unannounced
-    posted_version = item.as_posted
-    if was_posted and not posted_version:
+    # The version on the posted notice is remembered, so that an item corrected back to it can be voted on again.
+    if item.as_posted:  # an earlier correction has remembered it
+        posted_version = item.as_posted
+    elif state.notices and not item.unannounced:  # this is the first correction since the notice was posted
         posted_version = old_version
+    else:  # no notice has been posted, or the item was added after it
+        posted_version = None
 
     corrected_item = replace(
         item,
