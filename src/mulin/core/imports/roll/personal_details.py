@@ -47,9 +47,12 @@ BY_NUMBER = "number"
 BY_LIST = "list"
 MOST_CHOICES = 20
 _LUNAR = re.compile("[农阴]历")
-# Where one column says 本地户籍 and another 人户分离, the roll keeps the one that comes first here.
-_HUKOU_ORDER = ("newcomer", "overseas", "separated", "local", "rural", "urban", "")
+# The hukou (户口, household registration) is stored in two fields. `hukou_kind` says how the registered address relates
+# to the real one, and `hukou_area` whether it is rural or urban. `_HUKOU_KEYS` are the keys of their two facts.
 _HUKOU_KEYS = ("hukou", "hukou_area")
+# If two columns give a row different values for one field, the first in this order wins. For example, somebody who is
+# 本地户籍 (local) in one column and 人户分离 (separated) in another is stored as separated, which says more.
+_HUKOU_ORDER = ("newcomer", "overseas", "separated", "local", "rural", "urban", "")
 
 
 def read_personal_details(draft: ImportDraft) -> None:
@@ -62,16 +65,23 @@ def read_personal_details(draft: ImportDraft) -> None:
     for fact in facts.list_detail_facts():
         if fact.column == "birth_date":  # it shares a column with the year
             continue
-        if not fact.verb or viewer.can_somewhere(fact.verb):  # `verb` is the permission that the fact needs
-            for column in finder.claim_fact_columns(fact, several=fact.key in _HUKOU_KEYS):
-                _read_fact_column(draft, fact, column)
+        if fact.verb and not viewer.can_somewhere(fact.verb):  # `verb` is the permission that the fact needs
+            continue
 
-    if finder.has_more():
+        is_hukou = fact.key in _HUKOU_KEYS
+        read_column = _read_hukou_column if is_hukou else _read_fact_column
+        for column in finder.claim_fact_columns(fact, several=is_hukou):
+            read_column(draft, fact, column)
+
+    has_unclaimed_columns = finder.has_more()
+    if has_unclaimed_columns:
         read_dwelling_columns(draft, finder)
+        # Lists give 流动人口 (newcomer) among the status tags (marks), but the roll stores it as a kind of hukou.
         newcomer_lines = read_resident_mark_columns(draft, finder, facts.list_facts(viewer, internal=True))
         for line_number in newcomer_lines:
             draft.set_text(line_number, "hukou_kind", HukouKind.NEWCOMER.value)
 
+    # This needs no column of its own: it can also tell households apart by who is listed as a head.
     read_household_columns(draft, finder)
     if "birth_year" in draft.mapped:
         _read_birth_dates(draft)
@@ -101,25 +111,40 @@ def _parse_column_texts(draft: ImportDraft, fact: Fact, column: int) -> dict[str
 
 
 def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
-    if fact.key in _HUKOU_KEYS:  # lists mix the two questions under any of their headings
-        hukou_facts = facts.get_facts(_HUKOU_KEYS).values()
-        fact = replace(fact, choices=tuple(choice for hukou_fact in hukou_facts for choice in hukou_fact.choices))
-
+    """Give each row the parsed value of its cell in a column, under the name of the fact's `Person` field."""
     values = _parse_column_texts(draft, fact, column)
     for line in draft.sheet.lines:
         value = values.get(line.cells[column].text)
-        if not value:
-            continue
-
-        field_name = fact.column
-        if fact.key in _HUKOU_KEYS:
-            field_name = "hukou_area" if value in HukouArea.values else "hukou_kind"
-        earlier_value = draft.get_row_text(line, field_name)
-        if earlier_value:  # only the hukou is read from several columns
-            value = min(value, earlier_value, key=_HUKOU_ORDER.index)
-        draft.set_text(line.number, field_name, value)
+        if value:
+            _set_row_value(draft, line, fact.column, value)
 
     draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, fact, values))
+
+
+def _read_hukou_column(draft: ImportDraft, fact: Fact, column: int) -> None:
+    """Read a column about the hukou, where each value decides which of the two fields it belongs to.
+
+    Lists mix the two under any heading: one column may hold both 本地户籍 (a kind) and 农业户口 (an area).
+    """
+    hukou_facts = facts.get_facts(_HUKOU_KEYS).values()
+    choices_of_both = tuple(choice for hukou_fact in hukou_facts for choice in hukou_fact.choices)
+    combined_fact = replace(fact, choices=choices_of_both)
+
+    values = _parse_column_texts(draft, combined_fact, column)
+    for line in draft.sheet.lines:
+        value = values.get(line.cells[column].text)
+        if value:
+            field_name = "hukou_area" if value in HukouArea.values else "hukou_kind"
+            _set_row_value(draft, line, field_name, value)
+
+    draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, combined_fact, values))
+
+
+def _set_row_value(draft: ImportDraft, line: SheetRow, field_name: str, value: str) -> None:
+    earlier_value = draft.get_row_text(line, field_name)
+    if earlier_value:  # only the hukou is read from several columns
+        value = min(value, earlier_value, key=_HUKOU_ORDER.index)
+    draft.set_text(line.number, field_name, value)
 
 
 def _describe_fact_cell(fact: Fact, values: dict[str, str], text: str) -> str:
@@ -135,8 +160,9 @@ def _read_birth_dates(draft: ImportDraft) -> None:
         with suppress(Refusal):
             days[word] = parsing.parse_typed_date(word)
 
-    # A spreadsheet stores 1940年10月 as its first day.
-    # Under a heading that speaks of days, one or two such dates may be true.
+    # A spreadsheet stores a month such as 1940年10月 as 1 October 1940. So if every date is the first of a month, the
+    # column probably holds only months. But with just one or two distinct dates that can be chance, and then they are
+    # believed if the heading speaks of a day or time, as 出生日期 does.
     all_on_first_day = all(day.day == 1 for day in days.values())
     may_be_true_days = len(days) <= 2 and re.search("日|时间", heading)
     only_months = all_on_first_day and not may_be_true_days
@@ -168,8 +194,10 @@ def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
     if cell.fault:  # the row is rejected anyway
         return ""
 
-    if cell.number and len(normalise_identity_number(text)) == LENGTH and text.endswith("000"):
-        # Every eleventh of these has the right check digit by chance.
+    # A spreadsheet keeps only 15 digits of a numeric cell, so an 18-digit identity number then ends in 000. Validation
+    # would not always notice, since one in eleven of these damaged numbers has the right check digit by chance.
+    is_numeric_cell = cell.number
+    if is_numeric_cell and len(normalise_identity_number(text)) == LENGTH and text.endswith("000"):
         raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
 
     return parse_identity_number(text)
@@ -217,7 +245,10 @@ def _ask_about_invalid_identity_numbers(draft: ImportDraft, errors_by_line: dict
 
 
 def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, str]) -> None:
-    """Ask about rows whose birth date or sex contradicts their identity number; another year is always refused."""
+    """Ask about rows whose birth date or sex contradicts their identity number.
+
+    The answer cannot save a row whose birth year differs: `person_columns` rejects it later, when the row is parsed.
+    """
     values_by_line = {}
     for line in draft.sheet.lines:
         number = numbers.get(line.number)

@@ -164,17 +164,23 @@ class StoredDetails:
         *,
         may_see_sensitive: bool,
     ) -> Iterator[tuple[str, str | date]]:
-        """Yield the name and value of each detail that the row changes, itself or through its identity number."""
+        """Yield the name and value of each detail that the row changes, itself or through its identity number.
+
+        An identity number encodes a birth date and a sex. If the row has a number, any conflict with the row's other
+        cells was put to the user when the list was read. If only the record has one, nobody was asked, so a row that
+        contradicts it is rejected here. The error is shown on "birth_year", the import field that also holds dates.
+        """
         listed_values = self._read_listed_values(row, may_see_sensitive=may_see_sensitive)
 
+        listed_number = row.text(NUMBER)
         stored_number = self._numbers.get(person.pk, "") if person else ""
-        number_values = _extract_details_from_number(row.text(NUMBER) or stored_number)
+        number_values = _extract_details_from_number(listed_number or stored_number)
 
-        # A number that is on record was compared with the record then; somebody may have kept another day on purpose.
-        if not stored_number:
-            listed_values = number_values | listed_values
+        # A new number supplies the details that the row leaves out. A stored one does not: the record may deliberately
+        # hold another birth date than the number, and an import must not overwrite that.
+        incoming_values = listed_values if stored_number else number_values | listed_values
 
-        for name, value in listed_values.items():
+        for name, value in incoming_values.items():
             old_value = getattr(person, name, None) or None
             if value == old_value:
                 continue
@@ -183,7 +189,7 @@ class StoredDetails:
             if person and corrections.keeps_stored_value(person.pk, field, value, person_name, self._facts[name].label):
                 continue
             contradicts_number = name in number_values and value != number_values[name]
-            if contradicts_number and not row.text(NUMBER):
+            if contradicts_number and not listed_number:
                 raise Wrong("birth_year", _("出生日期或性别与已登记的身份证号不一致，请核对。"))
             if name == "birth_date" and isinstance(value, date):
                 self._check_birth_date(row, value)
@@ -249,16 +255,19 @@ class StoredDetails:
             if person:
                 old_text = _describe_resident_mark(current_mark, kind) if current_mark else None
                 row.note_change(person_name, _("标签"), old_text, _describe_resident_mark(mark, kind))
-                shown_people = self._shown["marks"]
-                if current_mark:
-                    shown_people.append(person)
+                if current_mark:  # the preview shows the stored tag, which must be logged
+                    self._shown["marks"].append(person)
 
             yield mark
 
     def _build_resident_mark(
         self, imported_mark: ImportedMark, kind: MarkKind, current_mark: Mark | None
     ) -> Mark | None:
-        """Return a resident's status tag updated from the list, or a new one; unlisted values are kept."""
+        """Return a resident's status tag updated from the list, or a new one; unlisted values are kept.
+
+        `imported_mark.applies` is False if the list says that the resident does not have the tag, as 否 does in a 低保
+        column. A current tag is then ended as of yesterday.
+        """
         if current_mark is None and not imported_mark.applies:
             return None
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 
 from django.utils.translation import gettext as _
@@ -54,6 +54,9 @@ class ResidentIndex:
 
         self._shared_phones = {phone for phone, names in names_by_phone.items() if is_institution_phone(names)}
 
+        # A list may still use old details, so those are indexed too, under the primary key of the present record.
+        # A merged entry has the details of a duplicate record, which only `Person.records` still returns. A former
+        # entry has a resident's earlier name, door or birth year.
         for entry in (*list_merged_entries(Person.records.all()), *list_former_entries(Person.objects.all())):
             self.add_resident(entry)
 
@@ -76,11 +79,19 @@ class ResidentIndex:
             row = row._replace(shared_phone=True)
         candidates = self._candidates.list_candidates(row)
         if has_left:
-            # Match as if nobody had left, then give back the record as it is stored.
-            candidates_as_present = {person._replace(left=False): person for person in candidates}
-            match = match_row_to_person(row, candidates_as_present, self._listed)
-            return replace(match, person=candidates_as_present[match.person]) if match.person else match
+            return self._match_departed_row(row, candidates)
+        return self._match_present_row(row, candidates)
 
+    def _match_departed_row(self, row: PersonInRow, candidates: Iterable[RegisteredPerson]) -> MatchResult:
+        """Match against copies of the candidates that have not left, and return the match as it is stored.
+
+        Otherwise, a candidate who is registered as gone would only be asked about.
+        """
+        originals_by_copy = {person._replace(left=False): person for person in candidates}
+        match = match_row_to_person(row, originals_by_copy.keys(), self._listed)
+        return replace(match, person=originals_by_copy[match.person]) if match.person else match
+
+    def _match_present_row(self, row: PersonInRow, candidates: Collection[RegisteredPerson]) -> MatchResult:
         match = match_row_to_person(row, candidates, self._listed)
         candidates_in_doubt = match.ask
         # A telephone that fits several people of other names identifies nobody.
@@ -92,6 +103,9 @@ class ResidentIndex:
     def find_foreign_numbers(self, listed: Mapping[str, Mapping[str, str]]) -> set[str]:
         """Return the row numbers not to be matched to stored residents, as they seem to be from another list.
 
+        Many lists just number their rows 1, 2, 3, so number 7 in this list need not be the resident stored under 7.
+        The names under the numbers that both have show whether it is the same numbering.
+
         `listed` holds names by community path and row number. The result's numbers have the form `path#number`.
         """
         foreign_numbers: set[str] = set()
@@ -101,8 +115,11 @@ class ResidentIndex:
 
             agreement = compare_names_by_number(listed_names, stored_names)
             if agreement.is_another_list:
+                # At least half of the compared names differ, so none of this community's row numbers is used.
                 foreign_numbers.update(listed_names)
-            elif agreement.same == 1:  # one name that agrees does not show that it is the same list
+            elif agreement.same == 1:
+                # Only one number could be compared, and its name may agree by chance, so it is not trusted. Numbers
+                # that no resident has yet cannot cause a wrong match, and are kept.
                 foreign_numbers.update(stored_names)
 
         return foreign_numbers
@@ -130,11 +147,13 @@ class ResidentIndex:
     def format_match_question(self, answer: MatchResult, name: str, reader: PersonRowParser) -> str:
         """Format the message that asks the user to settle an uncertain match, and says how to answer.
 
-        `answer.ask` holds the candidates, and `answer.why` the reason for the doubt.
+        `answer.ask` holds the candidates, and `answer.why` the reason for the doubt, which is always set with them.
+        The user answers by typing 是 or 不是 in the list's 同一位 (same person) column and uploading it again.
         """
         shown_candidates = answer.ask[:_MAX_CANDIDATES_SHOWN]
         descriptions = _("；").join(self._describe_candidate(person, reader) for person in shown_candidates)
         params = {"name": name, "who": descriptions}
+        # The user answered 不是 about one candidate, but the row fits another, about whom they were not asked.
         if answer.why is MatchDoubt.UNASKED:
             message = _(
                 "本行填了“不是”，但与已登记的%(who)s一致。如为同一人，请改填“是”；如确为另一人，请在“居民档案”中登记。"
@@ -149,6 +168,7 @@ class ResidentIndex:
             return text % params
 
         candidate = answer.ask[0]
+        # A user who may not edit the candidate's record learns only that they left, not that they died.
         may_edit_candidate = reader.may_edit_at(self.get_surviving_record(candidate).path)
         deaths = Departure.objects.filter(person=candidate.pk, died=True)
         if answer.why is MatchDoubt.LEFT and may_edit_candidate and deaths.exists():
@@ -167,8 +187,8 @@ class ResidentIndex:
             MatchDoubt.LEFT: _("%(who)s已登记为离开。"),
             MatchDoubt.ELSEWHERE: _("其他社区已登记%(who)s，电话或出生日期相同。"),
         }
-        is_from_earlier_row = candidate.pk < 0
-        doubt_text = texts_by_doubt[answer.why or MatchDoubt.MOVED]
+        is_from_earlier_row = candidate.pk < 0  # people whom this import will register have negative keys
+        doubt_text = texts_by_doubt[answer.why or MatchDoubt.MOVED]  # the fallback is only for the type checker
         if is_from_earlier_row:
             doubt_text = _("前面的行中已有%(who)s。")
 

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.core import parsing
 from mulin.core.imports.quantities import AREA, MONEY, Measure, format_measurement_unit_key, list_quantity_columns
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
-from mulin.core.spreadsheet import SheetRow
+from mulin.core.spreadsheet import Sheet, SheetRow
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 YUAN = "元"
@@ -131,6 +131,8 @@ def _collect_measurement_units_from_text(
 def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
     r"""Infer the stored number's unit from a cell's number format, which may display it scaled down.
 
+    For example, `0!.0,"万"` displays a stored 350000 as 35.0万. The display is in 万元, but the stored number is in 元.
+
     >>> formats = ('0.00"万元"', '0!.0,"万"', '0\\.0000"万元"', '#,##0"元"', "0!.0,")
     >>> [_infer_unit_from_number_format(form, "money") for form in formats]
     ['万元', '元', '元', '元', '元']
@@ -146,16 +148,21 @@ def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
     if unit_match:
         shown_yuan = parsing.MONEY_UNITS[_normalize_measurement_unit(unit_match.group(), MONEY)]
     elif divisor > 1:
+        # A format that scales without naming a unit is taken to shorten amounts that are stored in yuan.
         shown_yuan = divisor
     else:
         return ""
 
-    # The stored number is `divisor` times the displayed one, so its unit is that much smaller.
+    # A displayed 1 is a stored `divisor`. In the example both are 10000 (`shown_yuan` and `divisor`), which gives 元.
     return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan * divisor == shown_yuan), "")
 
 
 def _count_hidden_digits(number_format: str) -> int:
-    """Count the digits by which a number format scales a number down: four for `0!.0000` and for `0!.0,`."""
+    """Count the digits by which a number format scales a number down: four for `0!.0000` and for `0!.0,`.
+
+    In Excel, `!.` prints a literal point among the digits of a whole number, so each 0 after it looks like a decimal
+    place. Each trailing comma divides the number by 1000.
+    """
     hidden_digits = 0
     literal_point = re.search(r'(?:[!\\]\.|"\.")(?P<zeros>0+)', number_format)
     if literal_point:
@@ -188,10 +195,11 @@ def _collect_row_measurement_units(
         if normalize_heading(name) in _UNIT_HEADS or unit_column == draft.mapped.get("unit")
     ]
     for line in bare_lines:
-        columns_by_unit: dict[str, int | None] = {}  # None: stated by the number format
+        columns_by_unit: dict[str, int | None] = {}  # the column that states each unit, or None for the number format
         number_format = line.cells[column].format
-        if number_format:
-            columns_by_unit[_infer_unit_from_number_format(number_format, measure.name)] = None
+        format_unit = _infer_unit_from_number_format(number_format, measure.name) if number_format else ""
+        if format_unit:
+            columns_by_unit[format_unit] = None
 
         for unit_column in unit_columns:
             text = line.cells[unit_column].text.removeprefix("人民币").removesuffix("/年")
@@ -199,9 +207,9 @@ def _collect_row_measurement_units(
             if unit:
                 columns_by_unit[unit] = unit_column
             elif measure is MONEY and not evidence.hints and _UNIT_WORD[measure.name].match(text):
+                # A cell such as 美元 or 元/亩 is only a hint. One hint is enough; otherwise every row would add one.
                 evidence.hints.append(_describe_cell(heads[unit_column], text[:_MAX_QUOTED_LENGTH]))
 
-        columns_by_unit.pop("", None)  # left by a number format that names no unit
         evidence.is_contradicted |= len(columns_by_unit) > 1
         for unit, source in columns_by_unit.items():
             evidence.units_by_line[line.number] = unit
@@ -243,20 +251,32 @@ def _collect_conflicting_measurement_units(
             evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": "万元"})
 
 
+def _build_title_text(sheet: Sheet, measure: Measure) -> str:
+    """Return the text that speaks of the whole list, and not of one column.
+
+    `sheet.title` is all text above the last row of headings. A heading that is merged over two rows, such as
+    原值（万元）, is therefore in it too, and is removed so that its unit is not applied to other columns. A heading as
+    short as 万元 is not removed, since that would also cut the word out of a real 单位：万元.
+
+    A remark such as 单位：万元 in the row of headings is read as a heading, but belongs with the title.
+    """
+    title = sheet.title
+    for head in sheet.head:
+        if len(head) > 3 and _UNIT_WORD[measure.name].search(head):
+            title = title.replace(head, " ")
+
+    unit_remarks = [head for head in sheet.head if _UNIT_LINE.match(head)]
+    return " ".join((title, *unit_remarks))
+
+
 def _gather_measurement_unit_clues(
     draft: ImportDraft, code: str, measure: Measure, bare_lines: Sequence[SheetRow]
 ) -> UnitEvidence:
     sheet = draft.sheet
     column = draft.mapped[code]
     evidence = UnitEvidence()
-    title = sheet.title
-    for head in sheet.head:  # a head that is merged over two rows stands in the title too
-        if len(head) > 3 and _UNIT_WORD[measure.name].search(head):
-            title = title.replace(head, " ")
-
-    unit_headings = [head for head in sheet.head if _UNIT_LINE.match(head)]  # written behind the last head
     _collect_measurement_units_from_text(sheet.head[column], code, measure, "head", evidence)
-    _collect_measurement_units_from_text(" ".join((title, *unit_headings)), code, measure, "title", evidence)
+    _collect_measurement_units_from_text(_build_title_text(sheet, measure), code, measure, "title", evidence)
     _collect_measurement_units_from_text(sheet.name, code, measure, "name", evidence)
     for note in dict.fromkeys(sheet.notes):
         _collect_measurement_units_from_text(note, code, measure, "note", evidence)
@@ -272,7 +292,7 @@ def _gather_measurement_unit_clues(
 
 
 def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, row_count: int) -> str:
-    """Return the unit of measurement that the spreadsheet establishes for a column beyond doubt, or ""."""
+    """Return the unit that the spreadsheet establishes for a column beyond doubt, `BY_ROW` if rows state it, or ""."""
     column_units = set(evidence.column_statements)
     row_units = set(evidence.row_statements)
     if evidence.is_contradicted or len(column_units) > 1:
@@ -280,6 +300,8 @@ def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, row_co
 
     all_units = column_units | row_units
     covers_all_rows = bool(column_units) or len(evidence.units_by_line) == row_count
+    # An amount without any unit is assumed to be in yuan. So if some rows say yuan, the silent ones agree with them.
+    # Any other unit must be stated for every row.
     if len(all_units) == 1 and (covers_all_rows or row_units == {YUAN}):
         return all_units.pop()
 
@@ -310,6 +332,11 @@ def _list_measurement_unit_choices(
 def _build_measurement_unit_question(
     draft: ImportDraft, column: int, measure: Measure, bare_lines: Sequence[SheetRow], evidence: UnitEvidence
 ) -> ImportQuestion:
+    """Build the question about a column's unit, with the evidence that the spreadsheet gives.
+
+    `preselected` is an answer that the file clearly gives, and the import page shows it as chosen. `default` is only
+    what the command-line import assumes; the page still asks. With neither, both need an answer from the user.
+    """
     head = draft.sheet.head[column]
     example_line = bare_lines[0]
     example_text = example_line.cells[column].text[:_MAX_QUOTED_LENGTH]
@@ -330,7 +357,9 @@ def _build_measurement_unit_question(
     distinct_sentences = list(dict.fromkeys((*statements, *evidence.hints)))
     quotes = "".join(distinct_sentences[:MOST_QUOTES])
     if statements:
-        has_mixed_units = measure is AREA and len(statements) == 1  # among cells in another unit
+        # Nothing was preselected, so the evidence conflicts. A lone statement can conflict only with cells that carry
+        # their own unit, such as 120㎡ under the heading 面积（亩）. The bare figures could then be in either unit.
+        has_mixed_units = measure is AREA and len(statements) == 1
         default = SEND_BACK if has_mixed_units else ""
         return replace(question, evidence=quotes + _("以上信息不一致。"), default=default)
     if quotes:

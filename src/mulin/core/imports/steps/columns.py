@@ -1,6 +1,9 @@
 """The import step that asks which column to read when rows name several people or columns compete.
 
 A column that the user chose is never asked about; only fields that still have their guessed column are.
+
+A question's `preselected` is an answer that the file clearly gives, and the import page shows it as chosen. Its
+`default` is only what the command-line import assumes; the page still asks.
 """
 
 from __future__ import annotations
@@ -157,8 +160,10 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
     )
     no_door_choices = ((NONE, _("不导入门牌，新增居民只登记到社区（村）")),)
     if chosen_column is None:
-        # `others` are the words by which this import tells that a column is somebody else's.
-        if former_home_columns and field.others:
+        # The residents' import lists the headings of former addresses in `field.others`, so that they are not guessed
+        # as the door. Only it offers them here; the door fields of other imports have no `others`.
+        skips_former_homes = bool(field.others)
+        if former_home_columns and skips_former_homes:
             text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {
                 "column": head[former_home_columns[0]]
             }
@@ -166,9 +171,10 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
             ask_to_choose_column(draft, field, former_home_columns, question)
         return True
 
-    is_household_number = (
-        heads.keys[chosen_column] == "户号" and "building" not in draft.mapped and not draft.sheet.has_section_titles
-    )
+    # 户号 is a door number if the list also names the building, in a column or in section titles such as 第三组.
+    # On its own it may be just the household's serial number.
+    names_building = "building" in draft.mapped or draft.sheet.has_section_titles
+    is_household_number = heads.keys[chosen_column] == "户号" and not names_building
     if not is_household_number:
         return False
 
@@ -185,7 +191,11 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
 def _list_rivals_before_name(
     heads: SheetHeadings, field: ImportField, chosen_column: int, name_column: int
 ) -> list[int]:
-    """Return the like columns that stand before the name, if the chosen one does: there the order says little."""
+    """Return the columns that could be this field, if the chosen one stands before the name column.
+
+    A column usually describes the nearest name to its left. Before the row's own name that rule is a weak guide, so
+    every column there with one of the field's headings is a candidate.
+    """
     if chosen_column > name_column:
         return []
     return [column for column in range(name_column) if heads.keys[column] in field.keys]
@@ -194,7 +204,7 @@ def _list_rivals_before_name(
 def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
     """Map a personal field to the column about the row's person, asking if it may be somebody else's."""
     name_column = draft.mapped["name"]
-    owners = heads.find_column_owners(field, name_column)
+    owners = heads.find_column_owners(field, name_column)  # whom each possible column describes, best column first
     taken_columns = {column for code, column in draft.mapped.items() if code != field.code}
     own_columns = [
         column for column, owner in owners.items() if owner is ColumnOwner.OWN and column not in taken_columns
@@ -203,9 +213,10 @@ def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: 
         _ask_about_doubtful_columns(draft, heads, field, owners)
         return
 
+    # The first guess leaves a field unmapped if several columns tie for the best, and that is not decided here either.
     if field.code not in draft.mapped:
-        best_columns = heads.find_personal_columns(field, name_column)
-        if len(best_columns) != 1:
+        has_clear_best_column = len(heads.find_personal_columns(field, name_column)) == 1
+        if not has_clear_best_column:
             return
 
     if draft.mapped.get(field.code) not in own_columns:
@@ -220,6 +231,7 @@ def _ask_about_doubtful_columns(
     draft: ImportDraft, heads: SheetHeadings, field: ImportField, owners: Mapping[int, ColumnOwner]
 ) -> None:
     """Settle a personal field of which no column is certainly about the row's person."""
+    # The guess is dropped. The field is mapped again below only if the doubt is resolved.
     if draft.mapped.get(field.code) in owners:
         del draft.mapped[field.code]
 
@@ -230,8 +242,9 @@ def _ask_about_doubtful_columns(
 
     first_column = doubtful_columns[0]
     preceding_name_column = heads.people.find_preceding_name_column(first_column)
+    # In 姓名, 配偶, 电话 the telephone may be the spouse's. If 配偶 holds no names, it must be the person's own.
     if preceding_name_column is not None and not _has_person_names(draft, preceding_name_column):
-        draft.mapped[field.code] = first_column  # nobody else stands in any row
+        draft.mapped[field.code] = first_column
     else:
         question = _build_column_ownership_question(draft, heads, field, first_column, owners[first_column])
         ask_to_choose_column(draft, field, doubtful_columns, question)
@@ -240,8 +253,15 @@ def _ask_about_doubtful_columns(
 def _build_column_ownership_question(
     draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int, owner: ColumnOwner
 ) -> ImportQuestion:
+    """Build the question whether a column that follows another person's name is about the row's own person.
+
+    `owner` is the guess from the headings. `EARLIER` means that the column stands before the own person's name, so it
+    is probably the other's. `LIKELY` means that the other is somebody who seldom has such a column, such as the head
+    of the household, so it is probably the own person's.
+    """
     head = draft.sheet.head
     name_column = draft.mapped["name"]
+    # A column is doubtful only if a name precedes it, so the fallback is only for the type checker.
     other_name_column = heads.people.find_preceding_name_column(column) or 0
     placeholders = {
         "column": head[column],
@@ -258,6 +278,8 @@ def _build_column_ownership_question(
         return replace(question, preselected=head[column], evidence=evidence)
     if owner is ColumnOwner.EARLIER:
         return replace(question, preselected=NONE, evidence=_("“%(subject)s”位于该列之后。") % placeholders)
+    # A family may share a telephone, but not a birth year or an identity number. If those repeat with the other
+    # person's name, the column may well be that person's, so no default is offered.
     if is_repeated and field.code in {"birth_year", "id_card"}:
         return replace(question, evidence=_("“%(other)s”相同的各行，该列内容也相同。") % placeholders)
 

@@ -18,9 +18,13 @@ FREE_TEXT = {"words", "title", "where"}  # a comma may as well stand in these, a
 
 
 def ask_about_extra_commas(draft: ImportDraft) -> None:
-    """Ask whether a CSV row's surplus cells belong to the last column, into which the reader has joined them.
+    """Ask whether a CSV row's surplus cells belong to the last named column, into which the reader has joined them.
 
-    `sheet.overflow_head` is that column's heading; `sheet.overflow` has its cell without the surplus, by line number.
+    For example, under the headings `name,note` the row `Li,old,deaf` is read as the cells "Li", "old,deaf" and "deaf":
+    the surplus is joined, and also stays in place in an unnamed column. `sheet.overflow_head` is then "note", and
+    `sheet.overflow` maps the row's line number to the original cell, "old".
+
+    The answer `JOIN` keeps the joined cell, `APART` restores the original, and `BACK` rejects such rows.
     """
     sheet = draft.sheet
     lines = [line for line in sheet.lines if line.number in sheet.overflow]
@@ -35,7 +39,7 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
         draft.sheet = split_overflow_cells(sheet)
         return
 
-    # The cells stay joined, so the columns behind them lose their headings.
+    # The surplus stays joined. The columns that repeat it lose their headings, so that it is not read twice.
     blank_headings = [""] * (len(sheet.head) - column - 1)
     draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *blank_headings))
 
@@ -46,7 +50,7 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
 
 
 def split_overflow_cells(sheet: Sheet) -> Sheet:
-    """Return the sheet with its joined surplus cells split at the commas again."""
+    """Return the sheet with each joined cell replaced by the original; the surplus is still in the cells after it."""
     column = sheet.head.index(sheet.overflow_head)
     return replace(
         sheet, lines=tuple(_replace_cell(line, column, sheet.overflow.get(line.number)) for line in sheet.lines)

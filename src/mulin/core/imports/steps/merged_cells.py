@@ -27,14 +27,14 @@ def resolve_quantities_in_merged_cells(draft: ImportDraft) -> None:
     """Reject the rows that share a merged quantity, unless its field joins them into one."""
     fields = get_quantity_fields(draft)
     for code, column, _measure in list_quantity_columns(draft):
-        groups = [
+        merged_groups = [
             group for group in find_merged_row_groups(draft.all_lines, column) if draft.get_row_text(group[0], code)
         ]
+        # A field's `join_rows` hook joins, in the draft, each group that is really one record, and returns the rest.
         join_rows = fields[code].join_rows
-        if join_rows:
-            groups = join_rows(draft, groups)
+        unjoined_groups = join_rows(draft, merged_groups) if join_rows else merged_groups
 
-        for group in groups:
+        for group in unjoined_groups:
             message = _("第 %(first)s 至 %(last)s 行共用合并单元格“%(text)s”，该数值为多行合计。请取消合并，逐行填写。")
             quoted_text = group[0].cells[column].text[:_MAX_QUOTED_LENGTH]
             details = {"first": group[0].number, "last": group[-1].number, "text": quoted_text}

@@ -18,7 +18,10 @@ PRESENT = (
     "新增|新生儿?|出生|人户[一分][致离]|[人户]在[人户]不?在|空挂户?|外出(?:务工|打工|就学|上学|经商)?|独居|空巢|孤寡|"
     "同住|出租|租户|业主|住院|[在离退]休|在职|在校|在读|[已未]?(?:登记|核实|审核|采集)|(?:户籍|常住|流动)人口"
 )
-GONE = EndedStatus(ENDED, f"{DEAD}|{MOVED}", _("导入，并登记为已迁出或去世"), BACK, BACK)
+# Unless told otherwise, the command-line import rejects (`BACK`) a row with these words, whichever column has them.
+GONE = EndedStatus(
+    code=ENDED, words=f"{DEAD}|{MOVED}", label=_("导入，并登记为已迁出或去世"), default=BACK, default_elsewhere=BACK
+)
 MISSING = "失踪|失联|下落不明|查无此人|退租|[退离]院"
 ELSEWHERE = "定居|[住入去送在].{0,6}(?:养老|敬老|福利|护理)院|房[屋子]?已经?(?:[卖售拆]|出售)|卖房"
 PERHAPS_GONE = "[走没]了|已[走没]$|(?:人已?)?不在了?$|不[在住][此这本]|不住了|离开|回老家|出国|移[居民]|[外远]嫁"
@@ -36,4 +39,6 @@ OPEN = (
 CLOSED = (
     "关闭|关门|关停|停业|歇业|停办|倒闭|闭[店馆园]|结业|停止(?:营业|经营|运营)|注销|吊销|撤销|撤[点并]|搬走|搬离|迁出"
 )
-HOURS = r"^(?!.*(?:已|永久)).*(?:周|星期|节|假|午|晚|夜|每|\d[点时:：]|雨|冬|夏)"  # 周一闭馆
+# A remark such as 周一闭馆 (closed on Mondays) has a `CLOSED` word, but only gives opening hours. This matches remarks
+# that name a day, time, season or rain, unless they also say 已 (already) or 永久 (for good), as 上周已关闭 does.
+HOURS = r"^(?!.*(?:已|永久)).*(?:周|星期|节|假|午|晚|夜|每|\d[点时:：]|雨|冬|夏)"
