@@ -1,6 +1,7 @@
 """Actions that create and update notifications. None of them writes a register entry.
 
 A `way` is a channel, a `pace` is how often messages are sent, and a `draft` is the addressee of a message.
+A `number` identifies a recipient, such as by the register number of their report; it is never a telephone number.
 """
 
 from __future__ import annotations
@@ -102,16 +103,21 @@ def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _Contact
 def _choose_channel_and_frequency(
     draft: Addressee, preferences: dict[int, _ContactPreference], now: datetime, *, awaited: bool = False
 ) -> tuple[str, str]:
-    """Choose an addressee's channel and frequency; a message whose delivery an app awaits is never muted."""
+    """Choose an addressee's channel and frequency; a message whose delivery an app awaits is never muted.
+
+    A registered person starts with the channel that they prefer. Each check below may replace it with one that works.
+    """
+    has_phone_outside_record = draft.phone
     if draft.person is None:
-        if draft.phone:
+        if has_phone_outside_record:
             return Channel.CALL, Pace.ONCE
-        # A person known only by name has no receipt with which to look the message up.
+        # Somebody who is only a name on a list gets a number that begins with `BY_NAME`. They have no receipt with
+        # which to look the message up, so a worker visits.
         needs_visit = awaited or draft.number.startswith(BY_NAME)
         channel = Channel.VISIT if needs_visit else Channel.NONE
         return channel, Pace.ONCE
 
-    phone, way, pace, has_refused = preferences[draft.person.pk]
+    phone_on_record, way, pace, has_refused = preferences[draft.person.pk]
     # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.
     lacks_gateway = way in backends.GATEWAY_SETTINGS and backends.find_channel_backend(way) is None
     if lacks_gateway or (awaited and way == Channel.NONE):
@@ -122,9 +128,9 @@ def _choose_channel_and_frequency(
     if may_have_refused and people.has_withdrawn_consent(draft.person, Purpose.CONTACT, now=now, subject=draft.number):
         way = Channel.VISIT
 
-    # Without a number on the record, a worker calls the one known from elsewhere, or else visits.
-    if way in {Channel.CALL, Channel.SMS} and not phone:
-        way = Channel.CALL if draft.phone else Channel.VISIT
+    # Without a phone number on the record, a worker calls the one known from elsewhere, or else visits.
+    if way in {Channel.CALL, Channel.SMS} and not phone_on_record:
+        way = Channel.CALL if has_phone_outside_record else Channel.VISIT
 
     if awaited:
         pace = Pace.ONCE
@@ -226,7 +232,8 @@ def _clean_channel_address(person: Person, way: str, address: str) -> str:
 def _reroute_pending_notifications(person: Person, now: datetime, *, is_same_gateway: bool) -> None:
     """Give a person's pending notifications the channel and time of the new preference; without one they lapse."""
     all_pending = Notification.objects.filter(person=person, done_at=None)
-    # If the gateway stays the same, the messages that it could not deliver stay with the workers.
+    # `announced_at` is set when a message goes to a gateway, and one that fails there becomes a call or a visit. So a
+    # message with both was handed over to the workers, and stays with them unless the gateway has changed.
     not_handed_over = all_pending.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False)
     pending_notifications = list(not_handed_over if is_same_gateway else all_pending)
 
@@ -297,25 +304,29 @@ def _mark_shown_messages_delivered(
 def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer, now: datetime, said: str = "") -> int:
     """Record a call or visit: mark the recipients' pending messages as delivered, or count a failed try.
 
-    `said` comes from `encode_shown_message_ids`. With it, only the messages that the worker saw are marked; one
-    that came meanwhile stays pending.
+    `numbers` identify the recipients, and `reached` says whether the worker spoke to them. `said` holds the ids of
+    the messages on the worker's page, from `encode_shown_message_ids`. With it, only those messages are marked, and
+    one that came meanwhile stays pending. Return the number of messages that changed.
     """
     manual_notifications = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
-    # A message that the worker saw counts even if it has expired since.
+
+    # Find the people behind `numbers`. A message that the worker saw counts even if it has expired since.
     candidates = manual_notifications if said else manual_notifications.filter(done_at=None)
     person_ids = set(candidates.filter(number__in=numbers).values_list("person", flat=True)) - {None}
     # The same call or visit also covers these people's messages under other numbers.
-    notifications = manual_notifications.filter(Q(number__in=numbers) | Q(person__in=person_ids))
+    covered = manual_notifications.filter(Q(number__in=numbers) | Q(person__in=person_ids))
 
     with transaction.atomic():
-        if reached and said:
-            changed_count = _mark_shown_messages_delivered(notifications, said, Notification.Outcome.TOLD, by, now)
+        if not reached:
+            changed_count = covered.filter(done_at=None).update(tries=F("tries") + 1)
+        elif said:
+            changed_count = _mark_shown_messages_delivered(covered, said, Notification.Outcome.TOLD, by, now)
         else:
-            changed_count = notifications.filter(done_at=None).update(tries=F("tries") + 1)
-            if reached:
-                delivery_records.mark_pending_as_delivered(
-                    notifications, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now
-                )
+            # This update supplies the count. The extra try has no effect, as none of these messages stays pending.
+            changed_count = covered.filter(done_at=None).update(tries=F("tries") + 1)
+            delivery_records.mark_pending_as_delivered(
+                covered, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now
+            )
 
     if not changed_count:
         raise Http404
@@ -343,7 +354,10 @@ def cancel_notifications_about(*, number: str, about: str, now: datetime) -> Non
 
 
 def expire_stale_notifications(*, now: datetime) -> int:
-    """Expire stale notifications; one without an expiry lapses after a month unless its app awaits it."""
+    """Expire the pending notifications that are too old or no longer true, and return how many.
+
+    One without an expiry time is too old after a month, unless its app awaits its delivery.
+    """
     pending_notifications = Notification.objects.filter(done_at=None)
     is_too_old = Q(stale_at=None, at__lt=now - rules.MAX_PENDING_AGE) & ~Q(kind__in=kinds.list_awaited_kinds())
     stale_notifications = pending_notifications.filter(is_too_old | Q(stale_at__lte=now))
@@ -351,6 +365,8 @@ def expire_stale_notifications(*, now: datetime) -> int:
     if stale_notifications.exists():
         stale_count = delivery_records.expire_pending_notifications(stale_notifications, now)
 
+    # Some kinds word their text anew from the present facts. `refresh_notification_wording` returns the messages
+    # that still have something to say, and the others are expired.
     rewordable_notifications = list(
         pending_notifications.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds())
     )

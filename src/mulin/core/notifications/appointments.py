@@ -122,9 +122,13 @@ def _serialize_date_known_to_recipient(key: str, belief: DateBelief) -> list[Any
 
 def _load_dates_known_to_recipient(message: Notification) -> dict[str, DateBelief]:
     beliefs = {}
-    for key, stored_known, stored_holds, why, back in message.dates["dates"]:
-        known_slots = tuple(_deserialize_time_slot(stored_slot) for stored_slot in stored_known)
-        beliefs[key] = DateBelief(known_slots, _deserialize_time_slot(stored_holds), why, back)
+    for key, stored_believed_slots, stored_current_slot, why, was_heard_before in message.dates["dates"]:
+        beliefs[key] = DateBelief(
+            believed_slots=tuple(_deserialize_time_slot(stored_slot) for stored_slot in stored_believed_slots),
+            current_slot=_deserialize_time_slot(stored_current_slot),
+            why=why,
+            was_heard_before=was_heard_before,
+        )
     return beliefs
 
 
@@ -191,27 +195,42 @@ class _RecipientDates:
                 self.dates[key] = belief
 
     def apply_date_change(self, change: DateChange, now: datetime) -> None:
-        """Apply a date change, remembering every earlier time that the recipient may still think is valid."""
+        """Apply a date change, remembering every earlier time that the recipient may still think is valid.
+
+        The message is later worded by comparing these `believed_slots` with the new `current_slot`. A believed slot
+        of None means that the recipient may think that nothing takes place.
+        """
+        # Start from what a pending message covers. Without one, the recipient believes the time before this change.
         belief = self.dates.get(change.key) or DateBelief(believed_slots=(change.before,), current_slot=change.before)
+
+        # In an `agreed` style, the date is arranged with the recipient, who may know it before any message arrives.
+        # If they believe no upcoming time, a cancellation would find nothing to correct, so the slot is added.
         knows_upcoming_slot = any(slot and slot.over_at > now for slot in belief.believed_slots)
-        if self.subject.style.agreed and not knows_upcoming_slot:  # an agreed date may be known without any message
+        if self.subject.style.agreed and not knows_upcoming_slot:
             belief = _add_slots_known_to_recipient(belief, [belief.current_slot])
-        if change.key in self.delivered_slots:
+
+        was_told = change.key in self.delivered_slots
+        if was_told:  # the recipient may still rely on the last message that reached them
             belief = _add_slots_known_to_recipient(belief, [self.delivered_slots[change.key]])
         if change.in_doubt:  # after a warning, the recipient may think that it does not take place
             belief = _add_slots_known_to_recipient(belief, [None])
 
-        was_heard_before = belief.was_heard_before or change.in_doubt or change.key in self.delivered_slots
+        # This chooses the style's sentence `kept` (the date stands after all) over `new`, which announces a date.
+        was_heard_before = belief.was_heard_before or change.in_doubt or was_told
         self.dates[change.key] = replace(
             belief, current_slot=change.after, why=change.why, was_heard_before=was_heard_before
         )
         self.needs_new_message = True
 
     def build_message(self, now: datetime) -> Notification:
-        """Build the recipient's new notification; with nothing to say it is created expired, to store the dates."""
+        """Build the recipient's new notification.
+
+        If there is nothing to say, it is created as lapsed. It then only stores the dates for
+        `_correct_superseded_message`, in case a message that it replaces is still passed on.
+        """
         wording = _compose_appointment_date_message(self.subject, self.dates, now)
         subject = self.subject
-        slots = [slot for belief in self.dates.values() for slot in belief.slots]
+        slots = [slot for belief in self.dates.values() for slot in belief.slots]  # believed and current, without None
         upcoming_slots = [slot for slot in slots if slot.over_at > now]
         details = MessageDetails(
             kind=DATE_KIND_PREFIX + subject.style.name,
@@ -225,6 +244,7 @@ class _RecipientDates:
         message.dates = {
             "title": subject.title,
             "nothing_left": subject.nothing_left,
+            # `Notification.needed_by` reads this as the time by which the recipient must have been told.
             "first": min((slot.starts for slot in upcoming_slots), default=now).isoformat(),
             "dates": [_serialize_date_known_to_recipient(key, belief) for key, belief in self.dates.items()],
         }
@@ -285,9 +305,10 @@ def announce_date_changes(
 ) -> list[Notification]:
     """Notify people, except the actor, of changed dates in the caller's transaction; return the messages.
 
-    `bystanders` lists changes that hold for everybody: a person who is no longer concerned but has a pending
-    message about such a date gets it corrected. A message for a person recorded as departed is held in case
-    that record is reverted.
+    `bystanders` lists changes that have no addressee. A person who is no longer concerned, and so has no notice, may
+    still have a pending message about such a date, and gets it corrected.
+
+    A message is queued even for a person recorded as moved away or dead. Delivery skips it unless that is reverted.
     """
     references = {notice.subject.about for notice in notices} | {subject.about for subject, _change in bystanders}
     if not references:
@@ -301,10 +322,11 @@ def announce_date_changes(
             accounts[notice.account].apply_date_change(notice.change, now)
 
     for subject, change in bystanders:
-        for key, account in accounts.items():
-            about, _recipient = key
+        for account_key, account in accounts.items():
+            about, _recipient = account_key
             is_concerned = about == subject.about and change.key in account.dates
-            if is_concerned and (key, change) not in applied_changes:
+            if is_concerned and (account_key, change) not in applied_changes:
+                # An account without a notice took its subject from a stored message, whose title may be out of date.
                 account.subject = subject
                 account.apply_date_change(change, now)
 

@@ -119,11 +119,11 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     """Show one meeting procedure with each rule, its legal or other basis, and the earlier versions.
 
     `?version=` chooses a version by its first day, and `?meeting=` the rules under which that meeting was called.
+    With neither, the page shows the version that is in force today.
     """
     viewer = request.viewer
     today = to_local_date(timezone.now())
     kind = rule_kinds.get_rule_kind(code)
-    version_day = request.GET.get("version")
     meeting_number = request.GET.get("meeting", "").replace("\x00", "")
 
     meeting = None
@@ -133,6 +133,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         _code, _at_sign, version_day = meeting.procedure.partition("@")  # such as council@2000-01-01
         place = meeting.place if meeting.place.kind in COMMUNITIES else None
     else:
+        version_day = request.GET.get("version", "")
         place = _find_requested_community(request)
 
     versions = _list_rule_versions_or_404(code, place)  # newest first
@@ -142,18 +143,19 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         (version for version in versions if version.starts_on.isoformat() == version_day), current_version
     )
 
-    procedure = chosen_version
+    shown_rules = chosen_version
     meeting_rules = queries.load_meeting_state(meeting).procedure if meeting else None
     if meeting_rules:
-        # A version may have been corrected since, so only the meeting's entry is sure to have its figures.
-        procedure = _add_sources_to_meeting_rules(meeting_rules, chosen_version)
+        # A meeting keeps a copy of the figures that applied when it was called, and the version may have been
+        # corrected since. So the page shows that copy, and takes only the sources from the version.
+        shown_rules = _add_sources_to_meeting_rules(meeting_rules, chosen_version)
 
     earlier_versions = [version for version in versions if version.starts_on < chosen_version.starts_on]
     # `held_in` limits a procedure to communities or to villages; it is empty if the procedure is for both.
-    may_differ = place and viewer.can(kind.verb, place.path) and chosen_version.held_in in ("", place.kind)
+    may_override_for_place = place and viewer.can(kind.verb, place.path) and chosen_version.held_in in ("", place.kind)
     context = {
-        "procedure": procedure,
-        "figures": list(kind.figures(procedure, earlier_versions)),
+        "procedure": shown_rules,
+        "figures": list(kind.figures(shown_rules, earlier_versions)),
         "meeting": meeting,
         "place": place,
         "differing": _list_communities_with_overrides(code, today),
@@ -163,7 +165,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         "kind": kind,
         "may_call": kind is rule_kinds.MEETING_RULE_KIND and viewer.can_somewhere("meeting.call"),
         "may_change": viewer.can_somewhere(VERB),
-        "may_differ": may_differ,
+        "may_differ": may_override_for_place,
     }
     if _may_manage_procedures(request):
         return render_staff_procedure_record(request, context)

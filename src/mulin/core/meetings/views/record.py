@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.http import HttpResponse
 from django.shortcuts import redirect
@@ -29,6 +29,18 @@ from mulin.core.registry import Registry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, Record, build_due_cell, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
+
+_WORK_LOG_ORDER = 0  # the work log addresses an event by its thread's number and an order, always 0 for a meeting
+
+
+class _StepPage(NamedTuple):
+    """A page of a meeting, as the menu of the meeting's record lists it under the heading `group`."""
+
+    label: str
+    url_name: str
+    icon: str
+    group: str
+    is_offered: object  # any truthy value
 
 
 @dataclass(frozen=True)
@@ -101,9 +113,11 @@ def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingPro
     is_active = _is_meeting_upcoming_or_open(progress)
     is_upcoming = is_active and meeting.state != Meeting.State.OPEN
 
-    preparation_group = _("会前准备")
-    other_group = _("其他")
+    preparation = _("会前准备")
+    other = _("其他")
 
+    # `progress.step` is the step to do next. It is "call" (set a time) for a new meeting, and again for one that had
+    # a time but lacked its quorum, which must be rescheduled.
     if progress.step != "call":
         call_label = _("修改时间地点")
     elif meeting.starts_at:
@@ -113,28 +127,33 @@ def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingPro
 
     is_scheduled = is_active and meeting.starts_at
     is_rating = procedure and procedure.supervisor_chairs  # only the committee's appraisal is chaired by a supervisor
-    # By step: whether it is offered, its label, URL name, icon and menu group.
     pages = {
-        "call": (is_upcoming, call_label, "meetings:call", "calendar-days", preparation_group),
-        "agenda": (is_active, _("新增议题"), "meetings:item", "plus", preparation_group),
-        "roll": (progress.wants_roll, _("应到名单"), "meetings:roll", "list-checks", preparation_group),
-        "invite": (is_active, _("邀请参会"), "meetings:invitations", "send", preparation_group),
-        "posted": (is_scheduled, _("张贴通知"), "meetings:posted", "megaphone", preparation_group),
-        "room": (is_scheduled, _("进入会场"), "deliberation:room", "door-open", other_group),
-        "rate": (is_rating, _("民主评议计票"), "governance:rate", "vote", other_group),
-        "public": (True, _("预览公开页面"), "deliberation:meeting", "eye", other_group),
-        "cancel": (is_upcoming, _("取消会议"), "meetings:cancel", "circle-x", other_group),
+        "call": _StepPage(call_label, "meetings:call", "calendar-days", preparation, is_offered=is_upcoming),
+        "agenda": _StepPage(_("新增议题"), "meetings:item", "plus", preparation, is_offered=is_active),
+        "roll": _StepPage(_("应到名单"), "meetings:roll", "list-checks", preparation, is_offered=progress.wants_roll),
+        "invite": _StepPage(_("邀请参会"), "meetings:invitations", "send", preparation, is_offered=is_active),
+        "posted": _StepPage(_("张贴通知"), "meetings:posted", "megaphone", preparation, is_offered=is_scheduled),
+        "room": _StepPage(_("进入会场"), "deliberation:room", "door-open", other, is_offered=is_scheduled),
+        "rate": _StepPage(_("民主评议计票"), "governance:rate", "vote", other, is_offered=is_rating),
+        "public": _StepPage(_("预览公开页面"), "deliberation:meeting", "eye", other, is_offered=True),
+        "cancel": _StepPage(_("取消会议"), "meetings:cancel", "circle-x", other, is_offered=is_upcoming),
     }
     return {
-        step: Link(label, reverse(url_name, args=[number]), icon, group, frequent=step in {"call", "agenda"})
-        for step, (is_offered, label, url_name, icon, group) in pages.items()
-        if is_offered
+        step: Link(
+            page.label,
+            reverse(page.url_name, args=[number]),
+            page.icon,
+            page.group,
+            frequent=step in {"call", "agenda"},
+        )
+        for step, page in pages.items()
+        if page.is_offered
     }
 
 
 def _list_work_log_links(meeting: Meeting, state: rules.MeetingState, now: datetime) -> list[Link]:
     """Return the link that finishes a meeting in one form or, once it is over, to its photos and record."""
-    url = reverse("worklog:event", kwargs={"number": meeting.thread.number, "order": 0})  # a meeting's order is 0
+    url = reverse("worklog:event", kwargs={"number": meeting.thread.number, "order": _WORK_LOG_ORDER})
     if meeting.kind == Meeting.Kind.MEDIATION:
         return []
     if state.phase in rules.HELD_PHASES:
@@ -180,13 +199,16 @@ def _find_next_meeting_step(
 
 
 def _list_meeting_deadlines(meeting: Meeting, progress: queries.MeetingProgress, today: date) -> list[tuple[str, Any]]:
+    """Return a label and a cell for each deadline that is open: posting the notice, sending material, the minutes."""
     state = progress.state
     deadlines: list[tuple[str, date | None]] = []
     if state.phase is rules.MeetingPhase.NOTICED:
         if not state.notices:
             deadlines.append((_("张贴通知"), progress.post_by))
-        # `prepare_by` is set while a notice or material is still to be sent.
-        if meeting.prepare_by and any(not item.material_at for item in state.items.values()):
+        # `meeting.prepare_by` is the earlier of the two deadlines, and is empty once nothing that is still unsent
+        # would stop the meeting or a vote. So it only says whether to remind; the material's own day is `material_by`.
+        has_preparation_left = meeting.prepare_by is not None
+        if has_preparation_left and any(not item.material_at for item in state.items.values()):
             deadlines.append((_("发送材料"), state.material_by))
     elif state.phase is rules.MeetingPhase.HELD:
         deadlines.append((_("公布纪要"), state.minutes_by))
@@ -243,8 +265,10 @@ def _build_meeting_record_context(
 def show_meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's staff record: steps, agenda, invitees and history."""
     meeting = get_managed_meeting_or_404(request, number)
+    # A meeting that was only written down afterwards is not public. There is nothing to prepare for it, so its page
+    # is the one in the work log. Actions on it are still served here.
     if not meeting.thread.public and not get_requested_action(request):
-        return redirect("worklog:event", number=number, order=0)
+        return redirect("worklog:event", number=number, order=_WORK_LOG_ORDER)
 
     now = timezone.now()
     progress = queries.build_meeting_progress(meeting, now=now)
@@ -264,8 +288,8 @@ def show_meeting(request: Request, number: str) -> HttpResponse:
     record = Record(
         **vars(subject),
         template="meetings/record.html",
-        dated=meeting,
-        group_post=number if meeting.thread.public else "",
+        dated=meeting,  # the row whose mistyped days can be corrected on this page
+        group_post=number if meeting.thread.public else "",  # offers the button 发到群里 (post to the chat group)
     )
     app_actions = {name: action for extension in extensions for name, action in extension.actions.items()}
     app_links = [link for extension in extensions for link in extension.links]

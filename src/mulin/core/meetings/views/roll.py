@@ -52,6 +52,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 TITLE = gettext_lazy("应到名单")
 EDITABLE_STATES = frozenset({Meeting.State.WANTED, Meeting.State.NOTICED, Meeting.State.INQUORATE})
 _MAX_SEARCH_LENGTH = 120
+_ROLL_VIOLATION_CODES = {"representatives", "affected"}  # too few or the wrong people; changing the roll mends these
 
 
 def _collect_people_to_add_to_roll(
@@ -59,6 +60,8 @@ def _collect_people_to_add_to_roll(
 ) -> list[actions.NewRollLine]:
     """List everybody to add to a meeting's roll: picked, typed, in the chosen group or on the previous roll."""
     cleaned_data = form.cleaned_data
+    # The form's options hold for every person added. `affected`: the agenda affects them. `named`: they agreed to be
+    # named publicly. `of_age`: a worker checked that they are adults, where the year of birth leaves that open.
     line_options = {name: cleaned_data[name] for name in ("capacity", "affected", "named", "of_age")}
     people = [form.candidates[uuid] for uuid in cleaned_data.get("people", ())]
     if cleaned_data["group"]:
@@ -81,7 +84,7 @@ def _collect_people_to_add_to_roll(
                     name=line.name,
                     affected=line.affected,
                     named=line.named,
-                    of_age=True,
+                    of_age=True,  # taken as checked, as the person was on the previous roll
                 )
                 lines.append(copied_line)
 
@@ -200,14 +203,18 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
     state = queries.load_meeting_state(meeting)
     is_editable = meeting.state in EDITABLE_STATES
 
-    is_exporting = "save" in request.GET
-    is_searching = not action_name and "q" in request.GET and not is_exporting
-    is_adding = action_name == "add" or is_searching
-    is_submitting = request.method == "POST" and action_name in {"", "add"}
-    if is_submitting or (is_adding and is_editable):
+    # The add form may be posted without an action name. It is served even if the roll is no longer editable, so that
+    # the action decides, and any refusal is shown beside what was typed.
+    if request.method == "POST" and action_name in {"", "add"}:
         return _serve_add_people_form(request, meeting, state)
-    if is_adding:
-        return redirect("meetings:roll", number)
+
+    # `?q=` is the add form's search for residents, unless the request is for the list's export (`?save=xlsx`).
+    is_exporting = "save" in request.GET
+    is_searching_residents = not action_name and "q" in request.GET and not is_exporting
+    if action_name == "add" or is_searching_residents:
+        if not is_editable:
+            return redirect("meetings:roll", number)
+        return _serve_add_people_form(request, meeting, state)
 
     bulk_actions = {
         "name": BulkAction(_("公布姓名设置"), partial(_build_publish_names_action, request, number), icon="eye")
@@ -244,7 +251,7 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
     )
 
     violations = queries.list_procedure_violations(state, "notice", timezone.now())
-    roll_violations = [violation for violation in violations if violation.code in {"representatives", "affected"}]
+    roll_violations = [violation for violation in violations if violation.code in _ROLL_VIOLATION_CODES]
     return serve_list(request, listing, "meetings/roll.html", {"against": roll_violations})
 
 

@@ -90,8 +90,11 @@ def _require_statutory_notice_period(cleaned_data: dict[str, Any], state: rules.
     if starts_at <= now or not is_notice_period_statutory(procedure):
         return
 
-    is_unchanged = starts_at == state.starts_at and procedure == state.procedure and not state.urgent
-    if is_unchanged or cleaned_data["particulars"].urgent:
+    # An urgent (临时) meeting needs no notice period. The date of any other was accepted when saved, so it is checked
+    # again only if the date or the procedure changes, or if it was saved as urgent and no longer is.
+    was_already_accepted = starts_at == state.starts_at and procedure == state.procedure and not state.urgent
+    is_urgent = cleaned_data["particulars"].urgent  # the form gathers the fields that only some procedures have there
+    if was_already_accepted or is_urgent:
         return
 
     refusal_text = describe_short_notice_period(procedure, starts_at, now)
@@ -146,8 +149,10 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
 
     def save_schedule(form: CallMeetingForm) -> None:
         cleaned_data = form.cleaned_data
+        # When the time changes, `call_meeting` clears the answers of those who had accepted. Counting before and
+        # after shows whether it did.
         accepted_invitations = meeting.invitations.filter(answer__in=ACCEPTING_ANSWERS)
-        accepted_count = accepted_invitations.count()
+        accepted_count_before = accepted_invitations.count()
 
         # An outdated form is refused by the action, and that refusal comes first.
         is_outdated = cleaned_data["based_on"] not in ("", compute_meeting_version(meeting))
@@ -162,14 +167,17 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
 
         new_state = queries.load_meeting_state(meeting)
         success_text = _("已保存。通知可以打印张贴。")
-        procedure = new_state.procedure or rules.NO_PROCEDURE
-        late_warning = "" if new_state.notices else describe_late_meeting_notice(procedure, new_state, now)
+        saved_procedure = new_state.procedure or rules.NO_PROCEDURE
+        is_notice_posted = bool(new_state.notices)
+        late_warning = "" if is_notice_posted else describe_late_meeting_notice(saved_procedure, new_state, now)
+        # `form.chosen` is the procedure selected in the form. A late notice matters only if that sets a notice
+        # period which cannot be waived.
         if late_warning and form.chosen.notice_days and form.chosen.is_binding:
             success_text = _("已保存。如通知尚未张贴，需要改期。")
             messages.warning(request, late_warning)
 
         messages.success(request, success_text, extra_tags=f"draft-meeting-{number}")
-        if accepted_invitations.count() < accepted_count:
+        if accepted_invitations.count() < accepted_count_before:
             messages.warning(request, _("时间已变更，答复参加的人员需要在“邀请参会”里重新确认。"))
 
     subject = build_meeting_subject(
