@@ -1,4 +1,12 @@
-"""The registry of promised appointments and services, and the check that each can be kept. See docs/deadlines.md."""
+"""The registry of promised appointments and services, and the check that each can be kept. See docs/deadlines.md.
+
+People are sent a warning when an obstacle appears, and an all-clear when the warning no longer applies. These fields
+of a `Notification` matter here:
+
+- `at` is when it was queued, and `announced_at` when it was handed to a gateway, which may or may not have sent it.
+- `done_at` is None while it is pending. After that, `outcome` says whether it was delivered or has lapsed.
+- `number` identifies the recipient, for example by their report's register number, even if there is no `person`.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +46,11 @@ _MAX_TITLE_LENGTH = 200  # that of `Setback.title`
 
 @dataclass(frozen=True)
 class Obstacle:
-    """The reason why a promised appointment cannot be kept; without a `warning` to send, it is only a task."""
+    """The reason why a promised appointment cannot be kept.
+
+    An obstacle without a `warning` is a task for staff that residents need not worry about. For their messages it is
+    the same as no obstacle, so anybody who was warned earlier gets the all-clear.
+    """
 
     cause: Cause
     warning: MessageWording | None = None
@@ -283,8 +295,11 @@ def _list_people_invited_after_warning(warnings: list[Notification], link: str) 
     numbers = {warning.number for warning in warnings}
     is_to_warned_people = Q(person__in=person_ids) | Q(number__in=numbers)
 
-    date_messages = Notification.objects.filter(is_to_warned_people, link=link, outcome__in=DELIVERED_OUTCOMES)
-    date_messages = date_messages.filter(Q(kind__startswith=DATE_KIND_PREFIX) | Q(short__form=TemplateKind.DATE.value))
+    # A message gives the date if `appointments` wrote it, which its kind shows, or if its short version (the JSON
+    # field `short`) uses the template that announces a date.
+    gives_date = Q(kind__startswith=DATE_KIND_PREFIX) | Q(short__form=TemplateKind.DATE.value)
+    delivered = Notification.objects.filter(is_to_warned_people, link=link, outcome__in=DELIVERED_OUTCOMES)
+    date_messages = delivered.filter(gives_date)
 
     invited_keys: set[int | str] = set()
     for person_id, number, delivered_at in date_messages.values_list("person", "number", "done_at"):
@@ -303,39 +318,60 @@ def _list_setback_addressees(arrangement: Arrangement, *, is_warning: bool) -> l
     return addressees
 
 
-def _map_texts_known_to_recipients(
-    messages: list[Notification], new_text: str, link: str, *, is_warning: bool
-) -> dict[int | str, str]:
-    """Return, by recipient, the text of the last message that may have reached them; "" if it no longer counts."""
+def _map_texts_known_before_warning(messages: list[Notification], link: str) -> dict[int | str, str]:
+    """Return, by recipient, the last text that was delivered to them, to decide who must still be warned.
 
-    def may_have_arrived(message: Notification) -> bool:
-        # For an all-clear, a warning counts as soon as it was handed to a gateway.
-        is_attempted_warning = not is_warning and message.announced_at is not None and message.text != new_text
-        return message.outcome in DELIVERED_OUTCOMES or is_attempted_warning
+    Somebody who was sent the event's date after their warning may think that it is lifted. They are left out, so that
+    they are warned again.
+    """
+    delivered = [message for message in messages if message.outcome in DELIVERED_OUTCOMES]
+    known_texts = {_get_recipient_key(message): message.text for message in delivered}
+    if known_texts and link:
+        for key in _list_people_invited_after_warning(delivered, link):
+            del known_texts[key]
+    return known_texts
 
-    heard_messages = [message for message in messages if may_have_arrived(message)]
-    known_texts = {_get_recipient_key(message): message.text for message in heard_messages}
-    if is_warning and known_texts and link:
-        known_texts |= dict.fromkeys(_list_people_invited_after_warning(heard_messages, link), "")
+
+def _map_texts_known_before_all_clear(messages: list[Notification], all_clear_text: str) -> dict[int | str, str]:
+    """Return, by recipient, the last text that may have reached them, to decide who is owed the all-clear.
+
+    Nobody must be left believing a warning. A warning therefore counts as soon as it was handed to a gateway, whereas
+    the all-clear counts only once it was delivered.
+    """
+    known_texts = {}
+    for message in messages:
+        is_warning = message.text != all_clear_text  # `messages` holds nothing but warnings and all-clears
+        was_attempted = message.announced_at is not None
+        if message.outcome in DELIVERED_OUTCOMES or (is_warning and was_attempted):
+            known_texts[_get_recipient_key(message)] = message.text
     return known_texts
 
 
 def _build_owed_messages(
     arrangement: Arrangement, wording: MessageWording | None, messages: list[Notification], *, is_warning: bool
 ) -> dict[int | str, tuple[Addressee, Notification]]:
-    """Return, by recipient, an unsaved message for each who should hear the wording and, by `messages`, has not."""
+    """Return an unsaved message, by recipient, for everybody who still has to hear `wording`.
+
+    `wording` is the warning or the all-clear, or None if the arrangement has no all-clear. `messages` are the earlier
+    notifications about the arrangement, oldest first, and show who has heard it already.
+    """
+    if wording is None:
+        return {}
+
+    if is_warning:
+        known_texts = _map_texts_known_before_warning(messages, arrangement.link)
+    else:
+        known_texts = _map_texts_known_before_all_clear(messages, wording.text)
     about = format_setback_reference(arrangement.key)
-    text = wording.text if wording else ""
-    known_texts = _map_texts_known_to_recipients(messages, text, arrangement.link, is_warning=is_warning)
     addressees = _list_setback_addressees(arrangement, is_warning=is_warning)
-    details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=arrangement.link)
+    details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short, link=arrangement.link)
 
     owed_messages = {}
     for app, draft in addressees:
-        new_message = actions.build_notification(app, draft, about, text, details)
+        new_message = actions.build_notification(app, draft, about, wording.text, details)
         key = _get_recipient_key(new_message)
         is_concerned = is_warning or key in known_texts  # an all-clear goes only to those who may have been warned
-        if wording and is_concerned and known_texts.get(key) != text:
+        if is_concerned and known_texts.get(key) != wording.text:
             owed_messages[key] = draft, new_message
     return owed_messages
 
@@ -346,11 +382,12 @@ def _diff_setback_messages(
     """Return a blocked appointment's pending messages that are no longer true, and the missing ones, unsaved."""
     warning = arrangement.obstacle.warning if arrangement.obstacle else None
     all_clear = arrangement.all_clear_after.get(setback.cause, arrangement.all_clear)
-    wording = warning or all_clear
+    wording = warning or all_clear  # the all-clear also applies while an obstacle without a warning remains
 
     messages = list(Notification.objects.filter(about=format_setback_reference(arrangement.key)).order_by("pk"))
     if warning:
-        # Earlier setbacks' messages count only for an all-clear, which is owed for any warning that may have arrived.
+        # An arrangement can be blocked more than once, and each time people are warned anew. Finished messages from
+        # before this setback began are therefore ignored. An all-clear considers them all, as it answers any warning.
         messages = [message for message in messages if message.done_at is None or message.at >= setback.since]
     elif not messages:
         return [], []

@@ -51,7 +51,8 @@ class Slot:
 class DateBelief:
     """One appointment: every time the recipient may have been told, and the current one (None if cancelled).
 
-    `was_heard_before` says that the recipient has heard of this date before.
+    A None in `believed_slots` means that the recipient may think that it does not take place: they were told so, were
+    warned about it, or have never heard of it. `was_heard_before` says that they have heard of this date before.
     """
 
     believed_slots: tuple[Slot | None, ...]
@@ -82,6 +83,8 @@ class DateWordingStyle:
 
     With `agreed`, the recipient may know of a date before any message, so its cancellation is always sent.
     With `asks_again`, a date that was moved and moved back is sent too, because the answer to it has lapsed.
+    `all_off` cancels a long series in one sentence, such as "all 8 sessions from {was} on are cancelled".
+    With `names_end`, a time is given with its end.
     """
 
     name: str
@@ -156,16 +159,19 @@ def _join_unique_texts(separator: str, texts: Iterable[str]) -> str:
     return separator.join(dict.fromkeys(texts))
 
 
-def _format_time_slot_list(slots: Sequence[Slot], separator: str, format_slot: Callable[[Slot], str]) -> str:
+def _format_time_slot_list(slots: Sequence[Slot], format_slot: Callable[[Slot], str], *, are_alternatives: bool) -> str:
+    """List time slots as "A、B" (all of them), or as "A或B" (one or the other) if they are alternatives.
+
+    A long weekly series is shortened to its first slot and its last day.
+    """
     is_weekly = all(
         (later.starts - earlier.starts, later.over_at - earlier.over_at) == (WEEK, WEEK)
         for earlier, later in pairwise(slots)
     )
-    are_all_meant = separator == "、"  # not alternatives, which are joined with 或
-    if is_weekly and len(slots) > LISTED_AT_MOST and are_all_meant:
+    if is_weekly and len(slots) > LISTED_AT_MOST and not are_alternatives:
         last_day = slots[-1].starts.astimezone(ZONE).date()
         return f"{format_slot(slots[0])}起每星期，到{format_chinese_date(last_day)}为止"
-    return _join_unique_texts(separator, map(format_slot, slots))
+    return _join_unique_texts("或" if are_alternatives else "、", map(format_slot, slots))
 
 
 def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, now: datetime) -> _Sentence | None:
@@ -189,7 +195,7 @@ def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, no
             return None
         return _Sentence(style.moved, TemplateKind.MOVED, was=known_slots, when=[current_slot])
 
-    # The recipient may think that it does not take place, or has never heard of it.
+    # No wrong time or place is believed, but `believed_slots` has a None: the recipient may not expect it at all.
     phrase = style.kept if style.kept and belief.was_heard_before else style.new
     return _Sentence(phrase, TemplateKind.DATE, when=[current_slot])
 
@@ -220,28 +226,37 @@ def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Senten
 
 
 def _fill_sentence_templates(sentence: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
-    """Return a sentence's long and short text."""
-    names_end = style.names_end
-    format_as_spoken = partial(format_time_slot_as_spoken, digits=style.digits)
-    only_end_changed = (
-        names_end and bool(sentence.when) and all(slot.starts == sentence.when[0].starts for slot in sentence.was)
+    """Return a sentence's long and short text.
+
+    A new time (`when`) is given with its end if the style asks for that. A former time (`was`) is given by its start
+    alone, unless the new time has the same start: "9:00 is moved to 9:00-11:00" would not show what changed. The short
+    text has no room for that exception.
+    """
+    is_start_unchanged = bool(sentence.when) and all(slot.starts == sentence.when[0].starts for slot in sentence.was)
+    format_long_was = partial(
+        format_time_slot_as_spoken, digits=style.digits, end=style.names_end and is_start_unchanged
     )
-    separator = "、" if sentence.count > 1 else "或"  # several dates, or several times that one date may have had
+    format_long_when = partial(format_time_slot_as_spoken, digits=style.digits, end=style.names_end)
+    format_short_was = partial(_format_time_slot_briefly, end=False)
+    format_short_when = partial(_format_time_slot_briefly, end=style.names_end)
+
+    # If the sentence is about a single date, several former times are alternatives that the recipient may believe.
+    is_single_date = sentence.count == 1
     placeholders = {
         "title": title,
-        "n": "一" if sentence.count == 1 else sentence.count,
+        "n": "一" if is_single_date else sentence.count,  # 新增一场 (one more session), but 新增3场
         "place": sentence.when[0].place if sentence.when else "",
         "old_place": _join_unique_texts("、", (slot.place for slot in sentence.was)),
     }
 
     long_text = sentence.phrase.long.format(
-        was=_format_time_slot_list(sentence.was, separator, partial(format_as_spoken, end=only_end_changed)),
-        when=_format_time_slot_list(sentence.when, "、", partial(format_as_spoken, end=names_end)),
+        was=_format_time_slot_list(sentence.was, format_long_was, are_alternatives=is_single_date),
+        when=_format_time_slot_list(sentence.when, format_long_when, are_alternatives=False),
         **placeholders,
     )
     short_text = sentence.phrase.short.format(
-        was=_format_time_slot_list(sentence.was, separator, partial(_format_time_slot_briefly, end=False)),
-        when=_format_time_slot_list(sentence.when, "、", partial(_format_time_slot_briefly, end=names_end)),
+        was=_format_time_slot_list(sentence.was, format_short_was, are_alternatives=is_single_date),
+        when=_format_time_slot_list(sentence.when, format_short_when, are_alternatives=False),
         **placeholders,
     )
     long_text = re.sub(r" +([，。、])", r"\1", long_text).strip()  # a time in digits brings spaces around it
@@ -278,7 +293,10 @@ def _build_short_date_message(sentences: Sequence[_Sentence], news: str, title: 
 def compose_date_message(
     style: DateWordingStyle, title: str, dates: Mapping[str, DateBelief], now: datetime, *, nothing_left: bool = False
 ) -> MessageWording | None:
-    """Return the text telling a recipient of changed dates, or None if the known dates are right or past."""
+    """Return the text telling a recipient of changed dates, or None if the known dates are right or past.
+
+    `nothing_left` says that the subject has no upcoming date any more, so that "all are cancelled" is true.
+    """
     changed_beliefs = []
     single_sentences = []
     for belief in dates.values():
@@ -294,7 +312,7 @@ def compose_date_message(
         cancels_long_series = not sentence.when and sentence.count > LISTED_AT_MOST
         if style.all_off and nothing_left and cancels_long_series:
             sentence.phrase = style.all_off
-            sentence.was = sentence.was[:1]
+            sentence.was = sentence.was[:1]  # that phrase names only the first cancelled date
 
     text_pairs = [_fill_sentence_templates(sentence, title, style) for sentence in sentences]
     reasons = _join_unique_texts("", (ensure_full_stop(belief.why) for belief in changed_beliefs if belief.why))

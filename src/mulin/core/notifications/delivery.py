@@ -90,16 +90,29 @@ def _select_due_notifications(
 
     Earlier news of the same subject goes along, so that it cannot arrive after what has overtaken it.
     """
-    last_ids_by_subject = {
-        notification.about: notification.pk
-        for notification in pending_notifications
-        if notification.pk in group_ids and notification.ready_at <= now
-    }
+    # A subject's notifications are due up to the newest one that is in the group and ready.
+    newest_ready_ids: dict[str, int] = {}
+    for notification in pending_notifications:
+        if notification.pk in group_ids and notification.ready_at <= now:
+            newest_ready_ids[notification.about] = notification.pk
+
     return [
         notification
         for notification in pending_notifications
-        if notification.pk <= last_ids_by_subject.get(notification.about, 0)
+        if notification.about in newest_ready_ids and notification.pk <= newest_ready_ids[notification.about]
     ]
+
+
+def _lock_due_notifications(group: list[Notification], now: datetime) -> list[Notification]:
+    """Read a group's rows again under a lock: one that was withdrawn or rerouted meanwhile must not be sent."""
+    pending_notifications = _list_pending_gateway_messages().filter(
+        person=group[0].person_id, way=group[0].way, about__in={notification.about for notification in group}
+    )
+    locked_notifications = list(
+        pending_notifications.order_by("pk").select_for_update(of=("self",)).select_related("person")
+    )
+    group_ids = {notification.pk for notification in group}
+    return _select_due_notifications(locked_notifications, group_ids, now)
 
 
 def _claim_notifications_for_sending(group: list[Notification], now: datetime) -> list[Notification]:
@@ -108,16 +121,8 @@ def _claim_notifications_for_sending(group: list[Notification], now: datetime) -
     if is_quiet_hour:
         return []
 
-    # Read the rows again: a message that was withdrawn or rerouted meanwhile must not be sent.
-    pending_notifications = _list_pending_gateway_messages().filter(
-        person=group[0].person_id, way=group[0].way, about__in={notification.about for notification in group}
-    )
-    locked_notifications = list(
-        pending_notifications.order_by("pk").select_for_update(of=("self",)).select_related("person")
-    )
-    group_ids = {notification.pk for notification in group}
-    due_notifications = _select_due_notifications(locked_notifications, group_ids, now)
-
+    due_notifications = _lock_due_notifications(group, now)
+    # Refreshing the wording leaves out the notifications that are no longer true. Those are expired instead of sent.
     claimed_notifications = kinds.refresh_notification_wording(due_notifications, now)
     delivery_records.expire_outdated_notifications(due_notifications, claimed_notifications, now)
     for notification in claimed_notifications:
@@ -126,7 +131,9 @@ def _claim_notifications_for_sending(group: list[Notification], now: datetime) -
 
     Notification.objects.bulk_update(claimed_notifications, ["tries", "ready_at"])
     claimed_ids = [notification.pk for notification in claimed_notifications]
-    # Set in the database only: the objects keep the earlier time, which `_send_message_group` may have to restore.
+    # `announced_at` says that the recipient may have seen the message, so that a later change needs a correction. It
+    # is set before sending, in case of a crash, and in the database only. The objects keep the earlier value, which
+    # `_handle_send_failure` saves again if the gateway refuses the message.
     Notification.objects.filter(pk__in=claimed_ids).update(announced_at=now)
     return claimed_notifications
 
@@ -199,7 +206,11 @@ def _handle_send_failure(unsent_notifications: list[Notification], fault: Except
 
 
 def _record_send_result(notifications: list[Notification], message: Message, now: datetime) -> None:
-    """Mark notifications as sent; leave to a worker those truncated or with an older one awaiting a call."""
+    """Mark the notifications of a sent message as delivered, except those that a worker must still pass on.
+
+    That is all of them if the message was not `whole`. It is also one whose subject has older news that still awaits
+    a call or visit: the worker must tell both, or the outdated news would be the last that the recipient hears.
+    """
     older_manual_notifications = Notification.objects.filter(
         person=notifications[0].person_id, done_at=None, way__in=MANUAL_CHANNELS, pk__lt=notifications[-1].pk
     )
@@ -211,6 +222,7 @@ def _record_send_result(notifications: list[Notification], message: Message, now
     left_to_worker = [notification for notification in notifications if notification not in sent_notifications]
     _fall_back_to_call_or_visit(left_to_worker, now)
     if sent_notifications:
+        # Claiming them moved `ready_at` to the time of a retry, which will not take place.
         _filter_pending_notifications(sent_notifications).update(ready_at=now)
         delivery_records.mark_notifications_delivered(
             sent_notifications, outcome=Notification.Outcome.SENT, by_ref=SYSTEM.ref, now=now

@@ -23,7 +23,11 @@ def list_delivered_notifications(about: Iterable[str], *, kind: str = "") -> Que
 def mark_notifications_delivered(
     notifications: Sequence[Notification], *, outcome: str, by_ref: str, now: datetime
 ) -> None:
-    """Mark notifications as delivered with their current text and call their apps' hooks, once per row."""
+    """Mark notifications as delivered and call their apps' hooks, once per row.
+
+    A kind with a `reword` hook changes its text on the instances only. The caller has done that before passing them
+    on, so their `text` and `short` are saved here as the record of what the recipient was told.
+    """
     with transaction.atomic():
         requested_rows = Notification.objects.filter(pk__in=[notification.pk for notification in notifications])
         undelivered_rows = requested_rows.exclude(outcome__in=DELIVERED_OUTCOMES)
@@ -42,8 +46,10 @@ def mark_notifications_delivered(
 
         for notification in newly_delivered:
             kind = kinds.get_notification_kind(notification.kind)
-            # A row that already had an outcome had lapsed while it was being passed on.
-            hook = kind.on_told_late if old_outcomes[notification.pk] else kind.on_told
+            # Delivered rows were excluded above, so the only possible old outcome is "lapsed": the notification was
+            # expired while a worker or a gateway was already passing it on.
+            had_lapsed = bool(old_outcomes[notification.pk])
+            hook = kind.on_told_late if had_lapsed else kind.on_told
             if hook:
                 hook(notification, now)
 

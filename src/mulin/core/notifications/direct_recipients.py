@@ -18,7 +18,7 @@ APP = "direct"
 # The prefixes are lower case so that they cannot collide with register numbers.
 PERSON = "p"
 UNIT = "u"
-DIGITS = 23
+DIGITS = 23  # of the uuid: `Notification.number` has 24 characters, and the prefix takes one
 
 
 def build_person_addressee(person: Person) -> Addressee:
@@ -39,7 +39,8 @@ def resolve_person_and_unit_contacts(numbers: Iterable[str]) -> dict[str, Contac
     """Return contact details of residents, units and name-only people, from their uuid-based recipient numbers."""
     recipient_numbers = set(numbers)
     person_numbers = {number for number in recipient_numbers if number.startswith(PERSON)}
-    # Read from the rows: after two records were merged, the number still comes from the other one.
+    # The person is read from the notification and not looked up by the uuid in its number. If two records of a person
+    # were merged, `person` is the record that was kept, while the number may still be that of the duplicate.
     notifications = Notification.objects.filter(number__in=person_numbers, done_at=None).select_related("person__place")
     contacts = {}
     for notification in notifications:

@@ -7,6 +7,10 @@ from mulin.core.people.merging import MergeRules
 
 
 def register_merging() -> None:
-    """Register the rows that a merge moves; if both records have a preference, the kept record's wins."""
+    """Register the foreign keys that a merge points from the duplicate record to the kept one.
+
+    A person has only one `Wish` (notification preference), and a merge leaves in place any row that the database
+    refuses to move. If both records have a preference, the kept record's therefore wins.
+    """
     moves = ("notifications.Wish.person", "notifications.Notification.person", "notifications.Follow.person")
     merging.register("notifications", MergeRules(moves=moves))

@@ -94,7 +94,11 @@ def _format_text_with_reference(notification: Notification) -> str:
 
 
 def compose_gateway_message(notifications: Sequence[Notification], to: str) -> Message:
-    """Compose one gateway message from several notifications; `news` and `note` cover them all."""
+    """Compose one gateway message from several notifications; `news` and `note` cover them all.
+
+    A notification's `about` is the register number of its subject, which templates show as "number". Its own `number`
+    identifies the recipient: for the author of a report, it is the number printed on that report's receipt.
+    """
     latest_notification = notifications[-1]
     community = find_community_of_path(latest_notification.place_path) or find_subdistrict()
     short_version = _merge_short_message_versions(notifications)

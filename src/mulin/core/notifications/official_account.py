@@ -46,8 +46,13 @@ def get_official_account_or_404() -> TwoWayAccount:
 
 
 def find_sign_in_account() -> TwoWayAccount | None:
-    """Return the official account if residents can sign in with it; one that only receives has no authorisation."""
-    return find_official_account() if backends.find_channel_backend(Channel.WECHAT) else None
+    """Return the official account if residents can sign in with it.
+
+    An account without a message template only receives, and is taken to be a subscription account (订阅号). WeChat
+    offers no sign-in (OAuth) for those. Unlike `load_backend`, `find_channel_backend` returns None for such an account.
+    """
+    sending_backend = backends.find_channel_backend(Channel.WECHAT)
+    return find_official_account() if sending_backend else None
 
 
 def get_sign_in_account_or_404() -> TwoWayAccount:

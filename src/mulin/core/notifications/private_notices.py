@@ -34,9 +34,13 @@ def format_arrangement_reference(prefix: str, uuid: UUID) -> str:
 def queue_personal_notes(
     notes: Sequence[PersonalNote], *, now: datetime, by: Viewer = SYSTEM, rung: bool = False, gone_too: bool = False
 ) -> None:
-    """Queue private notifications for current residents except the acting user; `rung` marks calls as made.
+    """Queue private notifications for current residents; `rung` marks the calls as made already.
 
-    With `gone_too`, a note for a person recorded as departed is held in case that record is reverted.
+    The acting user sees the result on the page and is not notified. However, if the note's kind has an `on_told` hook,
+    the app needs that hook to run on delivery. The actor's note is then saved and marked as read at once.
+
+    With `gone_too`, a note is saved even for a person recorded as departed. Delivery skips such people, so it goes
+    out only if that record is reverted.
     """
     messages = []
     actor_uuids = []
@@ -54,7 +58,7 @@ def queue_personal_notes(
             actor_uuids.append(notification.uuid)
 
     actions.save_deliverable_notifications(messages, now)
-    if actor_uuids:  # the actor sees the result on the page, and the app waits for the delivery
+    if actor_uuids:
         delivery_records.mark_pending_as_delivered(
             Notification.objects.filter(uuid__in=actor_uuids), outcome=Outcome.READ, by_ref=by.ref, now=now
         )
@@ -77,7 +81,11 @@ def mark_notifications_told_in_person(about: Sequence[str], *, by: Viewer, now: 
 
 
 def cancel_pending_private_notices(about: Sequence[str], *, now: datetime, kind: str = "") -> None:
-    """Cancel pending notifications about these references, optionally of one `kind`, except date messages."""
+    """Cancel pending notifications about these references, optionally of one `kind`.
+
+    Messages about a new, moved or cancelled date, whose kind begins with `DATE_KIND_PREFIX`, are spared. They hold what
+    the recipient has not yet heard about the dates, and `appointments` replaces them itself when a date changes.
+    """
     notifications = Notification.objects.filter(about__in=about).exclude(kind__startswith=DATE_KIND_PREFIX)
     if kind:
         notifications = notifications.filter(kind=kind)

@@ -54,7 +54,11 @@ class RecipientRow:
 
     @property
     def shown_number(self) -> str:
-        """Return a register number to display: the recipient's own, or that of the thread the message is about."""
+        """Return a register number to display: the recipient's own, or that of the thread the message is about.
+
+        A message of `direct_recipients.APP` goes to somebody who has no register number. Its `number` is only an
+        internal key made from a uuid, and would mean nothing to the worker.
+        """
         for message in self.texts:
             if message.app != direct_recipients.APP:
                 return message.number

@@ -50,7 +50,11 @@ def retitle_notifications(about: str, *, old_title: str, title: str) -> None:
 
 
 def restore_lapsed_notifications(about: Sequence[str], at: datetime) -> None:
-    """Requeue the earlier notifications that were made obsolete by the action taken at a given moment."""
+    """Requeue the earlier notifications that were made obsolete by the action taken at a given moment.
+
+    Messages about dates (`DATE_KIND_PREFIX`) are not requeued. A person has one pending message about a subject's
+    dates, which `appointments` composes anew at each change, so a caller that restores a date must announce it again.
+    """
     lapsed_notifications = Notification.objects.filter(about__in=about, at__lt=at, done_at=at, outcome=Outcome.LAPSED)
     lapsed_notifications.exclude(kind__startswith=DATE_KIND_PREFIX).update(done_at=None, outcome="")
 
@@ -60,8 +64,9 @@ def resend_to_corrected_phone(
 ) -> list[Notification]:
     """Queue again what went, or was to go, to a wrong telephone number; return the new messages.
 
-    What went there counts as never delivered, so no time to answer has started. Text messages use the number on
-    the roll; where the right one is another (`by_text_message` is False), a worker calls instead.
+    What went there counts as never delivered, so no time to answer has started. A text message always goes to the
+    number in the resident's record, so `by_text_message` says whether that record has the corrected number. If it does
+    not, a worker calls instead.
     """
     misdirected = [
         notification
