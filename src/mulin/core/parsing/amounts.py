@@ -27,8 +27,8 @@ _NAME_COST_SEPARATORS = " \t\u3000，,：:（(=—-"
 _NAME_THEN_COST = re.compile(
     rf"(.+?)([¥￥]?\s*\d[\d,.．]*\s*[千万]?|(?<=[{_NAME_COST_SEPARATORS}])[{_CHINESE_NUMERALS}]+)"
 )
-# A name after which the cost may not be the total. It ends in part of a number ("长凳 3000到"), or leads to a price
-# apiece ("长凳 2 ×", "长凳每张"), or holds an amount itself ("长凳 300元").
+# A name after which the cost may not be the total. It ends in a number or the start of a range ("长凳 2" of
+# "长凳 2 4600", "长凳 3000到"), or leads to a price apiece ("长凳 2 ×", "长凳每张"), or holds an amount ("长凳 300元").
 _UNCLEAR_NAME = re.compile(
     r"(?:\d[百千万]?|[一二两三四五六七八九][十百千万])\s*[x~～到至+＋]?$|(?:[×*]|\sx|单价)$"
     r"|每(?:[个张盏只把台米套件棵户人份条层根块处幢栋平㎡]|平方?米|平方)$|\d\s*[元块](?:[\s,，]|$)"
@@ -58,8 +58,10 @@ def parse_amount(text: str, unit: str = "") -> int:
     3550
     """
     quantity = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
+    # 3.000 may be meant as 3,000. `parse_money` refuses that by itself, but `parse_counted_quantity` does not.
     is_ambiguous = unit and _DOT_AND_THREE_DIGITS.search(_strip_unit_from_amount(text, unit))
-    if not quantity.hundredths or quantity.rounded or is_ambiguous:
+    is_finer_than_hundredths = quantity.rounded
+    if not quantity.hundredths or is_finer_than_hundredths or is_ambiguous:
         raise parsing.build_invalid_input_refusal(_("无法识别数额“%(text)s”，请按 8000 或 1.2万 的格式填写。"), text)
     return quantity.hundredths
 
@@ -85,8 +87,11 @@ def strip_line_numbers(lines: Sequence[str]) -> list[str]:
 def _parse_option_name_and_cost(line: str, bare_line: str, unit: str) -> tuple[str, int]:
     """Return an option's name and cost; `bare_line` is `line` without its list number, and a refusal quotes `line`."""
     bare_line = " ".join(bare_line.split())
+    # An overlong line is refused before it is parsed. A cost is short, so the user is told the limit for the name.
     require(len(bare_line) <= LONGEST_LINE, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
 
+    # The cost is the last number of the line, and the name is all before it. So the rest of a range, a unit price or
+    # another number ends up in the name, where `_UNCLEAR_NAME` finds it.
     match = _NAME_THEN_COST.fullmatch(_strip_unit_from_amount(bare_line, unit))
     name, cost_text = match.groups() if match else ("", "")
     name = " ".join(name.rstrip(_NAME_COST_SEPARATORS).split())

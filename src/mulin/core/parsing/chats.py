@@ -157,7 +157,11 @@ def parse_speaker_name(line: str) -> str:
 
 
 def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> set[int]:
-    """Return the positions of the lines that hold only the time of the speaker named on the line above."""
+    """Return the positions of the lines that hold only the time of the speaker named on the line above.
+
+    The desktop program copies a message as three lines: 王阿姨, then 2026年12月18日 09:12, then 灯坏了. But a line with
+    only a time may also be part of a message's text. `follows_blank` says for each line whether it begins a paragraph.
+    """
     stamps: dict[int, re.Match[str]] = {}
     for index, line in enumerate(lines):
         match = _STAMP_ALONE.fullmatch(normalize_input(line))
@@ -170,13 +174,16 @@ def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> se
     if not starts_with_stamp and all(re.fullmatch(f"{_NAME}:?", line) for line in lines_above_stamps):
         return set(stamps)
 
-    # Otherwise only a time that a program wrote counts, below the start of a paragraph or in a paste that opens so.
+    # Otherwise each time is judged by itself. A program must have written it, and the line above must be where a name
+    # can stand. That is the start of a paragraph, or any line if the paste opens with a name and a time.
     starts_with_name_and_stamp = 1 in stamps
     positions = set()
     for index, stamp in stamps.items():
-        if index == 0 or index - 1 in stamps:  # there is no name above it
+        name_index = index - 1
+        if index == 0 or name_index in stamps:  # there is no name above it
             continue
-        if _is_machine_timestamp(stamp) and (follows_blank[index - 1] or starts_with_name_and_stamp):
+        can_be_name_line = follows_blank[name_index] or starts_with_name_and_stamp
+        if _is_machine_timestamp(stamp) and can_be_name_line:
             positions.add(index)
     return positions
 
@@ -228,24 +235,34 @@ def _is_header_rather_than_text(
     starts_paragraph: bool,
     is_last_line: bool,
 ) -> bool:
-    """Return whether a line that reads like a header is one; a message may end in a time too.
+    """Return whether a line that reads like a header is one, and not a line of text that ends in a time.
 
-    The line is text if it follows a header or writes its date unlike the headers, unless only a program would
-    write so. A copied picture may leave a header without text.
+    For example, after the header 小李 12-18 09:11, the line 王阿姨 12-18 09:12 is the next header, but
+    停水是从 12月16日 08:00 is text. `last_header` is the nearest header above the line, if there is one.
     """
-    is_dated_otherwise = False
-    is_where_text_belongs = False
-    if last_header:
-        both_have_dates = bool(last_header["month"] and match["month"])
-        if both_have_dates and _get_date_layout(match) == _get_date_layout(last_header):
-            return True
-        is_dated_otherwise = not starts_paragraph and bool(last_header["year"] or both_have_dates)
-        is_where_text_belongs = is_below_last_header and not last_header.groupdict().get("words")
+    # A chat program writes all its dates in one layout. A line that has it is a header even if no text follows,
+    # which happens when the message was a picture.
+    both_have_dates = bool(last_header and last_header["month"] and match["month"])
+    if last_header and both_have_dates and _get_date_layout(match) == _get_date_layout(last_header):
+        return True
 
     has_text = bool(match.groupdict().get("words")) or not is_last_line
     if not has_text:
         return False
-    return _is_machine_timestamp(match) or not (is_where_text_belongs or is_dated_otherwise)
+    if last_header is None or _is_machine_timestamp(match):
+        return True
+
+    # What is left is a time that a person may have typed, somewhere below a header.
+    is_first_line_of_message = is_below_last_header and not last_header.groupdict().get("words")
+    if is_first_line_of_message:
+        return False
+    if starts_paragraph:  # a blank line above it is taken to part two messages
+        return True
+
+    # Within a paragraph, a line is text if it is dated unlike the last header: in another layout (the same layout has
+    # returned above), or without month and day where that header gives even the year.
+    is_dated_unlike_header = both_have_dates or bool(last_header["year"])
+    return not is_dated_unlike_header
 
 
 def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[int, re.Match[str]]:
@@ -325,7 +342,11 @@ def _parse_timestamped_messages(
 
 
 def _are_names_inline(lines: list[str], lone_name_positions: list[int]) -> bool:
-    """Return whether speakers' names share a line with their words, judged by the lines above the first lone name."""
+    """Return whether names share a line with the words (王阿姨：灯坏了) or stand alone above them (王阿姨：).
+
+    An inline paste can have a line of text that looks like a lone name, such as 物业回复：, so the lines above the
+    first lone name decide. A single such line is too little to go by, as it may be a title such as 群名：桂花苑.
+    """
     if not lone_name_positions:
         return True
 
@@ -338,7 +359,8 @@ def _parse_untimed_messages(lines: list[str], paragraph_starts: set[int], now: d
     name_positions = [index for index, line in enumerate(lines) if _parse_speaker_line(line, inline=False)]
     inline = _are_names_inline(lines, name_positions)
 
-    # Where blank lines part the messages, a name with neither a blank line nor a time above it is text.
+    # If blank lines part the messages, a name starts a message only if it is the first name, or follows a blank line or
+    # a time. Anywhere else it is text, such as 物业回复： in the middle of a message.
     is_spaced = not inline and any(index in paragraph_starts for index in name_positions[1:])
 
     messages: list[ChatMessage] = []
@@ -354,8 +376,8 @@ def _parse_untimed_messages(lines: list[str], paragraph_starts: set[int], now: d
             continue
 
         new_message = _parse_speaker_line(line, inline=inline)
-        lacks_gap = is_spaced and index != name_positions[0] and index not in paragraph_starts
-        if new_message and (not lacks_gap or is_timestamp_line(lines[index - 1])):
+        may_start_message = not is_spaced or index == name_positions[0] or index in paragraph_starts
+        if new_message and (may_start_message or is_timestamp_line(lines[index - 1])):
             new_message.at = current_time
             messages.append(new_message)
         else:

@@ -152,7 +152,8 @@ def _parse_time_and_zone(text: str) -> tuple[ParsedTime, tzinfo] | None:
 def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
     """Parse a date and time; a date alone means its midnight, and the default zone is Shanghai.
 
-    A time like 3:05 is asked about, unless the text is known to come from a `twenty_four` hour clock.
+    A time like 3:05 may mean the afternoon, so it is refused, unless the text is known to come from a `twenty_four`
+    hour clock. That does not hold for a spoken form, one with 点 or 时: a person wrote 两点, and may have meant 14:00.
 
     Examples
     --------

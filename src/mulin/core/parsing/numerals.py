@@ -67,6 +67,7 @@ def _parse_numeral_around_unit(numeral: str, sign: str, *, clipped: bool) -> Fra
     multiplier_text, _sign, remainder_text = numeral.partition(sign)
     unit = _UNITS[sign]
     implied_multiplier = "一" if sign == "十" else ""  # 十二 is 一十二
+    # Only the very last unit of a number can be left out, so a multiplier is never clipped: 一百二万 is refused.
     multiplier = _parse_chinese_numeral_by_magnitude(multiplier_text or implied_multiplier, clipped=False)
     # Any number may multiply 万 and 亿, but only a digit the smaller units.
     fits_unit = unit >= 10**4 or _is_valid_numeral_multiplier(multiplier_text, sign, alone=not remainder_text)
@@ -92,14 +93,19 @@ def _is_valid_numeral_multiplier(multiplier_text: str, sign: str, *, alone: bool
 
 
 def _parse_numeral_after_magnitude(numeral: str, unit: int, *, clipped: bool) -> Fraction | None:
-    """Parse the numeral after a unit; return None if its place value is ambiguous, as in 1万25 and 1亿2千."""
+    """Parse the numeral after a unit; return None if its place value is ambiguous, as in 1万25 and 1亿2千.
+
+    `clipped` allows the number's last digit to stand without its unit. It is passed on to a remainder that has units
+    of its own, so that the 三 of 一万二千三 counts hundreds.
+    """
     if _DIGIT.fullmatch(numeral):
         value = Fraction(numeral.translate(_AS_DIGITS)) * (unit // 10)  # the 二 of 一万二 counts thousands
         is_unambiguous = clipped or unit == 10  # after 十 a digit has no unit to leave out
         return value if is_unambiguous else None
     if unit == 10 or numeral.endswith("两"):  # only one digit may follow 十, and 两 is never a last digit
         return None
-    # A zero says that places are skipped, as in 一万零五 and 1万0五.
+    # A zero says that places are skipped, as in 一万零五 and 1万0五. What follows it must be spelled out in full, so
+    # 一万零五百二 is refused.
     if numeral[0] in "零〇○" or (numeral[0] == "0" and not _FIGURE.fullmatch(numeral)):
         return _parse_chinese_numeral_by_magnitude(numeral[1:], clipped=False)
 

@@ -126,8 +126,11 @@ def _is_complete_landline(number: str) -> bool:
     if _MOBILE.fullmatch(extract_phone_digits(number)):
         return False
 
-    has_dash_after_area_code = "-" in number[5:]  # an area code with its dash has at most five characters
-    return not has_dash_after_area_code and _is_possible_phone_number(number)
+    # An area code with its dash has at most five characters. If there is a later dash, the number is written in groups,
+    # and the supposed extension may be just its last group: 0571-8800-1234-5 is refused as having a digit too many.
+    # Without such a dash no further extension can be split off, so the call below does not come back here.
+    is_written_in_groups = "-" in number[5:]
+    return not is_written_in_groups and _is_possible_phone_number(number)
 
 
 def looks_like_phone_number(text: str) -> bool:

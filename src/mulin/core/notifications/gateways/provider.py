@@ -118,7 +118,7 @@ class FittingGateway(TemplateGateway):
     @staticmethod
     @abstractmethod
     def accepts(name: str, ours: str, value: str) -> bool:
-        """Return whether the provider accepts the value for the template's variable `name`."""
+        """Return whether the provider accepts the value for its variable `name`, which Mulin calls `ours`."""
 
     def fit(self, message: Message) -> Message:
         """Return the message as fitted to a template; its `whole` flag is false if anything was left out."""
@@ -132,14 +132,19 @@ class FittingGateway(TemplateGateway):
         return template.code, template_filling.fill_template_variables(message, template, self.accepts)
 
     def send(self, *, to: str, text: str, key: str) -> None:
-        """Send an operator's alarm, split over as many messages as needed: no worker would pass on the rest."""
+        """Send free text in full, split over as many messages as needed.
+
+        Notifications to residents go through `send_template`; the free text that comes here is an alarm for the
+        server's operator. If a notification does not fit, it is shortened and a worker passes on the rest. Nobody does
+        that for an alarm, so nothing of it may be left out for lack of room.
+        """
         now = timezone.now()
 
         def build_message(piece: str, suffix: str = "") -> Message:
-            """Fit a piece of the alarm as a template's news, or as its title if only there it fits whole."""
+            """Put a piece of the alarm into the variable `news`, or into `title` if only there it fits whole."""
             as_news = self.fit(build_text_message(to, piece, key + suffix, now))
-            alarm = ShortMessage("", TemplateKind.ALARM, title=piece.removesuffix("。"))
-            as_title = self.fit(build_text_message(to, piece, key + suffix, now, alarm))
+            title_only = ShortMessage(news="", form=TemplateKind.ALARM, title=piece.removesuffix("。"))
+            as_title = self.fit(build_text_message(to, piece, key + suffix, now, short=title_only))
             if as_title.whole and not as_news.whole:
                 return as_title
             return as_news

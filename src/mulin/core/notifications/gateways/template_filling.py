@@ -1,7 +1,11 @@
 """Pure functions that fill a provider's message template without truncating anything.
 
-Mulin's variables are `title` (the subject), `news` (what happened) and `note` (what was written about it). For a date
-there are also `event`, `when`, `place` and `was`, the former time.
+A template is a fixed text with named gaps, and each gap is filled from one of Mulin's variables:
+
+- `title` is the subject, `news` says in full what happened, and `note` is what somebody typed about it.
+- A message about a date also gives its news in parts: `event` is a label of up to five characters (时间变更), `when`
+  and `place` are the time and place, and `was` is the former time. These seven variables are the `CONTENT`.
+- The others include `number`, the reference number of the subject, and `time`, when the notification was written.
 """
 
 from __future__ import annotations
@@ -73,46 +77,59 @@ def _list_ways_to_split_text(text: str, template: Template, note_start: int) -> 
 
 
 def _list_message_bodies(message: Message, template: Template, values: Mapping[str, str]) -> list[str]:
-    """List the texts that could say what happened, given what the template's own variables already say.
+    """List the texts that could fill `news`, best first, leaving out what the template's other parts already say.
 
-    The whole `news` will always do, and comes last. Shorter texts need a template with the event's time and place.
+    The whole `news`, such as 9:00改在10:00，活动室, will always do, and comes last. If the template has variables for
+    `when` and `place`, the text only has to add the `event` label and the former time, and may even be empty.
     """
+    whole_news = values["news"]
     filled_names = [name for name in ("when", "place") if values[name]]
     if not values["event"] or not template.uses_variables(*filled_names):
-        return [values["news"]]
+        return [whole_news]
 
     must_say_former_time = values["was"] and not template.uses_variables("was")
-    former_time = f"原定{values['was']}" if must_say_former_time else ""
-    has_event_variable = template.uses_variables("event")
-    says_cancelled = template.is_event_specific and message.form == TemplateKind.CANCELLED
+    without_event = f"原定{values['was']}" if must_say_former_time else ""
+    with_event = _join_sentences(values["event"], without_event)
 
-    bodies = []
-    if not has_event_variable and not says_cancelled:
-        bodies.append(_join_sentences(values["event"], former_time))
-    if has_event_variable or template.is_event_specific:  # the template itself says what happened
-        bodies.append(former_time)
-    return [*bodies, values["news"]]
+    if template.uses_variables("event"):
+        return [without_event, whole_news]
+    if not template.is_event_specific:
+        return [with_event, whole_news]
+    if message.form == TemplateKind.CANCELLED:  # the fixed text says "cancelled", and the label would only repeat that
+        return [without_event, whole_news]
+    # The fixed text names only the kind of event, such as a change. The label is more exact, so it is kept if it fits.
+    return [with_event, without_event, whole_news]
+
+
+def _list_ways_to_name_subject(message: Message, template: Template, title: str) -> list[tuple[str, str]]:
+    """List the ways to name a message's subject, best first, each as (the variable `title`, the news's heading)."""
+    ways = []
+    if template.uses_variables("title") or not title:
+        ways.append((title, ""))
+    if title:
+        ways.append(("", f"{title}："))
+    # `own_number` means that the recipient holds a receipt with the `number`, which then names the subject by itself.
+    if message.own_number and template.uses_variables("number"):
+        ways.append(("", ""))
+    return ways
 
 
 def _list_variable_arrangements(message: Message, template: Template) -> Iterator[dict[str, str]]:
-    """Yield the ways to fill a template's content variables without omitting anything, best first."""
+    """Yield the ways to fill a template's content variables without omitting anything, best first.
+
+    Each is a choice of where the title goes, of the text that says what happened, and of how that text and the note
+    are split over `news` and `note`. For example, the title 路灯 with the news 已修好 gives title=路灯, news=已修好,
+    and then an empty title with news=路灯：已修好.
+    """
     values = {name: _collapse_to_one_line(message.variables.get(name, "")) for name in CONTENT}
     bodies = _list_message_bodies(message, template, values)
 
-    # Each way of naming the subject: what goes into `title`, and what goes before the news.
-    titles = []
-    if template.uses_variables("title") or not values["title"]:
-        titles.append((values["title"], ""))
-    if values["title"]:
-        titles.append(("", f"{values['title']}："))
-    if message.own_number and template.uses_variables("number"):
-        titles.append(("", ""))  # the number alone names the subject
-
-    for title, heading in titles:
+    for title, heading in _list_ways_to_name_subject(message, template, values["title"]):
+        values_without_text = values | {"title": title, "news": "", "note": ""}
         for body in bodies:
             text = heading + _join_sentences(body, values["note"])
-            for text_values in _list_ways_to_split_text(text, template, note_start=len(heading + body)):
-                yield values | {"title": title, "news": "", "note": ""} | text_values
+            for news_and_note in _list_ways_to_split_text(text, template, note_start=len(heading + body)):
+                yield values_without_text | news_and_note
 
 
 def _are_template_values_accepted(values: Mapping[str, str], template: Template, accepts: Accepts) -> bool:
@@ -172,7 +189,8 @@ def fill_template_variables(message: Message, template: Template, accepts: Accep
     for name, mulin_name in template.variables.items():
         value = _collapse_to_one_line(message.variables.get(mulin_name, ""))
         stand_ins = ("有新消息",) if mulin_name == "event" else ()
-        choices = (value, *stand_ins, *FILLERS, message.variables["time"])
+        time_filler = message.variables["time"]  # a variable of the type time accepts none of the `FILLERS`
+        choices = (value, *stand_ins, *FILLERS, time_filler)
         accepted = (choice for choice in choices if choice and accepts(name, mulin_name, choice))
         values[name] = next(accepted, FILLERS[0])
     return values

@@ -53,7 +53,7 @@ def _post_to_wechat(path: str, body: dict[str, Any]) -> dict[str, Any]:
 
 
 def _load_wechat_verifier_from_settings(app_id: str) -> WeChatEnvelope | None:
-    """Read the settings for receiving WeChat messages; return None without a token."""
+    """Return the `WeChatEnvelope` that verifies and decrypts incoming messages; None if no token is set for them."""
     token = settings.MULIN_GATEWAYS.get("MULIN_WECHAT_TOKEN", "")
     key = settings.MULIN_GATEWAYS.get("MULIN_WECHAT_AES_KEY", "")
     if key and not token:
@@ -74,18 +74,25 @@ class OfficialAccount(FittingGateway):
     opens_link = True
 
     def __init__(self, _way: str) -> None:
+        """Read the settings; every gateway is given its channel (`_way`), but this one serves only WeChat."""
         self.app_id, secret = read_credentials("MULIN_WECHAT")
         self.credentials = {"appid": self.app_id, "secret": secret}
         self.envelope = _load_wechat_verifier_from_settings(self.app_id)
 
         has_template = any(value for name, value in settings.MULIN_GATEWAYS.items() if "WECHAT_TEMPLATE" in name)
         self.receives_only = self.envelope is not None and not has_template
+        # `Account` reads the message templates and raises if there is none. Only sending needs it, and
+        # `find_channel_backend` does not hand out a gateway that only receives.
         if not self.receives_only:
             self.account = Account("MULIN_WECHAT")
 
     @staticmethod
     def accepts(name: str, ours: str, value: str) -> bool:  # noqa: ARG004 - the template's name gives the type
-        """Return whether a value suits its WeChat variable type; an unknown type is treated as `thing`."""
+        """Return whether a value suits its WeChat variable type; an unknown type is treated as `thing`.
+
+        `name` is WeChat's name for the variable, such as "thing1". `ours` is Mulin's, such as "title", which only
+        gateways whose names carry no type need.
+        """
         variable_type = name.rstrip("0123456789")
         pattern = TYPES.get(variable_type, TYPES["thing"])
         return re.fullmatch(pattern, value) is not None
