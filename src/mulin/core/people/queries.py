@@ -73,8 +73,9 @@ def search_people(
 ) -> QuerySet[Person]:
     """Search people by part of a name, initials, door, card number or telephone; empty text finds all.
 
-    Results are ordered by name. With `newest`, the most recently registered come first, and no more rows
-    are examined than are needed. With `include_departed`, people who moved away or died are found too.
+    Results are ordered by name. `newest` changes that only when the text is searched as part of a name, which may
+    match many people: the most recently registered then come first, and no more rows are examined than are needed.
+    With `include_departed`, people who moved away or died are found too.
     """
     people = Person.objects.all() if include_departed else list_current_residents()
     people = gate.filter_visible(people, viewer, "search").filter(place_path__startswith=within).select_related("place")
@@ -96,12 +97,15 @@ def search_people(
         if named:
             return people.filter(pk__in=[person.pk for person in named]).order_by(*by_name)
 
+    # The parser takes any words before a building number for the name of a housing compound, as in 桂花苑12号楼.
+    # Such a text counts as an address only if it also has a door.
     typed_address = address.parse_address(text)
     is_building_of_compound = typed_address is not None and typed_address.compound and not typed_address.door
-    if is_building_of_compound:  # such as 桂花苑12号楼; it is searched as a name
+    if is_building_of_compound:
         typed_address = None
     if typed_address is None and not has_door_with_prefix(key):
-        # `few`: hardly any name occurs in many rows. The index returns the newest first.
+        # `exact` takes the key literally, instead of parsing it as a question. `few` picks the query plan for words
+        # that match few rows, as names do. The matches come newest first.
         matches = search_index.filter_by_search(people, people_search.PERSON, key, few=True, exact=True)
         return matches if newest else matches.order_by(*by_name)
 

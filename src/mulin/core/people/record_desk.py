@@ -147,6 +147,7 @@ def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple
     entries: list[tuple[Delegation, list[Any], bool]] = []
     for delegation in delegations.select_related("delegate").order_by("-pk"):
         purposes = [purpose_labels[code] for code in delegation.purposes.split(",") if code in purpose_labels]
+        # A delegate's departure gives their delegations an `ends_on`, but that day may not have passed yet.
         has_ended = False
         if delegation.ends_on:
             has_ended = delegation.ends_on < today or delegation.delegate.left_on is not None
@@ -287,7 +288,10 @@ def show_person(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(verb="people.edit", get=False, post=True)
 def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
-    """Show a person's record with the phone number as a dial link, and a link back to the previous page."""
+    """Show a person's record with the phone number as a dial link, and a link back to the previous page.
+
+    The posted `back` is that page's URL, and `kind` is the code of a telephone column, such as a relative's number.
+    """
     person = get_person_or_404(request.viewer, uuid, guests=True)
     back = request.POST.get("back", "")
     if not may_call_person(request.viewer, person):
@@ -295,11 +299,13 @@ def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
 
     url = reverse("people:person", args=[uuid])
     is_elsewhere = back.startswith("/") and url_has_allowed_host_and_scheme(back, None) and not back.startswith(url)
-    # Another resident's number was shown by a POST; the way back leads to that record.
+    # The previous page may be another record with a revealed phone or identity number. Those URLs, which end in
+    # "call/" and "number/show/", accept only POST, so the link leads to that record's own URL instead.
     back_url = back.removesuffix("call/").removesuffix("number/show/") if is_elsewhere else ""
 
     phone_column = request.POST.get("kind", "")  # "" for the resident's own number
-    # The token offers the form that records how the call went; a relative's answer is not the resident's.
+    # With a token, the page shows a form for recording whether the resident answered. A call to another number does
+    # not tell that, so it gets no token.
     form_token = "" if phone_column else uuid4().hex
     with refusal_as_message(request, messages.WARNING):
         number = reveal_phone(person, request.viewer, timezone.now(), phone_column)

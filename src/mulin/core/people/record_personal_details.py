@@ -1,4 +1,8 @@
-"""The section of a resident's record with personal details, identity number, marks and data handovers."""
+"""The section of a resident's record with personal details, identity number, marks and data handovers.
+
+A `Mark` is a tag on a resident's record, and there are two sorts. A flag, such as 独居 (lives alone), just applies or
+not. A column holds a text or a telephone number, and is shown among the personal details.
+"""
 
 from __future__ import annotations
 
@@ -84,7 +88,11 @@ def _get_identity_number_state(person: Person) -> str:
 
 
 class DetailLine(NamedTuple):
-    """A personal detail on the record; a text that `is_stored_text` is Chinese on an English page too."""
+    """A personal detail on the record.
+
+    `is_stored_text` is True for free text that somebody typed in, as opposed to a translated label or a formatted
+    date. Such text is not translated, so the template marks it as Chinese even on an English page.
+    """
 
     label: object
     text: str
@@ -96,7 +104,7 @@ def _list_detail_lines(person: Person, viewer: Viewer, now: datetime) -> list[De
     for fact in read_recorded_details([person], viewer=viewer, purpose=PURPOSE, now=now):
         if fact.column not in {"birth_date", "sex"}:  # these have their own places on the page
             text = describe_detail(fact, person)
-            is_stored_text = text == getattr(person, fact.column)
+            is_stored_text = text == getattr(person, fact.column)  # `describe_detail` returns free text unchanged
             lines.append(DetailLine(fact.label, text, is_stored_text))
     return lines
 
@@ -114,6 +122,7 @@ def build_personal_details_context(person: Person, viewer: Viewer, now: datetime
         "sees_sensitive": True,
         "details": details,
         "number_state": _get_identity_number_state(person),
+        # Flags are listed even if they have ended or not yet begun. A column is shown only while its value applies.
         "marks": [line for line in marks if line.kind.is_flag],
         "columns": [line for line in marks if line.holds and not line.kind.is_flag],
         "handovers": [

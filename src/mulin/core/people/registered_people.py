@@ -128,8 +128,11 @@ def match_typed_people(typed_people: Sequence[PersonInRow]) -> list[tuple[Person
 
     answers: list[tuple[Person | None, list[Person]]] = []
     for typed in typed_people:
+        # The matcher was made for imported lists, whose other rows help to tell namesakes apart. A typed person has
+        # no other rows, but the worker can be asked at once, so the flag makes the matcher ask more readily.
+        no_other_rows = ImportedListIndex(is_one_typed_person=True)
         # The result has either a matching `person`, or the candidates to `ask` about.
-        result = match_row_to_person(typed, entries_by_name[typed.name], ImportedListIndex(is_one_typed_person=True))
+        result = match_row_to_person(typed, entries_by_name[typed.name], no_other_rows)
         if result.person is not None and _is_certain_at_counter(typed, result.person):
             answers.append((people[result.person.pk], []))
             continue
@@ -169,21 +172,32 @@ def find_former_namesakes(typed_people: Sequence[PersonInRow], viewer: Viewer, w
     """Return, for each pasted person, the matches that a search of a place's present names would miss."""
     answers = []
     for typed, (match, doubtful) in zip(typed_people, match_typed_people(typed_people), strict=True):
-        people = [match] if match else doubtful
-        local = [person for person in people if person.place_path.startswith(within)]
-        readable = [person for person in local if gate.has_permission(viewer, "read", person)]
-        renamed = tuple(person for person in readable if not person.left_on and person.name_key != typed.name)
-
-        absences = [person.departure_label for person in readable if person.left_on]
-        if len(local) < len(people):  # one of them lives elsewhere
-            absences.append(_("是其他社区的居民"))
-        absence = absences[0] if absences else ""
-        answers.append(FormerNamesakes(renamed, absence))
+        namesakes = [match] if match else doubtful
+        answers.append(_describe_former_namesakes(typed, namesakes, viewer, within))
     return answers
 
 
+def _describe_former_namesakes(
+    typed: PersonInRow, namesakes: Sequence[Person], viewer: Viewer, within: str
+) -> FormerNamesakes:
+    """Return which namesakes now have another name, and one reason why the others cannot be chosen."""
+    living_here = [person for person in namesakes if person.place_path.startswith(within)]
+    readable = [person for person in living_here if gate.has_permission(viewer, "read", person)]
+    renamed = tuple(person for person in readable if not person.left_on and person.name_key != typed.name)
+
+    first_departed = next((person for person in readable if person.left_on), None)
+    if first_departed is not None:
+        return FormerNamesakes(renamed, absence=first_departed.departure_label)
+
+    someone_lives_elsewhere = len(living_here) < len(namesakes)
+    return FormerNamesakes(renamed, absence=_("是其他社区的居民") if someone_lives_elsewhere else "")
+
+
 def _is_certain_at_counter(typed: PersonInRow, match: RegisteredPerson) -> bool:
-    """Return whether a match needs no question: the resident's present door or telephone confirms the name."""
+    """Return whether a worker who typed a name, as at the service counter, need not be asked to confirm the match.
+
+    That is so if the resident's present door or telephone was given with the name.
+    """
     is_same_door = typed.path == match.path and Place.objects.filter(path=typed.path, kind=Kind.DOOR).exists()
     is_same_phone = bool(typed.phone) and typed.phone == match.phone
     return not match.is_former_entry and (is_same_door or is_same_phone)

@@ -37,13 +37,23 @@ def _is_whole_household(people: Sequence[Person]) -> bool:
 
 
 def do_relations_still_hold(people: Sequence[Person], household: Household | None) -> bool:
-    """Return whether some residents keep their relations to the head when they move into a household together."""
+    """Return whether some residents keep their relations to the head when they move into a household together.
+
+    `Person.relation` is the relation to the head of the person's household, such as spouse or child, so it is lost if
+    the head changes. `household` is None if they join no existing household.
+    """
     household_id = household.pk if household else None
-    if all(person.household_id == household_id for person in people):
+    is_same_household = all(person.household_id == household_id for person in people)
+    if is_same_household:
         return True
-    if household and list_current_residents().filter(household=household).exists():
-        # Somebody who had no door yet only gets the household that the recorded relation refers to.
+
+    joins_other_residents = household is not None and list_current_residents().filter(household=household).exists()
+    if joins_other_residents:
+        # A resident whose door was unknown has no household, but may have a recorded relation. It is taken to refer
+        # to the head of the household that they now join. Anybody else's relation refers to their former head.
         return all(person.household_id is None for person in people)
+
+    # They will live on their own, so the relations hold if they leave nobody behind.
     return _is_whole_household(people)
 
 
@@ -79,11 +89,15 @@ def relocate_people(
         relation = relations.get(person.pk, old_relation)
         _save_person_at_new_home(person, place, household, relation=relation, now=now)
 
+    # A review is an open question to staff about a resident's household or whereabouts. The move makes the old ones
+    # out of date, and those that the households need now are opened below.
     RecordReview.objects.filter(person__in=people).delete()
     reviews.review_households(old_household_ids, now)
     if household and is_split_up:
+        # People who split off from a household may now live alone or have no head, so every check is made.
         reviews.review_households([household.pk], now)
     elif household:
+        # A whole household loses no member by moving. The only check is whether somebody no longer lives alone.
         reviews.review_households_of_newcomers([household.pk], now)
 
     if moved_uuids:

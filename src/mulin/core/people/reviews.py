@@ -27,7 +27,7 @@ ADULT_AGE = 18
 
 
 def is_old_or_minor(person: Person, today: date) -> bool:
-    """Return whether somebody should know that this person lives alone."""
+    """Return whether a person is 60 or over, or under 18; False if the age is unknown."""
     age = compute_age(person, today)
     return age is not None and not ADULT_AGE <= age < OLD_AGE
 
@@ -89,7 +89,11 @@ def review_households(
 
 
 def review_households_of_newcomers(household_ids: Iterable[int | None], now: datetime) -> None:
-    """Review households that somebody was added to; one that is still being typed in lacks neither head nor spouse."""
+    """Review households that somebody was added to, but only for members who are still marked as living alone.
+
+    Members are often entered one at a time, so a household may for a moment have one member or no head. No review is
+    opened for that.
+    """
     review_households(household_ids, now, (Reason.NOT_ALONE,))
 
 

@@ -149,7 +149,11 @@ def _publish_moves(movers: Sequence[Person], now: datetime) -> None:
 def _forget_relations_to_former_heads(
     old_household_ids: Mapping[Person, int | None], ids_with_relation: Collection[int]
 ) -> None:
-    """Clear the relation of each mover for whom the list states none, unless the household moved as a whole."""
+    """Clear the movers' relations to the head of their household (`Person.relation`) where the head may have changed.
+
+    `old_household_ids` maps each mover, who is already saved in the new household, to the old one. The people in
+    `ids_with_relation` are skipped, because the list has just given their relation.
+    """
     mover_ids_by_move = defaultdict(set)
     for person, old_household_id in old_household_ids.items():
         mover_ids_by_move[old_household_id, person.household_id].add(person.pk)
@@ -158,9 +162,10 @@ def _forget_relations_to_former_heads(
         if old_household_id is None:
             continue
 
-        members = list_current_residents().filter(household__in=[old_household_id, new_household_id])
-        moved_as_a_whole = not members.exclude(pk__in=mover_ids).exists()
-        if not moved_as_a_whole:
+        # The relations still hold only if the movers left nobody behind and joined nobody.
+        members_of_both = list_current_residents().filter(household__in=[old_household_id, new_household_id])
+        has_other_members = members_of_both.exclude(pk__in=mover_ids).exists()
+        if has_other_members:
             Person.objects.filter(pk__in=mover_ids.difference(ids_with_relation)).update(relation="")
 
 

@@ -290,6 +290,7 @@ def grant_erasure_request(*, request: DataRequest, by: Viewer, now: datetime) ->
 
         erasures = erase_person(person=person, by=by, now=now)
         current.person = current.delegate = None
+        # The erasure has also wiped this request's own text. Reload it, so that no copy stays on the loaded object.
         if current.words is not None:
             current.words.refresh_from_db()
 

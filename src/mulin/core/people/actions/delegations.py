@@ -55,6 +55,7 @@ def create_delegation(
         raise Refusal(_("请选择委托事项。"))
     validate_date_range(starts_on, ends_on)
 
+    # If an earlier delegate died or moved away, staff were given a task to find a new one. This closes that task.
     fill_vacancy(build_delegate_vacancy_key(principal))
     return Delegation.objects.create(
         principal=principal,
