@@ -27,7 +27,11 @@ def build_none_of_them_answer(name: str, door: str = "") -> str:
 
 
 def is_none_of_them_answer(answer: str, name: str, door: str = "") -> bool:
-    """Return whether a form value rejects all the people shown for this name and door."""
+    """Return whether a form value rejects all the people shown for this name and door.
+
+    Forms offer the value from `build_none_of_them_answer`, so that retyping the name or door brings a new question.
+    No form offers a bare `NEW`; if one is posted, it is tied to no name and counts for any.
+    """
     return answer in {NEW, build_none_of_them_answer(name, door)}
 
 
@@ -78,7 +82,9 @@ class _PersonChoiceWidget(forms.RadioSelect):
 def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesake], *, other: str = "") -> None:
     """Turn a hidden form field into a choice between people; `other` is the value for "none of them".
 
-    Without an answer the question comes again, unless the name was retyped and now leaves no doubt.
+    It is called on a form that has already been validated and is about to be shown again. The next request builds the
+    field as optional once more, so an empty answer is no error: the question comes again, unless the name was retyped
+    and now leaves no doubt.
     """
     for field in form.fields.values():
         field.widget.attrs.pop("autofocus", None)
@@ -91,6 +97,8 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
     if not other:
         bound_field.label = _("请选择居民")
     elif len(people) == 1:
+        # `other` is offered after a name and a door were typed. A lone namesake at that door is normally taken without
+        # asking, so the label assumes that this one lives elsewhere.
         bound_field.label = _("有一位同名居民，但住址不符。是否为同一人？")
     else:
         bound_field.label = _("有多位同名居民，请选择")
@@ -98,7 +106,7 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
     bound_field.field.widget = _PersonChoiceWidget(
         attrs={"autocomplete": "off", "data-draft-skip": True}, choices=choices
     )
-    bound_field.field.required = True
+    bound_field.field.required = True  # for display only: without it the template labels the field optional (选填)
 
 
 def build_too_many_matches_refusal(typed: str) -> Refusal:
@@ -116,6 +124,9 @@ def _add_hidden_field_after(form: forms.Form, name: str, answer_field: str) -> N
 
 def resolve_person_or_ask(form: forms.Form, name: str, candidates: Sequence[Person], *, sure: bool) -> Person:
     """Return the person a submitted form field means, out of the candidates; if uncertain, the form asks.
+
+    `sure` says that the candidates were found by an exact match, such as a whole name or a card number, rather than by
+    a loose search. Only then is a single candidate taken without asking.
 
     To ask, add a choice below the field and raise a `Refusal`.
     """

@@ -104,22 +104,28 @@ def _list_duplicate_people_by_name(viewer: Viewer) -> Iterator[_Pair]:
 def _rank_duplicate_likelihood(first: _PersonRow, second: _PersonRow) -> int | None:
     """Rank how likely two namesakes are one person; None is not a duplicate.
 
-    Namesakes with different doors and different telephones are not duplicates: many people share a name
-    and a birth year.
+    Two known birth years that differ rule a pair out. The same telephone is enough even if a year is missing; without
+    it, both years must be known. Namesakes with different doors and different telephones are not duplicates: many
+    people share a name and a birth year.
     """
-    if first.year and second.year and first.year != second.year:
+    has_conflicting_years = first.year and second.year and first.year != second.year
+    if has_conflicting_years:
         return None
 
+    # A missing telephone is "". With one missing, the two have neither the same phone nor different phones.
     phone_numbers = {extract_phone_digits(first.phone), extract_phone_digits(second.phone)} - {""}
-    if first.phone and second.phone and len(phone_numbers) == 1:
+    has_same_phone = first.phone and second.phone and len(phone_numbers) == 1
+    has_different_phones = len(phone_numbers) > 1
+    if has_same_phone:
         return _RANK_SAME_PHONE
 
-    if first.year != second.year or first.year is None:
+    has_same_known_year = first.year is not None and first.year == second.year
+    if not has_same_known_year:
         return None
 
     both_at_doors = first.kind == second.kind == Kind.DOOR
     if both_at_doors and first.place == second.place:
         return _RANK_SAME_DOOR
-    if both_at_doors and len(phone_numbers) > 1:
+    if both_at_doors and has_different_phones:
         return None
     return _RANK_SAME_YEAR

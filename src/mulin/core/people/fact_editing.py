@@ -87,6 +87,7 @@ def mask_fact_text(fact: Fact, text: str) -> str:
     if not any(character.isdigit() for character in text):
         return text
     if fact.key == ID_NUMBER:
+        # `on_walls` is the fact's mask for lists that are posted in public; here it gives "990101********0124".
         return str(fact.on_walls(text))
     if is_phone_fact(fact):
         return mask_phone(text)

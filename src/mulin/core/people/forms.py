@@ -81,6 +81,9 @@ class EditPersonForm(UnshownValuesMixin, PersonForm):
 
     def __init__(self, *args: Any, stored_phone: str, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        # An edit form reports a conflict if a colleague changed a field while it was open. These two fields do not show
+        # the stored number, so `unshown_values` gives the value to compare and the masked text to quote in a conflict.
+        # `no_phone` is among them because ticking it would delete a number that the colleague has just entered.
         stored_and_masked = (stored_phone, mask_phone(stored_phone))
         self.unshown_values = {"phone": stored_and_masked, "no_phone": stored_and_masked}
 

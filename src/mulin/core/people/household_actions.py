@@ -115,17 +115,26 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
     viewer = request.viewer
     home = members[0].place
 
+    def resolve_new_place(form: MoveForm) -> Place:
+        """Return the door that the members move to, or only the community if its own staff must fill in the door."""
+        data = form.cleaned_data
+        community = data["community"]
+        is_same_community = community.path == get_community_path(home.path)
+        is_door_field_unchanged = data["door"].strip() == home.name  # the form opens with the present door filled in
+        if is_door_field_unchanged and is_same_community:
+            return home
+
+        # `resolve_typed_address` finds or creates the door of `cleaned_data` in the chosen community, and refuses any
+        # door where the worker may not edit. The prefilled door is cleared to avoid that; it then gives the community.
+        if is_door_field_unchanged and not viewer.can("people.edit", community.path):
+            data["door"] = ""
+        return resolve_typed_address(form, viewer)
+
     def move_members(form: MoveForm) -> str:
         """Move the ticked members; return the URL of their new door, or "" to go back to this one."""
         data = form.cleaned_data
         people = [person for person in members if str(person.uuid) in data["people"]]
-        is_same_community = data["community"].path == get_community_path(home.path)
-        keeps_door = data["door"].strip() == home.name
-        if keeps_door and not is_same_community and not viewer.can("people.edit", data["community"].path):
-            # This worker may not edit there, so that community's own staff fill in the door.
-            data["door"] = ""  # `resolve_typed_address` then returns the community
-        stays_home = keeps_door and is_same_community
-        place = home if stays_home else resolve_typed_address(form, viewer)
+        place = resolve_new_place(form)
 
         destination = ask_about_destination(form, people, place)
         is_whole_household = people == list(members) and bool(people[0].household_id)

@@ -46,12 +46,16 @@ def _find_merged_people_with_duplicate_rows(link: life_events.PersonLink, now: d
 
 
 def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
-    """Yield each departure or merge problem, and whether this version should have prevented it."""
+    """Yield each departure or merge problem, and whether this version should have prevented it.
+
+    This version writes a `Departure` row for each person who leaves, and sets `one_of_each` on each merge. Older
+    versions did neither and did not always clean up, so a problem without these signs is taken to be theirs.
+    """
     if not (Person.objects.filter(left_on__isnull=False).exists() or Merge.objects.exists()):
         return  # saves up to two queries for each foreign key to a person
 
     now = _get_departure_check_time()
-    departed_uuids = set(Departure.objects.values_list("person__uuid", flat=True))
+    uuids_with_departure_row = set(Departure.objects.values_list("person__uuid", flat=True))
     # People for whom every merge reduced duplicate rows to one.
     deduplicated_uuids = set(Merge.objects.values_list("other__merged_into__uuid", flat=True))
     deduplicated_uuids -= set(
@@ -61,7 +65,7 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
     for link in life_events.list_person_links():  # a link is a foreign key to a person
         for uuid in _find_departed_people_with_active_rows(link, now):
             finding = _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录")
-            yield finding, uuid in departed_uuids
+            yield finding, uuid in uuids_with_departure_row
 
         for uuid in _find_merged_people_with_duplicate_rows(link, now):
             finding = _build_person_integrity_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录")

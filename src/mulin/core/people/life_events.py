@@ -152,7 +152,12 @@ class DepartureContext:
         verb: str = "people.edit",
         concerns: Person | None = None,
     ) -> None:
-        """Give staff with permission `verb` a task to find a successor, until filled; `url` needs `url_verb`."""
+        """Give staff a task to find a successor for a post that the departed person held.
+
+        `subject` is the app's own key for the post; passing it to `fill_vacancy` closes the task. `concerns` is the
+        resident whom the task is about, if any. `verb` and `url_verb` are permissions: staff with `verb` get the task,
+        and those with `url_verb` can name the successor on the page at `url`.
+        """
         if self.quiet:
             return
 
@@ -208,10 +213,13 @@ class DepartureUndoContext:
 class LifeEventHandlers:
     """One app's foreign keys to a person, and its handlers for a departure.
 
-    `end` must be safe to run again. What a handler of `PersonLeft` ends needs no `end`; `undo` runs before
-    the handlers of `PersonStayed`. With `dated`, `end` writes the departure date, so it is redone when that
-    date is corrected. With `returns`, it is also undone when the person really was away and moves back.
-    `preview` names what would end, for the worker who is about to record a departure.
+    `end` is called when a departure is recorded, and must be safe to run again. `undo` is called when it is taken back.
+    With `dated`, `end` writes the departure date, so it is redone when that date is corrected. With `returns`, it is
+    also undone when the person really was away and moves back. `preview` names what would end, for the worker who is
+    about to record a departure.
+
+    An app may instead end its rows by subscribing to the event `PersonLeft` in `core.events`, and then needs no `end`.
+    When a departure is taken back, `undo` runs first and the event `PersonStayed` is published afterwards.
     """
 
     links: tuple[PersonLink, ...]

@@ -83,15 +83,23 @@ class ResidentQuery:
 
     @cached_property
     def rows(self) -> QuerySet[Person]:
-        """The list's rows before the grid filter, which needs them to count the rows of every grid."""
+        """The list's rows before the grid filter, which needs them to count the rows of every grid.
+
+        A grid is one worker's area. The grid menu shows a count beside unticked grids too, so the condition that comes
+        from the ticked grids is left out here, and the grid filter applies it afterwards.
+        """
         if self.result is None:
             return Person.objects.none()
         if self.selection.uncounted:
+            # In this mode `result.people` holds those who lack data, and `result.uncounted` is empty. Who lacks data is
+            # worked out from all conditions together, so the grid condition cannot be applied separately.
             return self.result.people
 
         ticked_grids = set(self.request.GET.getlist(GRID))
         other_conditions = []
         for condition in self.result.conditions:
+            # A second grid condition can come from the parameter `ALSO`, as in "?grid=A&also=grid:B". The grid filter
+            # knows only the ticked grids, so a condition that names any other grid stays here.
             is_left_to_grid_filter = condition.fact.key == GRID and ticked_grids.issuperset(condition.values)
             if not is_left_to_grid_filter:
                 other_conditions.append(condition)
@@ -109,7 +117,10 @@ class ResidentQuery:
         return people  # type: ignore[no-any-return]
 
     def count_with_missing_data(self) -> int:
-        """Count the people who fail no filter condition but lack the data to check at least one."""
+        """Count the people who fail no filter condition but lack the data to check at least one.
+
+        The count is 0 with `selection.uncounted`, because the list itself then shows these people.
+        """
         result: SelectionResult | None = self.result
         if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
             return 0
@@ -119,15 +130,25 @@ class ResidentQuery:
         return people.count()
 
     def _describe_filter_condition(self, condition: Condition) -> tuple[Text, str]:
-        """Return a filter condition's label and value text; the text is empty if the viewer cannot use it."""
+        """Return a filter condition's label and the labels of its values as one text, such as ("性别", "男、女").
+
+        The text is empty if the condition is invalid, has no values, or is not permitted to the viewer.
+        """
         fact = self._facts.get(condition.key)
         try:
             checked = validate_resident_filter_condition(condition, fact, self.reading)
         except Refusal:
-            if fact is None or fact.place_path:  # unknown, or one community's own column
-                return _("条件"), ""
-            return fact.label, ""
+            return self._get_unchecked_label(condition.key), ""
         return checked.fact.label, checked.setting
+
+    def _get_unchecked_label(self, key: str) -> Text:
+        """Return the label of a filter key without checking that the viewer may use it."""
+        fact = self._facts.get(key)
+        # A fact with a `place_path` is a column that one community added for itself. Anybody can put its key in the
+        # URL, so its name is replaced by the general word "condition".
+        if fact is None or fact.place_path:
+            return _("条件")
+        return fact.label
 
     @cached_property
     def _facts(self) -> dict[str, facts.Fact]:
@@ -143,8 +164,7 @@ class ResidentQuery:
             if description:
                 choices.append((value, description))
 
-        label, _description = self._describe_filter_condition(Condition(key, ()))
-        return ChoiceFilter(key, label, choices, apply=_leave_rows_unfiltered)
+        return ChoiceFilter(key, self._get_unchecked_label(key), choices, apply=_leave_rows_unfiltered)
 
     def _build_filter_with_default_choices(self, key: str) -> ChoiceFilter:
         criterion = self._facts[key].criterion
@@ -208,9 +228,14 @@ class ResidentQuery:
 
     @cached_property
     def filters(self) -> list[Filter]:
-        """The list's filters, plus one for each other resident attribute in the URL (as in a count's link)."""
+        """The list's filters, plus one for each other resident attribute in the URL (as in a count's link).
+
+        Only the search and the grid filter narrow `rows`. All the others merely draw their menus, because `selection`
+        has already read their parameters from the query string and applied them.
+        """
         grid_filter = self.grids.build_filter()
-        if self.selection.uncounted:  # `rows` then leaves nothing to the grid filter
+        if self.selection.uncounted:
+            # In this mode `rows` is already limited to the ticked grids, so the grid filter too only draws its menu.
             grid_filter = replace(grid_filter, apply=_leave_rows_unfiltered, count=None)
 
         after_day_filters = []

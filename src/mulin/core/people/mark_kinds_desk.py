@@ -208,9 +208,15 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
 
 
 def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action]:
+    """Build the actions to approve and to retire a custom kind of tag, as far as the viewer may.
+
+    `approved_at` is when the kind came into use, and `approved_by` is who reviewed it. A proposed tag gets both on
+    approval. A column from `add_column` is in use at once, so it can be in use and still await its review.
+    """
     now = timezone.now()
     is_proposer = kind.proposed_by == viewer.ref
     awaits_approval = not kind.approved_by
+    has_come_into_use = kind.approved_at is not None
 
     kind_actions = {}
     may_approve = gate.has_permission(viewer, APPROVE, kind)
@@ -229,7 +235,7 @@ def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[st
     if may_approve or (is_own_open_proposal and gate.has_permission(viewer, SENSITIVE, kind)):
         count = Mark.objects.filter(kind=kind.code).count()
         deletion_note = _("已登记的 %(n)s 条记录将全部删除，无法恢复。") % {"n": count}
-        if kind.approved_at:
+        if has_come_into_use:
             label = _("停用并删除记录")
             note = deletion_note
         else:

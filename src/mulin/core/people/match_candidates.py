@@ -16,9 +16,10 @@ from mulin.core.people.match_rows import (
 class CandidateIndex:
     """An index of registered people by the values that a row of an imported list may give.
 
-    A care home, or a building in a list without doors, has hundreds of people at one door. A row can match
-    a person of another name only if that person is not on the list and shares one of its keys; see
-    `_list_person_similarity_keys`.
+    There are two sorts of key. Lookup keys (`_by_key`) find a person at any door by exact values: the name with the
+    community, telephone or birth date, or the serial number from a list. Similarity keys find a person whose name
+    differs from the row's, but only at the row's door and only if that person is not on the imported list. They are
+    needed because a care home, or a building in a list without doors, has hundreds of people at one door.
     """
 
     def __init__(self, listed: ImportedListIndex) -> None:
@@ -33,6 +34,8 @@ class CandidateIndex:
         """Add a registered person to the index."""
         for key in list_person_lookup_keys(person):
             self._by_key[key] = (*self._by_key.get(key, ()), person)
+        # A person is added again for each name, door or birth year that they used to have. Such an entry can be found
+        # by its lookup keys, but it is not another occupant of a door.
         if person.is_former_entry:
             return
 
