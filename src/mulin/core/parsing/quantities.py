@@ -82,7 +82,11 @@ def _build_unreadable_amount_error(text: str) -> Refusal:
 
 
 def _parse_number_part(number_text: str | None, text: str, *, clipped: bool = True) -> Fraction:
-    """Parse one numeric part of `text`, giving zero for an absent part."""
+    """Parse one numeric part of `text`, giving zero for an absent part.
+
+    Speech leaves out a number's last unit, so that 一百二 means 120. `clipped` accepts that form. It is off for the
+    whole part of an amount that goes on in smaller units, so 一百二元五角 is refused.
+    """
     value = parse_number(number_text, clipped=clipped) if number_text else Fraction(0)
     if value is None:
         raise _build_unreadable_amount_error(text)
@@ -118,15 +122,16 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
     if match is None:
         return _round_quantity_to_hundredths(_parse_yuan_jiao_fen(normalized_text, text), "元", text)
 
+    # `value` includes the text's own magnitude: 1.2万 gives 12,000, which is in yuan whatever the column's `unit` is.
     value = _parse_number_part(match["number"], text)
     magnitude = _find_largest_chinese_magnitude(match["number"])
-    names_unit = bool(magnitude or match["yuan"])
-    own_unit = f"{magnitude}元" if names_unit else ""
+    own_unit = f"{magnitude}元" if magnitude or match["yuan"] else ""  # 1.2万 names 万元, 800元 names 元, and 35 none
 
     lacks_unit = not own_unit and not unit
+    # In a column of 万元, a bare 三千 may mean 3,000 yuan or 3,000 万元.
     is_bare_thousands = magnitude == "千" and not match["yuan"]
-    may_multiply_unit = is_bare_thousands and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]  # 三千 under 万元
-    if lacks_unit or may_multiply_unit:
+    is_ambiguous_thousands = is_bare_thousands and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]
+    if lacks_unit or is_ambiguous_thousands:
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
         )

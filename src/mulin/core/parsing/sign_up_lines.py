@@ -24,26 +24,33 @@ _GLUED_PHONE = re.compile(r"(?<=\d)(?=1[3-9]\d{9}(?!\d))")
 # Such as "138****1234", "1380000123", "138..."
 _BROKEN_PHONE = re.compile(r"\d{7,}[\dxX*….]*|1[3-9]\d[\d ]*[*xX…]+[\d*xX….]*|1[3-9]\d\.{3,}")
 _DOOR_PART = rf"(?:[A-Za-z]?\d{{1,4}}|{SPOKEN}{{1,4}})"
-# With words: "5幢2单元302室", "五栋三零二". With digits only: "3-1-201", "3-12", "5 201", "1201室".
 _DOOR = re.compile(
+    # A building with its word, as in "5幢" or "A座", and perhaps an entrance, as in "2单元",
     rf"(?:[A-Za-z]|{_DOOR_PART}) ?(?:号楼|[幢栋棟座组队#])(?: ?-?{_DOOR_PART} ?(?:单元|门))?"
+    # and perhaps a flat: in digits that are no count or age ("302室"), or in Chinese numerals ("三零二").
     rf"(?: ?-?\d{{1,4}}(?:-\d{{2,4}})?(?![\d人位个大岁])[室号]?"
     rf"|{SPOKEN}{{1,4}}[室号]|{SPOKEN}{{1,2}}[零〇][一二三四五六七八九])?"
-    r"|[A-Za-z]?\d{1,3}(?:[-/~_.]\d{1,2})?[-/~_.]\d{3,4}室?"
-    r"|\d{1,3}-\d{1,2}(?!\d)|\d{1,2} \d{3,4}(?!\d)|\d{3,5}(?!\d)室?"
+    r"|[A-Za-z]?\d{1,3}(?:[-/~_.]\d{1,2})?[-/~_.]\d{3,4}室?"  # Or "3-201" and "3-1-201",
+    r"|\d{1,3}-\d{1,2}(?!\d)"  # or "3-12",
+    r"|\d{1,2} \d{3,4}(?!\d)"  # or "5 201",
+    r"|\d{3,5}(?!\d)室?"  # or a flat alone: "1201室".
 )
-_NOT_IN_A_NAME = "(?<!^[一-鿿])(?<![^一-鿿][一-鿿])"  # 刘一名 and 杨加一 are one person each
+# Matches anywhere except after the first Chinese character of a word, which may be a surname. So 刘一名 and 杨加一 are
+# names, and do not hold the counts 一名 ("one person") and 加一 ("plus one").
+_NOT_IN_A_NAME = "(?<!^[一-鿿])(?<![^一-鿿][一-鿿])"
 _COUNT = rf"(\d{{1,2}}|{SPOKEN}(?! ))"
 _AGE = re.compile(rf"(?:\d{{1,3}}|{SPOKEN}{{1,3}})(?:周岁|岁)半?")  # "5岁半", "七十周岁"
 _MISTYPED_DASH = re.compile(r"(?<=\d)(?: ?[一﹣] ?|-{2,}| - ?|- )(?=\d)")  # in "3一201", "3--201", "3 - 201"
 # A number with its unit is a time, a date or a measure, and so neither a door nor a count of people.
-# Such as "9:30-11:00", "10月1日", "9点半", "50元", "第二场", and the digits of a nickname such as "Lily_88"
 _MEASURE = re.compile(
-    r"(?<![\d幢栋楼元#-])(?:\d{1,2}:\d\d(?!\d)(?:[-~]\d{1,2}:\d\d)?|(?:19|20)\d\d年(?:\d{1,2}月)?|\d{1,2}月\d{1,2}[日号]?"
-    r"|\d{1,2}点(?:\d{1,2}分?(?![\d人位个-])|半)?"
-    r"|\d{1,3}(?:\.\d{1,2})?(?:个?(?:小时|月)|分钟|年级?|公斤|[元块斤码日]|cm|kg)(?![a-z]))"
-    rf"|第(?:\d{{1,2}}|{SPOKEN}{{1,2}})[场期批班次节轮个天]|{SPOKEN}{{1,2}}个(?:小时|月)"
-    r"|(?<=[A-Za-z]{2})_?\d{1,6}(?![\d幢栋号#人位-])"
+    r"(?<![\d幢栋楼元#-])(?:"  # not in the middle of a door
+    r"\d{1,2}:\d\d(?!\d)(?:[-~]\d{1,2}:\d\d)?"  # "9:30-11:00"
+    r"|(?:19|20)\d\d年(?:\d{1,2}月)?|\d{1,2}月\d{1,2}[日号]?"  # "2026年3月", "10月1日"
+    r"|\d{1,2}点(?:\d{1,2}分?(?![\d人位个-])|半)?"  # "9点半"
+    r"|\d{1,3}(?:\.\d{1,2})?(?:个?(?:小时|月)|分钟|年级?|公斤|[元块斤码日]|cm|kg)(?![a-z])"  # "50元", "3年级"
+    r")"
+    rf"|第(?:\d{{1,2}}|{SPOKEN}{{1,2}})[场期批班次节轮个天]|{SPOKEN}{{1,2}}个(?:小时|月)"  # "第二场", "两个小时"
+    r"|(?<=[A-Za-z]{2})_?\d{1,6}(?![\d幢栋号#人位-])"  # the digits of a nickname such as "Lily_88"
 )
 _LONE_DIGIT = re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])")  # the 2 of "张三 2"
 _BARE_AGE = re.compile(r"(?<![\w.:+×*-])[3-9]\d(?![\w.:-])")  # the 72 of "张三 72": no party is that large
@@ -187,7 +194,11 @@ def _extract_door_number(text: str) -> tuple[str, str]:
 
 
 def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
-    """Return a sign-up line's words, and whether they are several names joined by 、 or 和."""
+    """Return a sign-up line's words, and whether they are several names joined by 、 or 和.
+
+    和 means "and", but it also occurs within names. The text is therefore split at it only if that gives at least two
+    full names: 张三和李四 is two words, and 李永和先生 stays one.
+    """
     text = _SPACED_NAME.sub(r"\1\2\3", _FILLER.sub(" ", text))
     parts = [part.strip() for part in _NAME_SEPARATOR.split(text) if part.strip()]
     words = tuple(dict.fromkeys(_RUN_OF_LETTERS.findall(" ".join(parts))))
@@ -199,11 +210,18 @@ def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
     return unsplit_words, False
 
 
-def _find_joined_words(text: str, line: str, door: str) -> frozenset[str]:
-    """Return the words that a sign ties together, unless it parts all the line's fields, as in 3-201+张三+上午."""
-    door_match = re.search(rf"(\S?) ?{re.escape(door)} ?(\S?)", line) if door else None
-    separators = door_match.groups() if door_match else ()  # the signs before and after the door
-    pairs = [(left, right) for left, sign, right in _JOINED_WORDS.findall(text) if sign not in separators]
+def _find_joined_words(remaining_text: str, whole_line: str, door: str) -> frozenset[str]:
+    """Return the words that 、, + or & ties to another word, as in 张三+李四.
+
+    Some writers put such a sign between all their fields, as in 3-201+张三+上午, where it ties nothing. A sign that
+    stands next to the door is therefore ignored. The door has already been taken out of `remaining_text`, so it is
+    looked for in the `whole_line`.
+    """
+    door_match = re.search(rf"(\S?) ?{re.escape(door)} ?(\S?)", whole_line) if door else None
+    signs_beside_door = door_match.groups() if door_match else ()
+    pairs = [
+        (left, right) for left, sign, right in _JOINED_WORDS.findall(remaining_text) if sign not in signs_beside_door
+    ]
     return frozenset(word for pair in pairs for word in pair)
 
 
@@ -262,25 +280,31 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     normalized_line = normalize_input(line.replace("➕", "+"))[:LONGEST_LINE]
     line = _MISTYPED_DASH.sub("-", normalized_line)
 
-    # Each step takes what it recognises out of `text`.
+    # Each step takes what it recognises out of `text`. The steps with the most distinctive forms go first, so that
+    # the digits of a telephone number, an age or a price are not taken for a door, nor a door for a party size.
     phone, text = _extract_phone(line)
     text = _AGE.sub(" ", text)
     withdrawal_match, text = _split_off_first_regex_match(_WITHDRAWN, text)
     text = _MEASURE.sub(" ", text)
     door, text = _extract_door_number(text)
+    # In "3-201 张三 72" the door is complete, so 72 is an age. In "3组 张三 45" the number may be the rest of the door,
+    # so it stays in the text, where it makes the line doubtful.
     has_flat_number = re.search(r"\d{3}", door)
     if has_flat_number:
         text = _BARE_AGE.sub(" ", text)
-    text = re.sub(r"(?<!\d)1[3-9]\d$", "", text)  # what is left of 138…
+    text = re.sub(r"(?<!\d)1[3-9]\d$", "", text)  # the start of a mobile number that was cut off, such as 138
     size, text = _extract_party_size(text)
 
+    # `_FULL_NAME` only tests for a common surname, so it also matches ordinary words such as 方便 ("convenient").
+    # `may_be_personal_name` rejects those, and accepts some names with rare surnames. A word that passes either test is
+    # reported as a possible name, but only one that passes the second counts towards the party's size.
     words, lists_several_names = _split_name_words(text)
-    names = tuple(word for word in words if _FULL_NAME.fullmatch(word) or may_be_personal_name(word))
+    possible_names = tuple(word for word in words if _FULL_NAME.fullmatch(word) or may_be_personal_name(word))
     if lists_several_names:
-        named_count = sum(may_be_personal_name(name) for name in names)
-        size = max(size, named_count)
+        likely_name_count = sum(may_be_personal_name(name) for name in possible_names)
+        size = max(size, likely_name_count)
 
-    several_names = names if len(names) > 1 else ()
+    several_names = possible_names if len(possible_names) > 1 else ()
     return SignUpParty(
         words=words,
         door=door,

@@ -33,10 +33,14 @@ _CIRCLED_RUNS = (
 _CIRCLED_TO_PLAIN = {
     code_point + offset: f" {value + offset}、" for code_point, value, count in _CIRCLED_RUNS for offset in range(count)
 }
-# The number at the start of an entry: "1.", "(2)", "3 张三", "4张三" (group 1, digits) or "五、" (group 2, numerals)
+# The number at the start of an entry, in digits (group 1) or in Chinese numerals (group 2).
 _LIST_NUMBER = re.compile(
-    r"[(\[【]?(\d{1,3})(?:\u20e3|[.、。,:)\]】]|$|\s(?![\d\s]*$|[幢栋号楼])|(?=[一-鿿])(?![幢栋号楼座组队单室月点人位]|一\d))"
-    rf"|({SPOKEN}{{1,3}})[、.]"
+    r"[(\[【]?(\d{1,3})(?:"
+    r"\u20e3|[.、。,:)\]】]|$"  # with a keycap, a punctuation mark or nothing after it: "1.", "(2)", "7"
+    r"|\s(?![\d\s]*$|[幢栋号楼])"  # with a space: "3 张三", but not the doors "3 201" and "3 幢201"
+    r"|(?=[一-鿿])(?![幢栋号楼座组队单室月点人位]|一\d)"  # with no gap: "4张三", but not "3幢201", "2人" or "3一201"
+    r")"
+    rf"|({SPOKEN}{{1,3}})[、.]"  # "五、"
 )
 _TIME_OR_DATE = re.compile(r"\d{1,2}(?::\d\d(?!\d*[幢栋号-])|\.\d{1,2}(?:日|号(?!楼)| |$))")  # 9:30 and 10.1
 _NUMBER_OR_DOOR = re.compile(r"\d{1,2}[. ]\d{3,4}(?!\d)|\d{3}(?![\d.、])")  # "5 201", "5.201", "302"
@@ -269,29 +273,46 @@ def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLin
 
 
 def _mark_lines_above_run(lines_above: list[_PastedLine], run: list[_PastedLine], *, is_first_list: bool) -> None:
-    """Mark the heading of a numbered run as no sign-up; a line with a door may be a sign-up anywhere."""
+    """Set aside the heading among the unnumbered lines above a numbered run.
+
+    Above the first list, every line without a door is taken for its heading. But if that list starts at 3, the two
+    lines just above it may be the first two sign-ups, written without numbers. Those, and the lines above a later
+    list, are set aside only if they read like a sentence.
+    """
     first_number = run[0].number if run else None
-    missing_count = (first_number or 1) - 1  # whoever wrote above number 3 may be 1 and 2
-    for distance, line in enumerate(reversed(lines_above)):
-        is_above_list = is_first_list and distance >= missing_count
-        if line.is_sentence or (is_above_list and not line.has_door):
+    missing_number_count = (first_number or 1) - 1
+    for lines_between, line in enumerate(reversed(lines_above)):
+        may_be_unnumbered_entry = not is_first_list or lines_between < missing_number_count
+        if line.is_sentence or not (may_be_unnumbered_entry or line.has_door):
             line.is_set_aside = True
 
 
-def _mark_labelled_headings(lines: list[_PastedLine], *, is_first_list: bool) -> None:
-    """Mark lines such as "时间: 周六" as no sign-ups, and the first line left as unsure if it may be a title."""
-    is_at_top = is_first_list  # no line has been kept as a sign-up yet
+def _starts_with_label(line: _PastedLine) -> bool:
+    """Return whether a line starts with "#" or a label such as "时间:"; 地址: may give a door, so it is none."""
+    return bool(_HEADING.match(line.text)) and not line.text.startswith("地址")
+
+
+def _mark_labelled_headings(lines: list[_PastedLine]) -> None:
+    """Set aside unnumbered lines such as "时间: 周六"; a numbered one may be a sign-up that begins with a remark."""
     for line in lines:
-        is_unnumbered = line.number is None
-        has_label = _HEADING.match(line.text) and not line.text.startswith("地址")  # 地址: may give a sign-up's door
-        is_label_at_top = is_at_top and not line.text.startswith("#")
-        if has_label and (is_unnumbered or is_label_at_top):
+        if line.number is None and _starts_with_label(line):
             line.is_set_aside = True
 
-        if is_at_top and not line.is_set_aside:
-            if is_unnumbered and not line.is_personal:  # the title of a list without numbers
+
+def _mark_top_of_first_list(lines: list[_PastedLine]) -> None:
+    """Set aside numbered details of the event above the first sign-up, and question a first line that may be a title.
+
+    Until somebody has signed up, "1. 时间: 周六" is the organiser's. "1. #张三#" is a sign-up even there, since after a
+    number "#" is no heading's mark.
+    """
+    for line in lines:
+        if _starts_with_label(line) and not line.text.startswith("#"):
+            line.is_set_aside = True
+
+        if not line.is_set_aside:
+            if line.number is None and not line.is_personal:  # it may be the title of a list without numbers
                 line.needs_checking = True
-            is_at_top = False
+            return
 
 
 def _mark_examples_and_repeated_headings(lines: list[_PastedLine], heading_texts: set[str]) -> None:
@@ -358,12 +379,20 @@ def parse_sign_up_list(text: str) -> SignUpList:
     runs = _split_where_numbering_restarts(lines)
     heading_texts = set[str]()
     for index, (lines_above, run) in enumerate(runs):
+        is_first_list = not entries
+        # Examples are set aside first, so that no line is joined to one. The later steps judge a line by whether it has
+        # a door or a telephone number, so they come after the joining.
         _mark_examples_and_repeated_headings([*lines_above, *run], heading_texts)
         _join_continuation_lines(run)
-        _mark_lines_above_run(lines_above, run, is_first_list=not entries)
-        _mark_labelled_headings([*lines_above, *run], is_first_list=not entries)
+        _mark_lines_above_run(lines_above, run, is_first_list=is_first_list)
+        _mark_labelled_headings([*lines_above, *run])
+        if is_first_list:
+            _mark_top_of_first_list([*lines_above, *run])
+        # A later copy of the list repeats these headings.
         heading_texts |= {line.text for line in lines_above if line.is_set_aside}
 
+        # An organiser may number the event's rules too. Members add themselves at the end of the message, so the last
+        # run is always taken for the sign-ups.
         is_last_run = index == len(runs) - 1
         if not is_last_run and _is_list_of_event_rules(lines_above, run):
             _mark_event_rules(run)

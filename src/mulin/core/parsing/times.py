@@ -24,7 +24,8 @@ DAY_PART_HOURS = {  # the hours that each word covers
     **dict.fromkeys(("夜里", "夜间", "深夜"), range(19, 25)),
 }
 DAY_PART_PATTERN = "|".join(DAY_PART_HOURS)
-# 7:30 is mostly the morning, 七点半 as often the evening
+# An early hour without a part of the day may mean twelve hours later: 2:30 is as likely 14:30. These are the last hours
+# of which that holds. A written 7:30 is mostly the morning, whereas a spoken 七点半 is as often the evening.
 LAST_DOUBTFUL_WRITTEN = 6
 LAST_DOUBTFUL_SPOKEN = 7
 
@@ -56,7 +57,7 @@ class ParsedTime:
     """A parsed time of day, as a duration since midnight of up to a whole day.
 
     `is_half_of_day_known`: it names its half of the day, or only a 24-hour clock writes it so (02:00, 14:00).
-    `may_mean_pm`: it says night where the afternoon or evening is as likely meant (两点, 2:30).
+    `may_mean_pm`: read literally it is at night or dawn, but twelve hours later is as likely meant (两点, 2:30).
     `is_spoken_form`: it is written with 点 or 时.
     """
 
@@ -131,9 +132,10 @@ def _to_24_hour(parts: dict[str, str]) -> int | None:
     if hour == 12 and is_program_morning:  # programs write midnight as 12 am or 上午 12:00:00
         return 0
 
-    # Of the hour as written and twelve hours later, take the first that lies in every named part of the day.
-    may_be_afternoon = 0 < hour <= 12 or "pm" in day_parts or "下午" in day_parts
-    candidates = (hour, hour + 12) if may_be_afternoon else (hour,)
+    # Of the hour as written and twelve hours later, take the first that lies in every named part of the day. Hours 1
+    # to 12 may always be on a 12-hour clock. Hour 0 may be noon only with 下午 or pm, as in 下午0:30.
+    may_be_12_hour_clock = 0 < hour <= 12 or "pm" in day_parts or "下午" in day_parts
+    candidates = (hour, hour + 12) if may_be_12_hour_clock else (hour,)
     for candidate in candidates:
         if all(candidate in DAY_PART_HOURS[day_part] for day_part in day_parts):
             return candidate

@@ -86,9 +86,13 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _erase_contacts(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+    """Delete all contacts with a person, and remove the person from those that they made as a volunteer helper.
+
+    The result counts only the contacts that the person's data copy and the erasure's preview list under this heading.
+    """
     listed_count = _select_workers_contacts(person).count()
     ContactRecord.objects.filter(person=person).delete()
-    ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")
+    ContactRecord.objects.filter(actor=str(person.uuid)).update(actor="")  # a helper is recorded by their uuid
     return ErasureResult(listed_count)
 
 
@@ -100,10 +104,15 @@ def register_contact_record() -> None:
     """Register the contact record with everything in core that reads or removes it."""
     gate.register(ContactRecord, ContactRecordPolicy())
     profile.register_visit_source(
-        "contacts", contacts.find_last_visits, verb=CONTACT_PERMISSION, since=contacts.build_visited_filter
+        "contacts",
+        contacts.find_last_visits,
+        verb=CONTACT_PERMISSION,
+        since=contacts.build_visited_filter,  # builds the `Q` for "visited since a given time"
     )
     history.register("contacts", _list_contact_history, history.Topic.VISITS)
     work_summary.register("contacts", _list_summary_parts)
+    # When two records of a person are merged, the foreign keys in `moves` are pointed to the kept record, and so are
+    # the fields in `names`, which hold a person's uuid as text.
     merging.register(
         "contacts", merging.MergeRules(moves=("people.ContactRecord.person",), names=("people.ContactRecord.actor",))
     )
@@ -114,7 +123,7 @@ def register_contact_record() -> None:
         fates=lambda person: [ErasureOutcome(_select_workers_contacts(person))],  # what an erasure would delete
         erase=_erase_contacts,
         covers=["people.ContactRecord"],
-        rank=57,
+        rank=57,  # data of a lower rank is erased earlier, and the person's own record last
     )
     retention.register(
         RetentionCategory(

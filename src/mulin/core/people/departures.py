@@ -93,7 +93,11 @@ def _notify_affected_people(people: list[Person], text: str, now: datetime) -> s
 
 
 def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) -> None:
-    """Apply a corrected departure date or cause: move the last day of terms, and end what a death ends."""
+    """Apply a corrected departure date or cause: move the last day of terms, and end what a death ends.
+
+    A move that turns out to be a death gets a second `Departure`. The reverse is not corrected here: a recorded death
+    stays one, whatever `died` says, until the departure is undone.
+    """
     departures = list(Departure.objects.filter(person=person).order_by("pk"))
     for departure in departures:
         undo_data = json.loads(departure.done)
@@ -106,6 +110,7 @@ def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) 
                 undo_data[name][STEPS] = context.steps
         _save_undo_steps(departure, undo_data)
 
+    # A person can have `left_on` but no `Departure`. No handler has then run for them yet, so all run now.
     is_new_death = died and not any(earlier.died for earlier in departures)
     if not departures or is_new_death:
         run_departure_handlers(person, died=died, by=by, now=now)
@@ -132,11 +137,12 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
                 steps=undo_data[name][STEPS],
                 by=by,
                 now=now,
-                said=warnings,
+                said=warnings,  # the handler appends its warnings to this list
                 mistake=mistake,
             )
             undo = handler.undo or DepartureUndoContext.restore_updated_rows
             undo(context)
+            # `undo` has put into `context.replaced` the subjects of those notifications that still hold.
             _retract_notifications(undo_data[name][NEWS], context.replaced, now)
 
         if mistake:

@@ -105,12 +105,19 @@ def _continue_with_known_resident(request: Request, person: Person, place: Place
 
 
 def _save_new_resident(request: Request, form: NewPersonForm) -> str:
-    """Register the typed person, or go on with their record, or ask who is meant; return the next page's URL."""
+    """Register the typed person, or go on with their record, or ask who is meant; return the next page's URL.
+
+    If the typed person resembles somebody on record, the form comes back with those candidates as the choices of its
+    `person` field. The second submission then holds either a candidate or "none of them" in that field.
+    """
     viewer = request.viewer
     now = timezone.now()
     data = form.cleaned_data
     place = resolve_typed_address(form, viewer)
+    # The value for "none of them" contains the name and door that were asked about, so editing either asks again.
     chose_none_of_them = disambiguation.is_none_of_them_answer(data["person"], data["name"], data["door"])
+    # The hidden field `another` rejects all candidates in advance, without the question.
+    is_new_despite_namesakes = data["another"] or chose_none_of_them
     details = {name: data[name] for name in ("birth_date", "sex", "relation") if data[name]}
 
     with transaction.atomic():
@@ -120,7 +127,7 @@ def _save_new_resident(request: Request, form: NewPersonForm) -> str:
             phone=data["phone"],
             birth_year=data["birth_year"],
             birth_date=data["birth_date"],
-            another=data["another"] or chose_none_of_them,
+            another=is_new_despite_namesakes,
             choose_household=partial(_choose_household_for_newcomer, form, place),
             key=data["key"],
             by=viewer,
