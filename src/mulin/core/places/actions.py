@@ -276,8 +276,15 @@ def rename_place(
 
 
 def _is_whole_site(place: Place) -> bool:
-    """Return whether a place is the only community or the top of the tree above it, and the two share their name."""
-    return place.kind in TOP_KINDS and _list_top_place_names() == [place.name, place.name]
+    """Return whether a place stands for the whole installation.
+
+    A community that runs Mulin by itself still has a sub-district at the top of the tree, which bears the community's
+    name. These two are then the only top places, and either of them stands for the whole.
+    """
+    if place.kind not in TOP_KINDS:
+        return False
+    top_names = _list_top_place_names()
+    return len(top_names) == 2 and all(name == place.name for name in top_names)
 
 
 def _list_top_place_names() -> list[str]:

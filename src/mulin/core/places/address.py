@@ -1,4 +1,8 @@
-"""Parsing a home address as people write it and pages print it: `3-201`, `3栋2单元201室`, `六组1号`."""
+"""Parsing a home address as people write it and pages print it: `3-201`, `3栋2单元201室`, `六组1号`.
+
+An address has up to four parts, in this order: a compound's name, a building or village group, an entrance (`unit`)
+and a door. A text that could mean more than one door, such as `3幢201和202`, is not parsed at all.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,9 @@ _SPOKEN = "零〇幺一二三四五六七八九十百两"  # the characters of a
 _GAP_BETWEEN_NUMBERS = re.compile(rf"(?<=\d)[ .·•‧∙⋅・᛫◦●~/]+(?=\d)|(?<=[{_SPOKEN}])[ .·•‧∙⋅・᛫◦●~/]+(?=[{_SPOKEN}])")
 _BRACKET_OR_COMMA = re.compile(r"[()\[\]【】,、;]")
 _TWO_NUMBERS = re.compile(rf"[\d{_SPOKEN}][ .·]*[()\[\]【】,、;][ .·()\[\]【】,、;]*[\d{_SPOKEN}]")  # 1、2 or 1(2)
-_DOOR_IN_COMPOUND = re.compile(  # what stands before the building is itself a door, or the first of several
+# The grammar takes everything before the last building number for the compound's name. This finds a supposed name that
+# is really the beginning of an address: 3幢201室 in 3幢201室4幢202, or 1号和 in 1号和2号.
+_DOOR_IN_COMPOUND = re.compile(
     rf"[\d{_SPOKEN}](?:[幢栋棟室#]|号楼|单元|[组队社][\d{_SPOKEN}]+(?:号|$)|号?[和与及或至到附之、/+&]$)"
 )
 _TWO_SPOKEN_DIGITS = re.compile("[一二两三四五六七八九]{2}")  # 一二号 are two doors
@@ -31,7 +37,8 @@ _ENGLISH_WORDS = (  # as the English pages say it, without blanks
 _PLACE_KIND_WORD = re.compile("小区|社区|居委会|村委会|村|街道|community|village|estate")
 _NUMBER = r"(?:\d{1,5}[a-z]?|[a-z]\d{0,4}|[零〇幺一二三四五六七八九十百两]+)"  # 3, 3a, b12 or 十二
 _BUILDING = r"(?:号楼|幢|栋|棟|座|村民小组|村民组|小组|组|队|社(?!区)|排|楼|#楼|#|号)"  # the word after its number
-# Whatever stands before the building's number, as short as possible and perhaps nothing; a dash after it is left out.
+# The text before the building's number, as short as possible and perhaps empty: 桂花苑 in 桂花苑3-201 and 桂花苑-3-201.
+# It cannot end in a digit, letter or dash, so it never splits a number such as 12 or 3a.
 _COMPOUND = r"(?P<compound>(?:.*?[^0-9a-z~-])??)(?:(?<=[^0-9a-z~-])-)?"
 # 桂花苑3栋2单元201室: compound 桂花苑, building 3, building_word 栋, unit (entrance) 2, unit_word 单元, door 201.
 _DOOR = re.compile(
@@ -102,6 +109,7 @@ def parse_address(text: str) -> Address | None:
     if len(text) > LONGEST:
         return None
 
+    # Both helpers return "" for a text that is ambiguous, and neither pattern below matches "".
     normalized_text = _strip_floor_from_address(_normalize_address_text(text))
     normalized_text = _ENTRANCE_ALONE.sub("", normalized_text)
     match = _DOOR.fullmatch(normalized_text) or _BUILDING_ALONE.fullmatch(normalized_text)
@@ -135,7 +143,14 @@ def parse_address(text: str) -> Address | None:
 
 
 def _is_door_mistaken_for_building(normalized_text: str, parts: dict[str, str]) -> bool:
-    """Return whether the supposed building number is really a door, as in 1号、2号, 3组12号-1 and 3弄5号."""
+    """Return whether the number that the grammar took for the building is really a door's.
+
+    号 can follow the number of a building or of a door, so the grammar misreads these:
+
+    - 3弄5号 (lane 3, door 5) as building 5 of a compound called 3弄.
+    - 1号2号 (two doors) as door 2 of building 1.
+    - 3组12号-1 (group 3, door 12-1) as door 1 of building 12 in a compound called 3组.
+    """
     building_word = parts["building_word"]
     if building_word not in {"", "号"}:  # a word such as 幢 leaves no doubt
         return False
@@ -181,15 +196,21 @@ def _strip_floor_from_address(normalized_text: str) -> str:
 
 
 def _interpret_middle_address_number(parsed_address: Address, unit_word: str, building_word: str) -> Address | None:
-    """Interpret an unlabelled number between building and door; return None if it may mean two doors."""
+    """Interpret the number that was parsed as the entrance; return None if it may be the first of two doors.
+
+    `unit_word` is what follows that number: a word such as 单元, a dash, or "~" for a typed blank, dot or slash.
+    """
     if unit_word not in {"-", "~"}:  # a word such as 单元 says that it is an entrance
         return parsed_address
     if building_word.endswith(_VILLAGE_GROUP_WORDS):
         # A village has no entrances: 12-1号 is the house built beside number 12.
         return replace(parsed_address, door=parsed_address.code, unit="") if unit_word == "-" else None
 
-    is_door_range = len(parsed_address.unit) > 2  # 201-202
-    is_door_pair = unit_word == "~" and bool(building_word) and len(parsed_address.door) < 3  # 3幢1/2号
+    # An entrance has at most two digits, so 3幢201-202 is a range of doors.
+    is_door_range = len(parsed_address.unit) > 2
+    # 3幢1/2号 may be doors 1 and 2. In 3幢2/201 the last number is too long to be the other of a pair, and in 3/1/2 the
+    # slash separates all parts alike.
+    is_door_pair = unit_word == "~" and bool(building_word) and len(parsed_address.door) < 3
     if is_door_range or is_door_pair:
         return None
     return parsed_address
@@ -211,9 +232,10 @@ def matches_building_type(text: str, building: str) -> bool:
 
 
 def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
-    """Return whether an address parses to exactly the typed numbers, so that it needs no confirmation.
+    """Return whether a text can be accepted without showing the user how it was parsed.
 
-    With `dictated`, numbers said digit by digit and a floor that the number repeats are plain too.
+    That is so if the parsed numbers are exactly the typed ones, or if there is no interpretation to confirm.
+    With `dictated`, numbers said digit by digit and a floor that the number repeats need no confirmation either.
 
     >>> [is_address_parsed_literally(text) for text in ("3栋2单元201室", "六组1号", "三幢二零一", "3幢2单元")]
     [True, True, False, False]
@@ -227,13 +249,17 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
     False
     """
     parsed_address = parse_address(text)
-    if parsed_address is None:  # nothing was read into it
+    if parsed_address is None:  # no numbers were read from it, so none can be wrong
         return True
-    if parsed_address.compound.endswith("楼"):  # 敬老楼202 is a door, but only the places know that
+    # 敬老楼202 parses as building 202 of a compound, although it is door 202 of a named building. The look-up among the
+    # places corrects that later, so the parsed parts would only mislead the user.
+    if parsed_address.compound.endswith("楼"):
         return True
 
     normalized_text = _normalize_address_text(text).removeprefix(parsed_address.compound)
-    if dictated and parsed_address.door and "百" not in normalized_text:
+    # A number that is said with 百 (hundred) is easily misread: 二百一 is parsed as 210, but the speaker may mean 201.
+    is_said_with_hundreds = "百" in normalized_text
+    if dictated and parsed_address.door and not is_said_with_hundreds:
         return True
 
     # Numbers in digits count, and Chinese ones only before the word for a building or an entrance: 六 in 六组1号.
@@ -262,14 +288,15 @@ def matches_ancestor_names(written: str, names: Iterable[str]) -> bool:
         variants |= {name, _PLACE_KIND_WORD.sub("", name)}  # with and without a word such as 小区
     known_names = sorted(variants - {""}, key=len)
 
-    # Cross out every known name, the longest first. What is left must be only such words, or a part of a known name.
+    # Anything before the first known name is ignored, as it may be a city or a district: the 杭州市 of 杭州市桂花北院.
     positions = [written.index(name) for name in known_names if name in written]
-    leftover = written[min(positions) :] if positions else written  # a city or a district may stand in front
-    for name in reversed(known_names):
+    leftover = written[min(positions) :] if positions else written
+    for name in reversed(known_names):  # cross out every known name, the longest first
         leftover = leftover.replace(name, "")
 
-    is_used_up = not _PLACE_KIND_WORD.sub("", leftover)
-    return is_used_up or any(leftover in name for name in known_names)
+    has_only_kind_words = not _PLACE_KIND_WORD.sub("", leftover)  # 桂花北院小区 leaves 小区
+    # People shorten names, and write 北院 for 桂花北院.
+    return has_only_kind_words or any(leftover in name for name in known_names)
 
 
 def extract_leading_address(text: str) -> str:

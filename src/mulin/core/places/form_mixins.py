@@ -12,7 +12,11 @@ from mulin.core.places.queries import is_community_alone
 
 
 def limit_place_choices(field: Any, places: QuerySet[Place]) -> None:
-    """Give a field its places; in a community alone there is nothing to choose, so the field is hidden."""
+    """Give a field its places.
+
+    An installation usually serves a sub-district with several communities. If a single community runs it and only one
+    place is on offer, there is nothing to choose, so the field is hidden.
+    """
     field.queryset = places
     if is_community_alone() and len(places) == 1:
         field.widget = forms.HiddenInput()

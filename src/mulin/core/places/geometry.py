@@ -121,14 +121,20 @@ def _is_point_on_edge(point: Point, start: Point, end: Point) -> bool:
 
 
 def _is_point_in_ring(point: Point, ring: Ring) -> bool:
-    """Return whether a point lies inside a ring, by the even-odd rule in exact integer arithmetic."""
+    """Return whether a point lies inside a ring, by the even-odd rule in exact integer arithmetic.
+
+    The point is inside if a ray from it due east crosses an odd number of edges.
+    """
     x, y = point
     is_inside = False
     for (x1, y1), (x2, y2) in pairwise(ring):
         spans_latitude = (y1 > y) != (y2 > y)
         if spans_latitude:
-            cross_product = (x2 - x1) * (y - y1) - (x - x1) * (y2 - y1)
-            passes_east_of_point = (cross_product > 0) == (y2 > y1)
+            # The cross product is positive if the point lies to the left of the edge, seen from (x1, y1). Left is west
+            # for an edge that runs north, and east for one that runs south.
+            is_point_on_left = (x2 - x1) * (y - y1) - (x - x1) * (y2 - y1) > 0
+            runs_north = y2 > y1
+            passes_east_of_point = is_point_on_left == runs_north
             if passes_east_of_point:
                 is_inside = not is_inside
     return is_inside

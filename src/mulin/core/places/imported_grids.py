@@ -37,10 +37,13 @@ def _find_partly_listed_buildings(buildings: list[Place], listed_places: Iterabl
 
 
 def _choose_places_to_assign_to_grids(grids_by_place: Mapping[Place, Grid], grid_map: GridMap) -> dict[Place, Grid]:
-    """Assign a whole building to a grid if that equals assigning its flats, or if it has no grid yet.
+    """Return the places to link to grids, so that every listed home ends up in the grid that the list names.
 
-    Such a building gets the grid of most of its listed doors. A door is assigned by itself if its grid is
-    not the building's, or if it was assigned by itself before.
+    A door without a link of its own is in the grid of its building. Linking the building therefore saves linking each
+    door, but it also moves the doors that the list does not name. It is done only if no inhabited door is missing from
+    the list, or if the building is in no grid yet.
+
+    For example, if the list puts 101 and 102 in grid A and 201 in grid B, the building is linked to A and 201 to B.
     """
     assignments = {place: grid for place, grid in grids_by_place.items() if place.kind != Kind.DOOR}
     doors_by_building = defaultdict[Place, dict[Place, Grid]](dict)
@@ -54,12 +57,15 @@ def _choose_places_to_assign_to_grids(grids_by_place: Mapping[Place, Grid], grid
 
     partly_listed_ids = _find_partly_listed_buildings(list(doors_by_building), grids_by_place)
     for building, doors in doors_by_building.items():
-        building_grid = assignments.get(building) or grid_map.find_grid(building.path)
-        follows_its_doors = building_grid is None or building.pk not in partly_listed_ids
-        if building not in assignments and follows_its_doors:
+        if building in assignments:  # the list names the building itself
+            building_grid = assignments[building]
+        elif (current_grid := grid_map.find_grid(building.path)) and building.pk in partly_listed_ids:
+            building_grid = current_grid  # it stays there, for the sake of its unlisted doors
+        else:
             [(building_grid, _door_count)] = Counter(doors.values()).most_common(1)
             assignments[building] = building_grid
 
+        # A door needs a link if it is not in its building's grid. One that has a link already must have it updated.
         for door, grid in doors.items():
             has_own_link = door.path in grid_map.by_path
             if grid != building_grid or has_own_link:
@@ -107,16 +113,22 @@ def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssign
 
 
 def remove_imported_grids(*, rows: Sequence[Grid | GridPlace], by: Viewer) -> dict[int, str]:
-    """Delete the grids or links that an import made; return the grids kept because they have other places."""
-    grid_ids = {row.pk if isinstance(row, Grid) else row.grid_id for row in rows}
-    grids = Grid.objects.filter(pk__in=grid_ids)
-    for path in set(grids.values_list("place_path", flat=True)):
+    """Delete the grids or links that an import made.
+
+    A grid to which other places have been assigned since is kept. The result gives that reason for each such grid, by
+    its primary key.
+    """
+    imported_grid_ids = [row.pk for row in rows if isinstance(row, Grid)]
+    imported_links = [row for row in rows if isinstance(row, GridPlace)]
+
+    affected_grids = Grid.objects.filter(pk__in={*imported_grid_ids, *(link.grid_id for link in imported_links)})
+    for path in set(affected_grids.values_list("place_path", flat=True)):
         require_permission_at(by, VERB, path)
 
-    GridPlace.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, GridPlace)]).delete()
-    imported_grids = Grid.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, Grid)])
-    imported_grids.filter(links=None).delete()
-    return dict.fromkeys(imported_grids.values_list("pk", flat=True), _("此后又划入了其他地点"))
+    GridPlace.objects.filter(pk__in=[link.pk for link in imported_links]).delete()
+    Grid.objects.filter(pk__in=imported_grid_ids, links=None).delete()
+    kept_grid_ids = Grid.objects.filter(pk__in=imported_grid_ids).values_list("pk", flat=True)
+    return dict.fromkeys(kept_grid_ids, _("此后又划入了其他地点"))
 
 
 def restore_previous_grid_of_place(*, link: GridPlace, grid: int, by: Viewer) -> None:

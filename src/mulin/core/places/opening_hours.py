@@ -116,16 +116,21 @@ def _format_day_ranges(days: list[int]) -> str:
 
 
 def is_probable_am_pm_mistake(slot: Slot) -> bool:
-    """Return whether an overnight slot probably meant the afternoon, as 09:00-05:00 does."""
+    """Return whether an overnight slot probably meant the afternoon.
+
+    For example, 09:00-05:00 is stored as ending at 5 am on the next day. Twelve hours earlier it is 17:00, which is on
+    the opening day and not before the opening, so 09:00-17:00 was probably meant.
+    """
     start, end = slot
     opens_before_1_pm = start < 13 * 60
-    closes_from_1_am = end >= DAY + 60
+    closes_from_1_am = end >= DAY + 60  # no afternoon time is written with the hour 0, so 00:30 is no mistake
     afternoon_end = end - DAY // 2
     return opens_before_1_pm and closes_from_1_am and start <= afternoon_end < DAY
 
 
 def _describe_time_slot(slot: Slot) -> str:
     start, end = map(_format_minute_of_day, slot)
+    # A slot such as 22:00–06:00 is plainly overnight. Only one that looks like a mistake needs "next day" spelt out.
     until = _("次日 %(time)s") % {"time": end} if is_probable_am_pm_mistake(slot) else end
     return f"{start}–{until}"
 

@@ -107,16 +107,22 @@ def _load_last_visits(context: FactContext) -> dict[int, Value]:
 
 
 def _build_last_visit_filter(value: str, context: FactContext) -> ConditionMatch:
-    """Match people by their last visit, counted back from today whatever day the selection names."""
-    comparison = ""
-    since = None  # for `NEVER`, any visit counts
+    """Match people by their last visit; `value` is `NEVER`, or a period such as "within-30" or "over-90".
+
+    A selection can ask for the roll as it was on another day (`context.named_day`). The period is nevertheless counted
+    back from today.
+    """
     if match := _LAST_VISIT_VALUE.fullmatch(value):
         comparison, days = match.groups()
         since = start_of_day(to_local_date(context.now) - timedelta(days=int(days)))
+        must_be_visited = comparison == "within"
+    else:  # `NEVER`: not visited at any time
+        since = None
+        must_be_visited = False
 
     visits_visible = profile.build_visits_visible_filter(context.viewer)
     visited = profile.build_visited_since_filter(context.viewer, since)
-    meets_condition = visited if comparison == "within" else ~visited
+    meets_condition = visited if must_be_visited else ~visited
     return ConditionMatch(yes=visits_visible & meets_condition, unknown=~visits_visible)
 
 
