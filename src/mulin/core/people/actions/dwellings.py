@@ -101,11 +101,11 @@ def restore_dwelling(*, dwelling: Dwelling, values: Mapping[str, Any] | None, by
     require(owner_id is None or Person.records.filter(pk=owner_id).exists(), _("原房东已被删除。"))
 
     with transaction.atomic():
-        # The owner that the import set, if that is a guest: a list of at most one. No row has the key 0.
-        guest_owners = list(guests.list_guests().filter(pk=dwelling.owner_id or 0))
+        # The owner that the import set is read before the row is restored. It is None unless that owner is a guest.
+        imported_guest = guests.list_guests().filter(pk=dwelling.owner_id).first() if dwelling.owner_id else None
         if values is None:
             dwelling.delete()
         else:
             Dwelling.objects.filter(pk=dwelling.pk).update(**values)
-        if guest_owners and not find_referenced_rows(guest_owners):
-            guest_owners[0].delete()
+        if imported_guest and not find_referenced_rows([imported_guest]):
+            imported_guest.delete()

@@ -99,9 +99,14 @@ def move_household_members(
 
 
 def _get_or_create_empty_household(place: Place) -> Household | None:
+    """Return a household at a door in which nobody lives yet, or None if the place is no door."""
     if place.kind != Kind.DOOR:
         return None
-    return create_household(place) if list_households_at_door(place) else get_or_create_household(place)
+
+    occupied_households = list_households_at_door(place)
+    if occupied_households:
+        return create_household(place)
+    return get_or_create_household(place)  # a door keeps its last household when everybody has left, so reuse that
 
 
 def _close_emptied_household(household: Household, successor: Household | None) -> None:

@@ -89,7 +89,9 @@ def add_resident_column(
 ) -> MarkKind:
     """Add a column with one of the ready-made purposes to a community's roll; it can be used at once.
 
-    A secretary is asked to review a column whose name the worker typed.
+    A kind of mark is usable once it has `approved_at`, and is on the secretaries' list of tasks until it also has
+    `approved_by`. It needs no such review if a secretary adds it, or if its name is one that Mulin offers, such as
+    工作单位 (employer).
     """
     require_permission_at(by, SENSITIVE, place.path)
     require(purpose in PURPOSES, _("请从列表中选择。"))
@@ -108,7 +110,8 @@ def add_resident_column(
             now=now,
         )
         kind.approved_at = now
-        if offered_name or by.can(APPROVE, place.path):
+        needs_no_review = offered_name or by.can(APPROVE, place.path)
+        if needs_no_review:
             kind.approved_by = by.ref
         kind.save(update_fields=["approved_at", "approved_by"])
     return kind

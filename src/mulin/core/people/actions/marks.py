@@ -73,7 +73,8 @@ def _get_kind_in_use(code: str, person: Person) -> MarkKind:
 
 def _record_mark_correction(mark: Mark, now: datetime) -> None:
     former_values.record_corrected_field(mark.person_id, former_values.get_mark_field(mark.kind), now)
-    # The household's reviews that this change settles are closed; with no `reasons`, none is opened.
+    # A household gets a review (a task for a worker) when its members do not fit the mark "lives alone", and no other
+    # mark can cause one. This closes the reviews that no longer apply; with no `reasons`, it opens none.
     if mark.kind == mark_kinds.ALONE:
         reviews.review_households([mark.person.household_id], now, reasons=())
 
@@ -183,21 +184,31 @@ def _set_resident_text(person: Person, kind: str, mark: Mark | None, *, value: s
 
 
 def _set_resident_flag(person: Person, kind: str, mark: Mark | None, *, holds: bool, by: Viewer, now: datetime) -> None:
-    """Give or end a yes/no mark so that doing the opposite on the same day leaves it as it was."""
-    yesterday = to_local_date(now) - timedelta(days=1)
-    has_mark = mark is not None
-    if holds == has_mark:
-        return
+    """Give or end a yes/no mark; `mark` is the one in force, if any.
 
-    if mark is None:
-        just_ended = person.marks.filter(kind=kind, ends_on=yesterday).order_by("pk").last()
-        if just_ended is None:
-            add_resident_mark(person=person, kind=kind, starts_on=to_local_date(now), by=by, now=now)
-        else:  # reopen it
-            update_resident_mark(
-                mark=just_ended, value=just_ended.value, starts_on=just_ended.starts_on, ends_on=None, by=by, now=now
-            )
-    elif mark.starts_on and mark.starts_on > yesterday:  # given today, so it cannot end yesterday
+    A mark is ended as of yesterday. A slip can be put right on the same day without leaving a trace in the dates:
+    giving the mark again reopens the one that just ended, and ending one that was given today deletes it.
+    """
+    if holds and mark is None:
+        _give_resident_flag(person, kind, by=by, now=now)
+    elif not holds and mark is not None:
+        _end_resident_flag(mark, by=by, now=now)
+
+
+def _give_resident_flag(person: Person, kind: str, *, by: Viewer, now: datetime) -> None:
+    today = to_local_date(now)
+    just_ended = person.marks.filter(kind=kind, ends_on=today - timedelta(days=1)).order_by("pk").last()
+    if just_ended is None:
+        add_resident_mark(person=person, kind=kind, starts_on=today, by=by, now=now)
+    else:  # reopen it
+        update_resident_mark(
+            mark=just_ended, value=just_ended.value, starts_on=just_ended.starts_on, ends_on=None, by=by, now=now
+        )
+
+
+def _end_resident_flag(mark: Mark, *, by: Viewer, now: datetime) -> None:
+    yesterday = to_local_date(now) - timedelta(days=1)
+    if mark.starts_on and mark.starts_on > yesterday:  # given today, so it cannot end yesterday
         delete_resident_mark(mark=mark, by=by, now=now)
     else:
         update_resident_mark(mark=mark, value=mark.value, starts_on=mark.starts_on, ends_on=yesterday, by=by, now=now)

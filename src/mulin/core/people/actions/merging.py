@@ -75,7 +75,7 @@ def merge_people(
     """
     if keep.guest and not other.guest:
         keep, other = other, keep
-        taken = ()
+        taken = ()  # these named values of the resident's record, which is now the kept one and has them already
     if other.guest:
         taken = [name for name in taken if name != HOME]
         two_homes = False
@@ -87,7 +87,8 @@ def merge_people(
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
 
         context = MergeContext(kept_person, absorbed, by, now)
-        # The record whose home is chosen decides whether the person still lives here.
+        # The record whose home is chosen decides whether the person still lives here (`left_on` is None). If so,
+        # a departure noted on the other record is over, and what it suspended resumes.
         record_with_home = absorbed if HOME in taken else kept_person
         if record_with_home.left_on is None:
             departures.record_return_of_departed_people((kept_person, absorbed), by=by, now=now)
@@ -107,6 +108,7 @@ def merge_people(
         )
 
         kept_person.refresh_from_db()
+        # If the person has left but one of the records did not say so, what still ran for that record is ended now.
         if kept_person.left_on and either_lived_here:
             _apply_person_departure(kept_person, departures.has_died(kept_person), by, now)
 
@@ -142,7 +144,11 @@ def _apply_person_departure(person: Person, died: bool, by: Viewer, now: datetim
 
 
 def _reassign_departures_after_unmerge(context: MergeContext, since: datetime) -> None:
-    """After an unmerge, restore what a departure ended for the person who stays, and end it for one who left."""
+    """After an unmerge, restore what a departure ended for the person who stays, and end it for one who left.
+
+    A departure noted since the merge ended things that belonged to both records. It is therefore undone as a whole,
+    and applied anew to each of the separated records that has left.
+    """
     later_departures = Departure.objects.filter(person=context.kept, noted_at__gte=since)
     noted_times = sorted(set(later_departures.values_list("noted_at", flat=True)))
     kept_died = later_departures.filter(died=True).exists()
@@ -154,6 +160,7 @@ def _reassign_departures_after_unmerge(context: MergeContext, since: datetime) -
             is_death = (kept_died and person == context.kept) or departures.has_died(person)
             _apply_person_departure(person, is_death, context.by, context.now)
         else:
+            # The event names a departure by the time when it was noted, so there is one for each departure.
             for noted_at in noted_times:
                 publish_event(PersonStayed(str(person.uuid), noted_at, context.now))
 

@@ -97,12 +97,14 @@ def update_personal_details(
     based_on: str = "",
     despite_number: bool = False,
 ) -> Person:
-    """Update the personal detail fields named in `values`; without a birth date, the birth year stays.
+    """Update the personal detail fields named in `values`.
 
-    A new birth date or sex that contradicts the identity number is accepted only with `despite_number`.
-    `based_on` is the version of the details that the editor saw.
+    `Person.save` sets `birth_year` from a birth date, and leaves it as it is if the date is emptied. A new birth date
+    or sex that contradicts the identity number is accepted only with `despite_number`. `based_on` is the version of
+    the details that the editor saw.
     """
-    if values.get("hukou_kind") in HukouArea.values:  # as older forms and callers send it
+    # Older forms and callers send "rural" or "urban" as `hukou_kind`. These values now belong in `hukou_area`.
+    if values.get("hukou_kind") in HukouArea.values:
         values = {**values, "hukou_kind": "", "hukou_area": values["hukou_kind"]}
 
     with transaction.atomic():
@@ -116,6 +118,7 @@ def update_personal_details(
 
         before = former_values.read_tracked_values(resident)
         changed = _apply_detail_values(resident, values, now)
+        # Every detail is cleaned, which refuses an invalid choice in any of them. Only the changed ones are saved.
         for fact in detail_facts:
             setattr(resident, fact.column, clean_detail(fact, getattr(resident, fact.column)))
 

@@ -38,6 +38,10 @@ _NO_DAY = Q(birth_date=None)
 
 
 def _compute_age_if_certain(person: Person, day: date) -> int | None:
+    """Return a person's age on a day, or None if it is unknown or could be either of two.
+
+    With only a birth year, `compute_age` returns the age reached in that year, though the birthday may still be ahead.
+    """
     age = compute_age(person, day)
     if age is None or age < 0:
         return None
@@ -50,11 +54,20 @@ def _parse_age_range(value: str) -> tuple[int | None, int | None] | None:
 
 
 def _is_band_as_listed(value: str, context: FactContext) -> bool:
-    """Return whether a value is one of the list's own bands, counted to today."""
+    """Return whether a value is a code of `BANDS`, as the residents' list offers them, and ages are counted to today.
+
+    `context.named_day` is set if the user asked for the ages on a particular day.
+    """
     return value in BANDS and context.named_day is None
 
 
 def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
+    """Match people by a band or a range of ages.
+
+    For example, take the ages 60 to 69 in June 2026. Of the people with only a birth year, those of 1957 to 1965 are
+    certainly in the range. Those of 1956 (69 or 70) and 1966 (59 or 60) may be, and count as unknown. `unknown` may
+    also cover people in `yes`, who then count as yes.
+    """
     if value == UNKNOWN:
         return ConditionMatch(_NO_YEAR)
 
@@ -71,7 +84,8 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
     earliest_birth_year = day.year - under_age  # those born then become too old this year
     latest_birth_year = day.year - min_age  # those born then become old enough this year
     if _is_band_as_listed(value, context):
-        # With only a birth year, the list shows the age reached this year, and its bands agree with that.
+        # For a person with only a birth year, the residents' list shows the age reached this year. Its bands must
+        # agree with what it shows, so in the example 1966 counts as 60, and 1956 as 70.
         shown_in_range = Q(birth_date=None, birth_year__range=(earliest_birth_year + 1, latest_birth_year))
         return ConditionMatch(yes=certainly_in_range | shown_in_range, unknown=_NO_YEAR)
 

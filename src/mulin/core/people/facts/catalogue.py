@@ -189,7 +189,11 @@ class Fact:
 
     @property
     def is_masked_on_pages(self) -> bool:
-        """Whether even the preview of a form shows the value only as a public list would."""
+        """Whether even the preview of a form shows the value only as a public list would.
+
+        This is for sensitive facts whose mask hides a part, such as an identity number. A withheld fact has no such
+        mask, and would leave nothing to see, so the preview does not hide it.
+        """
         return self.sensitive and not self.is_withheld_from_walls
 
     def parse(self, text: str) -> Value:
@@ -256,9 +260,14 @@ def register_fact_source(prefix: str, source: Callable[[], Iterable[Fact]]) -> N
 
 
 def list_facts(viewer: Viewer, path: str = "", *, internal: bool = False) -> list[Fact]:
-    """Return the resident attributes that the viewer may read anywhere, or in communities at or below a path."""
+    """Return the resident attributes that the viewer may read anywhere, or in communities at or below a path.
+
+    A fact is listed if there is a place that lies within all three of `path`, the fact's own `place_path` and one of
+    the viewer's grants. With `internal`, the list includes the facts that are only for the workers' own use.
+    """
 
     def place_paths_overlap(first: str, second: str) -> bool:
+        """Return whether one place contains the other; the empty path contains every place."""
         return first.startswith(second) or second.startswith(first)
 
     def may_read_attribute(fact: Fact) -> bool:

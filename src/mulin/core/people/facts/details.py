@@ -34,7 +34,10 @@ def build_detail_fact(
     choices: tuple[FactChoice, ...] = (),
     **options: Any,
 ) -> Fact:
-    """Build the fact of an optional date, choice or text column of `Person`; `options` are attributes of `Fact`."""
+    """Build the fact of an optional date, choice or text column of `Person`; `options` are attributes of `Fact`.
+
+    A `Fact` declares an attribute of residents once, for importing, filtering, counting and filling in forms.
+    """
     field = Person._meta.get_field(column)
     criterion: Criterion | None
     if isinstance(field, DateField):
@@ -56,7 +59,7 @@ def build_detail_fact(
         criterion=criterion,
         choices=choices,
         column=column,
-        of_anybody=True,
-        verbatim=fact_type is FactType.TEXT,
+        of_anybody=True,  # an imported column with this heading may also be about a relative named in the row
+        verbatim=fact_type is FactType.TEXT,  # a form gets a text as stored, not matched against the form's choices
         **options,
     )

@@ -67,15 +67,21 @@ def get_member_sort_key(person: Person) -> tuple[int, date, int]:
 
 
 def _list_residents_at_same_doors(context: FactContext) -> QuerySet[Person]:
-    """Return the visible residents at the doors of the context's people; of their communities if those are many."""
+    """Return the visible residents at the doors of the context's people; of their communities if those are many.
+
+    `context.named_day` is the day that the user asked about, or None. `context.day` is that day, or else today.
+    """
     people = context.people
-    can_list_places = len(people) <= MOST_KEYS
-    near = Q(place__in={person.place_id for person in people}) if can_list_places else context.communities
-    residents = list_current_residents(context.named_day).filter(near, place__kind=Kind.DOOR)
+    if len(people) <= MOST_KEYS:
+        lives_nearby = Q(place__in={person.place_id for person in people})
+    else:
+        lives_nearby = context.communities
+    residents = list_current_residents(context.named_day).filter(lives_nearby, place__kind=Kind.DOOR)
     return gate.filter_visible(residents, context.viewer, "list").exclude(birth_date__gt=context.day)
 
 
 def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
+    """Return a row for each household of the context's people, and one for each of them who is in none."""
     members_by_key = defaultdict[HouseholdKey | None, list[Person]](list)
     door_ids = set()
     for resident in _list_residents_at_same_doors(context):
@@ -85,8 +91,12 @@ def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
     chosen_by_key = defaultdict[HouseholdKey, list[Person]](list)
     rows_without_household = []
     for person in context.people:
-        place_kind = Kind.DOOR if person.place_id in door_ids else ""  # known without loading the place
+        # Loading `person.place` would cost a query. A place in `door_ids` is known to be a door, and any other has no
+        # household with members.
+        place_kind = Kind.DOOR if person.place_id in door_ids else ""
         key = build_household_key(person.household_id, person.place_id, place_kind)
+        # A person who has left, or is not yet born on the day, may have a key without being among its members. Like
+        # a person without a door, they get a row of their own.
         if key and person in members_by_key[key]:
             chosen_by_key[key].append(person)
         else:

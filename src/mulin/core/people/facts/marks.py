@@ -105,12 +105,13 @@ def load_visible_resident_mark_kinds(reading: FactContext) -> dict[str, MarkKind
 
 
 def _load_mark_names_per_resident(context: FactContext) -> dict[int, Value]:
-    names = defaultdict[int, list[str]](list)
+    """Return the joined names of the yes/no marks in force, for each person with any mark; None if there are none."""
+    names: dict[int, list[str]] = {}
     for code, kind in context.load_once(load_visible_resident_mark_kinds).items():
         for pk, in_force in _load_whether_residents_have_mark(code, context).items():
-            mark_names = names[pk]  # also for a mark that has ended, so that the person is in the result
+            names.setdefault(pk, [])
             if in_force and kind.is_flag:
-                mark_names.append(kind.name)
+                names[pk].append(kind.name)
     return {pk: "、".join(mark_names) or None for pk, mark_names in names.items()}
 
 
@@ -142,27 +143,46 @@ def _read_phone(text: str) -> str | None:
 def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     """Yield a custom column's one fact, or a flag's two: whether it applies, and its detail text."""
     key = f"{PREFIX}.{kind.code}"
+    # The headings under which lists and forms have this kind. A built-in kind has its own in `HEADINGS`. A community's
+    # kind has a random code, but may bear the name of a column that Mulin offers, such as 工作单位, and gets those.
     offered_column = mark_kinds.OFFERED_COLUMNS.get(kind.name)
     offered_headings = offered_column.headings if offered_column else ()
-    names = (kind.name, *HEADINGS.get(kind.code, offered_headings))
+    headings = (kind.name, *HEADINGS.get(kind.code, offered_headings))
 
     build_fact = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
     criterion = build_flag_criterion(partial(_build_community_mark_filter, kind))
     load_details = partial(_load_resident_mark_detail_texts, kind.code)
 
     if not kind.is_flag:
-        read = _read_phone if kind.type == MarkKind.Type.PHONE else None
-        internal = kind.code in INTERNAL_KINDS
-        yield build_fact(key, kind.title, FactType.TEXT, names, load_details, criterion, read=read, internal=internal)
+        yield build_fact(
+            key=key,
+            label=kind.title,
+            type=FactType.TEXT,
+            headings=headings,
+            load=load_details,
+            criterion=criterion,
+            read=_read_phone if kind.type == MarkKind.Type.PHONE else None,  # parses an imported cell
+            internal=kind.code in INTERNAL_KINDS,  # never offered for another body's form
+        )
         return
 
-    questions = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
-    load_flags = partial(_load_whether_residents_have_mark, kind.code)
-    yield build_fact(key, kind.title, FactType.YES_NO, (*names, *questions), load_flags, criterion)
+    questions = tuple(f"{lead}{heading}" for heading in headings for lead in ("是否", "是否为", "是否是"))
+    yield build_fact(
+        key=key,
+        label=kind.title,
+        type=FactType.YES_NO,
+        headings=(*headings, *questions),
+        load=partial(_load_whether_residents_have_mark, kind.code),
+        criterion=criterion,
+    )
 
-    detail_label = _("%(mark)s：具体情况") % {"mark": kind.title}
-    detail_headings = DETAIL_HEADINGS.get(kind.code, (f"{kind.name}情况", f"{kind.name}类别"))
-    yield build_fact(f"{key}.detail", detail_label, FactType.TEXT, detail_headings, load_details)
+    yield build_fact(
+        key=f"{key}.detail",
+        label=_("%(mark)s：具体情况") % {"mark": kind.title},
+        type=FactType.TEXT,
+        headings=DETAIL_HEADINGS.get(kind.code, (f"{kind.name}情况", f"{kind.name}类别")),
+        load=load_details,
+    )
 
 
 def list_mark_facts() -> list[Fact]:
