@@ -35,8 +35,9 @@ class PersonInRow(NamedTuple):
 class RegisteredPerson(NamedTuple):
     """A registered person's values, normalised like `PersonInRow`; `since` is the year of registration.
 
-    A person whose two records were merged appears twice, with one `pk`. So does one who had another door or name:
-    that entry is `is_former_entry`.
+    `left` marks somebody who has moved away or died. A person whose two records were merged appears twice, with
+    one `pk`. So does one who once had another name, door or birth year: the entry with the old values is marked
+    `is_former_entry`.
     """
 
     pk: int
@@ -56,7 +57,7 @@ class ImportedListIndex:
 
     A person who has a row with their own door or telephone is not meant by another row. `names` holds each
     name prefixed with the path of its community. `has_only_names` marks a list with neither doors nor birth years.
-    `is_one_typed_person` marks one person typed at the counter, where a question costs little.
+    `is_one_typed_person` marks an empty index, used when a worker types in one person instead of importing a list.
     """
 
     def __init__(
@@ -110,8 +111,9 @@ class ImportedListIndex:
     def has_other_row_for(self, person: RegisteredPerson, row: PersonInRow) -> bool:
         """Return whether another row of the imported list describes the registered person.
 
-        If `row` has another name, any row with the person's name does. If it has the same name, the other row must
-        also have the person's door or telephone, and no conflicting birth year.
+        If `row` has another name than the person, any row with the person's name describes them. If it has the same
+        name, the other row must also have the person's door or telephone, and no conflicting birth year.
+        For example, the person lives at 3-201, `row` says 4-101, and another row of that name says 3-201.
         """
         if person.name != row.name:
             return self.has_name(person)
@@ -125,11 +127,14 @@ class ImportedListIndex:
             if not listed_years:
                 continue
 
-            # `row` may be one of those rows, so a fit proves another row only if `row` itself does not fit.
+            # `listed_years` does not say which row a year came from, so a fitting year could be that of `row` itself.
+            # That is ruled out only if `row` gives another year, or another door or telephone, than the person has.
             this_row_conflicts = years_conflict or compare_values_if_known(person_value, row_value) == _CONFLICT
             if not this_row_conflicts:
                 continue
-            if any(compare_values_if_known(year, person.year) != _CONFLICT for year in listed_years):
+
+            another_row_fits = any(compare_values_if_known(year, person.year) != _CONFLICT for year in listed_years)
+            if another_row_fits:
                 return True
         return False
 
@@ -155,7 +160,11 @@ def is_mere_row_counter(number: str) -> bool:
 
 
 def list_person_lookup_keys(person: PersonInRow | RegisteredPerson) -> list[str]:
-    """Return a person's index keys: name with community, phone or birth date; list number; bare name if departed.
+    """Return the keys under which a registered person is indexed, or with which a row looks for its candidates.
+
+    The keys are the name with the community, the telephone or the birth date, and the number in the list.
+    Somebody who has left may return to any community, so they are also indexed under the bare name, and every row
+    looks up its bare name to find them.
 
     >>> list_person_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
     ['BG/GH/王桂芳', '110王桂芳', '王桂芳']

@@ -2,7 +2,21 @@
 
 The name finds the candidates; birth year, door and telephone decide among them. A number from the list
 helps where the name agrees, but decides nothing alone. An unknown value counts neither for nor against
-anybody. Where two answers are possible, the result is a question for the user.
+anybody. Where two answers are possible, the result is a question for the user. The row is then matched again with
+the user's answer in `row.is_same_person`, which is None until the user has answered.
+
+The terms used here:
+
+- A namesake is a registered person who has the row's name.
+- A `path` is an address, such as "BG/GH/3/201/" for door 201 of building 3 in the community "BG/GH/".
+- `year` is the year of birth, and `born` is the full date where it is known.
+- `number` is a person's number in the list. A row counter (1, 2, 3 ...) may change with each copy of the list,
+  while a number such as A017 identifies somebody.
+- `person.left` means that the person has moved away or died.
+- A former entry is an extra candidate that holds a person's earlier name, door or birth year, so that an outdated
+  list still finds the person. It has the same `pk` as the person's present entry.
+- `list_index` knows the list's other rows. If one of them describes a candidate (`has_other_row_for`), this row is
+  probably about somebody else.
 """
 
 from __future__ import annotations
@@ -117,9 +131,11 @@ def _rematch_row_after_user_rejection(
 ) -> MatchResult:
     """Match an imported row again after the user answered "not the same person" (不是) to its candidate.
 
-    The answer covers the people the row raises a question about, and a namesake who only shares its door.
-    It may not have meant anybody else who fits the row, so that is a new question.
+    The answer is stored without the person whom it was about, so this works out whom it can have meant. The result
+    is a new person unless the row fits somebody else.
     """
+    # A person who fits this well is not taken to be the one whom the user rejected. Typically this is the record
+    # that an earlier import of the same list created after the same answer.
     certain = [
         person for person in candidates if _matches_every_given_field(row, person) or _is_certain_match(row, person)
     ]
@@ -127,17 +143,30 @@ def _rematch_row_after_user_rejection(
     if result.person or result.ask:
         return result
 
-    unanswered_row = row._replace(is_same_person=None)
-    rejected_ids = {person.pk for person in _match_against_candidates(unanswered_row, candidates, list_index).ask}
-    remaining = [person for person in candidates if person.pk not in rejected_ids]
-    unasked = _match_against_candidates(unanswered_row, remaining, list_index).person
+    unasked = _find_match_among_unasked_people(row, candidates, list_index)
     if unasked is None or unasked.pk < 0:  # a negative key is a person whom this import has yet to register
         return MatchResult()
 
+    # The answer is taken to cover a weak match too, such as a namesake who only shares the door.
+    # A strong match needs a question of its own.
     agreement = _compare_row_with_person(row, unasked)
-    if agreement.phone == _AGREES or (agreement.door == _AGREES and agreement.year == _AGREES):
+    is_strong_match = agreement.phone == _AGREES or (agreement.door == _AGREES and agreement.year == _AGREES)
+    if is_strong_match:
         return MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
     return MatchResult()
+
+
+def _find_match_among_unasked_people(
+    row: PersonInRow, candidates: list[RegisteredPerson], list_index: ImportedListIndex
+) -> RegisteredPerson | None:
+    """Return whom a row matches once the people whom the user has rejected are left out, or None."""
+    # Matching the row without its answer repeats the question, which shows who was asked about.
+    unanswered_row = row._replace(is_same_person=None)
+    question = _match_against_candidates(unanswered_row, candidates, list_index)
+    rejected_ids = {person.pk for person in question.ask}
+
+    remaining = [person for person in candidates if person.pk not in rejected_ids]
+    return _match_against_candidates(unanswered_row, remaining, list_index).person
 
 
 def _match_against_candidates(
@@ -219,15 +248,23 @@ def _build_match_result(candidates: list[_ScoredCandidate], *, sure: bool = True
 def _choose_among_weak_matches(
     row: PersonInRow, likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, is_only_row: bool
 ) -> MatchResult:
-    """Choose among people whose address and phone do not confirm a row: the name must be unique on both sides."""
-    same_name = [candidate for candidate in doubtful if candidate.person.name == row.name]
+    """Match a row for which no candidate is sure, or ask the user.
+
+    A likely candidate is taken without a question only if the name is unique on both sides: no other namesake is
+    in question, and the list has no other row of that name (`is_only_row`).
+    """
+    doubtful_namesakes = [candidate for candidate in doubtful if candidate.person.name == row.name]
+    # People are compared by `pk`, because one person may be a candidate several times.
     likely_ids = {candidate.person.pk for candidate in likely}
-    has_no_rival = len(likely_ids) == 1 and all(candidate.person.pk in likely_ids for candidate in same_name)
+    has_rival_namesake = any(candidate.person.pk not in likely_ids for candidate in doubtful_namesakes)
+    is_only_namesake = len(likely_ids) == 1 and not has_rival_namesake
     is_confirmed_by_user = row.is_same_person
-    if has_no_rival and (is_only_row or is_confirmed_by_user):
+    if is_only_namesake and (is_only_row or is_confirmed_by_user):
         return _build_match_result(likely)
 
-    candidates_in_question = likely + (same_name or doubtful)
+    # People of another name are asked about only if there is no doubtful namesake.
+    doubtful_in_question = doubtful_namesakes or doubtful
+    candidates_in_question = likely + doubtful_in_question
     if is_confirmed_by_user:
         return _build_match_result(_keep_best_scored_candidates(candidates_in_question), sure=True)
     return _build_match_result(candidates_in_question, sure=False)
@@ -236,23 +273,41 @@ def _choose_among_weak_matches(
 def _judge_candidate_against_row(
     row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
 ) -> _Verdict:
-    """Judge whether a registered person is the one in an imported row, considering the list's other rows."""
+    """Judge whether a registered person is the one in a row: first by their own values, then by the other rows."""
     if person.name == row.name:
         verdict = _judge_same_name_candidate(row, person, agreement)
     else:
         verdict = _judge_differently_named_candidate(row, person, agreement)
 
+    # An outdated name, door or birth year is weak evidence. It is enough for a sure match, or to ask whether the
+    # person has come back or the year is wrong, but not for a likely match or any other question.
     if person.is_former_entry and verdict not in {_Fit.SURE, MatchDoubt.LEFT, MatchDoubt.YEAR}:
-        return None  # a former entry counts only where its door or telephone fits
+        return None
     if verdict is _Fit.SURE:
         return _check_sure_match_against_other_rows(row, person, agreement, list_index)
-    if list_index.is_one_typed_person and person.name == row.name:
+    if list_index.is_one_typed_person and person.name == row.name:  # a worker typed the row in; there is no list
         return _doubt_typed_namesake(row, person, agreement, verdict)
-
-    # The telephone must agree: a namesake now at the old door is somebody else.
-    came_back = verdict is MatchDoubt.LEFT and agreement.phone == _AGREES
-    if verdict is None or (list_index.has_other_row_for(person, row) and not came_back):
+    if verdict is None:
         return None
+    return _check_weak_match_against_other_rows(row, person, agreement, verdict, list_index)
+
+
+def _check_weak_match_against_other_rows(
+    row: PersonInRow,
+    person: RegisteredPerson,
+    agreement: _FieldAgreement,
+    verdict: _Fit | MatchDoubt,
+    list_index: ImportedListIndex,
+) -> _Verdict:
+    """Return the verdict on a likely or doubtful candidate once the rest of the list is considered."""
+    # A person whom another row describes is not meant by this one. The exception is somebody who left and whose
+    # telephone this row has: the other row may be a namesake who now lives at the old door.
+    came_back = verdict is MatchDoubt.LEFT and agreement.phone == _AGREES
+    if list_index.has_other_row_for(person, row) and not came_back:
+        return None
+
+    # A list without doors and birth years has nothing that could confirm a namesake with another telephone.
+    # Such a list is taken to mean the people who are already registered, so the telephone counts as a new one.
     if verdict is MatchDoubt.PHONE and list_index.has_only_names:
         return _Fit.LIKELY
     return verdict
@@ -262,9 +317,13 @@ def _check_sure_match_against_other_rows(
     row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, list_index: ImportedListIndex
 ) -> _Fit | MatchDoubt:
     """Return the doubt that the list's other rows raise about an otherwise sure match, or `_Fit.SURE`."""
-    if agreement.weight <= 0 and list_index.has_other_row_for(person, row):  # door here, telephone in another row
+    # A match can be sure although a field conflicts. For example, the door agrees (+2) and the telephone
+    # conflicts (-2). If another row then has the person's telephone, either row may be the person's.
+    is_evidence_inconclusive = agreement.weight <= 0
+    if is_evidence_inconclusive and list_index.has_other_row_for(person, row):
         return MatchDoubt.PHONE if agreement.phone == _CONFLICTS else MatchDoubt.MOVED
 
+    # Without a birth year to compare, the person may equally be another row of this name at the door or telephone.
     if agreement.year == _UNKNOWN:
         if list_index.has_namesake_of_other_year(row):
             return MatchDoubt.SEVERAL
@@ -276,7 +335,11 @@ def _check_sure_match_against_other_rows(
 def _doubt_typed_namesake(
     row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, verdict: _Verdict
 ) -> MatchDoubt | None:
-    """Return why the counter asks about a namesake who is no certain match; a list asks about fewer."""
+    """Return why to ask about a namesake of a person whom a worker has typed in, or None if it is somebody else.
+
+    The namesake is no sure match. A worker who enters one person can answer at once, so this also asks about
+    namesakes whom an import would accept as likely, or pass over, without a question.
+    """
     if agreement.year == _CONFLICTS:
         return None
     if isinstance(verdict, MatchDoubt):
@@ -293,7 +356,11 @@ def _doubt_typed_namesake(
 
 
 def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement) -> _Verdict:
-    """Judge a person who has the row's name."""
+    """Judge a person who has the row's name.
+
+    A return, a move from another community and a different birth year are never accepted without a question.
+    The question is asked only if the other values make it plausible; otherwise the row is somebody else.
+    """
     birthday_agreement = compare_values_if_known(row.born, person.born)
     agrees_besides_door = _AGREES in (agreement.phone, agreement.number, birthday_agreement)
     agrees = agrees_besides_door or agreement.door == _AGREES
@@ -318,12 +385,17 @@ def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agree
 
 def _judge_unconfirmed_namesake(row: PersonInRow, agreement: _FieldAgreement) -> _Verdict:
     """Judge a namesake in the row's community whose door and telephone are unknown or differ."""
-    if agreement.door == _CONFLICTS and agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN:
+    only_name_agrees = agreement.door == _CONFLICTS and agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN
+    if only_name_agrees:
         return None
     if agreement.number == _AGREES:
         return _Fit.LIKELY if is_mere_row_counter(row.number) else _Fit.SURE
+
+    # Another door may mean a move or a second person of that name. Another number in the same list may mean a
+    # second person too; it has no doubt of its own, so it raises the same question.
     if _CONFLICTS in (agreement.door, agreement.number):
         return MatchDoubt.MOVED
+    # Another telephone is taken as a new one if the birth year agrees. Without a year, it may be a second person's.
     if agreement.phone == _CONFLICTS and agreement.year == _UNKNOWN:
         return MatchDoubt.PHONE
     return _Fit.LIKELY
@@ -432,7 +504,7 @@ def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bo
 
 
 def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
-    """Return whether a current resident has the row's name, birth year and phone, despite a "no" (不是)."""
+    """Return whether a current resident of the row's community has the row's name, birth year and telephone."""
     is_registered = person.pk > 0  # not one whom this import has yet to register
     lives_here = is_registered and not person.left and get_community_path(person.path) == get_community_path(row.path)
     return (

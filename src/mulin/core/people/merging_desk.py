@@ -240,7 +240,13 @@ def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewe
 def _build_field_choice(
     person: Person, other: Person, name: str, *, own: str, theirs: str, parameters: Any
 ) -> dict[str, Any]:
-    """Return whether the worker must `choose`, whether the other record's value is `taken`, and if `both` may stay."""
+    """Return the state of one field's radio buttons in the template `people/merge.html`.
+
+    `own` and `theirs` are the field's displayed texts in `person`, the record that stays, and in `other`.
+    The buttons are shown if `choose` is true, and `taken` checks the one for the other record's value.
+    `both` describes a third button, which keeps both homes: whether it is `offered`, and whether it is checked.
+    """
+    # The person left and was later registered anew, so the other record has the present home.
     came_back = person.left_on is not None and other.left_on is None
     if name in parameters:
         takes_theirs = parameters[name] == OTHER
@@ -249,7 +255,10 @@ def _build_field_choice(
     else:
         takes_theirs = bool(theirs) and not own
 
-    values_differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
+    # Neither comparison is enough alone: two telephones can look alike once masked, and two birth dates can
+    # differ within the one `birth_year`.
+    stored_values_differ = _get_comparable_value(person, name) != _get_comparable_value(other, name)
+    values_differ = stored_values_differ or own != theirs
     needs_choice = values_differ and bool(own and theirs)
 
     both_live_here = person.left_on is None and other.left_on is None

@@ -28,7 +28,11 @@ ASKED = "asked_about"  # says for which door and people the answers were given
 
 
 class Destination(NamedTuple):
-    """The household that some residents join, or None for one of their own, and their relations by primary key."""
+    """The household that some residents join, or None for one of their own, and their relations to its head.
+
+    `relations` is keyed by a person's primary key. The value "" stores the relation as unknown. A person who is
+    left out keeps the stored relation if it still holds after the move.
+    """
 
     household_to_join: Household | None
     relations: dict[int, str]
@@ -71,13 +75,25 @@ def _note_question_asked(form: forms.Form, subject: str) -> bool:
     return was_asked
 
 
+def _do_relations_hold_in_own_household(people: Sequence[Person]) -> bool:
+    """Return whether the people's stored relations stay true if they join no other household.
+
+    They do if the people are all the members of one household, or if none of them has a household.
+    """
+    return do_relations_still_hold(people, household=None)
+
+
 def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Place) -> Destination:
     """Return a sent form's answers about a move, or add the questions to it and raise `Question`.
+
+    The questions depend on the door, so they can be asked only once the form is sent and valid. On that first POST,
+    `Question` makes the page show the form again with the added fields. On the second POST the form is again
+    validated without them, so the answers are read from `form.data`.
 
     Nothing is asked of a whole household, or of one person, who moves to a door where nobody lives.
     """
     households = _list_households_to_join(people, place)
-    if not households and (len(people) == 1 or do_relations_still_hold(people, household=None)):
+    if not households and (len(people) == 1 or _do_relations_hold_in_own_household(people)):
         return Destination(household_to_join=None, relations={})
 
     relation_names = {person.pk: f"relation-{person.uuid}" for person in people}
@@ -98,7 +114,8 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
 
     relations = {pk: data.get(name, "") for pk, name in relation_names.items()}
     is_nothing_given = chosen_household is None and not any(relations.values())
-    if is_nothing_given and do_relations_still_hold(people, household=None):
+    # A whole household that stays on its own and leaves every relation blank keeps the stored relations.
+    if is_nothing_given and _do_relations_hold_in_own_household(people):
         return Destination(household_to_join=None, relations={})
     return Destination(chosen_household, relations)
 

@@ -153,19 +153,26 @@ def parse_name_list(text: str) -> list[ListedName]:
 
 
 def _match_listed_name(entry: ListedName, namesakes: list[Person], preferred: Collection[Person]) -> ListedName:
+    """Return the entry with its candidates, narrowed by its address, its telephone and the `preferred` people.
+
+    A telephone or a preference that fits none of the namesakes is ignored. An address that fits none of them
+    makes the entry a question about all the namesakes, even if there is only one.
+    """
     if not namesakes:
         is_plausible = looks_like_full_name(entry.name) or may_be_personal_name(entry.name)
         return replace(entry, is_certain=is_plausible)
 
-    # Unlike the address, the telephone and the preference narrow the choice only if somebody is left.
     fitting = namesakes
     if entry.address:
+        # The address is the only step that can leave nobody.
         fitting = narrow_namesakes(fitting, entry.address)
+        if not fitting:
+            return replace(entry, candidates=tuple(namesakes), is_certain=False)
     if entry.phone and len(fitting) > 1:
         fitting = [person for person in fitting if person.phone == entry.phone] or fitting
     fitting = [person for person in fitting if person in preferred] or fitting
 
-    return replace(entry, candidates=tuple(fitting or namesakes), is_certain=len(fitting) == 1)
+    return replace(entry, candidates=tuple(fitting), is_certain=len(fitting) == 1)
 
 
 def match_name_list(
@@ -202,20 +209,27 @@ def _may_mean_absent_namesake(entry: ListedName) -> bool:
 
 
 def _ask_about_absent_namesakes(entries: list[ListedName], viewer: Viewer, within: str) -> list[ListedName]:
-    """Turn each name without a resident into a question if the roll knows it as former, departed or elsewhere."""
-    pasted_by_position = {}
+    """Return the entries, with a question for each that may mean somebody whom the search by name has missed.
+
+    That search finds only the present names of the place's residents. It misses a person who has since been
+    renamed, who has left, or who lives in another community.
+    """
+    # Each doubtful entry as a `PersonInRow`, the form in which the matcher for imported lists reads a person.
+    rows_by_position = {}
     for position, entry in enumerate(entries):
         if _may_mean_absent_namesake(entry):
             doors = find_typed_doors(entry.address, within)
-            pasted_by_position[position] = build_pasted_person(entry.name, doors, entry.phone, within)
-    former_namesakes = find_former_namesakes(list(pasted_by_position.values()), viewer, within)
+            rows_by_position[position] = build_pasted_person(entry.name, doors, entry.phone, within)
+    former_namesakes = find_former_namesakes(list(rows_by_position.values()), viewer, within)
 
-    for position, former in zip(pasted_by_position, former_namesakes, strict=True):
-        if former.renamed or former.absence:
+    checked_entries = list(entries)
+    for position, former in zip(rows_by_position, former_namesakes, strict=True):
+        renamed_residents = former.renamed  # they once had the entry's name, and can be chosen
+        if renamed_residents or former.absence:
             entry = entries[position]
-            candidates = (*entry.candidates, *former.renamed)
-            entries[position] = replace(entry, candidates=candidates, is_certain=False, absence=former.absence)
-    return entries
+            candidates = (*entry.candidates, *renamed_residents)
+            checked_entries[position] = replace(entry, candidates=candidates, is_certain=False, absence=former.absence)
+    return checked_entries
 
 
 class NameQuestions:

@@ -43,11 +43,14 @@ def _end_delegations(departure: DepartureContext) -> None:
 
     delegations = _list_active_delegations(departure.now).filter(affected)
     for delegation in delegations.select_related("principal").order_by("pk"):
-        # A consent that the delegate gave counts only if the delegation covered its day.
+        # `ends_on` is the last day in force, so it is normally the day before the departure. But a departure may be
+        # recorded late, after the delegate has given a consent for the principal. That consent counts only if the
+        # delegation covers its day, so the delegation runs until then. It also cannot end before it starts.
         consents = Consent.objects.filter(person=delegation.principal, given_by=delegation.delegate_id)
         last_consent_at = consents.aggregate(at=Max("given_at"))["at"]
         consent_day = to_local_date(last_consent_at) if last_consent_at else delegation.starts_on
-        last_day = max(delegation.starts_on, departure.day - timedelta(days=1), consent_day)
+        day_before_departure = departure.day - timedelta(days=1)
+        last_day = max(delegation.starts_on, day_before_departure, consent_day)
         departure.update_rows(Delegation.objects.filter(pk=delegation.pk), ends_on=last_day)
 
         principal = delegation.principal
@@ -74,7 +77,16 @@ def _preview_ending_delegations(person: Person, now: datetime) -> Iterator[str]:
 
 
 def register_life_events() -> None:
-    """Declare, for each foreign key to a person, what a departure and a merge do to its rows, and why."""
+    """Declare, for each foreign key to a person, what a departure and a merge do to its rows, and why.
+
+    A departure is a move away (`left`) or a death (`died`). The rows of an unchanged link stay as they are. Those of
+    a dormant link stay too, but their queries leave the departed person out. Those of an ending link are ended.
+
+    When two records of one person are merged, the rows move to the record that is kept (`OnMerge.MOVES`, the
+    default). With `OnMerge.ONE` they move too, but of two duplicates only one is left, or the merge is refused.
+    With `OnMerge.STAYS` they do not move. `running` returns the active rows, which `mulin verify` checks against
+    the declaration.
+    """
     bookkeeping_reason = "it is about the records, not about her life"
     links = (
         *(
@@ -116,8 +128,9 @@ def register_life_events() -> None:
             back=OnUndo.UNTOUCHED,
             merged=OnMerge.ONE,
             why="a printed certificate can always be checked",
+            # Among the certificates of courses, a merged person must not have two that agree in the columns `once`.
             running=lambda _now: Proof.objects.filter(thread__isnull=False),
-            once=("thread", "times", "minutes"),  # two rows that agree in these columns are duplicates
+            once=("thread", "times", "minutes"),
         ),
     )
     # `dated`: `end` writes the departure's date, so it runs again when that date is corrected.

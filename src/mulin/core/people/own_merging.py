@@ -32,7 +32,11 @@ def _resolve_merge_conflicts(merge: MergeContext) -> None:
 
 
 def _keep_fuller_course_certificate(merge: MergeContext) -> None:
-    """Keep the fuller of two certificates for one course, leaving the other with the merged-away record."""
+    """Leave the kept record one certificate for each course (`thread`) for which both records have any.
+
+    Of each record's latest certificate, the one with more minutes is kept; on a tie, that of the kept record.
+    All the others for that course, older ones included, end up with the record that is merged away.
+    """
     certificates = list(Proof.objects.filter(person__in=(merge.kept, merge.other), thread__isnull=False).order_by("pk"))
     latest = {(certificate.thread_id, certificate.person_id): certificate for certificate in certificates}
     for certificate in certificates:
@@ -43,9 +47,10 @@ def _keep_fuller_course_certificate(merge: MergeContext) -> None:
 
         fuller = latest_of_other if latest_of_other.minutes > latest_of_kept.minutes else latest_of_kept
         if certificate != fuller:
-            # The lesser one must end up with the merged-away record: it stays there, or is moved there.
+            # The merge later moves the other record's certificates to the kept one, unless they are excluded.
             merge.exclude_from_move(certificate)
-            merge.update_rows(Proof.objects.filter(pk=certificate.pk, person=merge.kept), person=merge.other)
+            if certificate.person_id == merge.kept.pk:
+                merge.update_rows(Proof.objects.filter(pk=certificate.pk, person=merge.kept), person=merge.other)
 
 
 def _apply_later_consent_withdrawals(merge: MergeContext, consenting: Person, withdrawing: Person) -> None:
