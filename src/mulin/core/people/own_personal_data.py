@@ -63,6 +63,7 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _preview_person_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    # `rows` may be a boolean that says whether there is anything to erase. The person's own record always exists.
     yield ErasureOutcome(rows=True)
 
 

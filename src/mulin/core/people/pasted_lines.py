@@ -1,4 +1,10 @@
-"""Matching the lines of a pasted chat sign-up list to residents; any doubt becomes a question."""
+"""Matching the lines of a pasted chat sign-up list to residents; any doubt becomes a question.
+
+Each line arrives parsed, as a `SignUpParty`. For example, "岁月静好 张三 3-201 2人" has the `door` "3-201" and the
+`words` 岁月静好 (a chat nickname) and 张三. `names` is empty unless at least two of the words look like full
+names, as in "张三、李四 3-201"; it then holds those words. `for_another` is set by wording such as 替我妈报名
+(signing up my mother).
+"""
 
 from __future__ import annotations
 
@@ -35,7 +41,9 @@ _OUTSIDER_WORDS = re.compile("小区|[苑村]|花园|外地|隔壁|邻居|朋友
 _MALE_TITLES = "爷|叔|伯|公|哥|先生"
 _FEMALE_TITLES = "姨|妈|姐|奶|婆|婶|女士"
 _SEXES = {"男": Sex.MALE.value, "女": Sex.FEMALE.value}
-# 小何 with a resident's door and phone may be a son; without a recorded sex, 何叔叔 or 何阿姨 may be a relative.
+# By a resident's recorded sex ("" if unknown): the forms of address that cannot be trusted to mean that resident, even
+# with the right surname. 何叔叔 (Uncle He) is not a woman, and if the sex is unknown, a title of either sex may mean a
+# relative. 小何 (young He) may be the resident's child, whatever the sex.
 _UNFITTING_ADDRESS_BY_SEX = {
     Sex.FEMALE.value: re.compile(f"(?:{_MALE_TITLES})$|^小"),
     Sex.MALE.value: re.compile(f"(?:{_FEMALE_TITLES})$|^小"),
@@ -105,6 +113,8 @@ def _split_words_at_name(party: SignUpParty, person: Person) -> tuple[list[str],
         if not found_name:
             continue
 
+        # A name is not cut out of a word in Latin letters or a transliterated name with a dot. There it may be only
+        # part of somebody else's name, as "Ann" is in "Joanna" and 买买提 in 阿依古丽·买买提.
         is_longer_name = _extends_name(before) or _extends_name(after)
         if is_longer_name or found_name.isascii() or "·" in word:
             continue
@@ -138,15 +148,20 @@ def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]
 
 
 def _addresses_somebody_else(form_of_address: re.Match[str], person: Person) -> bool:
+    """Return whether a form of address, such as 王阿姨 (Auntie Wang) or 老王 (old Wang), is not the resident's."""
     word = form_of_address.string
     surname = _get_addressed_surname(form_of_address)
-    if surname in person.name:  # it means the resident, unless the title is that of the other sex
+    if surname in person.name:  # it means the resident, unless its title does not fit
         has_title = form_of_address["before_title"] is not None  # 王阿姨 has one, 老王 has none
         if not has_title or not person.sex:
             return False
         return bool(_UNFITTING_ADDRESS_BY_SEX[person.sex].search(word))
-    # 某 completes the surname to a name. 阿姨 is read as 阿 and a surname, but means a person all the same.
-    return starts_with_surname(f"{surname}某") or word == "阿姨"
+
+    # The pattern also matches ordinary words, such as 小区, so the supposed surname has to be a real one.
+    # `starts_with_surname` expects a whole name, which the placeholder 某 supplies: 李某 is "a certain Li".
+    has_real_surname = starts_with_surname(f"{surname}某")
+    # 阿姨 (auntie) on its own matches as the prefix 阿 and the "surname" 姨. It has no surname, but is still a person.
+    return has_real_surname or word == "阿姨"
 
 
 def _may_name_another_person(
@@ -154,8 +169,10 @@ def _may_name_another_person(
 ) -> bool:
     """Return whether a sign-up line has a word that may mean somebody other than the matched resident.
 
-    Once the door or telephone has `confirmed` the resident, only the mention of a person counts. Before that,
-    only a nickname such as 岁月静好 passes, which WeChat puts first.
+    `confirmed` says that the line's door or telephone is the resident's too. The other words are then taken for
+    remarks, unless one of them refers to a person. With only the name to go by, the test is stricter: the one thing
+    allowed beside it is a chat nickname such as 岁月静好. WeChat puts the nickname first, so no word may follow the
+    name, and no word before it may look like a name or suggest an outsider.
     """
     before, after = _split_words_at_name(party, person) or ([], [])
     if not confirmed:
@@ -165,7 +182,9 @@ def _may_name_another_person(
             _LIKE_A_NAME.fullmatch(word) or starts_with_surname(word) or _OUTSIDER_WORDS.search(word) for word in before
         )
 
-    is_joined_to_another_word = any(person.name in word for word in party.joined_words)  # by 、, + or &
+    # `joined_words` are the words that 、, + or & ties to another word, as in "张三+小宝".
+    is_joined_to_another_word = any(person.name in word for word in party.joined_words)
+    # `mentions_company` finds words about companions: 我和 (I and) before a name, or 带孙子 (with grandson) after.
     return (
         is_joined_to_another_word
         or any(_names_somebody_else(word, person, neighbours) for word in (*before, *after))
@@ -186,7 +205,14 @@ def _mentions_another_resident(person: Person, mentioned: list[Person]) -> bool:
 def _match_by_full_name(
     party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person], neighbours: list[Person]
 ) -> LineMatch:
-    """Match a pasted line that contains the full name of at least one resident."""
+    """Match a pasted line that contains the full name of at least one resident.
+
+    - `named`: the residents whose name the line gives. The match, if any, is one of them.
+    - `by_phone`: the residents who have the line's telephone number.
+    - `mentioned`: the residents whose name occurs anywhere in the line, even inside a longer word.
+    - `neighbours`: the residents who have the line's telephone number or live at its door.
+    """
+    # The telephone, if it is that of a named resident, and then the door narrow down which of them is meant.
     fitting = [resident for resident in named if resident in by_phone]
     if not fitting:
         fitting = named
@@ -241,16 +267,18 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: s
     at_door = [person for person in people if person.place_id in door_ids]
     neighbours = sorted([*by_phone, *at_door], key=lambda person: person.name[0] not in surnames)
 
-    # A "named" resident's name is a word of its own; a "mentioned" one's may also be part of a word.
-    named = [person for person in people if person.name_key in words]
+    # A "mentioned" resident's name occurs anywhere in the line. To be "named", it has to be a word of its own. If no
+    # name is, one that is joined to other text (岁月静好王桂芳) will do, provided that the door or telephone fits too.
     mentioned = [person for person in people if person.name_key in possible_names]
-    if not named:
-        # A name that is joined to other words counts only where the door or telephone fits too.
-        named = [person for person in mentioned if person in neighbours and _split_words_at_name(party, person)]
+    named_by_whole_word = [person for person in people if person.name_key in words]
+    named = named_by_whole_word or [
+        person for person in mentioned if person in neighbours and _split_words_at_name(party, person)
+    ]
 
     named_neighbours_first = sorted(named, key=lambda person: person not in neighbours)
     candidates = tuple(dict.fromkeys([*named_neighbours_first, *mentioned, *neighbours]))[:MOST]
     addressed = _find_addressed_resident(party, neighbours, by_phone, door_ids)
+    has_several_names = bool(party.names)
 
     if party.for_another:
         match = LineMatch(question=_("可能是代他人报名。"))
@@ -260,7 +288,7 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: s
         match = LineMatch(resident=addressed)
     elif candidates:
         match = LineMatch(question=_("姓名不完整或与档案不一致。"))
-    elif party.names:
+    elif has_several_names:
         match = LineMatch(question=_("包含多个姓名。"))
     elif not words:
         match = LineMatch(question=_("未填写姓名。"))

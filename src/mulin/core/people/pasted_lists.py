@@ -1,4 +1,15 @@
-"""Comparison of a pasted chat sign-up list (接龙) with a stored list: new, known and vanished lines."""
+"""Comparison of a pasted chat sign-up list (接龙) with a stored list: new, known and vanished lines.
+
+A "party" is the people whom one line signs up. `entry.party` is what the line's text says about them:
+
+- `words` are the line's words without the door, telephone and head count. "岁月静好 张三 3-201 2人" has the words
+  岁月静好 (a chat nickname) and 张三, the `door` "3-201" and the `size` 2.
+- `names` is empty unless at least two of the words look like full names, as in "张三、李四 3-201". It then holds those.
+- `for_another` is set by wording such as 替我妈报名 (signing up my mother), and `doubt` is a reason to ask the worker.
+
+A line's `LineMatch` has the `resident` whom it certainly means, if any, and the `candidates` whom it may mean. Its
+`remarks` are the words beside that resident's name that were found to name nobody.
+"""
 
 from __future__ import annotations
 
@@ -74,7 +85,10 @@ class NewPastedLine:
 
     @property
     def names(self) -> list[str]:
-        """The names on a line that has several, without remarks that only look like one."""
+        """The names on a line that has several, without remarks that only look like a name.
+
+        For example, 高血压 (hypertension) in "王桂芳 高血压 3-201" begins with a surname but is a remark.
+        """
         return [name for name in self.entry.party.names if name not in self.match.remarks]
 
     @property
@@ -87,6 +101,8 @@ class NewPastedLine:
     def everybody(self) -> list[Person | GuestDetails]:
         """All the people a pasted sign-up line names; empty if only one, or if a resident has a namesake."""
         written = self.entry.party
+        # A resident is recognised by any word that equals a recorded name, however unusual. A guest has no record to
+        # compare with, so only a word that looks like a name (`named_guests`) makes one.
         words = {build_name_key(word) for word in written.words}
         residents = [person for person in self.match.candidates if person.name_key in words]
         people: list[Person | GuestDetails] = [
@@ -99,7 +115,12 @@ class NewPastedLine:
         return people
 
     def _list_chosen_people(self, answer: str, size: int) -> list[Person | GuestDetails]:
-        """Return the people for the worker's answer: a resident's uuid, `ALL_NAMED`, or else a guest."""
+        """Return the people for the worker's answer: a resident's uuid, `ALL_NAMED`, or else a guest.
+
+        `size` is the head count that the worker confirmed. A guest is normally named after the whole line. For example,
+        "张三 李四 3-201" with a size of 1 is the guest "张三 李四 3-201". With a size of 2, the words are two people:
+        this returns "张三 3-201", who gets the door and the telephone, and `build_party` adds 李四.
+        """
         written = self.entry.party
         whole_line_as_guest = GuestDetails(self.guest_name, written.phone)
         if answer == ALL_NAMED:
@@ -109,7 +130,8 @@ class NewPastedLine:
             if str(person.uuid) == answer:
                 return [person]
 
-        if self.names and size > 1:  # the line names several guests, of whom the first gets the door and telephone
+        is_party_of_named_guests = self.names and size > 1
+        if is_party_of_named_guests:
             return [GuestDetails(f"{self.names[0]} {written.door}".strip(), written.phone)]
         return [whole_line_as_guest]
 
@@ -133,18 +155,22 @@ class NewPastedLine:
 
 @dataclass(frozen=True)
 class PastePlan:
-    """The changes that pasting would make to a sign-up list; `earlier_lines` says which are still listed."""
+    """The changes that pasting would make to a sign-up list."""
 
     new: list[NewPastedLine]
+    # The lines that were pasted before, each with whether its people are still on the list.
     earlier_lines: list[tuple[SignUpLine, bool]]
-    vanished_names: dict[str, str]  # names by line key
-    other: tuple[str, ...]
-    withdrawn: dict[str, str] = field(default_factory=dict)  # the same for those who added a line such as 请假
+    vanished_names: dict[str, str]  # by line key, the names of the listed people whose line is missing from this paste
+    other: tuple[str, ...]  # the pasted lines that are no sign-ups: headings, examples and empty numbers
+    withdrawn: dict[str, str] = field(default_factory=dict)  # like `vanished_names`, for those who wrote 请假 (excused)
     lines: dict[str, SignUpLine] = field(default_factory=dict)  # every line of this paste, by its key
 
 
 class _Preselection(NamedTuple):
-    """The choice preselected for a pasted line, a remark, and whether it may not be a real sign-up."""
+    """The choice preselected for a pasted line, a remark, and whether it may not be a real sign-up.
+
+    `answer` is a resident's uuid, `GUEST` or `SKIP`, or "" if the worker has to choose.
+    """
 
     answer: str
     remark: str
@@ -178,18 +204,27 @@ def _describe_sign_up_doubt(entry: SignUpLine, *, numbered: bool) -> str:
 
 
 def _preselect_choice_for_pasted_line(
-    entry: SignUpLine, match: LineMatch, *, numbered: bool, taken: set[object], viewer: Viewer
+    entry: SignUpLine,
+    match: LineMatch,
+    *,
+    numbered: bool,
+    listed_people: set[Person],
+    listed_name_keys: set[str],
+    viewer: Viewer,
 ) -> _Preselection:
-    """Preselect the choice for a pasted line; `taken` holds the people and name keys already on the list."""
-    party = entry.party
-    name = build_name_key("".join(entry.party.words))
+    """Preselect the choice for a pasted line, given who is on the list already.
+
+    A guest is listed under the name and any door, such as "张三 3-201", so `listed_name_keys` has keys of both forms.
+    """
+    written = entry.party
+    name = build_name_key("".join(written.words))
     names_organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
 
-    if entry.number == 1 and names_organiser and not party.door:
+    if entry.number == 1 and names_organiser and not written.door:
         return _Preselection(answer=SKIP, remark=_("可能是接龙发起人。"), may_be_void=True)
     if doubt := _describe_sign_up_doubt(entry, numbered=numbered):
         return _Preselection(answer="", remark=doubt, may_be_void=True)
-    if match.resident in taken:
+    if match.resident in listed_people:
         return _Preselection(answer=SKIP, remark=_("该居民已在名单中，或与上文重复。"), may_be_void=True)
 
     if match.resident:
@@ -198,11 +233,12 @@ def _preselect_choice_for_pasted_line(
             remark = _("“%(words)s”已视为备注或昵称。") % {"words": " ".join(match.remarks)}
         return _Preselection(answer=str(match.resident.uuid), remark=remark, may_be_void=False)
 
-    is_name_and_door_taken = build_name_key(name + party.door) in taken
-    is_guest_name_taken = name in taken and not match.candidates
+    is_name_and_door_taken = build_name_key(name + written.door) in listed_name_keys
+    is_guest_name_taken = name in listed_name_keys and not match.candidates
     if name and (is_name_and_door_taken or is_guest_name_taken):
         return _Preselection(answer="", remark=_("已有同名人员报名。"), may_be_void=True)
 
+    # `match.question` says why the line could not be matched for certain. Without one, it is plainly a guest's.
     answer = "" if match.question else GUEST
     return _Preselection(answer=answer, remark=match.question, may_be_void=False)
 
@@ -220,21 +256,28 @@ def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, ma
 
 
 def _is_line_for_same_people(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
-    """Return whether an edited line, say with a telephone added, still means exactly these people."""
+    """Return whether an edited line, say with a telephone added, still means exactly these people.
+
+    An edit is accepted without asking the worker, so the answer is False whenever the line leaves any doubt.
+    """
     written = entry.party
     first_member = party[0]
-    names_several_strangers = written.names and not match.resident
-    if written.doubt or written.for_another or names_several_strangers or written.size != len(party):
+    has_several_names_and_no_resident = written.names and not match.resident
+    is_unclear = written.doubt or written.for_another or has_several_names_and_no_resident
+    if is_unclear or written.size != len(party):
         return False
     if match.resident:
         return match.resident == first_member.person
-    if match.candidates:
+    if match.candidates:  # it may mean one of these residents, which only the worker can decide
         return False
 
+    # The line is a guest's. Another telephone number suggests another guest of the same name.
     stored_phone = first_member.person.phone if first_member.person else ""
     if written.phone and stored_phone and written.phone != stored_phone:
         return False
 
+    # A guest's stored name is the words and the door of the earlier line (see `guest_name`), so parsing it recovers
+    # both. The words must be the same; a door may have been added, but not changed.
     earlier = parse_sign_up_line(first_member.name)
     return bool(written.words) and written.words == earlier.words and earlier.door in {"", written.door}
 
@@ -290,8 +333,8 @@ def _build_new_lines(
     viewer: Viewer,
 ) -> list[NewPastedLine]:
     """Preselect a choice for each position in `matches`; a line's people count as listed for the lines after it."""
-    taken: set[object] = {member.person for member in staying if member.person}
-    taken |= {build_name_key(member.name) for member in staying}
+    listed_people = {member.person for member in staying if member.person}
+    listed_name_keys = {build_name_key(member.name) for member in staying}
     numbered = any(entry.number is not None for entry in entries)
 
     new_lines = []
@@ -305,42 +348,57 @@ def _build_new_lines(
             remark = _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。")
             choice = _Preselection(answer="", remark=remark, may_be_void=True)
         else:
-            choice = _preselect_choice_for_pasted_line(entry, match, numbered=numbered, taken=taken, viewer=viewer)
+            choice = _preselect_choice_for_pasted_line(
+                entry,
+                match,
+                numbered=numbered,
+                listed_people=listed_people,
+                listed_name_keys=listed_name_keys,
+                viewer=viewer,
+            )
 
         new_line = NewPastedLine(
             position, key, entry, match, answer=choice.answer, remark=choice.remark, may_be_void=choice.may_be_void
         )
         new_lines.append(new_line)
         if new_line.answer != SKIP:
-            taken.add(match.resident or build_name_key(new_line.guest_name))
+            if match.resident:
+                listed_people.add(match.resident)
+            else:
+                listed_name_keys.add(build_name_key(new_line.guest_name))
     return new_lines
 
 
 def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
-    """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
+    """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before.
+
+    A line's key is a hash of its text, and each member stores the key of the line that added them. A line is new if no
+    member, current or former, has its key. A listed party has vanished if no line of this paste has its key.
+    """
     pasted = parse_sign_up_list(text)
     members = target.list_members()
-    keys = _hash_pasted_lines(pasted.entries)
-    parties = _group_active_members_by_line_key(members)
-    vanished = {key: party for key, party in parties.items() if key not in keys}
+    text_keys = _hash_pasted_lines(pasted.entries)
+    listed_parties = _group_active_members_by_line_key(members)
+    seemingly_vanished = {key: party for key, party in listed_parties.items() if key not in text_keys}
 
-    earlier_keys = {member.line_key for member in members}
-    new_positions = [position for position, key in enumerate(keys) if key not in earlier_keys]
+    stored_keys = {member.line_key for member in members}
+    unknown_positions = [position for position, key in enumerate(text_keys) if key not in stored_keys]
     line_matches = match_signups_to_residents(
-        [pasted.entries[position].party for position in new_positions], target.place_path, viewer
+        [pasted.entries[position].party for position in unknown_positions], target.place_path, viewer
     )
-    matches = dict(zip(new_positions, line_matches, strict=True))
+    seemingly_new = dict(zip(unknown_positions, line_matches, strict=True))
 
-    # An edited line is neither new nor vanished: it keeps its key, and so its place on the list.
-    for position, old_key in _find_edited_lines(pasted.entries, matches, vanished).items():
-        keys[position] = old_key
-        del vanished[old_key]
-        del matches[position]
+    # Editing a line changes its hash, so it looks like one new line and one vanished party. It is neither: it keeps its
+    # old key, and so its place on the list.
+    old_keys_by_position = _find_edited_lines(pasted.entries, seemingly_new, seemingly_vanished)
+    keys = [old_keys_by_position.get(position, key) for position, key in enumerate(text_keys)]
+    vanished = {key: party for key, party in seemingly_vanished.items() if key not in old_keys_by_position.values()}
+    new_matches = {position: match for position, match in seemingly_new.items() if position not in old_keys_by_position}
 
     new_lines = _build_new_lines(
         pasted.entries,
         keys,
-        matches,
+        new_matches,
         staying=[member for member in members if member.active and member.line_key not in vanished],
         vanished_first_members=[party[0] for party in vanished.values()],
         skipped=skipped,
@@ -351,12 +409,12 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     return PastePlan(
         new=new_lines,
         earlier_lines=[
-            (entry, keys[position] in parties)
+            (entry, keys[position] in listed_parties)
             for position, entry in enumerate(pasted.entries)
-            if position not in matches
+            if position not in new_matches
         ],
         vanished_names={key: _join_member_names(party) for key, party in vanished.items()},
         other=pasted.other,
         lines=dict(zip(keys, pasted.entries, strict=True)),
-        withdrawn=_find_withdrawn_parties(parties, vanished.keys(), leaving),
+        withdrawn=_find_withdrawn_parties(listed_parties, vanished.keys(), leaving),
     )

@@ -153,19 +153,23 @@ def _list_skipped_line_keys(prefix: str) -> set[str]:
 def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
     """Store which pasted lines the worker left out (不加入), so that a later paste leaves them out too.
 
-    The first line of somebody who withdrew further down counts as left out too. A line that was left out
-    before and is taken now loses its record.
+    Skipped lines have no table of their own. Each is a row of `Once`, the table of used form tokens, whose key is this
+    list's prefix and the line's key. A line that was left out before and is taken now loses its row.
+
+    Somebody may sign up on one line and withdraw on a later one. The first line stays in the chat, so if the worker
+    removed that sign-up, its line is recorded as left out too.
     """
     prefix = _build_skipped_line_token_prefix(request)
     now = timezone.now()
-    answers = [(line, form.cleaned_data[person_field.name]) for line, (person_field, _size_field) in form.list_rows()]
+    choices = [(line, form.cleaned_data[person_field.name]) for line, (person_field, _size_field) in form.list_rows()]
     withdrawn = []
     if form.plan:
         withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]]
 
     with write_to_register(by=request.viewer, now=now):
-        Once.objects.filter(key__in=[prefix + line.key for line, answer in answers if answer != SKIP]).delete()
-        newly_skipped = [line.key for line, answer in answers if answer == SKIP and line.answer != SKIP]
+        Once.objects.filter(key__in=[prefix + line.key for line, chosen in choices if chosen != SKIP]).delete()
+        # `line.answer` is the preselected choice. Only a skip that was the worker's own decision is recorded.
+        newly_skipped = [line.key for line, chosen in choices if chosen == SKIP and line.answer != SKIP]
         for key in [*withdrawn, *newly_skipped]:
             idempotency.claim_form_token(prefix + key, now=now)
 
@@ -216,6 +220,9 @@ def serve_signup_paste_page(
 ) -> HttpResponse:
     """Serve the page that pastes a chat sign-up list into a list; the caller has checked the permission.
 
+    The page has two steps: posting the text shows a preview, and posting the preview saves it. `form.is_previewed` is
+    true for the second step, unless the worker has edited the text since; the edited text is then previewed again.
+
     `record_lines` is given every line of a saved paste by its key, also those that were pasted before.
     """
 
@@ -241,11 +248,13 @@ def serve_signup_paste_page(
         has_sign_ups = preview.plan and (preview.plan.new or preview.plan.earlier_lines)
         require(has_sign_ups, _("未识别到报名信息，请粘贴完整的接龙内容。"))
 
-        confirmation = replace(action, button=_("确认加入名单"))
+        confirmation = replace(action, button=_("确认加入名单"))  # `action` is this page's own, defined below
+        # `name` tells apart the actions of a page that has several; this page has only one.
         return render_action(request, subject, confirmation, name="", form=preview)
 
-    confirming = bool(request.POST.get("previewed"))
-    button = _("确认加入名单") if confirming else _("下一步：核对")
+    # The button is labelled before there is a form, so this only tests whether the POST came from a preview.
+    is_posted_from_preview = bool(request.POST.get("previewed"))
+    button = _("确认加入名单") if is_posted_from_preview else _("下一步：核对")
     action = Action(
         TITLE,
         preview_or_save_lines,
@@ -255,4 +264,5 @@ def serve_signup_paste_page(
         button=button,
         fields="people/sign_up_list_fields.html",
     )
-    return serve_action(request, replace(subject, facts=""), action)
+    subject_without_sidebar = replace(subject, facts="")  # `facts` is the template that is shown beside the form
+    return serve_action(request, subject_without_sidebar, action)

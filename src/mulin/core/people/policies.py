@@ -1,4 +1,9 @@
-"""Access policies for people's data: the person concerned, and the staff of their place."""
+"""Access policies for people's data: the person concerned, and the staff of their place.
+
+`viewer.build_scope_filter(verb)` returns a `Q` for the places where the viewer holds a permission. It is empty only if
+the permission holds everywhere, and `|` then drops it. That never happens for a signed-in user, whose roles each name
+a place, but only for a viewer that is built in code. The policies that do not test for it rely on this.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +40,8 @@ class PersonPolicy:
 
     @staticmethod
     def _build_second_home_filter(viewer: Viewer) -> Q:
+        # A second home is known from merging two records of one person. The filter applies to that `Merge` row, whose
+        # `other` is the record that was merged away and still has the second address.
         return build_second_home_filter(viewer.build_scope_filter("people.read", "other__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Person) -> bool:

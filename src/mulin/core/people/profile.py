@@ -85,7 +85,12 @@ def register_open_case_source(name: str, source: CaseSource) -> None:
 
 
 def register_care_recipient_condition(name: str, condition: CareRecipientCondition) -> None:
-    """Register who is looked after: given the columns of a person and a time, a `Q` for being so at any time since."""
+    """Register an app's test for whether a person is looked after, for use by `build_care_recipient_filter`.
+
+    `condition` is called with the names of two columns of the rows being filtered: one holds a person and the other a
+    time, for example "person" and "round__made_at". It returns a `Q` for the rows whose person has been registered for
+    care at any moment since that time.
+    """
     _care_recipients.add(name, condition)
 
 
