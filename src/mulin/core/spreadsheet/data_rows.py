@@ -71,7 +71,8 @@ def extract_data_rows(
     width = max(len(line.cells) for line in heading_lines)
     merges_by_row, merge_widths = _index_merged_cells(grid)
     detector = UnfilledRowDetector(heading_lines)
-    # By column, the last row and the value of the merged cell that reaches down to the current row.
+    # A cell that is merged downwards has its value only in its first row, and is copied into the rows below. This holds
+    # the last row and the value of each such cell by column, until `_fill_merged_cells` finds that it has ended.
     open_merges: dict[int, tuple[int, SheetCell]] = {}
 
     data_rows: list[SheetRow] = []
@@ -88,6 +89,8 @@ def extract_data_rows(
 
         filled_columns = list_filled_columns(line)
         last_row = data_rows[-1] if data_rows else None
+        # A row with only its row number is normally an unused line of a form. It is data if a merged cell gives it a
+        # value, such as a name merged over two rows. A merged place name does not count: forms come with it filled in.
         continues_row = _continues_merged_row(line, open_merges, detector)
         if not continues_row and detector.is_unfilled_row(line, filled_columns, last_row):
             skipped_rows.append(("unfilled", line))
@@ -207,7 +210,7 @@ def _classify_non_data_row(
         return "total"
 
     is_ruled_line = (
-        len(first_text) > 2
+        len(first_text) > 2  # "-" and "--" may just stand for an empty value
         and _DASHES.fullmatch(first_text)
         and all(_DASHES.fullmatch(text) for _column, text in other_cells)
     )
@@ -223,9 +226,11 @@ def _classify_non_data_row(
         if is_mostly_empty or is_mostly_merged or has_only_notes:
             return "note"
 
+    # A title such as 第三组 stands alone in its row, either merged across the list or recognisable by its wording.
+    # An entry can look the same: it may have two cells merged, or fill only one cell of a list of two columns.
     if not other_cells:
-        spans_row = merge_width > 2 or merge_width == width
-        if spans_row or (width > 2 and _SECTION_TITLE.fullmatch(first_text)):
+        is_merged_across_list = merge_width > 2 or merge_width == width
+        if is_merged_across_list or (width > 2 and _SECTION_TITLE.fullmatch(first_text)):
             return "part"
 
     return ""
@@ -247,7 +252,12 @@ def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_
 
 
 def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow]) -> bool:
-    """Return whether a value is a count of the rows above; a year below another year is data."""
+    """Return whether a cell of a row that is labelled as a total is plausible as a total, rather than personal data.
+
+    Anything that looks like a count or amount (128, ¥1,200.50, 共35人), a further label (小计) or a dash passes without
+    being compared with the rows above. Any other number, such as one as long as a telephone number, passes only if it
+    is the sum of its column. A year below another year is data.
+    """
     cells_above = data_rows[-1].cells if data_rows else ()
     if _YEAR.fullmatch(text) and column < len(cells_above) and _YEAR.match(cells_above[column].text):
         return False

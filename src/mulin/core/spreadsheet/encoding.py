@@ -52,7 +52,12 @@ def decode_unknown_encoding(data: bytes) -> str:
 
 
 def _detect_utf16_without_bom(data: bytes) -> str:
-    """Detect UTF-16 without a byte order mark, from the NUL bytes beside line ends and separators."""
+    r"""Detect UTF-16 without a byte order mark, from the NUL bytes beside line ends and separators.
+
+    UTF-16 stores a comma as the low byte "," and the high byte NUL: b",\x00" in little-endian and b"\x00," in
+    big-endian order. So its separators all stand at even offsets, or all at odd ones. In UTF-8 or GB 18030 they stand
+    at both, and only a stray NUL makes one of them look like such a pair.
+    """
     start = data[:_SAMPLE_BYTES]
     if b"\x00" not in start:
         return ""
@@ -63,9 +68,9 @@ def _detect_utf16_without_bom(data: bytes) -> str:
         separator_count = sum(
             byte in _SEPARATOR_BYTES and high_byte == 0 for byte, high_byte in zip(low_bytes, high_bytes, strict=False)
         )
-        # A NUL beside a separator may stand in any text, so such pairs must outnumber the misplaced separators.
-        misplaced_count = sum(byte in _SEPARATOR_BYTES for byte in high_bytes)
-        if separator_count > misplaced_count:
+        # A separator in the position of a high byte speaks against this encoding.
+        separators_in_high_bytes = sum(byte in _SEPARATOR_BYTES for byte in high_bytes)
+        if separator_count > separators_in_high_bytes:
             return encoding
 
     return ""

@@ -45,7 +45,8 @@ def analyze_headings(head: tuple[str, ...]) -> SheetHeadings:
 def _reduce_to_core_words(keys: list[str]) -> list[str]:
     """Replace each unknown heading by its owner and core word, unless a known heading says the same.
 
-    In 户主的联系方式, the owner is 户主 and the core word is 电话.
+    `find_core_heading` splits a heading into its owner (whose value it is) and the standard word for the rest. For
+    example, 户主的联系方式 has the owner 户主, and 联系方式 is a synonym of the core word 电话, so it becomes 户主电话.
     """
     known_headings = get_known_headings()
     cores = [find_core_heading(key) for key in keys]
@@ -59,8 +60,10 @@ def _reduce_to_core_words(keys: list[str]) -> list[str]:
             reduced_keys.append(key)
             continue
 
-        has_plain_owner = not core.owner or is_person_role(core.owner)
-        if has_plain_owner and _get_meaning(core) not in taken_meanings:
+        # Whatever precedes the core word is taken as the owner. If that names no person, the heading may mean something
+        # else altogether, so it is left as it is.
+        is_owner_absent_or_person = not core.owner or is_person_role(core.owner)
+        if is_owner_absent_or_person and _get_meaning(core) not in taken_meanings:
             reduced_keys.append(core.owner + core.word)
         else:
             reduced_keys.append(key)
@@ -68,7 +71,10 @@ def _reduce_to_core_words(keys: list[str]) -> list[str]:
 
 
 def _get_meaning(core: CoreHeading) -> CoreHeading:
-    """Return what a heading competes for; an import reads its door from an address or from a room number."""
+    """Return a value that is equal for headings that give the same information.
+
+    An import can read the door from an address (住址) or from a number (房号, 门牌号), so they count as one.
+    """
     return core._replace(word="住址") if core.word in {"房号", "门牌号"} else core
 
 

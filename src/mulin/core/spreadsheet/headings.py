@@ -68,10 +68,13 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
 
 
 def _find_first_wide_row(lines: Sequence[SheetRow], known: Collection[str]) -> int:
-    """Return the index of the first row that is more than half as wide as the widest."""
+    """Return the index of the first row that is more than half as wide as the widest, or is a lone known heading.
+
+    In a CSV file of one column, an entry with unquoted commas is split into several cells. The heading in the first
+    line then has one cell and would be passed over as too narrow, so it is accepted separately.
+    """
     widths = [len(list_filled_columns(line)) for line in lines]
     greatest_width = max(widths)
-    # A list of one column is narrower than its rows where these have commas in them.
     return next(
         index
         for index, line in enumerate(lines)
@@ -91,11 +94,12 @@ def _could_be_heading_row(line: SheetRow) -> bool:
 def _is_upper_heading_row(line_above: SheetRow, line: SheetRow) -> bool:
     """Return whether the row above also holds headings: group names, or headings spanning both rows."""
     text_above = "".join(cell.text for cell in line_above.cells)
+    has_label_with_colon = "：" in text_above  # a line such as "填报单位：…  日期：…" belongs to the title
     return (
         line_above.number == line.number - 1
         and len(list_filled_columns(line_above)) > 1
         and _could_be_heading_row(line_above)
-        and "：" not in text_above
+        and not has_label_with_colon
     )
 
 

@@ -131,8 +131,9 @@ def _is_inside(character: dict[str, Any], box: Box) -> bool:
 
 def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> DocumentTable:
     """Return the table whose cells have these boxes, with rows and columns counted from 1."""
-    # The distinct left and top edges are where the columns and rows begin. So the number of edges that lie before a
-    # coordinate, which `bisect_left` gives, is the number of the column or row that it is in, or that it ends.
+    # The distinct left and top edges are where the columns and rows begin, and `bisect_left` counts the edges that lie
+    # strictly before a coordinate. For example, with the tops [0, 20, 40], a character at 25 has two before it and is
+    # in row 2.
     lefts = sorted({left for left, _top, _right, _bottom in boxes})
     tops = sorted({top for _left, top, _right, _bottom in boxes})
     characters_by_row = defaultdict(list)
@@ -143,6 +144,8 @@ def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> D
     cells = []
     for box in sorted(boxes, key=lambda box: (box[1], box[0])):  # by top, then left
         left, top, right, bottom = box
+        # A cell's own top edge is not before itself, so 1 is added: the top 20 gives 1 + 1 = row 2. Its bottom edge has
+        # the top of its last row before it: the bottom 40 gives row 2. Columns work in the same way.
         first_row = bisect_left(tops, top) + 1
         last_row = bisect_left(tops, bottom)
         first_column = bisect_left(lefts, left) + 1
@@ -156,7 +159,10 @@ def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> D
 
 
 def _read_cell_text(characters: list[dict[str, Any]], box: Box) -> str:
-    """Return a cell's text; a line break stays only if the cell was not too narrow for it."""
+    """Return a cell's text, without the line breaks that come from automatic wrapping.
+
+    A PDF does not say which line breaks were typed. If the text fills the cell's width, they are taken to be wraps.
+    """
     text = _UNMAPPED_GLYPH.sub("\ufffd", extract_text(characters)) if characters else ""
     if "\n" not in text:
         return text
@@ -164,6 +170,8 @@ def _read_cell_text(characters: list[dict[str, Any]], box: Box) -> str:
     font_size = max(character["size"] for character in characters)
     text_width = max(character["x1"] for character in characters) - min(character["x0"] for character in characters)
     left, _top, right, _bottom = box
+    # Wrapped text stops short of the borders by the cell's padding and by the character that did not fit. The width of
+    # two characters is allowed for that; a Chinese character is as wide as the font size.
     is_full = text_width + 2 * font_size >= right - left
     # A number that does not fit moves to the next line whole, and leaves room behind.
     has_moved_number = re.search(r"\D\n\d", text) is not None
@@ -171,9 +179,11 @@ def _read_cell_text(characters: list[dict[str, Any]], box: Box) -> str:
 
 
 def _join_row_cut_by_page(previous_block: Block, table: DocumentTable) -> DocumentTable:
-    """Add to the last row of a page what has run over to the next; return the next page's table without that.
+    """Append the part of a row that has run over to the next page to the last row of `previous_block`, in place.
 
-    `previous_block` is changed in place. A cell's `top` and `left` are its row and column, counted from 1.
+    Return the next page's `table` with that part blanked. The blank row stays, so that no cell has to be renumbered.
+    Unlike the coordinates of a `Box`, a `DocumentCell`'s `top` and `bottom` are row numbers and its `left` is a column
+    number, all counted from 1.
     """
     if not isinstance(previous_block, DocumentTable) or previous_block.width != table.width:
         return table

@@ -55,6 +55,7 @@ def read_spreadsheet(
     known_headings = get_known_headings()
     heading_start, heading_end = headings.find_heading_rows(grid, known_headings)
     top_lines = grid.lines[:heading_end]  # the titles and the headings
+    # `skip_messages` has a message for each reason for which rows were skipped; the reason "part" is a section title.
     lines, skip_messages, totals, notes = data_rows.extract_data_rows(
         grid, slice(heading_start, heading_end), known_headings
     )
@@ -67,6 +68,8 @@ def read_spreadsheet(
     heading_lines = top_lines[heading_start:]
     notices += _describe_skipped_surroundings(grid, title_lines, heading_lines)
 
+    # An unquoted comma gives a CSV row more cells than there are headings. This joins the surplus into the last named
+    # column, changing `lines` in place. `overflow` keeps that column's original cells by line number, to undo it.
     last_column, overflow = text.join_overflow_cells(grid, heading_lines, lines)
     hidden_columns = grid.hidden_columns
     used_columns = _find_used_columns(lines)
@@ -78,6 +81,7 @@ def read_spreadsheet(
     while column_names and not column_names[-1]:
         column_names.pop()
 
+    # The sheet's `title` is all text above the lowest heading row, so it includes upper heading rows as well.
     texts_above_last_heading = [cell.text for line in top_lines[:-1] for cell in line.cells]
     return Sheet(
         head=tuple(column_names),

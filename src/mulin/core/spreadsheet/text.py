@@ -97,11 +97,12 @@ def join_overflow_cells(
 ) -> tuple[int, dict[int, SheetCell]]:
     """Join the cells beyond the last heading into the last column, since an unquoted comma may have split them.
 
-    Return that column's index and, by line, the cells that were replaced. Empty trailing headings count as
-    unnamed columns, unless the last named column is free text: a spreadsheet adds them when it saves such a
-    file again.
+    For example, under the headings `name,note` the row `Li,old,deaf` becomes the cells "Li", "old,deaf" and "deaf".
+    `lines` is changed in place. Return the index of the last named column and, by line number, its original cells
+    ("old"). The import later asks the user whether joining was right. If not, it puts the original cell back, which is
+    why the surplus ("deaf") also stays where it is.
     """
-    width = max(len(line.cells) for line in heading_lines)
+    heading_width = max(len(line.cells) for line in heading_lines)  # including empty headings at the end
     last_column, last_heading = max(
         (index, cell.text) for line in heading_lines for index, cell in enumerate(line.cells) if cell.text
     )
@@ -112,8 +113,11 @@ def join_overflow_cells(
     if not longer_lines:
         return last_column, {}
 
+    # A heading row that ends in empty cells, such as `name,phone,,`, declares unnamed columns, and cells under these
+    # are no surplus. But a spreadsheet program that saves `name,note` with a split row again also pads it to
+    # `name,note,`. So after a column of free text, where commas are likely, the cells are joined all the same.
     is_free_text = normalize_heading(last_heading) in get_free_text_headings()
-    if not is_free_text and all(len(line.cells) <= width for line in longer_lines.values()):
+    if not is_free_text and all(len(line.cells) <= heading_width for line in longer_lines.values()):
         return last_column, {}
 
     rests = grid.read_rest(longer_lines, last_column)

@@ -40,10 +40,18 @@ RESIDENCE = (
 ROOM = ("房号", "房间号", "室号")
 
 _TEMPLATE_HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
-_TRAILING_UNIT = re.compile(r"(?<=[值额金积])[ /／]?(?:[万千]?元|亩|平方米|㎡)$")  # 原值/万元
+# A unit of money or area at the end of a heading, as in 原值/万元. It is matched only after a word
+# for a value (值), an amount (额), money (金) or an area (积), so that the 元 of 单元 (a building's entrance) stays.
+_TRAILING_UNIT = re.compile(r"(?<=[值额金积])[ /／]?(?:[万千]?元|亩|平方米|㎡)$")
 _SYMBOLS_AND_SPACES = re.compile(r"[*＊★※:：/、\s]+")
 # What forms put around a head: "2. 您的手机号 必填"
-_DECORATION = re.compile(r"^[*＊★※\s]*(?:\d{1,2}\s*[.、．]\s*)?(?:请(?:填写|输入))?(?:您的)?|[-—]?[必选]填项?[*＊\s]*$")
+_DECORATION = re.compile(
+    r"^[*＊★※\s]*"  # at the start, each of them optional: stars that mark a required field,
+    r"(?:\d{1,2}\s*[.、．]\s*)?"  # the question's number, such as "2.",
+    r"(?:请(?:填写|输入))?"  # "please fill in" or "please enter",
+    r"(?:您的)?"  # and "your"
+    r"|[-—]?[必选]填项?[*＊\s]*$"  # at the end: "required" (必填) or "optional" (选填)
+)
 
 
 def strip_heading_hint(head: str) -> str:

@@ -43,6 +43,7 @@ class DurableFileSystemStorage(Backend, FileSystemStorage):
         partial_file = target.with_name(f"{target.name}.{secrets.token_hex(4)}{PARTIAL}")
         try:
             partial_file.touch(mode=0o600)
+            # Both branches write the same bytes: a large file is streamed, and a small one is written in one call.
             if content.multiple_chunks():
                 with partial_file.open("wb") as file:
                     file.writelines(content.chunks())
