@@ -35,7 +35,9 @@ LONGEST = 600  # characters; the short form of a week with other hours on every 
 # 5:30-11:00 can only be a morning; 2:00-4:00 and 6:00-9:00 need not be
 EARLIEST = 5 * 60
 LATE_MORNING = 11 * 60
-MOST_EXCEPTED = 4  # days excepted from hours that name no days; more than that are the days of those hours
+# Hours that name no days are for the whole week, less the days that are said to be closed. If more days than this seem
+# to be closed, the writer probably named the open days, and the text is refused.
+MOST_EXCEPTED = 4
 # From a day's English abbreviation, Chinese numeral or digit to its number; Monday is 0, and 日 and 天 are both Sunday.
 _DAYS = (
     {name.lower(): number for number, name in enumerate(SHORT)}
@@ -132,15 +134,15 @@ class _HoursParser:
         self.day_part = ""  # the part of the day named for the next time, such as 下午
         self.is_next_day = False  # the next time is on the following day
 
-        # The previous rule.
+        # The previous rule, if it gave hours.
         self.previous_days = list[int]()
-        self.previous_named_no_days = False
+        self.previous_named_no_days = False  # its hours went to the whole week only because no days were named
 
     def assign_times_to_days(self) -> None:
-        """Assign the times just parsed to the days named; without any, to the previous rule's days, else to all.
+        """End a rule that has times by writing them into the week.
 
-        A later rule wins, but opens no day that was closed. It only adds to earlier hours where it is for the
-        same days, an afternoon or an evening. 每天 adds too, and skips the days whose hours it would overwrite.
+        A rule without days is for the days of the previous rule (周一至周五 8-12；14-17), or else for the whole week
+        (9-17). A day that was closed stays closed, so 周一休息；每天 9-17 does not open on Monday.
         """
         slots = self._pair_times_into_slots()
         meant_days = self.days or self.previous_days or range(7)
@@ -149,21 +151,25 @@ class _HoursParser:
             raise _UnparsableHours
 
         adds = self._decide_whether_slots_add(days, slots)
+        # 每天 does not replace hours that were given for particular days: in 周六 9-12；每天 8-17 Saturday keeps 9-12.
         if self.is_daily and not adds:
             unnamed_days = [day for day in days if day not in self.named_days]
             days = unnamed_days or days
 
-        # A rule that takes over the days of the previous one counts as naming days if that one did.
-        names_no_days = not self.days and (self.previous_named_no_days or not self.previous_days)
-        self._set_time_slots_for_days(days, slots, adds=adds)
-        self.previous_named_no_days = names_no_days
+        inherits_named_days = bool(self.previous_days) and not self.previous_named_no_days
+        has_named_days = bool(self.days) or inherits_named_days
+        self._set_time_slots_for_days(days, slots, adds=adds, names_no_days=not has_named_days)
 
     def _pair_times_into_slots(self) -> set[Slot]:
         """Return the rule's times as slots; reject a rule that is unfinished."""
         has_whole_slots = bool(self.times) and len(self.times) % 2 == 0
         if not has_whole_slots or self.is_holiday_pending or self.is_in_exception or self.is_break_pending:
             raise _UnparsableHours
-        if not self.days and len(self.closed_days) > MOST_EXCEPTED and not self.previous_days:  # 工作日 节假日除外 9-17
+
+        # In 工作日 节假日除外 9-17 the word 除外 is meant for the holidays, but has closed the five working days too.
+        # The hours would go to the weekend, which is the opposite of what the writer means.
+        is_for_whole_week = not self.days and not self.previous_days
+        if is_for_whole_week and len(self.closed_days) > MOST_EXCEPTED:
             raise _UnparsableHours
 
         opening_minutes = self.times[::2]
@@ -171,7 +177,12 @@ class _HoursParser:
         return set(zip(opening_minutes, closing_minutes, strict=True))
 
     def _decide_whether_slots_add(self, days: list[int], slots: set[Slot]) -> bool:
-        """Return whether new slots add to the hours that these days have, or replace them; reject a doubtful case."""
+        """Return whether new slots add to the hours that these days have, or replace them; reject a doubtful case.
+
+        Slots that overlap the earlier hours replace them: 每天 8-20；周日 9-12. Others add to them if they are for the
+        same days as the previous rule or for 每天, are called afternoon hours (每天 8-12；周三 下午2点到5点), or
+        begin in the evening (每天 8-12；周三 19-21).
+        """
         earlier_slots = {slot for day in days for slot in self.week[day]}
         are_disjoint = all(
             end <= earlier_start or earlier_end <= start
@@ -184,6 +195,7 @@ class _HoursParser:
 
         is_for_same_days = not self.days or set(days) == set(self.previous_days)
         is_meant_to_add = self.is_afternoon or self.is_daily or is_for_same_days
+        # In the short form a rule for other days simply replaces their hours, so there is nothing to guess.
         if self.short_form:
             return are_disjoint and is_meant_to_add
 
@@ -195,9 +207,17 @@ class _HoursParser:
             raise _UnparsableHours
         return adds
 
-    def _set_time_slots_for_days(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
-        """Write a rule into the week, where no slots mean closed, and get ready for the next rule."""
-        if self.previous_named_no_days and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
+    def _set_time_slots_for_days(
+        self, days: Iterable[int], slots: set[Slot], *, adds: bool = False, names_no_days: bool = False
+    ) -> None:
+        """Write a rule into the week, where no slots mean closed, and get ready for the next rule.
+
+        `days` are the days to write, while `self.days` are those that the text names. `names_no_days` is remembered
+        for the next rule as `previous_named_no_days`.
+        """
+        # In 9-17 周一至周五，节假日休息 the five days belong to the hours before them, but they have been read as days
+        # that 休息 closes. So many days after hours without days are refused.
+        if self.previous_named_no_days and len(set(self.days)) > MOST_EXCEPTED:
             raise _UnparsableHours
 
         for day in days:
@@ -207,11 +227,12 @@ class _HoursParser:
                 self.closed_days.add(day)
 
         self.previous_days = list(days) if slots else []
+        self.previous_named_no_days = names_no_days
         self.days = []
         self.times = []
         self.day_part = ""
         self.outer_day_count = 0
-        self.is_afternoon = self.is_daily = self.previous_named_no_days = False
+        self.is_afternoon = self.is_daily = False
 
     def _end_opening_hours_clause(self, mark: str) -> None:
         """Handle the end of a clause or a bracket in the text of opening hours."""
@@ -295,37 +316,52 @@ class _HoursParser:
         self.is_afternoon |= self.day_part.startswith(("下", "傍", "晚", "夜"))
 
     def _set_days_closed_or_open(self, text: str, *, closed: bool) -> None:
-        """Handle a word such as 休息 or 照常, which is about the days or the holidays named just before it."""
+        """Handle a word such as 休息 or 照常, which is about the days or the holidays named just before it.
+
+        The word may stand in a bracket or after 除, in the middle of another rule. In 周一至周五（周三除外）9-17 it is
+        about the inner day, 周三, and the outer days still await their hours. In 周一（休息） there is nothing else in
+        the bracket, so it is about the day outside.
+        """
         if self.times:
             self.assign_times_to_days()
 
-        # In 周一至周五（周三除外）9-17 the days outside the bracket still await their hours.
         inner_days = self.days[self.outer_day_count :]
-        has_inner_subject = inner_days or self.is_holiday_pending  # if not, the word is about the outer days
-        outer_days = self.days[: self.outer_day_count] if has_inner_subject else []
-        was_daily = self.is_daily
+        has_inner_subject = inner_days or self.is_holiday_pending
+        waiting_days = self.days[: self.outer_day_count] if has_inner_subject else []
+        are_waiting_days_daily = self.is_daily and bool(waiting_days)
 
-        del self.days[: len(outer_days)]  # set aside until the end of this method
+        # The word makes a rule of its own, without the waiting days.
+        self.days = self.days[len(waiting_days) :]
+        self._write_closed_or_open_rule(text, closed=closed)
+
+        # The rule that it interrupted, if any, goes on.
+        self.days = waiting_days
+        self.is_daily = are_waiting_days_daily
+        self.is_in_exception = False
+        self.outer_day_count = 0
+
+    def _write_closed_or_open_rule(self, text: str, *, closed: bool) -> None:
+        """Close the days of the current rule and, if it mentions public holidays, record whether it opens on them."""
         is_about_holidays = self.is_holiday_pending or "holidays" in text
         if not self.days and not is_about_holidays:
             raise _UnparsableHours
         if is_about_holidays:
             self.opens_on_holidays = not closed
             self.is_holiday_pending = False
+        if not self.days:
+            return
 
-        repeats_a_day = len(set(self.days)) < len(self.days)  # 周二至周日，周三休息
-        if repeats_a_day or (self.days and not closed):
+        # In 周二至周日，周三休息 the open days and the closed day have run into one list, which has 周三 twice.
+        repeats_a_day = len(set(self.days)) < len(self.days)
+        if repeats_a_day:
+            raise _UnparsableHours
+        if not closed:  # 周六照常 says that Saturday is open, but not at which hours
             raise _UnparsableHours
 
-        if self.days and self.day_part:
+        if self.day_part:
             self._close_half_day()
-        elif self.days:
+        else:
             self._set_time_slots_for_days(self.days, slots=set())
-
-        self.days = outer_days
-        self.is_in_exception = False
-        self.is_daily = was_daily and bool(outer_days)
-        self.outer_day_count = 0
 
     def _close_half_day(self) -> None:
         """Close half a day, as in 周五下午休息; reject this if the day's hours run through noon."""
@@ -381,14 +417,23 @@ class _HoursParser:
         self.is_next_day = False
 
     def _resolve_opening_minute(self, parsed_time: ParsedTime, *, has_day_part: bool) -> int:
-        """Return the minute at which a slot opens; reject an early hour that may be meant as an afternoon one."""
+        """Return the minute at which a slot opens; reject an early hour that may be meant as an afternoon one.
+
+        Three flags say how sure a time is, here and in `_resolve_closing_minute`:
+
+        - `has_day_part`: the text names its part of the day, as in 下午2点 and 2pm.
+        - `is_half_of_day_known`: the same, or only a 24-hour clock writes it so, as in 02:00 and 14:00.
+        - `may_mean_pm`: its half of the day is unknown, and it is so early that the afternoon is as likely, as 2:00 is.
+        """
         minute = _to_minute_of_day(parsed_time)
         if self.short_form or has_day_part or self.is_next_day:
             return minute
 
-        precedes_last_closing = bool(self.times) and minute < self.times[-1]  # 2:00 in 8:00-11:30，2:00-5:00
-        if minute < EARLIEST and (parsed_time.may_mean_pm or precedes_last_closing):
+        # A slot that opens before the previous one has closed suggests a 12-hour clock.
+        precedes_last_closing = bool(self.times) and minute < self.times[-1]
+        if minute < EARLIEST and (parsed_time.may_mean_pm or precedes_last_closing):  # 2:00-4:00
             raise _AmbiguousTime
+        # A later morning hour is believed unless it is out of order, as 6:00 is in 8:00-11:30，6:00-9:00.
         if precedes_last_closing and not parsed_time.is_half_of_day_known and minute < LATE_MORNING:
             raise _AmbiguousTime
 
@@ -400,14 +445,14 @@ class _HoursParser:
         minute = _to_minute_of_day(parsed_time)
         is_explicit = self.short_form or has_day_part or self.is_next_day
 
-        # After a start that names its part of the day, an earlier hour from 1 to 12 is in the afternoon:
-        # 下午2点到5点, 上午8点到1点.
+        # After a start that names its part of the day, an earlier hour from 1 to 12 is twelve hours later, if that is
+        # after the start and on the same day: 下午2点到5点 closes at 17:00, and 上午8点到1点 at 13:00.
         is_earlier_clock_hour = 60 <= minute < NOON + 60 and minute <= start
-        if self.opening_has_day_part and not is_explicit and is_earlier_clock_hour:
-            if start < minute + NOON <= DAY:
-                minute += NOON
-            is_explicit = minute > start
+        afternoon_minute = minute + NOON
+        if self.opening_has_day_part and not is_explicit and is_earlier_clock_hour and start < afternoon_minute <= DAY:
+            return afternoon_minute
 
+        # A doubtful start is believed only if the slot lasts until late morning: 6点到11点, but not 6点到9点.
         if self.opening_time.may_mean_pm and not is_explicit and minute < LATE_MORNING:
             raise _AmbiguousTime
         if minute > start:
@@ -415,11 +460,11 @@ class _HoursParser:
                 raise _UnparsableHours  # longer than a day
             return minute
 
-        # It closes at or before the opening time: either on the next day, or the afternoon was meant.
-        may_mean_afternoon = self.opening_has_day_part or minute + NOON > start
-        if not is_explicit and not parsed_time.is_half_of_day_known and may_mean_afternoon:
-            raise _AmbiguousTime  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
-        if not is_explicit and is_probable_am_pm_mistake((start, minute + DAY)):
+        # It closes at or before the opening time: either on the next day, as in 22点到6点, or the afternoon was meant.
+        may_mean_afternoon = self.opening_has_day_part or afternoon_minute > start
+        if not is_explicit and not parsed_time.is_half_of_day_known and may_mean_afternoon:  # 9点到5点
+            raise _AmbiguousTime
+        if not is_explicit and is_probable_am_pm_mistake((start, minute + DAY)):  # 09:00-05:00
             raise _AmbiguousTime
 
         return minute + DAY

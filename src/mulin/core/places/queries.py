@@ -258,13 +258,22 @@ def find_places_matching_address(within: str, parsed_address: address.Address) -
 
 
 def build_door_code_filter(parsed_address: address.Address) -> Q:
-    """Return a Q for the flats an address may mean: with its entrance, without one, or any if it gives none."""
+    """Return a Q for the flats that an address may mean.
+
+    A flat's code is its `door` number, preceded by its entrance (`unit`) if it has one, and `parsed_address.code` is
+    built the same way. An address with entrance 2 and door 201 matches the codes "2-201" and "201". One without an
+    entrance matches "201", and that door at any entrance, such as "1-201".
+    """
     has_code = Q(code=parsed_address.code) | Q(code=parsed_address.door)
     return has_code if parsed_address.unit else has_code | Q(code__endswith=f"-{parsed_address.door}")
 
 
 def find_matching_doors(building: Place, parsed_address: address.Address) -> list[Place]:
-    """Return a building's flats that an address may mean: an exact match, else without or with any entrance."""
+    """Return a building's flats that an address may mean: an exact match, else without or with any entrance.
+
+    A "building" may also be a village group or a road, as its name shows (六组, 桂花路). There 2-1 is the number of a
+    house and not door 1 at entrance 2, so only an exact match counts.
+    """
     candidates = Place.objects.filter(build_door_code_filter(parsed_address), parent=building, kind=Kind.DOOR)
     doors = list(candidates.order_by("path"))
     exact_matches = [door for door in doors if door.code == parsed_address.code]
@@ -278,9 +287,11 @@ def _find_place_by_name(within: str, text: str) -> Place | None:
 
     If the text ends in the names of several places, the longest name wins.
     """
-    key = build_name_key(normalize_input(text), address.LONGEST)
-    key_endings = [key[start:] for start in range(len(key))]
-    may_match = Q(name_key__in=key_endings) | ~Q(name_en="")  # English names are compared below
+    key = build_name_key(normalize_input(text), longest=address.LONGEST)
+    # The place's name ends the text, but where it begins is unknown, so every suffix is a possible name.
+    possible_names = [key[start:] for start in range(len(key))]
+    may_match = Q(name_key__in=possible_names) | ~Q(name_en="")  # English names are compared below
+    # `below` is a prefix lookup, so it also matches the place `within` itself.
     candidates = Place.objects.filter(may_match, path__below=within).exclude(path=within)
 
     matches_by_length: dict[int, list[Place]] = {}

@@ -187,7 +187,11 @@ def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | 
 
 
 def preview_walking_map_edit(walking_map: WalkingMap, edit: reach.Edit) -> WalkingMap:
-    """Return the walking map as it would be with one more correction, reporting only that correction's outcome."""
+    """Return the walking map as it would be with one more correction, reporting only that correction's outcome.
+
+    A network's `raw` ways already include the corrections that it was built with, so only the new one is applied.
+    The map's `edits` are stored `WayEdit` rows; the new correction is not stored, so the preview has none.
+    """
     net = reach.build(walking_map.net.raw, [edit])
     doors = reach.snap(net, walking_map.doors.lon7, walking_map.doors.lat7)
     places = reach.snap(net, walking_map.places.lon7, walking_map.places.lat7)

@@ -30,11 +30,13 @@ def list_features_switched_together(practice: Practice, *, on: bool) -> list[Pra
 
 def _needs_switching(switches: state.FeatureSwitches, code: str, path: str, *, on: bool) -> bool:
     """Return whether a feature is not yet in the wanted state at a place, or is set otherwise somewhere within it."""
-    # A feature needs switching off as long as it is on anywhere within the place.
-    is_on = switches.is_on(code, path) if on else switches.is_on_within(code, path)
+    if not on:
+        return switches.is_on_within(code, path)
+
+    # A community's own setting overrides the sub-district's, so it may be off there while it is on at `path`.
     settings_by_path = switches.settings.get(code, {})
-    differs_below = any(value != on and set_path.startswith(path) for set_path, value in settings_by_path.items())
-    return is_on != on or differs_below
+    is_off_below = any(not is_on and set_path.startswith(path) for set_path, is_on in settings_by_path.items())
+    return not switches.is_on(code, path) or is_off_below
 
 
 def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: datetime) -> None:

@@ -196,8 +196,11 @@ def _read_feature_switch_version() -> int:
         stamp = _get_feature_switch_stamp_file()
         return stamp.stat().st_size if stamp.exists() else 0
 
+    # PostgreSQL delivers notifications only between transactions, and a rollback would undo a `LISTEN`. Inside a
+    # transaction the count therefore stays as it is.
     if not connection.in_atomic_block:
-        # The first cursor of a request runs Django's health check, whose answer brings the waiting notifications.
+        # The driver reads waiting notifications only when it talks to the server. Opening the first cursor of a request
+        # makes it do so, because that runs Django's health check of the connection.
         with connection.cursor() as cursor:
             if connection.connection not in _memory.listening:
                 cursor.execute("LISTEN mulin_practices")

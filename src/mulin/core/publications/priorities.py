@@ -85,8 +85,10 @@ def _join_sentences(sentences: Sequence[str]) -> str:
 def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
     """Say what an option lacked to be chosen.
 
-    `ticks_missing` is in votes, `shares_missing` is what its supporters' shares fell short of its cost, and
-    `money_missing` what the remaining money does. Each is 0 where it does not apply.
+    A vote is counted in one of two ways. If the options with most votes (ticks) win, `ticks_missing` is how many more
+    this one needed. Under Equal Shares, every voter has an equal share of the money and an option is paid from the
+    shares of its supporters; `shares_missing` is what they fell short of its cost. `money_missing` is what the money
+    left over falls short of it. Each is 0 where it does not apply, and `ticks` and `shares_missing` may be `HIDDEN`.
     """
     parts = []
     if line.ticks_missing > 0:
@@ -100,9 +102,11 @@ def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
     elif line.shares_missing == HIDDEN:
         parts.append(_("支持者的剩余份额合计不足。"))
 
+    failed_under_equal_shares = line.shares_missing != 0  # `HIDDEN` stands for a shortfall too
+    may_have_supporters = line.ticks != 0
     if line.money_missing:
         parts.append(_("如用结余办理，还差 %(amount)s。") % {"amount": format_amount(line.money_missing, unit)})
-    elif line.shares_missing and line.ticks:
+    elif failed_under_equal_shares and may_have_supporters:  # the money left over would pay for it
         parts.append(_("结余足够办理此项。"))
 
     return _join_sentences(parts)

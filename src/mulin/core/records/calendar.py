@@ -105,6 +105,8 @@ def record_calendar_days(*, year: int, days: Sequence[EnteredDay], source: str, 
         raise Refusal(_("请至少填写一个日期。"))
     if len({entered.day for entered in days}) < len(days):
         raise Refusal(_("日期有重复，请删除重复项。"))
+    # `year` is the year of the holiday notice, which may name days of a neighbouring year: the New Year holiday can
+    # begin in December.
     for entered in days:
         if abs(entered.day.year - year) > 1:
             raise Refusal(_("%(day)s 不在 %(year)s 年内，请核对。") % {"day": entered.day, "year": year})
