@@ -6,6 +6,14 @@ end at gates. Details that no map shows (gates, their hours, a farmers' path) ar
 in `circle.py`.
 
 A position in a block is given in thousandths of it: `across` from the west, and `up` from the south.
+
+A block is divided from west to east into compounds (in a village, hamlets), each with rows of houses. A lane runs from
+west to east along each row, and a central lane from south to north joins them. `plan.kind` says what lies between:
+
+- "city": each compound has its own wall.
+- "estate": one wall surrounds all compounds, and passages join neighbouring ones.
+- "mixed": an old quarter with such passages and no walls.
+- "village" (also `plan.village`): hamlets with rough lanes, and neither walls nor passages.
 """
 
 from __future__ import annotations
@@ -207,7 +215,7 @@ class HouseRows:
     left: int
     right: int
     columns: int
-    lanes: tuple[int, ...]
+    lanes: tuple[int, ...]  # how far up each row's lane runs, from south to north; a lane is just south of its row
 
     @property
     def middle(self) -> int:
@@ -216,17 +224,23 @@ class HouseRows:
 
 
 def _compute_house_rows(area: CommunityLayout) -> Iterator[HouseRows]:
-    """Yield each compound's rows of houses, dividing the block in the same way as `layout`."""
+    """Yield each compound's rows of houses, from west to east.
+
+    The figures repeat those with which `layout._generate_compounds` places the buildings, so that the lanes pass them.
+    For example, the two compounds of a block lie from 40 to 500 and from 510 to 970 across it.
+    """
+    # The compounds share 940 thousandths of the width, starting at 40; the last 10 of each share are a gap.
     width = 940 // len(area.plan.parts)
     village = area.plan.village
-    low, high = (250, 750) if village else (60, 940)
+    south_edge, north_edge = (250, 750) if village else (60, 940)
+    height = north_edge - south_edge
     columns = 2 if village else 4
 
-    for index, (_name, count) in enumerate(area.plan.parts):
-        rows = math.ceil(count / columns)
-        # Rows are counted from the north; each lies in the middle of its share of the height.
-        row_middles = [high - (high - low) * (2 * row + 1) // (2 * rows) for row in reversed(range(rows))]
-        lanes = tuple(row_middle - LANE_OFFSET for row_middle in row_middles)
+    for index, (_name, building_count) in enumerate(area.plan.parts):
+        rows = math.ceil(building_count / columns)
+        # Each row lies in the middle of its share of the height, and row 0 is the northernmost.
+        middles_from_north = [north_edge - height * (2 * row + 1) // (2 * rows) for row in range(rows)]
+        lanes = tuple(row_middle - LANE_OFFSET for row_middle in reversed(middles_from_north))
         yield HouseRows(left=40 + index * width, right=30 + (index + 1) * width, columns=columns, lanes=lanes)
 
 
@@ -293,6 +307,8 @@ def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
         if (area.plan.code, area.parts[index].name) in UNMAPPED:
             continue
 
+        # A lane has a point (a stop) in front of each house, and one wherever another way joins it.
+        # A passage runs from south to north in the gap between two compounds. The lanes of both are extended to it.
         stops = {*_list_house_positions(compound), compound.middle}
         if has_passages and index > 0:
             stops.add(compounds[index - 1].right + _PASSAGE_OFFSET)

@@ -24,6 +24,8 @@ from mulin.core.questions import SHARES, TICKS, Question
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date, get_demo_datetime
 
+# The simulation in `year.py` runs all of the demo's seeders in time order. A seeder is a generator that yields the time
+# of its next step, and takes that step when the simulation has reached that time and resumes it.
 Timeline = Iterator[datetime]
 Door = SurveyAnswer.Door  # the channel through which an answer comes in
 # of a hundred households asked; most of the others are not at home
@@ -137,7 +139,8 @@ def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> N
 def _generate_answers(questions: Sequence[Question], chance: random.Random, tick_chance: random.Random) -> FilledForm:
     """Generate one household's survey answers, with preferences that depend on age.
 
-    Budget and agreement questions draw from `tick_chance`, and all else from `chance`.
+    Budget and agreement questions draw from `tick_chance`, and all else from `chance`. The generators are seeded, so
+    keeping these draws apart means that such questions have no effect on who answers or on the other answers.
     """
     age_groups = rules.list_age_groups(18, 120)
     [age_index] = chance.choices(range(4), weights=(22, 38, 26, 14))
@@ -273,7 +276,8 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
 
     responses = _seed_survey_responses(stage, number, CANTEEN_QUESTIONS, days=range(360, 370))
     for days_done, moment in enumerate(responses):
-        # Stop after five of the ten days, so that the survey is half done today.
+        # `responses` yields before each day's visits. Leaving it at its sixth yield therefore stops after five of the
+        # ten days, so that the survey is half done today.
         if days_done == 5:
             return
         yield moment

@@ -23,6 +23,7 @@ Timeline = Iterator[datetime]
 HOUR = timedelta(hours=1)
 HELP_DURATION = 1.5 * HOUR
 KINDS = ("company", "errands", "clinic", "phone", "repairs", "visit", "papers")
+# Days are numbered from the start of the demo year: day `YEAR` (365) is today, and the demo ends at 7:30 this morning.
 EVERY = 54  # days between two sessions of regular help
 FIRST = 40  # the day of the first session; the last then falls on yesterday
 FORGED = 300  # the forged claim overlaps the last session up to this day
@@ -99,13 +100,17 @@ class TimebankSeeder:
 
     def seed_regular_help(self) -> Timeline:
         """Seed a session of help about every two months, from plan to credit; the last claims stay unapproved."""
-        if self.turn:  # one of the extra recipients, who are helped less often
+        # The main recipient is helped on days 40, 94, 148 and so on. An extra recipient is helped a quarter as often,
+        # and always on the day after one of those sessions: on days 149 and 365 for `turn` 1, and 257 for `turn` 2.
+        is_extra_recipient = self.turn != 0
+        if is_extra_recipient:
             first_day = FIRST + 2 * self.turn * EVERY + 1
             interval = 4 * EVERY
         else:
             first_day = FIRST
             interval = EVERY
 
+        # The range reaches a little past today. Steps after this morning never run, so such a session stays planned.
         for index, day in enumerate(range(first_day, YEAR + 3, interval)):
             starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
             helper = self.helpers[index % len(self.helpers)]
@@ -118,8 +123,12 @@ class TimebankSeeder:
             now = starts_at + 3 * HOUR
             yield now
             session = self.record_help_given(session, now)
-            if self.turn or day > YEAR - EVERY:
-                continue  # left to the office, or still to be approved this morning
+            if is_extra_recipient:
+                continue  # `seed_timebank_batch_approvals` approves these claims
+
+            is_last_session = day > YEAR - EVERY
+            if is_last_session:
+                continue  # yesterday's claim is left for a visitor of the demo to approve
 
             now = starts_at + 20 * HOUR
             yield now

@@ -98,7 +98,10 @@ def _name_committee(place_name: str, *, is_village: bool) -> str:
 
 
 def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
-    """Create the office, units, committees and property companies, and return the groups by key."""
+    """Create the office, units, committees and property companies, and return the groups by key.
+
+    `now` is the day before the demo year starts, which is a year before the demo's "today".
+    """
     groups = {
         OFFICE: create_group(
             key=OFFICE,
@@ -156,8 +159,9 @@ def create_demo_units(ground: DemoPlaces, now: datetime) -> dict[str, Group]:
             group=committee,
             title=gettext_noop("主任"),
             holder_name=CHAIRS[plan.code],
+            # A term of five years (1280 + 545 days). By the demo's today, about half a year of it is left.
             starts_on=to_local_date(now) - timedelta(days=1280),
-            ends_on=to_local_date(now) + timedelta(days=545),  # five years, of which half a year is left today
+            ends_on=to_local_date(now) + timedelta(days=545),
             by=SYSTEM,
             now=now,
         )

@@ -1,4 +1,11 @@
-"""Two demo meetings that have not been held yet, so that a visitor can run the first one today."""
+"""Two demo meetings that have not been held yet, so that a visitor can run the first one today.
+
+The simulation in `year.py` runs all of the demo's seeders in time order. A seeder yields the time of its next step, and
+takes that step when the simulation has reached that time and resumes it.
+
+`stage.action_count` is the number of actions in the demo, which the build stores as a measure of its size.
+`MeetingSeeder` counts the actions of its own methods, so only the direct calls to `meetings` are added here.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +52,7 @@ def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
             shown=NOTICE_PHOTO_CAPTION,
         )
 
-    stage.action_count += 2
+    stage.action_count += 2  # `add_agenda_item` and `publish_agenda_item_material`
 
     now = council.begins - timedelta(days=1)
     yield now
@@ -69,4 +76,4 @@ def seed_upcoming_forum_meeting(stage: DemoContext) -> Iterator[datetime]:
             shown=NOTICE_PHOTO_CAPTION,
         )
 
-    stage.action_count += 1
+    stage.action_count += 1  # `add_agenda_item`

@@ -324,7 +324,11 @@ class EverydayVoiceSeeder:
     def _record_voice(
         self, voice_spec: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None
     ) -> str:
-        """Record a voice and return its number; the voices of one `stack` are all entered by the same worker."""
+        """Record a voice and return its number.
+
+        `stack` identifies a pile of paper notes that one worker types in together, or is None. Such a note was written
+        some hours before it is entered, and its author is not there to be handed a receipt (a "slip").
+        """
         person = self._pick_speaker(voice_spec, index)
         worker_turn = index if stack is None else 0
         worker = self.stage.staff.get_worker(voice_spec["community"], worker_turn)
