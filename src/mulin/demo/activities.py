@@ -1,4 +1,7 @@
-"""Demo activities: six courses, a campaign and a festival ending today in one community; a course in eight others."""
+"""Demo activities: six courses, a campaign and a festival ending today in one community; a course in eight others.
+
+Days are numbered from the start of the demo year, and today is day `YEAR`.
+"""
 
 from __future__ import annotations
 
@@ -69,8 +72,11 @@ class ActivitySeeder:
         self.old = [person for age, person in residents_with_ages if 58 <= age <= 84]
         self.young = [person for age, person in residents_with_ages if 18 <= age <= 30]
 
+        # `stage.cards` has a viewer for each resident who was given a neighbour card, by community code and name.
+        # `holder` is one such resident of this community, or None.
         card_holder_uuids = {viewer.person for (community, _name), viewer in stage.cards.items() if community == code}
         self.holder = next((person for person in residents if str(person.uuid) in card_holder_uuids), None)
+        # The oldest facility comes last, so it is the one that stays if several have the same name.
         self.rooms = {
             facility.name: facility
             for facility in Facility.objects.filter(name__in=(READING_ROOM, PARK)).order_by("-pk")
@@ -172,16 +178,19 @@ class ActivitySeeder:
         if day + 10 < YEAR:  # the first lesson takes place before today
             helpers_by_lesson[1] = self.assign_helpers(course, order=1, count=1, now=now)
 
-        yield (now := self.get_demo_datetime(day + 7, 17))
+        # The demo does not run the scheduler at these times, so the lottery is advanced here. The first call closes the
+        # sign-up. The draw needs a code from that day's sealed register, so it takes a second call on the next morning.
+        yield (now := closes_at)
         lottery.advance_due_lotteries(now=now)
         yield (now := self.get_demo_datetime(day + 8, 8))
-        lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
+        lottery.advance_due_lotteries(now=now)
         was_drawn = course.sign_ups.filter(rank__isnull=False).exists()
         if was_drawn:
             lottery.record_lottery_result_posted(**self.build_action_kwargs(course, now))
 
         for order, lesson_day in enumerate(lesson_days, 1):
-            yield (now := self.get_demo_datetime(lesson_day + 1, 9))  # so yesterday's roll is still to be typed
+            # Attendance is recorded on the morning after a lesson. This leaves yesterday's for the demo's visitor.
+            yield (now := self.get_demo_datetime(lesson_day + 1, 9))
             enrolled = list(course.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
             absent = [sign_up for sign_up in enrolled if self.chance.random() < 0.12]
             present = [sign_up for sign_up in enrolled if sign_up not in absent]
@@ -207,7 +216,7 @@ class ActivitySeeder:
             sign_ups.sign_up_party(party=[GUEST], **self.build_action_kwargs(course, now))
 
         yield (now := self.get_demo_datetime(first_day, hour + 2))
-        lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
+        lottery.advance_due_lotteries(now=now)  # the demo does not run the scheduler at this time
         enrolled = list(course.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))
         attendees = enrolled[1:]  # one person stays away
         attendance.record_attendance(order=1, came=attendees, signed=True, **self.build_action_kwargs(course, now))

@@ -219,9 +219,11 @@ class LendingSeeder:
         terms = select_lending_terms([], ItemKind.BOOK)
         open_days = OpenDays()
         for index, copy in enumerate(books[:OUT]):
-            is_card_holders = index in (3, 5)
+            is_card_holders = index in (3, 5)  # two of the recent loans, so that neither is overdue
             person = card_holder if is_card_holders else self.pick_adult(_get_community_code(copy.place_path))
-            is_old_loan = index % 3 == 1  # the oldest of these are overdue
+            # A book is lent for 30 days. Every third loan is old: 40, 37, 34, 31, 28 ... days, so the first four have
+            # run past that period. The others are 2 to 16 days old.
+            is_old_loan = index % 3 == 1
             days_ago = 41 - index if is_old_loan else 2 + index // 2
             out_at = now - days_ago * DAY + timedelta(hours=7)
             last_day = terms.compute_last_day(to_local_date(out_at))

@@ -120,15 +120,25 @@ def _select_screen_rows(list_request: ListRequest, export: Export) -> Rows:
 
 
 def select_export_rows(list_request: ListRequest, export: Export) -> Rows:
-    """Return the filtered and sorted rows of the export that a request asks for."""
-    if AS_SHOWN in list_request.request.GET or export.adds_columns:
+    """Return the filtered and sorted rows of the export that a request asks for.
+
+    `listing.rows` are the rows on the screen. `export.rows`, if set, replaces them where the permission to export
+    differs from the permission to view. The screen's columns can read only `listing.rows`, so an export that uses
+    those columns takes its rows from there: either the export "as shown", or one that `adds_columns` to its own table.
+    """
+    uses_screen_columns = AS_SHOWN in list_request.request.GET or export.adds_columns
+    if uses_screen_columns:
         return _select_screen_rows(list_request, export)
     rows = list_request.listing.rows if export.rows is None else export.rows
     return list_request.select_rows(rows)
 
 
 def build_export_table(list_request: ListRequest, export: Export, rows: Rows) -> Iterable[Sequence[object]]:
-    """Return the headings and rows of the export that a request asks for; evaluate it in Chinese."""
+    """Return the headings and rows of the export that a request asks for.
+
+    Exported files are always in Chinese. The labels and cells are translated lazily, so the caller must have Chinese
+    active both when it calls this and while it iterates over the result.
+    """
     if AS_SHOWN in list_request.request.GET:
         return _build_table_as_shown(list_request, rows)
     if export.table is None:

@@ -56,6 +56,8 @@ def render_list(request: HttpRequest, listing: Listing, template: str, context: 
     page = Paginator(list_request.select_rows(listing.rows), listing.per_page).get_page(request.GET.get("page"))
     rows = list_request.build_rows(page)
 
+    # The buttons in the rows share one hidden form, and each overrides its URL with `formaction`. The template renders
+    # that form only if there is such a button, so the URL of any one of them is enough.
     button_urls = (cell.post for row in rows for _column, cell in row.cells if cell.post)
     first_button_url = next(button_urls, "")
 
@@ -77,6 +79,8 @@ def _serve_list_action(list_request: ListRequest, name: str, context: Mapping[st
     action = listing.actions.get(name) or find_export_job_action(list_request, name)
     if action is None:
         return _serve_bulk_action(list_request, name, context)
+    # An action that is not `offered` is impossible in the present state. Its form may have been opened earlier, so a
+    # POST is still served: the action's own rules then refuse it and say why.
     if not action.offered and list_request.request.method != "POST":
         return redirect(list_request.build_url())
     return serve_action(list_request.request, _build_list_subject(list_request, context, ticked=[]), action, name)

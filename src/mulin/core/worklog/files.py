@@ -82,13 +82,15 @@ def attach_held_uploads(writeup: Writeup, token: str, owner: Viewer, now: dateti
     hashes = []
     for file in held_files:
         content = storage.read_file(file.path)
+        # The file's `role` is PHOTO or SHEET. A thread can have several events, so an attachment's also says which.
         role = format_file_role(file.role, writeup.order)
         if content is None or (role, hashlib.sha256(content).hexdigest()) in attached_files:
             continue
 
         require(len(attached_files) < MAX_FILES, _("每场最多上传 %(n)s 个文件。") % {"n": MAX_FILES})
         upload = (content, file.content_type, file.width, file.height)
-        # Only the work log hands these out: a sheet names people, and a branch's is not for every worker.
+        # A signed sheet names people, and not every worker may see a Party branch's files. The general attachment pages
+        # never serve the audience `WORDS`, so these files are reached only through the work log and its permissions.
         attachment = attachments.store_sanitized_upload(
             writeup.thread, upload, role=role, audience=Attachment.WORDS, now=now
         )

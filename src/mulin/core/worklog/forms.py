@@ -134,6 +134,7 @@ def _build_event_initial(event: Event, details: EventDetails, *, is_copy: bool) 
     """Return the form's values for an event; a copy keeps only what its next date will have in common with it."""
     initial: dict[str, Any] = {
         "category": event.category.value,
+        # `event.counts_as` adds `PARTY_DAY` by itself for an event of that category. It is not a choice of this field.
         "counts_as": [code for code in event.counts_as if code != PARTY_DAY],
         "title": event.title,
         "clock": event.clock,
@@ -363,18 +364,20 @@ class WriteupForm(UploadsForm):
         return [self[f"result-{agenda_item.order}"] for agenda_item in self.details.open_items]
 
     def _clean_party_fields(self, place: Place) -> None:
-        """Complete the branch and what the event counts as from what is known, and ask where that is not enough."""
+        """Complete the branch and what the event counts as from what is known, and ask where that is not enough.
+
+        `counts_as` holds the forms of Party meeting that the event counts as in a branch's yearly record. Any event of
+        a Party branch can count, whatever its category. An event of a Party category is assigned to a branch.
+        """
         cleaned_data = self.cleaned_data
-        group = self.chosen_group
-        is_party = cleaned_data.get("category") in PARTY_CATEGORIES
-        is_branch = group is not None and group.kind == GroupKind.BRANCH
+        is_organised_by_branch = self.chosen_group is not None and self.chosen_group.kind == GroupKind.BRANCH
+        if not is_organised_by_branch:
+            if cleaned_data.get("category") in PARTY_CATEGORIES:
+                self._choose_party_branch(place)
+            else:
+                cleaned_data["counts_as"] = []
 
-        if is_party and not is_branch:
-            self._choose_party_branch(place)
-        if not is_party and not is_branch:
-            cleaned_data["counts_as"] = []
-
-        # `counts_as` holds the forms of Party meeting; if none is ticked, they are read from the title.
+        # A Party meeting must count as something. If nothing is ticked, the forms are read from the title.
         if cleaned_data.get("category") == Category.PARTY_MEETING and not cleaned_data.get("counts_as"):
             title = cleaned_data.get("title", "")
             cleaned_data["counts_as"] = [
@@ -393,7 +396,7 @@ class WriteupForm(UploadsForm):
 
         if self.chosen_group is not None or len(branches) > 1:
             self.add_error("group", _("请选择党支部。"))
-        if self.chosen_group is None:
+        else:
             self.chosen_group = branches[0]
 
     def clean(self) -> dict[str, Any]:

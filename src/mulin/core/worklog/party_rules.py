@@ -75,6 +75,11 @@ def _describe_source(rules: BranchRules, name: str) -> str:
 
 
 def _list_figures(rules: BranchRules, _earlier: Sequence[BranchRules]) -> Iterator[ProcedureFigure]:
+    """Yield each interval for display.
+
+    `RuleKind.figures` is also passed the earlier versions, which these rules do not need. A figure that is not
+    `checked` is labelled as not verified against the official text, which applies to none of these.
+    """
     for name, label in LABELS.items():
         interval = str(INTERVALS[getattr(rules, name)])
         source = _describe_source(rules, name)
@@ -89,7 +94,11 @@ def _summarize_rules(rules: BranchRules) -> str:
 
 
 def _is_rarer_than_required(above: BranchRules, name: str, months: int) -> bool:
-    """Return whether an interval is longer than the one that binds this place under the rules `above`."""
+    """Return whether an interval of `months` is longer than the rules `above` allow.
+
+    `above` are the shipped rules when the sub-district makes a change, and the sub-district's when a community does.
+    The source `LOCAL` means that no regulation or decision is cited for a figure. It is then a default, not a limit.
+    """
     return above.source(name) != LOCAL and months > getattr(above, name)
 
 
@@ -101,6 +110,11 @@ def _build_form_fields(_rules: BranchRules) -> dict[str, forms.Field]:
 
 
 def register_party_rules() -> None:
+    """Register these rules with the pages and actions that show and change rules of procedure.
+
+    `read` rebuilds a stored version, and a change for which `laxer` is true is refused. `kept` is the note that tells
+    the user what a change leaves under the old rules.
+    """
     kind = rule_kinds.RuleKind(
         shipped={CODE: SHIPPED},
         read=_parse_rules,
