@@ -1,6 +1,7 @@
 """Two demo elections: a village's, held two days ago, and a community's that the visitor can run today.
 
-The village's is a timeline: it yields the time of its next step, and acts when the demo year reaches that time.
+The village's is a timeline: a generator that yields the time of its next step. The demo's clock (`year.py`) runs
+all timelines in time order, and resumes this one when it reaches that time.
 """
 
 from __future__ import annotations
@@ -29,6 +30,8 @@ COMMUNITY = "GH"
 SPARE_BALLOTS = 10  # ballots, all at the first station
 LATE_REPRESENTATIVES = 3  # representatives whom the visitor signs in
 FEWEST_DOORS = 24  # a demo with few residents has too few people for candidates, tables and boxes
+_LIKING_SPREAD = 80  # each voter likes a candidate by 0 to 79 points less than the candidate's support
+_REJECTED_LIKING = -25  # a voter leaves a seat empty rather than vote for a candidate at or below this
 _MOBILE_BOX = 4  # the boxes before it stand at the polling stations
 _KEEPERS_PER_BOX = 3
 # The post, whether the candidate is a woman, the speech, the promise and its days, and the support in percent.
@@ -96,13 +99,18 @@ def _nominate_candidates(
 
 
 def _generate_post_marks(post: tally.Post, support_by_order: dict[int, int], rng: random.Random) -> str:
-    """Return one voter's marks for a post's candidates: "o" for, "x" against and "-" blank."""
-    liking = {order: support_by_order[int(order)] - rng.randrange(80) for order in post.names}
-    favourites = sorted(post.names, key=lambda order: liking[order], reverse=True)[: post.seats]
+    """Return one voter's marks for a post's candidates: "o" for, "x" against and "-" blank.
+
+    The voter chooses the best-liked candidates, one for each seat. For example, the liking for a candidate with
+    support 64 lies between -15 and 64, and for one with support 30 between -49 and 30.
+    """
+    orders = post.names  # the ballot identifies a candidate by the order of nomination, as a string: "1", "2" ...
+    liking = {order: support_by_order[int(order)] - rng.randrange(_LIKING_SPREAD) for order in orders}
+    favourites = sorted(orders, key=lambda order: liking[order], reverse=True)[: post.seats]
 
     marks = ""
-    for order in post.names:
-        votes_for = order in favourites and liking[order] > -25  # a seat stays empty rather than go to one so disliked
+    for order in orders:
+        votes_for = order in favourites and liking[order] > _REJECTED_LIKING
         marks += "o" if votes_for else rng.choice("x--")
     return marks
 
@@ -198,7 +206,11 @@ def _post_village_notices(kinds: Sequence[str], action_kwargs: dict[str, Any], n
 
 
 def _add_village_ballot_boxes(election: Election, action_kwargs: dict[str, Any], now: datetime) -> None:
-    """Add three polling stations, of which two serve two parts of the village each, and the mobile box."""
+    """Add three polling stations and the mobile box.
+
+    A voter whose home no station serves votes at the first one, so that station needs no places. The other two
+    share the last four of the village's subplaces (its hamlets and buildings), two each.
+    """
     file = load_election_with_state(election)
     subplaces = [subplace for subplace, _title in voter_register.list_community_subplaces(file)]
     for name, served_places in (

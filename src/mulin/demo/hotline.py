@@ -81,6 +81,10 @@ MATTERS = sum(bool(call.title) for call in CALLS)
 
 
 def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[datetime]:
+    """Take one ticket from its arrival to its outcome, yielding the time of each step before performing it.
+
+    The demo's clock runs many such generators (timelines) in time order, and resumes each at the time it yielded.
+    """
     day = stage.today - timedelta(days=call.days_ago)
     now = start_of_day(day) + timedelta(hours=10, minutes=12 + 7 * index)
     yield now
@@ -88,8 +92,9 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     worker = stage.staff.get_worker(COMMUNITY, 0)
     unit = stage.staff.groups[UNIT]
     due = end_of_day(day + timedelta(days=call.days_allowed))
+    serial_number = 417 + 38 * index  # invented, with gaps as in a real hotline's numbers
     ticket = tickets.HotlineTicket(
-        number=f"DH{day:%y%m%d}{417 + 38 * index:05}",
+        number=f"DH{day:%y%m%d}{serial_number:05}",
         due_at=due,
         handed_at=now - HOUR,
         confidential=call.confidential,
@@ -114,9 +119,8 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
 
     yield (now := now + 4 * HOUR)
     by = stage.staff.get_unit_responder(unit, 0)
-    promised_days = (
-        2 if call.result else call.days_allowed + 4
-    )  # unfinished work is promised past the ticket's deadline
+    # Work that will stay unfinished is promised past the ticket's deadline.
+    promised_days = 2 if call.result else call.days_allowed + 4
     promised_on = day + timedelta(days=promised_days)
     unit_actions.accept_matter(number=number, by=by, now=now)
     matter = unit_actions.make_commitment(number=number, what=call.promise, due=promised_on, by=by, now=now)

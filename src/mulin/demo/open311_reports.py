@@ -67,7 +67,11 @@ def _get_place_point(place: Place) -> Point | None:
 
 
 def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[str]) -> Iterator[datetime]:
-    """Issue two API keys, revoke one, and submit the hotline app's reports with the other."""
+    """Issue two API keys, revoke one, and submit the hotline app's reports with the other.
+
+    This generator is a timeline: it yields the time of each report or answer before recording it. The demo's clock
+    runs all timelines in time order, and resumes this one when it reaches that time.
+    """
     subdistrict = find_subdistrict()
     steward = stage.staff.viewers[STEWARD]
     if subdistrict is None:

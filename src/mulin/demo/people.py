@@ -180,8 +180,10 @@ def _generate_household(
     home = []
     for position, (youngest, oldest) in enumerate(ages):
         born = year - rng.randint(youngest, oldest)
+        # Either sex is equally likely at any position. The inversion changes no odds; it stays because removing it
+        # would give the residents of each seed other names.
         coin_toss = rng.random() < 0.5
-        is_woman = coin_toss if position % 2 else not coin_toss  # either sex is equally likely at any position
+        is_woman = coin_toss if position % 2 else not coin_toss
         is_child = len(ages) > 2 and position == len(ages) - 1
         family_name = surname if position == 0 or is_child else ""  # the others get a surname of their own
         name = names.pick_full_name(born, woman=is_woman, surname=family_name)

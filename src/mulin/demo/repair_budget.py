@@ -21,7 +21,7 @@ from mulin.demo.meeting_seeder import (
     sample_adult_residents,
 )
 
-DAY = 300
+DAY = 300  # the meeting's day, counted from the start of the demo year
 MONEY = 600_000  # in fen
 TITLE = "六千元先办哪几样"
 OPTIONS = "楼道扶手 2400\n凉亭补漏 3800\n晾衣架 1500\n乒乓球台 2800\n门口坡道 1800"
@@ -29,7 +29,11 @@ TICKED_BALLOTS = ("1 2", "1 5", "1 2 5", "1 3", "2 4", "1 2 3", "1 5", "1 2 5", 
 
 
 def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
-    """Seed the repair budget council, from its notice to the finished work."""
+    """Seed the repair budget council, from its notice to the finished work.
+
+    This generator is a timeline: it yields the time of each step before performing it. The demo's clock runs all
+    timelines in time order, and resumes this one when it reaches that time.
+    """
     council = MeetingSeeder(stage, "YX", get_demo_evening(stage, DAY))
     members = sample_adult_residents(stage, "YX", len(TICKED_BALLOTS), "repairs")
     by = council.by
@@ -82,14 +86,17 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
         number=resolution_number, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now
     )
     deliberation.post_resolution(number=resolution_number, where=NOTICE_LOCATION, by=by, now=now)
+    posted_at = now
     council.post_drafted_minutes(now)
 
     yield (now := now + timedelta(days=4))
     council.sign_minutes(seats, now)
-    yield (now := now + timedelta(days=POSTING_DAYS - 3))
+    # A resolution takes effect only after it has been posted for `POSTING_DAYS`.
+    yield (now := posted_at + timedelta(days=POSTING_DAYS + 1))
     deliberation.put_resolution_in_force(number=resolution_number, by=by, now=now)
     yield (now := now + timedelta(days=10))
     deliberation.record_duty_done(
         number=resolution_number, duty=resolution.duties.get().uuid, text="都做好了，发票贴在公告栏。", by=by, now=now
     )
+    # The demo reports how many actions it ran. `council` counts its own; these are the calls made directly above.
     stage.action_count += 13

@@ -81,10 +81,15 @@ class VisitScheduler:
         heapq.heappush(self.agenda, (at, self.count, act))
 
     def arrange_visit_round(self, condition: Q, now: datetime, *, last: bool = False) -> None:
-        """Plan visits for the matching active care pairs; the demo's final round leaves some overdue today."""
+        """Plan visits for the matching active care pairs; `last` marks the demo's final round.
+
+        That round skips the pairs that are due first, so that they are overdue today. It skips none unless the
+        overdue pairs would be fewer than those visited.
+        """
         active_pairs = Pair.objects.filter(condition, state=Pair.State.ACTIVE, person__place_path__below=self.path)
         pairs = list(active_pairs.select_related("person", "helper__person").order_by("next_due", "pk"))
-        if last and len(pairs) > 2 * OVERDUE_PAIRS:
+        would_overdue_be_minority = len(pairs) - OVERDUE_PAIRS > OVERDUE_PAIRS
+        if last and would_overdue_be_minority:
             del pairs[:OVERDUE_PAIRS]
 
         planned_visits = self._plan_visits(pairs, list_visit_times(to_local_date(now)), now)
@@ -92,14 +97,18 @@ class VisitScheduler:
             self._schedule_receipt_entry(planned_visits, now, last=last)
 
     def _schedule_receipt_entry(self, planned_visits: list[Visit], now: datetime, *, last: bool) -> None:
-        """Queue the typing in of a round's receipts, for the day after its last visiting day."""
+        """Queue the typing in of a round's receipts, for the day after its last visiting day.
+
+        A month's figures are stored as soon as it ends. If a round has visits on 30 and 31 May and 1 June, those of
+        May are therefore typed in at 23:00 on 31 May, and only the rest on 2 June. The `last` round is never split:
+        each of its batches would get a finding and an absence of its own (see `_pick_unusual_outcomes`).
+        """
         typed_at = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
-        # A month's figures are stored as it ends, so its receipts are typed in on its last evening.
-        previous_month_end = start_of_day(typed_at.date().replace(day=1))
-        early_visits = [] if last else [visit for visit in planned_visits if visit.starts_at < previous_month_end]
+        typing_month_start = start_of_day(typed_at.date().replace(day=1))
+        early_visits = [] if last else [visit for visit in planned_visits if visit.starts_at < typing_month_start]
         later_visits = [visit for visit in planned_visits if visit not in early_visits]
         if early_visits:
-            self.schedule_at(previous_month_end - HOUR, partial(self._enter_visit_receipts, early_visits, last=last))
+            self.schedule_at(typing_month_start - HOUR, partial(self._enter_visit_receipts, early_visits, last=last))
         if later_visits:
             self.schedule_at(typed_at, partial(self._enter_visit_receipts, later_visits, last=last))
 

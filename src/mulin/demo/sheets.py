@@ -114,7 +114,11 @@ def build_application_form() -> bytes:
 
 
 def seed_form_templates(stage: DemoContext, now: datetime) -> None:
-    """Save the three demo form templates, and record the allowance list as handed in three months ago."""
+    """Save the three demo form templates, and record the allowance list as handed in three months ago.
+
+    A template is saved from a fill, that is, from one occasion of filling in an uploaded form. Only the allowance
+    list's fill is completed and kept; the other two are deleted once their templates exist.
+    """
     home = stage.places.communities["GH"]
     worker = stage.staff.viewers["gh-worker"]
     names = [place.name for place in stage.places.communities.values()]
@@ -129,19 +133,22 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
         form_file = open_stored_form_file(fill, worker, filled_at)
         assert form_file is not None  # noqa: S101 - it was made this moment
 
+        is_about_allowance = "津贴" in name  # the application form and the allowance list
+        is_allowance_list = fill.title == ALLOWANCE  # the title is read from the file's heading
+
         destination = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}
-        if "津贴" in name:  # the two allowance forms
+        if is_about_allowance:
             setup = replace(form_file.setup, **destination)  # type: ignore[arg-type]
             form_file = replace(form_file, setup=setup)
-        if fill.title == ALLOWANCE:
+        if is_allowance_list:
             plan = compute_form_fill_values(form_file)
             fills.log_form_handover(form_file, plan, **destination)
             fills.mark_form_fill_done(fill, form_file, plan)
 
         fills.remember_form_setup(fill=fill, opened=form_file, by=worker, now=filled_at)
-        if fill.done_at is None:  # only its template was wanted
-            fill.delete()
-        else:  # as the nightly clean-up would have left it
+        if is_allowance_list:  # drop the uploaded file, as the nightly clean-up would have done by now
             fill.file = b""
             fill.file_name = ""
             fill.save(update_fields=["file", "file_name"])
+        else:
+            fill.delete()

@@ -82,21 +82,27 @@ class StoryPlayer(StorySteps):
         self.stage.action_count += 1
 
     def _choose_recorder_and_speaker(self, voice: StoryVoice, index: int) -> tuple[Viewer, Speaker]:
-        """Return who records a voice and who speaks it; on the web, residents record their own."""
-        worker = self.staff.get_worker(voice.community, self.turn + index)
+        """Return the user who records a voice (a resident's report), and whose voice it is.
+
+        A worker records it, unless a named resident sends it on the web. `index` is the voice's position in the story.
+        """
+        # The number picks one of the community's workers in rotation: `turn` is the story's start in that rotation.
+        worker = self.staff.get_worker(voice.community, turn=self.turn + index)
         if voice.unit:
             return worker, Speaker(group=self.staff.groups[voice.unit])
         if voice.anonymous or not voice.speaker:
-            return worker, ANONYMOUS
+            return worker, ANONYMOUS  # a speaker who gives no name
 
         person = self.stage.get_speaker(voice)
         if voice.channel != "web":
             return worker, Speaker(person=person)
 
-        card = self.stage.cards.get((voice.community, voice.speaker))
-        if card is not None:
-            return card, Speaker(person=person)
+        # `cards` holds the signed-in user of each resident who has a neighbour card, which serves as their login.
+        card_holder = self.stage.cards.get((voice.community, voice.speaker))
+        if card_holder is not None:
+            return card_holder, Speaker(person=person)
 
+        # Without a card the resident is a visitor who is not signed in, and types a name and telephone.
         return PASSER_BY, Speaker(name=voice.speaker, phone=person.phone)
 
     def _open_matter(self) -> None:

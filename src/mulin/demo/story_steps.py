@@ -1,4 +1,8 @@
-"""The steps of a demo story after its matter is opened, each run through the real action."""
+"""The steps of a demo story after its matter is opened, each run through the real action.
+
+A voice is a resident's report, and a matter is the case opened for it. The matter's `holder` is the unit that is
+responsible for it now. A slip is the receipt for a voice, with which the resident can act without signing in.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +48,7 @@ class StorySteps:
         self.numbers: dict[int, str] = {}  # register numbers, by the voice's position in the story
         self.recorders: dict[int, str] = {}  # who recorded each voice, by the same position
         self.owners: set[Group] = set()  # the groups that have taken the matter on
-        self.previous_holder: Group | None = None
+        self.previous_holder: Group | None = None  # who held the matter before it last changed hands
         self.matter: Matter | None = None
         self.call: CallRequest | None = None
         self.meeting_number = ""
@@ -273,12 +277,14 @@ class StorySteps:
                 by=self._choose_who_records_rating(voice_index, channel),
                 now=self.now,
                 comment=step.text("comment"),
-                for_unit=True,
+                for_unit=True,  # the resident was told that the responsible unit will read the comment
             )
         )
 
     def _step_reply(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the unit's reply to a resident's evaluation."""
+        # An evaluation of "not solved", or a reopening, may have passed the matter to a higher unit by now.
+        # The reply is that of the unit whose work was evaluated, which is then the previous holder.
         replying_unit = self.previous_holder or self.opened_matter.holder
         self._update_matter(
             unit_actions.reply_to_evaluation(
@@ -293,6 +299,7 @@ class StorySteps:
         """Record that the resident raises the matter again, using the receipt."""
         voice = self.numbers[int(step.fact["who"])]
         slip = Viewer(slips=frozenset({voice}))
+        # `for_unit`: the resident was told that the responsible unit will read the text.
         self._update_matter(
             evaluations.reopen_closed_matter(voice=voice, text=step.text(), for_unit=True, by=slip, now=self.now)
         )
