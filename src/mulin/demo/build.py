@@ -133,12 +133,12 @@ def list_needed_demo_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
 
 
 def _create_residents(
-    ground: DemoPlaces, story_list: Sequence[stories.Story], options: DemoOptions, now: datetime
+    demo_places: DemoPlaces, story_list: Sequence[stories.Story], options: DemoOptions, now: datetime
 ) -> dict[tuple[str, str], Person]:
     """Create all residents, and return those who take part in the year: everybody but the showcase's neighbours."""
     this_year = options.today.year
     households = people.generate_households(
-        ground.town,
+        demo_places.town,
         list(stories.list_non_anonymous_story_voices(story_list)),
         residents=options.residents,
         seed=options.seed,
@@ -146,11 +146,11 @@ def _create_residents(
         visited=diaries.list_doors_in_demo_diaries(),
     )
     if not options.showcase:
-        return people.create_demo_residents(ground, households, year=this_year, now=now)
+        return people.create_demo_residents(demo_places, households, year=this_year, now=now)
 
-    neighbours = people.generate_neighbours(ground.town, households, seed=options.seed, year=this_year)
-    everybody = people.create_demo_residents(ground, [*households, *neighbours], year=this_year, now=now)
-    people.create_empty_flats(ground)
+    neighbours = people.generate_neighbours(demo_places.town, households, seed=options.seed, year=this_year)
+    everybody = people.create_demo_residents(demo_places, [*households, *neighbours], year=this_year, now=now)
+    people.create_empty_flats(demo_places)
 
     # Pairs and helpers are shared out by population, so the neighbours would draw them away from other communities.
     neighbour_homes = {f"{household[0].community} {household[0].door}" for household in neighbours}
@@ -159,6 +159,9 @@ def _create_residents(
 
 def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
     """Seed the whole demo into a migrated, empty database.
+
+    Most seeders work through Mulin's own actions, as users would, and tally them in `stage.action_count`. That tally
+    is only reported as the size of the demo.
 
     Raises
     ------
@@ -172,15 +175,17 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
     with use_seeded_urandom(f"{options.seed} {options.today} {options.residents}"):
         progress("楼栋和居民 · buildings and residents", 3)
         town = layout.generate_town_layout(options.seed)
-        ground = neighbourhood.create_demo_places(town)
-        walking_network.seed_network_and_facilities(ground, now=start)
-        residents = _create_residents(ground, selected_stories, options, start)
+        demo_places = neighbourhood.create_demo_places(town)
+        walking_network.seed_network_and_facilities(demo_places, now=start)
+        residents = _create_residents(demo_places, selected_stories, options, start)
+
         progress("单位和账号 · units and accounts", 8)
-        groups = units.create_demo_units(ground, start)
-        stage = DemoContext(ground, residents, staff.create_demo_staff(ground, groups, now=start), options.today)
-        stage.action_count += 2 * len(stage.staff.viewers)
+        groups = units.create_demo_units(demo_places, start)
+        demo_staff = staff.create_demo_staff(demo_places, groups, now=start)
+        stage = DemoContext(places=demo_places, people=residents, staff=demo_staff, today=options.today)
+        stage.action_count += 2 * len(stage.staff.viewers)  # each login counts as created and given its role
         stage.action_count += units.seed_report_routing_rules(
-            ground, groups, by=stage.staff.get_office_member(0), now=start
+            demo_places, groups, by=stage.staff.get_office_member(0), now=start
         )
         year_length = timedelta(days=366)
 

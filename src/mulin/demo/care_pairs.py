@@ -131,7 +131,8 @@ def _start_remaining_pairs(office: VisitScheduler, now: datetime) -> None:
     stage = office.stage
     new_pairs = Q(pk__in=[pair.pk for pair in proposed_pairs])
     for code, community in stage.places.communities.items():
-        # The receipts are due after today, so this scheduler's queue is never run.
+        # Arranging visits also queues the typing in of their paper receipts. That would happen after today, so this
+        # scheduler's queue is never run.
         scheduler = VisitScheduler(stage, community.path, stage.staff.get_worker(code, 0))
         scheduler.arrange_visit_round(new_pairs, now)
 
@@ -223,7 +224,7 @@ class PairingSeeder(VisitScheduler):
         has_spare_helper = kind == "party" and self.community == PILOT_COMMUNITIES[0]
         spare_count = 1 if has_spare_helper else 0
         card_holder_uuids = {
-            viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community
+            viewer.person for (community, _name), viewer in self.stage.cards.items() if community == self.community
         }
         # Card holders come first: they can see their pair online.
         self.unassigned.sort(key=lambda person: str(person.uuid) not in card_holder_uuids)
@@ -239,10 +240,7 @@ class PairingSeeder(VisitScheduler):
             recipients[: len(card_holders)] = card_holders
         else:
             recipients = self._take_people_by_age(
-                recipient_count,
-                lambda age: age >= RETIREMENT_AGE,
-                lambda age: age >= HELPER_AGES.stop,
-                lambda age: age > 16,
+                recipient_count, lambda age: age >= RETIREMENT_AGE, lambda age: age > 16
             )
 
         return helpers, recipients
@@ -258,7 +256,9 @@ class PairingSeeder(VisitScheduler):
             needs += [(person, self._build_needs_assessment(person, today)) for person in recipients]
 
         enlisted_helpers = assessments.enlist_helpers(listed=offers, by=self.worker, now=now)
-        if "volunteer" not in kinds:
+        # Only a pilot enrols its party members by themselves, so only the pilots get a party branch in the demo.
+        are_all_party_members = "volunteer" not in kinds
+        if are_all_party_members:
             self._create_party_branch(enlisted_helpers, now)
 
         assessments.record_assessments(listed=needs, wording=CONSENT_WORDING, by=self.worker, now=now)
@@ -335,7 +335,8 @@ class PairingSeeder(VisitScheduler):
         accept_proposed_pairs(self, pairs, now)
         if self.community in PILOT_COMMUNITIES:
             self._add_helper_photos(run, now)
-            self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)  # some took the place of others
+            # A new pair may replace an earlier one, and a pair that ends leaves a follow-up for the worker.
+            self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)
         self.schedule_at(now + timedelta(days=DAYS_UNTIL_FIRST_VISITS), partial(self.arrange_visit_round, Q(run=run)))
 
     def _add_helper_photos(self, run: Run, now: datetime) -> None:

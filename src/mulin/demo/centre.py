@@ -5,7 +5,8 @@ remark is passed up the next day. The whole leadership attends a second meeting,
 centre of five thousand square metres; it enters the plan, with milestones.
 
 The functions are timelines: each yields the time of its next step, and acts when the demo year reaches that time.
-`stage.action_count` counts the actions run.
+`stage.action_count` counts the actions run. The methods of `MeetingSeeder` count their own, so a timeline adds only
+those that it calls directly.
 """
 
 from __future__ import annotations
@@ -94,7 +95,7 @@ def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
 
     yield (now := talk.begins + NEXT_MORNING)
     talk.post_drafted_minutes(now, signed=talk.seats)
-    stage.action_count += 1
+    stage.action_count += 1  # the opening remark
 
 
 def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterator[datetime]:
@@ -147,7 +148,8 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))
 
-    stage.action_count += 2 * len(leaders) + 5
+    stage.action_count += 2 * len(leaders)  # each was invited and answered
+    stage.action_count += 5  # the chair, the motion, its seconding, the end of the debate and the vote count
     yield from _seed_resolution(stage, council, motion)
 
 
@@ -170,4 +172,4 @@ def _seed_resolution(stage: DemoContext, council: MeetingSeeder, motion: UUID) -
     duty = resolution.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
     deliberation.record_duty_done(number=resolution_number, duty=duty, text=text, by=by, now=now)
-    stage.action_count += 5
+    stage.action_count += 5  # the resolution was created, given its duty, posted, put in force and carried out

@@ -74,8 +74,9 @@ ESTATE_ASSETS = (
     AssetSpec("门卫室", "building"),
     AssetSpec("快递柜场地", "other"),
 )
-VALUES = {"building": 360_000, "shop": 90_000, "machine": 68_000, "investment": 200_000}
-OVERDUE_RENT_DAYS = {("LJ", 5): 18, ("HT", 4): 5}  # days since their rent fell due, by community and asset's position
+VALUES = {"building": 360_000, "shop": 90_000, "machine": 68_000, "investment": 200_000}  # in yuan, by kind of asset
+# The days since the rent fell due, by community and position in `VILLAGE_ASSETS`: LJ's 东鱼塘 and HT's 粮食仓库.
+OVERDUE_RENT_DAYS = {("LJ", 5): 18, ("HT", 4): 5}
 SPENT = (
     ("repairs", 18_640_00, "修路灯和排水沟"),
     ("welfare", 9_600_00, "给八十岁以上的老人过节"),
@@ -118,18 +119,20 @@ def _build_lease(stage: DemoContext, code: str, order: int, spec: AssetSpec, vil
     yearly_fen = _round_down(exact_yearly_fen, step=100_00)
     ends_on = rent.compute_term_end(starts_on, 5)
 
-    if (code, order) == ("HT", 0):  # let for twenty years for next to nothing
+    if (code, spec.name) == ("HT", "老厂房"):  # let for twenty years for next to nothing
         starts_on = add_months(stage.today - timedelta(days=29), -240)
         ends_on = rent.compute_term_end(starts_on, 20)
         yearly_fen = 30_000_00
-    elif (code, order) == ("HT", 3):  # let for eighteen years at 45 per cent of the usual rent
+    elif (code, spec.name) == ("HT", "村口 3 号店面"):  # let for eighteen years at about 45 per cent of the usual rent
         starts_on = add_months(due_on, -96)
         ends_on = rent.compute_term_end(starts_on, 18)
-        yearly_fen = _round_down(yearly_fen, step=200_00) * 45 // 100
-    elif (code, order) == ("ZW", 1):  # ends in two months
+        yearly_fen = _round_down(yearly_fen, step=200_00) * 45 // 100  # a multiple of 90 yuan
+    elif (code, spec.name) == ("ZW", "村口 1 号店面"):  # ends in two months
         starts_on = add_months(stage.today + timedelta(days=60), -36)
         ends_on = rent.compute_term_end(starts_on, 3)
 
+    # `ground` is the legal basis. A lease with rent was signed earlier, with no resolution on record (`BEFORE`), and
+    # its tenant was `found` by negotiation. Land without rent is contracted to the village's own households.
     return Contract(
         ground=Contract.Ground.BEFORE if spec.yuan_per_year else Contract.Ground.HOUSEHOLDS,
         tenant=spec.tenant.format(village_name),
@@ -149,12 +152,13 @@ def _build_asset(code: str, order: int, spec: AssetSpec, *, is_village: bool, wh
     else:
         state = Asset.State.USED
 
+    value_in_yuan = VALUES.get(spec.kind, 0) if is_village else 0
     return Asset(
         code=f"{code}{order + 1:03}",
         name=spec.name,
         kind=spec.kind,
-        area=spec.square_metres * 100,
-        fen=VALUES.get(spec.kind, 0) * 100 if is_village else 0,
+        area=spec.square_metres * 100,  # stored in hundredths of a square metre
+        fen=value_in_yuan * 100,
         where=where,
         state=state,
         keeper=keeper,
@@ -379,6 +383,24 @@ def _pass_resolution(sitting: MeetingSeeder, item: int, text: str, seats: list[A
     return deliberation.create_resolution(motion=motion, **motion_kwargs).thread.number
 
 
+def _draft_factory_lease(books: Books, old_lease: Contract, starts_on: date, action_kwargs: dict[str, Any]) -> Contract:
+    """Draft the five-year lease that follows the old factory's, citing the talk at which its rent was discussed."""
+    talk = books.group.place.meetings.filter(agenda__about=old_lease.thread.number, kind="talk").get()
+    return _draft_contract(
+        books,
+        "老厂房",
+        action_kwargs,
+        years=5,
+        starts_on=starts_on,
+        because=talk.thread.number,
+        tenant=old_lease.tenant,
+        yearly=126_000_00,
+        months=6,  # between payments
+        rise=300,  # in hundredths of a per cent
+        found=Contract.Found.RENEWED,
+    )
+
+
 def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     """Seed the re-letting of an old factory at four times the rent, and a payout voted by the delegates."""
     yield _get_datetime_days_ago(stage, 111)
@@ -395,17 +417,7 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     action_kwargs = _build_secretary_kwargs(stage, "HT", now)
     starts_on = old_lease.ends_on + rent.DAY
     resolutions.put_expiring_contracts_on_agenda(now=now)
-    talk = books.group.place.meetings.filter(agenda__about=old_lease.thread.number, kind="talk").get()
-    terms = {
-        "tenant": old_lease.tenant,
-        "yearly": 126_000_00,
-        "months": 6,  # between payments
-        "rise": 300,  # in hundredths of a per cent
-        "found": Contract.Found.RENEWED,
-    }
-    new_lease = _draft_contract(
-        books, "老厂房", action_kwargs, years=5, starts_on=starts_on, because=talk.thread.number, **terms
-    )
+    new_lease = _draft_factory_lease(books, old_lease, starts_on, action_kwargs)
 
     pay_on = stage.today - timedelta(days=45)
     plan = payouts.create_payout_plan(
@@ -422,8 +434,10 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
         statement=member_statement, on=to_local_date(now), where=WALL, photo=_get_notice_photo(), **action_kwargs
     )
 
+    # The expiring lease is already on the agenda of the members' next meeting, and both drafts join it there.
     resolutions.propose_draft_to_meeting(row=new_lease, procedure="member_assembly", **action_kwargs)
-    number = resolutions.propose_draft_to_meeting(row=plan, procedure="member_assembly", **action_kwargs).thread.number
+    meeting = resolutions.propose_draft_to_meeting(row=plan, procedure="member_assembly", **action_kwargs)
+    number = meeting.thread.number
     sitting = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 70, hour=19), number)
     with sitting.batch_writes(now):
         meetings.call_meeting(

@@ -24,7 +24,7 @@ from mulin.core.places.queries import get_community_path
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 
-Door = SurveyAnswer.Door
+Door = SurveyAnswer.Door  # the channel by which an answer arrived: web, paper or telephone
 BETTER = "GH"
 SAME = "YX"
 RESETTLED = ("XS", "LP")
@@ -34,6 +34,7 @@ MIN_HOUSEHOLDS = 600  # fewer households are not surveyed
 ANSWERED = 72  # the response rate in percent
 BURST = 40  # forms that one worker types in an hour
 YES = (66, 52, 64, 60)  # the percentage of yes for each question
+_BASE_MOOD = 3  # percentage points that every resident gets on top of `YES`
 
 
 def _compute_mood(code: str, turn: int, *, is_newcomer: bool) -> int:
@@ -42,14 +43,14 @@ def _compute_mood(code: str, turn: int, *, is_newcomer: bool) -> int:
     `turn` is 0 for the first survey and 1 for the second.
     """
     if code == BETTER:
-        community_mood = 36 * turn - 24  # from -24 to +12
+        community_mood = 36 * turn - 24  # -24 in the first survey, +12 in the second
     elif code == SAME:
         community_mood = -6
     else:
         community_mood = 2 * turn
 
     newcomer_penalty = 16 if is_newcomer else 0
-    return community_mood - newcomer_penalty + 3
+    return _BASE_MOOD + community_mood - newcomer_penalty
 
 
 def _draw_answer_values(rng: random.Random, code: str, turn: int) -> dict[str, list[int]]:
@@ -73,8 +74,8 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
     rng = random.Random(f"yearly {turn}")
     answers = []
     answered_ids = []
-    # Zero in the first survey: only the second one contains the burst of hastily typed forms.
-    rushed_count = BURST * turn
+    # Only the second survey contains the burst of hastily typed forms.
+    rushed_forms_left = BURST if turn == 1 else 0
     for invitation_id, path, stratum in survey.invitations.order_by("pk").values_list("pk", "place_path", "stratum"):
         if rng.randrange(100) >= ANSWERED:
             continue
@@ -82,26 +83,26 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
         _street_code, code, *_rest = path.split("/")
         values = _draw_answer_values(rng, code, turn)
 
-        (door,) = rng.choices((Door.WEB, Door.PAPER, Door.PHONE), weights=(40, 46, 14))
+        (channel,) = rng.choices((Door.WEB, Door.PAPER, Door.PHONE), weights=(40, 46, 14))
         answered_at = now + timedelta(days=rng.randrange(12), minutes=rng.randrange(480))
-        if code == SAME and rushed_count:
-            door = Door.PHONE
-            answered_at = now + timedelta(minutes=rushed_count)
-            rushed_count -= 1
+        if code == SAME and rushed_forms_left:
+            channel = Door.PHONE
+            answered_at = now + timedelta(minutes=rushed_forms_left)  # the countdown sets them one minute apart
+            rushed_forms_left -= 1
 
         (age_group,) = rng.choices(list_age_groups(18, 120), weights=(22, 38, 26, 14))  # from young to old
         answered_ids.append(invitation_id)
         answers.append(
             SurveyAnswer(
                 survey=survey,
-                door=door,
+                door=channel,
                 place_path=get_community_path(path),
                 stratum=stratum,
                 age=age_group,
                 adults=rng.choice((1, 2, 2, 2, 3)),
                 values=canon.to_canonical_json(values),
-                proxy=door == Door.PHONE,
-                by="" if door == Door.WEB else stage.staff.get_worker(code, 0).ref,
+                proxy=channel == Door.PHONE,
+                by="" if channel == Door.WEB else stage.staff.get_worker(code, 0).ref,
                 at=answered_at,
             )
         )

@@ -28,6 +28,8 @@ HOME_QUESTIONS = (
 HOME_ANSWERS = (("已装", "需要"), ("未装", "不需要"), ("已装", "不需要"), (UNSURE, "需要"), ("未装", DECLINED))
 MINUTES_PER_DOOR = 6
 OPEN_DOOR_INTERVAL = 5  # every fifth door is left for today
+# The days of the demo's year are counted from 0, and day `YEAR` is today. The visits are on every eleventh day,
+# beginning 118 days ago.
 HOUSEHOLD_VISIT_DAYS = range(YEAR - 118, YEAR - 5, 11)
 
 
@@ -74,7 +76,11 @@ def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
 
 
 def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
-    """Visit every household of a community in the last four months, and close the round."""
+    """Visit every household of a community in the last four months, and close the round.
+
+    This is a timeline for the simulated clock of `year.seed_demo_year`. It yields the time of its next step, and the
+    clock resumes it at that time, so that the steps of all timelines run in the order of their dates.
+    """
     worker = stage.staff.get_worker(code, 0)
     evenings = [start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=17) for day in HOUSEHOLD_VISIT_DAYS]
 
@@ -95,4 +101,5 @@ def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
             record_stop_outcomes(stops=batch, outcome=Attempt.Outcome.REACHED, by=visitor, now=now)
 
     set_round_closed(round_=round_, closed=True, by=worker, now=now)
+    # The tally of actions that the build reports: creating and closing the round, and one for each evening.
     stage.action_count += 2 + len(evenings)
