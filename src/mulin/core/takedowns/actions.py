@@ -1,4 +1,17 @@
-"""Taking down words and photos, restoring them, and the check of public texts after an erasure."""
+"""Taking down words and photos, restoring them, and the check of public texts after an erasure.
+
+A thread is the public record of one numbered item, such as a matter. Words that are taken down from it are replaced by
+a placeholder with the take-down's number, such as 〔已隐去17〕 ("hidden, 17"). They can stand in three places:
+
+- The *own* threads are the thread itself and those merged into it.
+- The *related* threads refer to an own thread by number, or the reverse, and so may quote it.
+- The *copies* are outside any thread: notifications, and what apps keep, such as newspaper issues.
+
+`rewrite_thread_texts` changes the first two, and `rewrite_copies` the third. The latter takes a `TextChange`, whose
+`rewrite` is applied to copies about the threads in its `numbers`, and whose `rewrite_copy` to all other copies.
+
+"Office" means a community's or the sub-district's administration.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +63,7 @@ _QUOTED_LENGTH = 40  # of the words that a refusal quotes
 
 
 def _build_finder(words: Sequence[str], whole_texts: Collection[str] = ()) -> Masker:
-    """Build a masker that belongs to no take-down, for searching and trying out."""
+    """Build a masker for searching and trying out; it belongs to no take-down, so its placeholders are never saved."""
     return Masker(number=0, words=words, whole_texts=whole_texts, limits={})
 
 
@@ -60,6 +73,7 @@ def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
         return Place.objects.get(path=thread.place_path)
 
     community = find_community_of_path(thread.place_path)
+    # `OFFICE` is the sub-district's permission, so anybody without it acts for the community.
     if community is not None and not viewer.can(policies.OFFICE, thread.place_path):
         return community
 
@@ -91,8 +105,10 @@ def _require_public_words(public_texts: Sequence[PublicText], requested_words: I
     for words in requested_words:
         if len(words) < SHORTEST_WORDS:
             raise Refusal(_("请至少输入两个字，以免误隐去其他内容。"))
-        has_broken_placeholder = "隐去" in PLACEHOLDER.sub("", words)
-        if has_broken_placeholder and not any(words == public.text for public in public_texts):
+        # 隐去 outside a complete placeholder suggests that part of one was selected, as in 已隐去1, and hiding it would
+        # break that placeholder. A whole text cannot cut one in two, so it may contain the word.
+        has_part_of_placeholder = "隐去" in PLACEHOLDER.sub("", words)
+        if has_part_of_placeholder and not any(words == public.text for public in public_texts):
             raise Refusal(_("该文字已隐去。"))
 
         finder = _build_finder([words])
@@ -122,7 +138,8 @@ def _require_impartial_office(
     viewer: Viewer, thread: Thread, masker: Masker, public_texts: Sequence[PublicText]
 ) -> None:
     """Refuse a community that would strike residents' words about its own work as abuse or as a wrong file."""
-    if viewer.can(policies.OFFICE, thread.place_path) or not thread.holder_ref:
+    is_subdistrict_staff = viewer.can(policies.OFFICE, thread.place_path)
+    if is_subdistrict_staff or not thread.holder_ref:
         return
     # `holder_ref` is the unit that handles the matter.
     is_own_work = thread.holder_ref in viewer.groups
@@ -177,10 +194,9 @@ def _hide(
     by: Viewer,
     now: datetime,
 ) -> Takedown | None:
-    """Hide words and photos in a thread and its copies; None if none was public. Needs a transaction.
+    """Hide words and photos in a thread and wherever it is quoted; None if none was public. Needs a transaction.
 
-    The thread's own texts are masked wherever the words stand. A related thread's text is masked only if it copies
-    one of them, which is recognised by the beginning of that text.
+    `words` are hidden wherever they occur in a text, and `whole_texts` only where they are the entire text.
     """
     own_threads = texts.list_own_threads(thread)
     related_threads = texts.list_related_threads(own_threads)
@@ -189,6 +205,7 @@ def _hide(
     stored_texts.columns.extend(lock_directory_columns(own_threads))
     public_texts = texts.list_public_texts(stored_texts, own_ids)
 
+    # The real masker needs the take-down's number. The checks, which come before that exists, use a stand-in.
     finder = _build_finder(words, whole_texts)
     _require_public_words(public_texts, [*words, *whole_texts])
     for public in public_texts:
@@ -213,24 +230,27 @@ def _hide(
     )
     masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_list_column_limits(stored_texts))
 
-    def mask_copy(text: str) -> str:
-        is_copy = any(beginning in text for beginning in beginnings)
-        return masker.mask(text) if is_copy else text
+    # Own threads are masked wherever the words stand. Elsewhere the same words may be about something else, so a text
+    # is masked only if it quotes an affected text, which is recognised by that text's beginning.
+    def mask_if_quoting(text: str) -> str:
+        is_quoting = any(beginning in text for beginning in beginnings)
+        return masker.mask(text) if is_quoting else text
 
     def get_rewrite(thread_id: int) -> Rewrite:
-        return masker.mask if thread_id in own_ids else mask_copy
+        return masker.mask if thread_id in own_ids else mask_if_quoting
 
     rewrite_result = rewrite_thread_texts([*own_threads, *related_threads], stored_texts, get_rewrite, now=now)
     Attachment.objects.filter(pk__in=[photo.pk for photo in hidden_photos]).update(audience=Attachment.STAFF)
 
-    # A headline takes single clauses from a text, so the clauses that no longer stand anywhere are masked too.
+    # Now the copies outside the threads. A headline may repeat a single clause of the hidden words, so there each
+    # clause is masked by itself too, unless the thread still shows it.
     remaining_texts = [finder.mask(public.text) for public in public_texts]
     clause_masker = masker.extend(list_own_clauses(words, remaining_texts))
     change = TextChange(
         numbers={own_thread.number for own_thread in own_threads},
         place_path=thread.place_path,
         rewrite=clause_masker.mask,
-        rewrite_copy=mask_copy,
+        rewrite_copy=mask_if_quoting,
         hidden_files=[str(photo.uuid) for photo in hidden_photos],
         now=now,
     )
@@ -260,6 +280,7 @@ def take_down(
         if earlier_result := idempotency.claim_form_token(key, now=now):
             return Takedown.objects.get(pk=earlier_result)
 
+        # A long text is also hidden where another text quotes it, so it counts among the `words` as well.
         quotable_texts = [text for text in whole_texts if len(text) >= SHORTEST_QUOTED_TEXT]
         takedown = _hide(
             thread,
@@ -326,7 +347,7 @@ def withdraw_replaced_content(
         numbers={own_thread.number for own_thread in texts.list_own_threads(thread)},
         place_path=thread.place_path,
         rewrite=lambda text: finder.replace_words_by(text, CORRECTED_MARK),
-        rewrite_copy=lambda text: text,
+        rewrite_copy=lambda text: text,  # copies about other threads are left as they are
         hidden_files=[str(photo.uuid) for photo in photos],
         now=now,
     )
@@ -353,6 +374,8 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
         if takedown.restored_at is not None:
             return takedown
 
+        # The placeholders stand in the threads that the take-down changed, and in any that has quoted them since.
+        # Directory rows, such as facilities, belong to the own threads only.
         own_threads = texts.list_own_threads(takedown.thread)
         affected_threads = list({*own_threads, *takedown.affected_threads.all()})
         threads = [*affected_threads, *texts.list_related_threads(affected_threads)]
@@ -370,6 +393,7 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
         rewrite = partial(restore_words, words_by_placeholder=takedown.words_by_placeholder)
         rewrite_result = rewrite_thread_texts(threads, stored_texts, lambda _thread_id: rewrite, now=now)
         takedown.photos.update(audience=Attachment.PUBLIC)
+        # A placeholder is unambiguous, so all threads get the same rewrite and none is set apart as merely related.
         numbers = {thread.number for thread in threads}
         change = TextChange(
             numbers=numbers,

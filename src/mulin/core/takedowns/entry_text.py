@@ -19,18 +19,20 @@ def describe_hidden_content(*, has_words: bool, has_photos: bool) -> str:
 
 
 def describe_takedown_entry(line: EntryData) -> tuple[str, str]:
-    """Return the sentence of a take-down's entry, which names the office, the thread and the ground."""
+    """Return the sentence and the detail text of an entry on an office's thread of take-downs; none has a detail."""
+    no_detail = ""
+    # The only other verb is "redacted": the hidden words were erased for good, with the speaker's own words.
     if line.verb not in {TAKEN_DOWN, RESTORED}:
-        return _("应本人要求，原话已删除"), ""
+        return _("应本人要求，原话已删除"), no_detail
 
     facts = line.payload
     message_values = {"office": NAMES.translate_name(facts["office_name"]), "number": facts["number"]}
     if line.verb == RESTORED:
-        return _("%(office)s恢复了 %(number)s 中隐去的内容") % message_values, ""
+        return _("%(office)s恢复了 %(number)s 中隐去的内容") % message_values, no_detail
 
     message_values["what"] = describe_hidden_content(has_words="words" in facts, has_photos=bool(facts["photos"]))
     message_values["ground"] = str(Ground(facts["ground"]).label)
-    return _("%(office)s隐去了 %(number)s 的%(what)s：%(ground)s") % message_values, ""
+    return _("%(office)s隐去了 %(number)s 的%(what)s：%(ground)s") % message_values, no_detail
 
 
 def register_entry_text() -> None:

@@ -27,7 +27,10 @@ _FIXED_KEY = re.compile(r".+_name|unit|procedure|terms|seal")
 
 
 def format_placeholder(number: int, spelling: int = 1) -> str:
-    """Return what stands in place of hidden words; each different wording of one take-down has its own.
+    """Return what stands in place of hidden words; `number` is the take-down's.
+
+    Restoring must put back exactly what stood there, so each different string that one take-down hides, such as
+    "138 0013 8000" and "13800138000", has its own placeholder. `spelling` counts these strings from 1.
 
     >>> format_placeholder(17), format_placeholder(17, 2)
     ('〔已隐去17〕', '〔已隐去17-2〕')
@@ -142,8 +145,10 @@ def differs_only_in_text(written: Any, shown: Any) -> bool:
     if isinstance(written, str) and isinstance(shown, str) and written != shown:
         if DIGEST.fullmatch(written):
             return bool(DIGEST.fullmatch(shown))
-        # A text that was copied while words were hidden gets them back when they are restored.
-        return is_typed_text(written) and bool(PLACEHOLDER.search(written + shown))
+        # After a take-down the placeholder is in `shown`. It is in `written` if the entry quoted a text while words in
+        # it were hidden, and those words have been restored since.
+        has_placeholder = bool(PLACEHOLDER.search(written + shown))
+        return is_typed_text(written) and has_placeholder
 
     return bool(written == shown)
 
@@ -163,8 +168,10 @@ def _build_words_pattern(words: str) -> str:
 class Masker:
     """The replacement of one take-down's words by placeholders, which it records so that they can be restored.
 
-    `words` are hidden wherever they occur, `whole_texts` only where they are the whole value. `limits` gives the
-    greatest length of values that must fit a column.
+    `words` are hidden wherever they occur, `whole_texts` only where they are the whole value.
+
+    `limits` maps a text to the smallest `max_length` of the columns that hold it. It is keyed by the text, because a
+    text must be masked alike wherever it is stored.
     """
 
     def __init__(
@@ -219,11 +226,14 @@ class Masker:
         if not spans:
             return text
 
-        highest_spelling = len(self.placeholders) + len(spans)  # if every span needs a new placeholder
+        # A placeholder may be longer than the words: 张三 has 2 characters and 〔已隐去17〕 has 7. The estimate uses
+        # the longest placeholder possible, which is reached if every span needs a new one.
+        highest_spelling = len(self.placeholders) + len(spans)
         placeholder_length = len(format_placeholder(self.number, highest_spelling))
-        growth = sum(placeholder_length - (end - start) for start, end in spans)
-        if text in self.limits and len(text) + growth > self.limits[text]:
-            # The column is full, so the placeholder takes the room of the neighbouring characters.
+        hidden_length = sum(end - start for start, end in spans)
+        masked_length = len(text) - hidden_length + len(spans) * placeholder_length
+        if text in self.limits and masked_length > self.limits[text]:
+            # The text would no longer fit its column, so each placeholder hides neighbouring characters as well.
             spans = _join_overlapping_spans([_widen_span(text, span, placeholder_length) for span in spans])
 
         parts = []

@@ -12,8 +12,8 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.takedowns.models import Ground, Takedown, TextReview
 
 WORKER = "matter.open"  # personal data must go at once, so whoever is at the counter may hide it
-EDITOR = "press.publish"  # the secretary and the office
-OFFICE = "matter.steer"
+EDITOR = "press.publish"  # held by a community's secretary for that community, and by the sub-district for all of them
+OFFICE = "matter.steer"  # held by the sub-district's office (街道办), or by the secretary if there is none
 
 
 def list_allowed_grounds(viewer: Viewer, path: str) -> list[Ground]:
@@ -43,12 +43,13 @@ class TakedownPolicy:
         return rows.filter(viewer.build_scope_filter(WORKER, "thread__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Takedown) -> bool:
-        """Allow staff to read; to restore, its author, the office, and the secretary unless the office hid it."""
+        """Allow the place's workers to read a take-down, and its author or an editor to restore it."""
         path = row.thread.place_path
         if not viewer.can(WORKER, path):
             return False
         if verb == "restore":
-            # `row.office` is the place whose office hid it, so a community's secretary cannot undo the sub-district's.
+            # `row.office` is the community or the sub-district on whose behalf it was hidden. A secretary is `EDITOR`
+            # only in their community, and so cannot undo what the sub-district hid.
             return viewer.ref == row.by or viewer.can(EDITOR, row.office.path)
         return verb == "read"
 

@@ -18,7 +18,7 @@ class TextChange:
     """A take-down, its restoration or a correction, as told to an app that keeps public texts outside any thread.
 
     `rewrite` is for a text that is about one of the threads in `numbers`. `rewrite_copy` is for any other text: it
-    changes only quotations. `hidden_files` are the uuids of the attachments that are no longer public.
+    changes only quotations of those threads. `hidden_files` are the uuids of the attachments that are no longer public.
     """
 
     numbers: Collection[str]
@@ -59,12 +59,15 @@ class PublicTexts:
     quotes
         The residents' own words that a thread's public page shows, each with the row that owns them.
     digests
-        A thread's digests in entries that cover typed texts, other than a column's SHA-256 and a row's `digest` or
-        `compute_digest()`.
+        Entries may hold a hash of public texts, and a take-down replaces it with the hash of the masked texts. It
+        finds a column's SHA-256 and a row's `digest` or `compute_digest()` by itself. This function computes any other
+        such hashes of a thread, such as one over a candidate and their pledges. It is called before and after the
+        texts change, and must keep its order.
     copies
-        The texts outside any thread's rows that can be taken down under a thread, such as a place's newspapers.
+        Returns texts that are stored outside a thread's rows but are taken down under its number, such as the printed
+        issues of a place's newspaper. Words that stand only there would otherwise be refused as not found.
     rewrite_copies
-        Brings copies outside the thread up to date, in the same transaction.
+        Applies a `TextChange` to the texts that the app keeps outside the thread, in the same transaction.
     directories
         The models whose public rows have no register number.
     """

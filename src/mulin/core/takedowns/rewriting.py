@@ -1,4 +1,8 @@
-"""Rewriting the stored texts of threads so that rows, masks of entries, digests and the search index agree."""
+"""Rewriting the stored texts of threads so that rows, masks of entries, digests and the search index agree.
+
+Rows are changed in place. A register entry is never changed: it gets a mask (`EntryMask`), a payload that is shown in
+place of its own. A quote is a `Sealed` row, which holds a resident's own words that a thread's page shows.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +42,11 @@ def compute_sha256(text: str) -> str:
 
 
 def _list_column_digests(column: StoredText) -> list[str]:
-    """Return the digests that an entry may hold of a column or its row."""
+    """Return the digests that an entry may hold of a column or its row.
+
+    Which of them an app has put into its entries is not known here, so all are listed. Published content, such as an
+    article or a lesson, has a `digest` property. The rows of a collective's books have `compute_digest()`.
+    """
     row = column.row
     if isinstance(row, Sealed):
         return [compute_text_mac(bytes(SealKey.objects.get(sealed=row).secret), row.text)]
@@ -85,7 +93,7 @@ def _reindex_rows(rows: Collection[Model]) -> None:
 
 
 def _save_columns(threads: Collection[Thread], changes: list[tuple[StoredText, Any]]) -> dict[str, str]:
-    """Save the columns' new values; return each digest that this changed, old to new."""
+    """Save the columns' new values; return the new digest for each old one that this changed."""
     columns = [column for column, _value in changes]
     old_digests = _list_digests(threads, columns)
     for column, value in changes:
@@ -105,8 +113,9 @@ def rewrite_thread_texts(
             changes.append((column, value))
     changed_columns = [column for column, _value in changes]
 
-    # A digest of the old text would no longer match its row, and would let a guess at the hidden words be tested.
-    digests = _save_columns(threads, changes)
+    # Entries hold digests of the old texts. Those would no longer match their rows, and would let a guess at the hidden
+    # words be tested, so the loop below replaces them with the digests of the saved texts.
+    new_digest_by_old = _save_columns(threads, changes)
 
     result = RewriteResult(
         thread_ids={column.thread_id for column in changed_columns},
@@ -114,13 +123,15 @@ def rewrite_thread_texts(
     )
     for entry in stored.entries:
         payload = json.loads(entry.shown_payload)
+        untouchable_keys = get_fixed_keys(entry)  # the payload keys that the entry's app exempts from take-downs
         rewritten_payload = rewrite_value(
-            payload, get_rewrite(entry.thread_id), digests=digests, fixed_keys=get_fixed_keys(entry)
+            payload, get_rewrite(entry.thread_id), digests=new_digest_by_old, fixed_keys=untouchable_keys
         )
         if rewritten_payload != payload:
             result.masks[str(entry.seq)] = _save_mask(entry, canon.to_canonical_json(rewritten_payload))
             result.thread_ids.add(entry.thread_id)
 
+    # A quote is searched as part of its `owner`, such as the report whose words it holds. Other columns have no owner.
     _reindex_rows([column.owner or column.row for column in changed_columns])
     # Programs that fetch what has changed get the new wording.
     Thread.objects.filter(pk__in=result.thread_ids).update(changed_at=now)
@@ -128,7 +139,11 @@ def rewrite_thread_texts(
 
 
 def rewrite_copies(change: TextChange, related_numbers: Collection[str]) -> None:
-    """Rewrite the copies outside the threads: messages, whether sent or not, and whatever apps keep."""
+    """Rewrite the copies outside the threads: messages, whether sent or not, and whatever apps keep.
+
+    A message about one of the changed threads gets the full `change.rewrite`. In a message about a related thread, the
+    same words may mean something else, so it gets `change.rewrite_copy`, which changes only quotations.
+    """
     for message in Notification.objects.filter(about__in=[*change.numbers, *related_numbers]):
         rewrite = change.rewrite if message.about in change.numbers else change.rewrite_copy
         stored_fields = {"text": message.text, "short": message.short, "dates": message.dates}

@@ -58,7 +58,11 @@ class ThreadTexts:
 
 @dataclass(frozen=True)
 class PublicText:
-    """One wording that is or was public; `at` is when an entry first held it."""
+    """One wording that is or was public; `at` is when an entry first held it.
+
+    A quote is a resident's own words. A decision is a text such as a meeting's resolution, which may be hidden only in
+    part.
+    """
 
     text: str
     at: datetime | None = None
@@ -145,7 +149,9 @@ def iter_entry_texts(entry: Entry) -> Iterator[str]:
 def list_own_threads(thread: Thread) -> list[Thread]:
     """Return a thread and those that continue in it, such as merged matters, whose public page is its page.
 
-    An office's take-down thread stands for the directories at its place, and so for the threads about them.
+    A thread of kind `KIND` is the log of a place's take-downs. It is also used to take words down from the place's
+    directories, which are public lists without a thread, such as facilities. Apps repeat a directory's texts on
+    threads of their own, so those count as its own threads.
     """
     if thread.kind == KIND:
         kinds = {directory.thread_kind for directory in registry.list_directories()}
@@ -256,6 +262,7 @@ def _list_quoted_words(threads: Collection[Thread]) -> list[StoredText]:
 
 
 def _iter_copied_texts(thread: Thread) -> Iterator[str]:
+    """Yield the texts that apps keep outside a thread's rows but take down under it, such as printed newspapers."""
     for declaration in registry.list_declarations():
         if declaration.copies:
             yield from iter_typed_texts(list(declaration.copies(thread)))
@@ -263,7 +270,7 @@ def _iter_copied_texts(thread: Thread) -> Iterator[str]:
 
 def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[PublicText]:
     """List each wording of some of the loaded threads once: those of entries in order, then those only in rows."""
-    decision_labels = registry.list_decision_labels()
+    decision_labels = registry.list_decision_labels()  # columns such as "deliberation.Resolution.text"
     decisions = {column.value for column in stored.columns if column.label in decision_labels}
 
     texts: dict[str, PublicText] = {}

@@ -20,7 +20,7 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, u
 
 Text = str | Promise
 PARAMETER = "do"  # names the action, in the query of its page and in the posted form
-VERSION = "based_on"
+VERSION = "based_on"  # a form's hidden field for the version of the record on which the user's input is based
 SAVED = gettext_lazy("已保存。")
 
 
@@ -121,7 +121,9 @@ def submit_action_form(
     with refusal_as_form_error(form, files=upload_field) as attempt:
         return run_action(request, action, form, back_url)
 
-    # Reached only after a refusal. Saving over a newer version is a choice only once the user has been told of it.
+    # Reached only after a refusal. `Changed` means that somebody else saved the record after this form was opened.
+    # `form.initial` was built in this request and holds the current version. Copying it into the redisplayed form lets
+    # the user, who has now been warned, overwrite that change by submitting again.
     if isinstance(attempt.refusal, Changed) and VERSION in form.initial:
         update_form_version(form, form.initial[VERSION])
     return None

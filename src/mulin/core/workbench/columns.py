@@ -72,16 +72,21 @@ class Cell:
 
     @property
     def exported_as_shown(self) -> tuple[object, str]:
-        """Return the cell's value for an export of the screen, and what stands beside it: its tags and second line."""
+        """Return the cell's value and a remark, for the export of the columns that are on the screen.
+
+        That export puts remarks in an extra column beside the values, so that a cell's tags and second line are kept.
+        """
         if self.is_button:
             return "", ""
 
         tags = "、".join(str(word) for word, _tone in self.tags)
-        if self.value is not None:  # the value replaces both the text and its second line
-            return self.exported, tags
-        if self.text == "":
-            return tags, str(self.note)
-        return self.exported, f"{tags} {self.note}".strip()
+        if self.value is not None:  # `value` replaces both the text and its second line
+            value, remark = self.exported, tags
+        elif self.text == "":  # without a text, the tags are what the cell says
+            value, remark = tags, str(self.note)
+        else:
+            value, remark = self.exported, f"{tags} {self.note}".strip()
+        return value, remark
 
     @property
     def exported(self) -> object:

@@ -23,6 +23,8 @@ CORRECT = "correct"  # a record with this action links to the correction of its 
 class DateCorrectionForm(forms.Form):
     """A form with every correctable date of a record; a field left empty keeps its date."""
 
+    # The field that `VERSION` names. It holds a hash of the dates as they were when the form was opened, so that a
+    # correction is refused if somebody else has changed them since.
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, days: list[CorrectableDate]) -> None:
