@@ -68,12 +68,29 @@ class MonthRange:
 
 
 class Observation(NamedTuple):
-    """One item counted by an indicator, at the place of `path`.
+    """One item counted by an indicator, such as a matter, a household or a survey answer.
 
-    `good` is 1 or 0, or the amount of which a median is taken; with None the item is not in the denominator.
-    `noted`: a worker wrote it down for somebody. `rushed`: it came in a burst. `number` is its thread;
-    `again`: that thread was reopened. A survey answer has the `weight` and `unseen` of
-    `engines.sample.share`, and the `groups` that the respondent named.
+    Attributes
+    ----------
+    path
+        The path of the item's place.
+    good
+        1 if the item meets the indicator's test, and 0 if not. For `Aggregation.MEDIAN` it is the measured amount
+        instead. None leaves the item out of the denominator.
+    silent
+        The item's outcome is unknown, as when nobody evaluated a matter. Such items are also counted separately.
+    noted
+        A worker wrote the answer down for somebody else.
+    rushed
+        The survey answer arrived in a burst of answers.
+    number, again
+        The register number of the item's thread, and whether this is a round after that thread was reopened.
+    weight
+        How much of the population a survey answer stands for, relative to the other answers.
+    unseen
+        The part of the respondent's sampling stratum that did not answer the survey, in millionths.
+    groups
+        The groups to which the survey's respondent said they belong.
     """
 
     path: str
@@ -112,29 +129,42 @@ class IndicatorDefinition:
 
     Attributes
     ----------
-    heading, lead
-        One of `DISTANCES` or `OUTCOMES`, and whether this is its first sentence.
+    heading
+        The key in `DISTANCES` or `OUTCOMES` of the report section in which the indicator appears.
+    lead
+        Whether it is the main indicator of that section, which comes first.
     caveat
-        It shows how the other figures of its heading, or of its survey, could be dressed up, and stands beside them.
-    sentence, of, silent, nobody, how
-        The figure in words, with `%(n)s`; how many of how many; who is silent, with `%(n)s`; what is said where there
-        is nothing to count; and how it is counted.
+        Whether it is shown beside the other indicators of its section or survey, because it reveals if they are being
+        gamed. For example, leaving hard reports unhandled raises the share of matters solved, but also the caveat
+        that counts reports left waiting.
+    sentence
+        The figure in words, with the figure as `%(n)s`.
+    of
+        The sentence with the counts behind the figure, such as `THINGS`: `%(good)s` out of `%(n)s`.
+    silent
+        The sentence about the items whose outcome is unknown (`Observation.silent`), with their number as `%(n)s`.
+    nobody
+        The text that is shown if there is nothing to count.
+    how
+        The explanation, for readers, of how the indicator is counted.
     count
-        Its observations in a range of months. Where many are alike, a `Counter` of them is faster.
+        Returns the observations in a range of months. Where many are alike, a `Counter` of them is faster.
     months
-        How far back a standing figure looks.
+        How many months back an `Aggregation.STANDING` figure looks.
     chance
-        Whether chance plays a part, so that it has an interval and can be compared.
+        Whether the figure varies by chance, so that it gets a confidence interval by which figures are compared.
     recounted
-        False where the records do not keep how it stood, so that a later count differs without any correction.
+        False if the records do not keep past states, so that counting a month again would give another figure even
+        though nothing was corrected.
     rows
-        What may be listed behind it: `threads`, `buildings`, or nothing.
+        What may be listed as the items behind the figure: "threads", "buildings", or "" for nothing.
     doors
-        The first that the visitor may open is offered.
+        Links to the pages on which one can act on the indicator; they have nothing to do with `DOORS` (households).
+        The first link that the visitor is permitted to open is shown.
     about
-        Of a survey: its number and days, if one ended in the span.
+        For a survey, returns its register number, first day and last day, or None if none ended in the range.
     starts_on
-        It holds for the months that begin on this day or later.
+        This version applies to the months that begin on this day or later.
     """
 
     key: str

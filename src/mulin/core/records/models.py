@@ -250,9 +250,15 @@ class CalendarDay(models.Model):
 class Measured(models.Model):
     """The stored value of one indicator of `records.indicator_definitions` for one month and place; append-only.
 
-    `place` is a path, a kind of estate or a group of a survey. `first` and `last` are the days it is of, `number` its
-    survey. `value` is a median or a weighted share, between `low` and `high`. `turn` is 0 as it was kept, and higher
-    for a later count that differed; `erased` says that somebody's data was erased in between.
+    `place` is a place's path, or else a kind of estate or a group of a survey's respondents. `first` and `last` are the
+    first and last day of the period that was measured. `number` is the survey's register number, if there is one.
+
+    `turn` is a revision number. The first count of a month is stored as 0. If the month is counted again later, the
+    figures that differ are added with the next number, and `erased` says whether somebody's data was erased in between.
+
+    A simple share is `good` out of `n`, and has no `value`. For a median, `value` is in the indicator's own unit. For a
+    survey, it is the weighted share in percent, and `low` and `high` are its confidence interval in percent, if there
+    were enough answers.
     """
 
     month = models.DateField()
@@ -281,9 +287,13 @@ class Measured(models.Model):
 
 
 class Findable(models.Model):
-    """One object's row in the search index, keyed by its type's offset plus its own key (`search.kinds`).
+    """One object's row in the search index, which all searchable types share.
 
-    `text` holds the normal form only where PostgreSQL cannot keep every position of the terms.
+    Each type has its own range of ids, so a row's id is the start of that range plus the object's primary key
+    (`search.kinds`).
+
+    `text` is usually empty. PostgreSQL cannot store all term positions of a very long or repetitive text, so for such
+    a text it holds a normalised copy, which is searched with LIKE.
     """
 
     terms = TermsField()

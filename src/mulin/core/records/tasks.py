@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import warnings
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime, timedelta
 from functools import cache
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 from django.db.models import Expression, F, QuerySet, TextField, Value
 from django.db.models.functions import Cast
@@ -224,6 +224,14 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
     return sorted(tasks, key=get_task_sort_key)
 
 
+class _QueryName(NamedTuple):
+    """Names a query for the task keys that one task type or recusal gives for one viewer."""
+
+    viewer_ref: str
+    source: Literal["task", "recusal"]
+    name: str  # of the task type or recusal
+
+
 def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) -> list[tuple[Viewer, Task]]:
     """Keep the pairs of viewer and open task where `list_open_tasks` gives that viewer the task.
 
@@ -236,27 +244,36 @@ def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) ->
             viewers[viewer.ref] = viewer
             tasks_by_viewer_and_type[viewer.ref, task.kind.name].append(task)
 
-    # Collect the queries for each viewer's own tasks and for the recusals that apply to them, and run them together.
-    # A query is known by the viewer's reference, "task" or "recusal", and the name of the task type or recusal.
-    queries: dict[tuple[str, str, str], tuple[QuerySet[Any], Column]] = {}
-    for (ref, type_name), tasks in tasks_by_viewer_and_type.items():
-        kind = tasks[0].kind
-        queries[ref, "task", type_name] = (kind.rows(viewers[ref], now), kind.key)
-        for recusal_name, recusal in _select_recusals(kind.verb).items():
-            if (ref, "recusal", recusal_name) not in queries:
-                queries[ref, "recusal", recusal_name] = (recusal.rows(viewers[ref]), recusal.key)
-    task_keys_by_query = dict(zip(queries, _load_keys_together(list(queries.values())), strict=True))
+    keys_by_query = _load_task_and_recusal_keys(tasks_by_viewer_and_type, viewers, now)
 
     listed = []
     for (ref, type_name), tasks in tasks_by_viewer_and_type.items():
-        own_keys = task_keys_by_query[ref, "task", type_name]
+        own_keys = keys_by_query[_QueryName(ref, "task", type_name)]
         recused_keys: set[str] = set()
         for recusal_name in _select_recusals(tasks[0].kind.verb):
-            recused_keys |= task_keys_by_query[ref, "recusal", recusal_name]
+            recused_keys |= keys_by_query[_QueryName(ref, "recusal", recusal_name)]
 
+        # `refine` may have changed a task's `key`. Its type's query still gives the original, which is `stored_key`.
         own_tasks = [task for task in tasks if task.stored_key in own_keys and task.key not in recused_keys]
         listed += [(viewers[ref], task) for task in own_tasks]
     return listed
+
+
+def _load_task_and_recusal_keys(
+    tasks_by_viewer_and_type: Mapping[tuple[str, str], list[Task]], viewers: Mapping[str, Viewer], now: datetime
+) -> dict[_QueryName, set[str]]:
+    """Load, in one query, the keys of each viewer's tasks of these types and of the tasks they are recused from."""
+    queries: dict[_QueryName, tuple[QuerySet[Any], Column]] = {}
+    for (ref, type_name), tasks in tasks_by_viewer_and_type.items():
+        kind = tasks[0].kind
+        queries[_QueryName(ref, "task", type_name)] = (kind.rows(viewers[ref], now), kind.key)
+        for recusal_name, recusal in _select_recusals(kind.verb).items():
+            query_name = _QueryName(ref, "recusal", recusal_name)
+            if query_name not in queries:
+                queries[query_name] = (recusal.rows(viewers[ref]), recusal.key)
+
+    key_sets = _load_keys_together(list(queries.values()))  # in the order of the queries
+    return dict(zip(queries, key_sets, strict=True))
 
 
 def _select_recusals(verb: str) -> dict[str, Recusal]:
@@ -309,7 +326,8 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
         "whom": kind.whom,
         "person": kind.person,
     }
-    # The database writes the key as text, because who took a task is stored under the hash of that spelling.
+    # `core.access` records who has taken a task under a hash of the task's key, so the key's spelling must not change.
+    # It is the database's own cast to text, which for a UUID on SQLite differs from Python's `str`.
     text_columns = {name: Cast(column, TextField()) for name, column in column_by_field.items() if column}
 
     compute_due_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
@@ -319,22 +337,24 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
         texts = dict.fromkeys(column_by_field, "")
         for name, value in zip(text_columns, values, strict=True):
             texts[name] = value or ""
-        when = _parse_sql_date_or_datetime(stored_day) if isinstance(stored_day, str) else stored_day
 
-        at = None
-        ends = None
-        if when is None:
-            day = to_local_date(now)
-        elif isinstance(when, datetime):
-            day = to_local_date(when)
-            if kind.timed:
-                at = when
-            if kind.hourly:  # `when` is the deadline's last second
-                ends = when + timedelta(seconds=1)
-        else:
-            day = when
-
+        day, at, ends = _read_task_timing(kind, stored_day, now)
         yield Task(kind, due=compute_due_day(day), at=at, ends=ends, stored_key=texts["key"], **texts)
+
+
+def _read_task_timing(
+    kind: TaskType, stored_day: date | str | None, now: datetime
+) -> tuple[date, datetime | None, datetime | None]:
+    """Return a task's day, `Task.at` and `Task.ends` from the value of its `day` column; NULL means today."""
+    when = _parse_sql_date_or_datetime(stored_day) if isinstance(stored_day, str) else stored_day
+    if when is None:
+        return to_local_date(now), None, None
+    if not isinstance(when, datetime):
+        return when, None, None
+
+    at = when if kind.timed else None
+    ends = when + timedelta(seconds=1) if kind.hourly else None  # `when` is the deadline's last second
+    return to_local_date(when), at, ends
 
 
 def _parse_sql_date_or_datetime(text: str) -> date | datetime:

@@ -67,6 +67,8 @@ def format_tsvector(terms: str) -> str:
             lexemes.append(term)
         else:
             stored = [str(position) for position in positions[:MAX_POSITIONS_PER_TERM] if position <= MAX_POSITION]
+            # A term that occurs only after `MAX_POSITION` gets 1 as a placeholder. Its real position is not needed:
+            # such a text has `OVERFLOW_TERM`, and is searched by a query that ignores positions.
             position_list = ",".join(stored) if stored else "1"
             lexemes.append(f"{term}:{position_list}")
     return " ".join(lexemes)

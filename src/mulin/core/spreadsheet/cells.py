@@ -80,7 +80,11 @@ def build_text_cell(text: str) -> SheetCell:
 
 
 def build_displayed_text_cell(text: str) -> SheetCell:
-    """Build a cell from a format such as CSV that stores only displayed text, recognising 3月12日 as a date."""
+    """Build a cell from a format such as CSV that stores only displayed text, recognising 3月12日 as a date.
+
+    A spreadsheet turns a typed door number such as 3-12 into the date 3月12日. `typed` keeps the 3-12, so that an
+    import field for such numbers can restore it.
+    """
     cell = build_text_cell(text)
     match = _MONTH_DAY.fullmatch(cell.text) if cell.text.endswith("日") else None
     if match:
@@ -210,7 +214,10 @@ def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
 
 
 def build_date_cell(moment: datetime, *, short: bool = False) -> SheetCell:
-    """Build a date cell, with the time if there is one; `short` means it is displayed without its year."""
+    """Build a date cell, with the time if there is one; `short` means it is displayed without its year.
+
+    A date without a year may be a number such as 3-12 that the spreadsheet misread, so `typed` keeps that form.
+    """
     moment = (moment + timedelta(milliseconds=500)).replace(microsecond=0)  # rounded to the nearest second
     is_midnight = moment.time() == time()
     text = moment.date().isoformat() if is_midnight else moment.isoformat(" ")

@@ -1,4 +1,8 @@
-"""Guessing which column holds which field from the headings alone; `imports/columns.py` asks about the rest."""
+"""Guessing which column holds which field from the headings alone; `imports/columns.py` asks about the rest.
+
+A row may name several people. A heading's role is the word in it that says which of them the column is about: 户主
+(household head) in 户主电话, or 配偶 (spouse) in 配偶姓名. A plain heading such as 电话 has the role "".
+"""
 
 from __future__ import annotations
 
@@ -39,19 +43,31 @@ class SheetHeadings:
         owners = {}
         for column in range(len(self.keys)):
             role = self.people.find_column_role(column, field.keys)
-            if role is None:  # not a column of this field; "" is one whose heading names nobody
+            if role is None:  # the heading is not one of this field's
                 continue
 
-            owner = self.people.classify_column_owner(column, role, subject=subject, telephone=field.code == "phone")
-            # The rows may be about the relative, if the relative's name column was chosen.
-            follows_subject = self.people.find_preceding_name_column(column) == subject
-            is_subjects_own = follows_subject and not BRACKETED_TEXT.search(self.names[column])
-            if not role and not is_subjects_own and is_other_persons_column(self.names, column, field.others):
-                owner = ColumnOwner.OTHER
-            owners[column] = owner
+            if not role and self._is_marked_as_other_persons(field, column, subject):
+                owners[column] = ColumnOwner.OTHER
+            else:
+                # Lists give only a telephone for an emergency contact, so no other field can be a contact's.
+                is_telephone = field.code == "phone"
+                owners[column] = self.people.classify_column_owner(
+                    column, role, subject=subject, telephone=is_telephone
+                )
 
         ranked_columns = sorted(owners, key=lambda column: self._rank_column_for_field(field, column, owners[column]))
         return {column: owners[column] for column in ranked_columns}
+
+    def _is_marked_as_other_persons(self, field: ImportField, column: int, subject: int) -> bool:
+        """Return whether a column without a role is somebody else's, by a bracketed note or the name before it.
+
+        In 家属姓名, 电话 the telephone is the relative's. But if the user chose 家属姓名 as `subject`, the rows are
+        about the relatives, and then it is the subject's own, unless a note in brackets says otherwise.
+        """
+        follows_subject = self.people.find_preceding_name_column(column) == subject
+        if follows_subject and not BRACKETED_TEXT.search(self.names[column]):
+            return False
+        return is_other_persons_column(self.names, column, field.others)
 
     def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
         """Return a sort key, the best column lowest: by owner, then by the order of the field's headings."""
@@ -94,7 +110,11 @@ class SheetHeadings:
     def _find_main_person_name_columns(self, columns: list[int]) -> list[int]:
         """Return the columns that may name the row's person, given the `columns` that were found by heading.
 
-        Beside a household head's column, a member's may name the person too. If none was found, the roles decide.
+        A main-person role is one that a list may be about, such as 成员 (member) or 业主 (owner). If only 户主姓名 was
+        found, a 成员姓名 beside it may name the row's person too.
+
+        If nothing was found, the main-person roles are taken. Failing that, any unknown role is, such as 选手 in
+        选手姓名, but never a relative (配偶) or a contact (紧急联系人).
         """
         roles = self.people.roles
         subject_columns = [column for column, role in roles.items() if is_main_person_role(role)]
@@ -108,18 +128,23 @@ class SheetHeadings:
         return subject_columns or unknown_role_columns
 
     def match_fields_to_columns(self, fields: Sequence[ImportField]) -> dict[str, list[int]]:
-        """Map each field to its matching columns; several if the headings do not decide between them."""
+        """Map each field to its matching columns; several if the headings do not decide between them.
+
+        The field marked `person` holds the name of the row's person, and has the code "name". A field marked
+        `personal`, such as the telephone, must be about that person. That can be checked only once the name column is
+        known, so the name field must come before those in `fields`.
+        """
         columns_by_code: dict[str, list[int]] = {}
         taken_columns: set[int] = set()
         for field in fields:
             name_columns = columns_by_code.get("name", [])
-            if field.personal and len(name_columns) == 1:  # it must be about the person in that name column
+            if field.personal and len(name_columns) == 1:
                 personal_columns = self.find_personal_columns(field, name_columns[0])
                 columns = [column for column in personal_columns if column not in taken_columns]
             else:
                 columns = self._find_columns_by_heading(field, field.keys, taken_columns)
 
-            if field.person:  # the field that names the row's person
+            if field.person:
                 columns = self._find_main_person_name_columns(columns)
             if columns:
                 columns_by_code[field.code] = columns

@@ -113,6 +113,9 @@ def is_family_role(role: str) -> bool:
 class NameColumns:
     """The columns of a sheet that hold people's names, each with its heading's role; a plain 姓名 has none.
 
+    `heads` are the headings as written, and `keys` their normalised forms, which lack any text in brackets. A role is
+    the word in a heading that says whom the column is about, such as 户主 (household head) or 配偶 (spouse).
+
     >>> heads = ("户主姓名", "身份证号", "家庭成员", "与户主关系", "出生日期", "配偶", "电话")
     >>> people = NameColumns(heads, heads)
     >>> people.roles
@@ -134,14 +137,18 @@ class NameColumns:
                 self.roles[column] = _normalize_role_in_heading(key)
 
     def find_column_role(self, column: int, names: Collection[str]) -> str | None:
-        """Return the role in a column's heading, such as 户主 for 户主电话; None if it matches none of `names`."""
+        """Return the role in the heading of a field's column; `names` are the headings that the field goes by.
+
+        For the telephone field, 户主电话 gives "户主", a plain 电话 gives "", and 出生日期 gives None.
+        """
         key = self._keys[column]
         if key in names:
             return "本人" if "本人" in self._heads[column] else _find_role_in_brackets(self._heads[column])
 
-        for name in names:
-            if len(name) > 1 and key.endswith(name):
-                role = _normalize_role_in_heading(key.removesuffix(name))
+        for field_heading in names:
+            # A single character is too short to be recognised at the end of a longer heading.
+            if len(field_heading) > 1 and key.endswith(field_heading):
+                role = _normalize_role_in_heading(key.removesuffix(field_heading))
                 if _ROLE.fullmatch(role) or role in self.roles.values():
                     return role
         return None
@@ -154,30 +161,40 @@ class NameColumns:
         """Decide whether a column describes the person whom the row is about or somebody else.
 
         `role` is the one in the column's own heading, if any, and `subject` is the column with that person's name.
+        A column without a role usually belongs to the nearest name to its left. With 姓名 as the subject, 电话 is:
+
+        - `OWN` in 姓名, 电话
+        - `EARLIER` in 配偶, 电话, 姓名
+        - `UNSURE` in 姓名, 配偶, 电话
+        - `LIKELY` in 姓名, 户主, 电话
         """
         if role:
             return ColumnOwner.OWN if self._is_role_of_subject(role, subject) else ColumnOwner.OTHER
 
-        # Without a role, it goes by the nearest name to its left.
-        # A contact comes with a telephone only, so other columns after a contact's name are not the contact's.
+        # Lists give only a telephone for a contact, such as a grid worker, so for other fields contacts are skipped.
         name_columns = [
             name_column
             for name_column, name_role in self.roles.items()
             if name_column < column and (telephone or not is_contact_role(name_role))
         ]
         nearest_column = max(name_columns, default=subject)
-        if nearest_column == subject or nearest_column < subject < column:  # no other name comes between
+        is_subject_nearest = nearest_column == subject or nearest_column < subject < column
+        if is_subject_nearest:
             return ColumnOwner.OWN
 
+        # The caller has already set aside a telephone that directly follows a heading such as 紧急联系人, by asking
+        # `is_other_persons_column`. Any other telephone after a contact's name is taken to be probably the subject's.
         nearest_role = self.roles[nearest_column]
+        follows_contact = is_contact_role(nearest_role)
         if column < subject:
-            return ColumnOwner.OWN if is_contact_role(nearest_role) else ColumnOwner.EARLIER
+            return ColumnOwner.OWN if follows_contact else ColumnOwner.EARLIER
 
-        # Another name stands between the subject's and this column. That person's columns are labelled if a later
-        # heading repeats the role (配偶, 配偶电话), and then an unlabelled one is probably not theirs.
+        # Another name stands between the subject's and this column. A list of members often names the household head
+        # only to group its rows, without details. And if a later heading repeats the role (配偶, 配偶电话), that
+        # person's columns are labelled, so an unlabelled one is probably not theirs.
         later_keys = self._keys[nearest_column + 1 :]
         has_labelled_columns = nearest_role and any(key.startswith(nearest_role) for key in later_keys)
-        if nearest_role == HOUSEHOLD_HEAD or is_contact_role(nearest_role) or has_labelled_columns:
+        if nearest_role == HOUSEHOLD_HEAD or follows_contact or has_labelled_columns:
             return ColumnOwner.LIKELY
         return ColumnOwner.UNSURE
 

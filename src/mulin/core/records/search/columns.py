@@ -1,4 +1,9 @@
-"""Searching plain columns of tables too small to need the index, with queries parsed as for the index."""
+"""Searching plain columns of tables too small to need the index, with queries parsed as for the index.
+
+Each search word is parsed into its `Spellings`, the typed one first. Only a numbered word has several: 7号楼 is also
+spelled 七号楼 or 7幢. For such a word `build_numbered_word_regex` gives a pattern that matches every spelling, but not
+17号楼. For an ordinary word it gives "", and the one spelling is searched as it is.
+"""
 
 from __future__ import annotations
 

@@ -83,15 +83,24 @@ class IndexMatch(Func):
         parameters: list[Any] = [offset, last_id, phrase_query]
 
         overflow_sql = ""
-        if patterns_by_word := self.search_query.like_any:
-            overflow_query = f"'{OVERFLOW_TERM}' & {self.search_query.tsquery_any_length}{and_any_mark}"
-            # Each word must occur in one of its spellings, and each spelling has a LIKE pattern.
-            word_conditions = [" OR ".join([f"{ROWS}.text LIKE %s"] * len(patterns)) for patterns in patterns_by_word]
-            has_all_words = " AND ".join(f"({condition})" for condition in word_conditions)
-            overflow_sql = f" OR ({ROWS}.terms @@ %s::tsquery AND {has_all_words})"
-            parameters += [overflow_query, *chain(*patterns_by_word)]
+        has_words = bool(self.search_query.spellings)  # marks alone need no positions
+        if has_words:
+            overflow_condition, overflow_parameters = self._build_overflow_sql(and_any_mark)
+            overflow_sql = f" OR ({overflow_condition})"
+            parameters += overflow_parameters
 
         return f"{ROWS}.id BETWEEN %s AND %s AND ({ROWS}.terms @@ %s::tsquery{overflow_sql})", parameters
+
+    def _build_overflow_sql(self, and_any_mark: str) -> tuple[str, list[str]]:
+        """Return the condition that a row with `OVERFLOW_TERM` has the words, with its parameters."""
+        pairs_in_any_order = self.search_query.tsquery_any_length
+        overflow_query = f"'{OVERFLOW_TERM}' & {pairs_in_any_order}{and_any_mark}"
+
+        # Each word must occur in one of its spellings, and each spelling has a LIKE pattern.
+        patterns_by_word = self.search_query.like_any
+        word_conditions = [" OR ".join([f"{ROWS}.text LIKE %s"] * len(patterns)) for patterns in patterns_by_word]
+        has_all_words = " AND ".join(f"({condition})" for condition in word_conditions)
+        return f"{ROWS}.terms @@ %s::tsquery AND {has_all_words}", [overflow_query, *chain(*patterns_by_word)]
 
 
 class RareWordMatch(IndexMatch):
@@ -131,7 +140,8 @@ def _exclude_partial_number_matches(rows: QuerySet[Row], search_query: Query, co
 
     for spellings in search_query.spellings:
         if whole_number_regex := build_numbered_word_regex(spellings):
-            # The columns are not in normal form: a row in which they show no spelling at all stays.
+            # The index searches normalised text, but the columns hold it as written. So the index may have matched
+            # something that these patterns cannot see, such as a full-width ７号楼. Such a row is kept.
             shows_spelling = Exists(same_row.filter(build_regex_filter("|".join(spellings), columns)))
             shows_whole_number = Exists(same_row.filter(build_regex_filter(whole_number_regex, columns)))
             rows = rows.filter(shows_whole_number | ~shows_spelling)
