@@ -70,7 +70,12 @@ def _save_street_and_increment_revision(street: Street) -> None:
 
 
 def _find_previously_connected_street(status: dict[str, Any], address: str) -> Street | None:
-    """Find a sub-district by register identity, else by name, so a new register cannot escape old check codes."""
+    """Find the row of a sub-district that was connected before, by its register's identity or else by its name.
+
+    The district stores each sub-district's daily check codes, to notice if its register is rewritten later. The
+    `identity` is the hash of the register's first entry, so it changes if the register is replaced by a new one. Such a
+    sub-district is matched by name: with a fresh row, it would never be compared with the codes stored earlier.
+    """
     if street := Street.objects.filter(identity=status["identity"]).first():
         return street
 

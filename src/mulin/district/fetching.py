@@ -52,7 +52,11 @@ def fetch_street_status(address: str, token: str) -> dict[str, Any]:
 
 
 def fetch_street_poll_data(question: PollRequest) -> PollResult:
-    """Fetch a sub-district's data, check codes first, so that broken figures cannot stop their recording."""
+    """Fetch a sub-district's status, history, figures and working-method cards, in this order.
+
+    The history holds the daily codes by which the district notices a rewritten register. It is fetched before the
+    figures, so that it is still recorded when the request for the figures fails.
+    """
     if not question.token:
         return PollResult(problem=Problem.KEY_LOST)
 

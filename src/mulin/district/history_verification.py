@@ -26,15 +26,20 @@ def compare_daily_check_codes(
 ) -> CodeComparison:
     """Compare a sub-district's daily check codes with the recorded rows, given in the order they were seen.
 
-    Each day is compared with its last row, so one change is reported once, and a change back is reported too. A day
-    that turns up before the last witnessed one was put in afterwards.
+    A check code seals one day of the register, and must never change. `witnessed` has a (day, code) row for each time
+    that a day's answer differed from the one before; the code is "" if the day was missing. Each day is compared with
+    its last row, so one change is reported once, and a change back is reported too.
+
+    A day that was missing and returns with its old code is not reported. A day that was never seen counts as `changed`
+    if it lies before the latest witnessed day, because it was put in afterwards.
     """
+    # A day that was never seen is in neither dict.
     last_answers = dict[date, str]()  # "" where the day was last reported missing
-    last_codes = dict[date, str]()  # the last code that was not empty
+    last_nonempty_codes = dict[date, str]()
     for day, code in witnessed:
         last_answers[day] = code
         if code:
-            last_codes[day] = code
+            last_nonempty_codes[day] = code
 
     comparison = CodeComparison()
     latest_day = max(last_answers, default=date.min)
@@ -43,11 +48,11 @@ def compare_daily_check_codes(
         if code == last_answers.get(day):
             continue
         comparison.rows[day] = code
-        is_new_day = day > latest_day
-        has_come_back_unchanged = code == last_codes.get(day)
+        is_after_witnessed_days = day > latest_day
+        has_come_back_unchanged = code == last_nonempty_codes.get(day)
         if not code:
             comparison.missing.append(day)
-        elif not is_new_day and not has_come_back_unchanged:
+        elif not is_after_witnessed_days and not has_come_back_unchanged:
             comparison.changed.append(day)
 
     return comparison
@@ -61,12 +66,18 @@ def record_register_history_alarm(street: Street, kind: Alarm.Kind, now: datetim
 
 
 def _is_witnessed_head_rewritten(street: Street, history: Mapping[str, Any]) -> bool:
-    """Return whether the register entry that was last at the previous poll now has another hash."""
+    """Return whether the register entry that was last at the previous poll now has another hash.
+
+    That entry's number and hash are stored as `street.head_seq` and `street.head_hash`. The poll asks about this
+    number, and `history["entry_hash"]` is the entry's present hash. `history["head"]` is the register's last entry now.
+    """
     if not street.head_seq:  # no entry has been witnessed yet
         return False
-    if history["entry_hash"] != street.head_hash:  # `entry_hash` is the hash that this entry has now
+    if history["entry_hash"] != street.head_hash:
         return True
 
+    # If nothing was written since, the answer gives that entry's hash a second time. The caller stores this second
+    # value, so it is checked too, in case the answer contradicts itself.
     head = history["head"]
     return bool(head["seq"] == street.head_seq and head["hash"] != street.head_hash)
 

@@ -96,6 +96,9 @@ def _update_method_card_delivery_states(
 
 
 def _apply_poll_result(street: Street, poll_result: PollResult, status: Mapping[str, Any], now: datetime) -> None:
+    """Copy the parts of a poll that arrived into `street`, which the caller saves, and raise any alarms."""
+    # A new identity means that the register was replaced by another. The alarm for that is raised together with the
+    # comparison of the history, so without a history the old identity is kept and a later poll raises it.
     if poll_result.history is not None:
         is_replaced = status["identity"] != street.identity
         history_verification.record_and_compare_check_codes(street, poll_result.history, now, replaced=is_replaced)
@@ -133,6 +136,8 @@ def store_poll_result(polled_street: Street, poll_result: PollResult, now: datet
         street.tried_at = now
         street.problem = poll_result.problem
         if poll_result.status is not None:
+            # A sub-district's `identity` is the hash of its register's first entry. If the answer bears that of another
+            # row, this street's address now leads to another sub-district's server, and the answer is not used.
             other_streets = Street.objects.exclude(pk=street.pk)
             has_other_street_answered = other_streets.filter(identity=poll_result.status["identity"]).exists()
             if has_other_street_answered:

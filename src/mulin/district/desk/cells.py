@@ -49,8 +49,10 @@ def build_indicator_cell(
 ) -> Cell:
     """Build a table cell with an indicator's rate or median, its counts, those left out, and any recount.
 
-    In the sums, `good` of `n` cases count towards the rate and `silent` were left out. The argument `silent` is the
-    sentence that says so, and `least` is the smallest sample for which a rate is shown.
+    `sums` holds the counts `good` and `n` of the rate, a `median` or None, and the count `silent` of cases with an
+    unknown outcome. `least` is the smallest sample for which a rate is shown.
+
+    The parameter `silent` is a sentence with the placeholder `%(n)s`, which is filled with the count `sums["silent"]`.
     """
     if sums is None:
         return Cell(UNKNOWN, note=_("无可比数据"), style="soft")
@@ -62,8 +64,9 @@ def build_indicator_cell(
 
     basis = f"{sums['good']}/{sums['n']}" if sums["median"] is None else str(sums["n"])
     notes = [basis]
-    if silent and sums["silent"]:
-        notes.append(silent % {"n": sums["silent"]})
+    silent_template = silent
+    if silent_template and sums["silent"]:
+        notes.append(silent_template % {"n": sums["silent"]})
     if recounted_sums and format_value(recounted_sums) != format_value(sums):
         notes.append(_("重新统计后 %(n)s") % {"n": format_value(recounted_sums)})
     return Cell(format_value(sums), note=" · ".join(notes))

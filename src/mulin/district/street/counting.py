@@ -139,9 +139,14 @@ def _build_value_histogram(
 
 
 def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> dict[str, Any]:
-    """Return the stored indicators of closeness to residents for the latest month up to the one requested."""
+    """Return the stored indicators of closeness to residents for the latest month up to the one requested.
+
+    These are the indicators under the four headings in `DISTANCES`, such as "care" and "culture".
+    """
+    # `find_latest_indicator_month` looks only at months before that of the given day. So for March it is given the 1st
+    # of April, or today if that is earlier, which leaves out a month that has not ended.
     before_day = min(shift_month(latest_month, 1), to_local_date(now))
-    month = compute.find_latest_indicator_month(before_day)  # only months before that day's month count
+    month = compute.find_latest_indicator_month(before_day)
     if month is None:
         return {"month": None, "figures": []}
 
@@ -153,27 +158,28 @@ def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> 
     history = IndicatorHistory(month, definitions)
     figures = []
     for definition in definitions:
-        count = history.find_current_count(definition)
-        if not count:
+        # The stored figures cover the days `first` to `last`, and give one cell for each place's path.
+        stored = history.find_current_count(definition)
+        if not stored:
             continue
 
         subdistrict_path = history.top.path
-        stored_cell = count[subdistrict_path]  # as first stored
-        recount = count.again  # a later count of the same months, if it differed at any place
+        stored_cell = stored[subdistrict_path]  # as first stored
+        recount = stored.again  # a later count of the same months, if it differed at any place
         recounted = None
         if recount and recount[subdistrict_path] != stored_cell:
             recounted = _serialize_indicator_sum(recount[subdistrict_path])
 
         # The amounts are counted anew, which is possible only with the definition's current version.
-        has_amounts = definition.shape is Aggregation.MEDIAN and count.version == definition.version
-        amounts = _build_value_histogram(definition, MonthRange(count.first, count.last)) if has_amounts else []
+        has_amounts = definition.shape is Aggregation.MEDIAN and stored.version == definition.version
+        amounts = _build_value_histogram(definition, MonthRange(stored.first, stored.last)) if has_amounts else []
         figures.append(
             {
                 "key": definition.key,
-                "version": count.version,
+                "version": stored.version,
                 "distance": definition.heading,
-                "first": count.first.isoformat(),
-                "last": count.last.isoformat(),
+                "first": stored.first.isoformat(),
+                "last": stored.last.isoformat(),
                 "kept": _serialize_indicator_sum(stored_cell),
                 "recounted": recounted,
                 "amounts": amounts,

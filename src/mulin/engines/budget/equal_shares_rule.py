@@ -64,8 +64,9 @@ class _EqualSharesRun:
     def _fund_next_budget_option(self) -> bool:
         """Fund the budget option whose cost its voters share most evenly; False if none is affordable."""
         lowest_burden: Fraction | None = None
-        prices = {}
-        # Bring the burdens up to date, the lowest first, until no other option can beat the best one so far.
+        # `burdens` still holds values from before the last purchase, which can only be too low. They are recomputed,
+        # the lowest first, until even the old value of the next option is above the best new one.
+        recomputed_prices = {}
         for key in sorted(self.burdens, key=self.burdens.__getitem__):
             if lowest_burden is not None and self.burdens[key] > lowest_burden:
                 break
@@ -75,9 +76,11 @@ class _EqualSharesRun:
                 del self.burdens[key]
                 continue
 
-            prices[key] = price
+            recomputed_prices[key] = price
             due, payers = price
-            burden = Fraction(due, payers * self.scale * self.poll.costs[key])  # one payer's amount over the cost
+            # Each payer gives `due / payers`, and the cost in the same units is `cost * scale`. For example, if one
+            # backer of an option that costs 100 has only 10 left, three others pay 30 each and the burden is 30 / 100.
+            burden = Fraction(due, payers * self.scale * self.poll.costs[key])
             self.burdens[key] = burden
             if lowest_burden is None or burden < lowest_burden:
                 lowest_burden = burden
@@ -86,9 +89,9 @@ class _EqualSharesRun:
             return False
 
         # `burdens` keeps the listed order, so a tie goes to the option listed first.
-        tied_keys = [key for key in self.burdens if key in prices and self.burdens[key] == lowest_burden]
+        tied_keys = [key for key in self.burdens if key in recomputed_prices and self.burdens[key] == lowest_burden]
         winner = tied_keys[0]
-        due, payers = prices[winner]
+        due, payers = recomputed_prices[winner]
         self._charge_backers(winner, due, payers)
         self.chosen.append(winner)
         self.ties_by_purchase.append(tied_keys)
@@ -97,7 +100,8 @@ class _EqualSharesRun:
 
     def _charge_backers(self, key: str, due: int, payers: int) -> None:
         """Take `due / payers` from each backer of an option, or all that a poorer one has."""
-        # Scale the common denominator instead of dividing the price, so that every purse stays an integer.
+        # `due / payers` need not be whole. So `scale` and all purses are multiplied by `payers`, which changes nobody's
+        # money, and in the new units each payer's part is exactly `due`.
         self.scale *= payers
         self.purses = [purse * payers for purse in self.purses]
         for group in self.poll.backers[key]:

@@ -33,15 +33,15 @@ def kit(
     Parameters
     ----------
     face
-        The four choices.
+        The community's branding: its name, English name, hue and motif.
     type_
-        The faces to set it in.
+        The three fonts to use: serif, bold and plain.
     contact
-        Telephone, address, page.
+        The telephone number, address and web page to print.
     board
-        What hangs on the notice board, for its head.
+        The heading of the notice board.
     rooms, houses, floors
-        What gets a plate.
+        Each of these gets a plate.
 
     Returns
     -------
@@ -49,6 +49,7 @@ def kit(
         Drawings by the names of their files, without an ending.
 
     """
+    # The logo comes horizontal ("lying"), vertical ("standing") and small, each in every colour scheme of `LOOKS`.
     draw_by_name = {"lying": lockups.lying, "standing": lockups.draw_vertical_logo, "small": lockups.draw_small_logo}
     drawings = {
         f"logo/{name}-{look}": draw(face, type_, look) for name, draw in draw_by_name.items() for look in lockups.LOOKS

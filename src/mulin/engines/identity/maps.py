@@ -21,6 +21,7 @@ from mulin.engines.identity.plates import draw_pictogram
 from mulin.engines.identity.signposts import STEP_FREE_LABEL, STEPS_LABEL
 
 Metres = tuple[float, float]  # east, north of the sign
+_PanelPoint = tuple[float, float]  # x, y on the panel, in millimetres
 Course = Literal["way", "path", "steps", "water", "wall"]
 PANEL_WIDTH = 600.0
 PANEL_HEIGHT = 900.0
@@ -31,6 +32,7 @@ TILE: Final = 27.0  # side of a destination's square icon
 MAX_GOALS: Final = 8  # goals in the list
 STREET_NAME_HEIGHT: Final = 13.5
 _STREET_NAME_SPACING = 0.1  # between letters, as a fraction of their height
+_STREET_NAME_MIDDLE = 0.38  # how far the middle of the letters lies above their baseline, as a fraction of their height
 WATER: Final[Rgb] = (188, 214, 214)
 EDGE: Final[Rgb] = (205, 196, 180)
 HOUSE: Final[Rgb] = (222, 211, 190)
@@ -180,7 +182,7 @@ def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _Ma
 
 
 def _find_street_name_position(
-    segments: Sequence[tuple[float, Metres, Metres]], name_width: float, taken: Sequence[Metres]
+    segments: Sequence[tuple[float, _PanelPoint, _PanelPoint]], name_width: float, taken: Sequence[_PanelPoint]
 ) -> tuple[float, float, float] | None:
     """Return the x, y and angle of a free spot on one of a street's four longest segments, or None.
 
@@ -204,10 +206,16 @@ def _find_street_name_position(
 
 
 def _draw_street_names(
-    drawing: Drawing, around: Surroundings, view: _MapProjection, *, letters: Letters, ink: Rgb, taken: list[Metres]
+    drawing: Drawing,
+    around: Surroundings,
+    view: _MapProjection,
+    *,
+    letters: Letters,
+    ink: Rgb,
+    taken: list[_PanelPoint],
 ) -> None:
-    """Label each street once, along its longest straight segment that is clear of destination icons."""
-    segments_by_name: dict[str, list[tuple[float, Metres, Metres]]] = {}
+    """Label each street once, along its longest straight segment that is clear of the positions in `taken`."""
+    segments_by_name: dict[str, list[tuple[float, _PanelPoint, _PanelPoint]]] = {}
     for line in around.lines:
         if line.name and line.kind in {"way", "path"}:
             segments_by_name.setdefault(line.name, []).extend(
@@ -222,14 +230,16 @@ def _draw_street_names(
 
         x, y, angle = position
         outline = letters.set(name, STREET_NAME_HEIGHT, _STREET_NAME_SPACING).outline
-        centred_outline = outline.moved(-name_width / 2, STREET_NAME_HEIGHT * 0.38)
+        centred_outline = outline.moved(-name_width / 2, STREET_NAME_HEIGHT * _STREET_NAME_MIDDLE)
         label = centred_outline.turned(angle).moved(x, y)
         drawing.stroke(label, WHITE, 3.4)  # a white rim round the letters
         drawing.fill(label, ink)
         taken.append((x, y))
 
 
-def _draw_destination_icons(drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection) -> list[Metres]:
+def _draw_destination_icons(
+    drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection
+) -> list[_PanelPoint]:
     """Draw the reader's position and each destination's icon on the map, and return the positions used.
 
     A tile that had to move away from its spot is tied to it by a line.
@@ -324,14 +334,16 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
 
     Parameters
     ----------
-    face, type_
-        Whose, and set in what.
+    face
+        The community's branding: its names, hue and motif.
+    type_
+        The three fonts to use: serif, bold and plain.
     around
         At most `MAX_GOALS` goals are listed.
     heading
         Where the reader looks, in degrees from north.
     note
-        Below all: whose pace, of which day, and whose map.
+        The small print at the foot, such as the assumed walking pace, the date and the source of the map.
 
     """
     colours = face.palette
@@ -342,6 +354,7 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     drawing.ground(PAPER)
     _draw_base_map(drawing, face, around, view)
     taken = _draw_destination_icons(drawing, face, around, view)
+    # Street names keep clear of the compass and of the 北 below it, so this point is 10 mm below the dial's centre.
     compass_position = (PANEL_WIDTH - 34, HEADER_HEIGHT + 44)
     _draw_street_names(drawing, around, view, letters=type_.plain, ink=colours.quiet, taken=[*taken, compass_position])
     _draw_destination_list(drawing, face, type_, around)

@@ -17,6 +17,8 @@ from mulin.engines.identity.palette import PAPER, WHITE
 from mulin.engines.identity.symbols import get_pictogram
 
 _PICTOGRAM_SIDE = 44  # in the units that `symbols` draws in
+# Half the height of a digit, as a fraction of the font size. A baseline this far below a point centres digits on it.
+_HALF_DIGIT_HEIGHT = 0.36
 
 
 class Room(NamedTuple):
@@ -96,27 +98,33 @@ def house(face: Face, type_: Type, plate: House) -> Drawing:
 
     # The number and its counting word, centred together; a long number is set smaller.
     gap = 8
+    available_width = 400 - 2 * 36  # the plate less a margin on each side
     kind_width = gap + type_.bold.wide(plate.kind, size=50)
-    largest_fitting_size = (328 - kind_width) / type_.bold.wide(plate.number, size=1)
+    largest_fitting_size = (available_width - kind_width) / type_.bold.wide(plate.number, size=1)
     size = min(196.0, largest_fitting_size)
     number_width = type_.bold.wide(plate.number, size)
     left = (400 - number_width - kind_width) / 2
-    baseline = 110 + 0.36 * size  # however long the number is, it stands in the middle
+    middle_y = 110  # of the area above the foot, which begins with the rule at y = 216
+    baseline = middle_y + _HALF_DIGIT_HEIGHT * size
     drawing.words(plate.number, (left, baseline), size, type_.bold, PAPER)
     drawing.words(plate.kind, (left + number_width + gap, baseline), 50, type_.bold, colours.gold)
 
     # The foot: the estate on the left and, if there is room, the community on the right; English below.
+    # Each line runs from x = 92 to 366, so its two texts share 274 mm, less a gap between them.
+    names_width = 274 - 22
+    english_names_width = 274 - 14
     drawing.stroke(parse_svg_path("M34 216L366 216"), colours.gold, 0.9)
     draw_logo_mark(drawing, face, (34, 230), side=46, look="reversed")
     name_width = drawing.words(plate.estate or face.name, (92, 251), 25, type_.bold, PAPER, most=272, spacing=0.03)
-    if plate.estate and name_width < 200:
-        drawing.words(
-            face.name, (366, 250), 15, type_.serif, colours.soft, most=252 - name_width, anchor="end", spacing=0.03
-        )
+    has_room_for_community = name_width < 200
+    if plate.estate and has_room_for_community:
+        width_left = names_width - name_width
+        drawing.words(face.name, (366, 250), 15, type_.serif, colours.soft, most=width_left, anchor="end", spacing=0.03)
 
     english_name = plate.estate_en or face.name_en
     english_width = drawing.words(english_name, (92.6, 273), 14, type_.plain, colours.soft, most=180)
-    drawing.words(plate.english, (366, 273), 14, type_.plain, colours.soft, most=260 - english_width, anchor="end")
+    english_width_left = english_names_width - english_width
+    drawing.words(plate.english, (366, 273), 14, type_.plain, colours.soft, most=english_width_left, anchor="end")
     return drawing
 
 
@@ -141,7 +149,7 @@ def storey(face: Face, type_: Type, floor: Floor) -> Drawing:
     number_width = type_.bold.wide(text, size)
     suffix_width = 36  # a gap of 6, and 层 at size 30
     left = (200 - number_width - suffix_width) / 2
-    baseline = 102 + 0.36 * size  # however long the number is, it stands in the middle
+    baseline = 102 + _HALF_DIGIT_HEIGHT * size  # however long the number is, it stands in the middle
     drawing.words(text, (left, baseline), size, type_.bold, colours.main)
     drawing.words("层", (left + number_width + 6, baseline), 30, type_.bold, colours.main)
 
