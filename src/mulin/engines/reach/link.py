@@ -1,4 +1,9 @@
-"""What-if links: a trial way between two points, added as new junctions and edges without changing the survey."""
+"""What-if links: a trial way between two points, added as new junctions and edges without changing the survey.
+
+The survey (`net.raw`) has points, which are coordinates, and ways, which are lists of points. A segment joins two
+consecutive points of a way. The search graph has junctions (nodes), each of which stands at a point, and edges, each a
+chain of segments from junction `u` to junction `v`. A station is a junction that a link adds in the middle of an edge.
+"""
 
 from __future__ import annotations
 
@@ -87,6 +92,8 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
     lon7: list[int] = []
     lat7: list[int] = []
     new_points: list[int] = []
+    # Each end gets a new point and a new junction at that point. Points and junctions are numbered separately, so each
+    # takes the next free number of its own kind: the two junctions are `net.size` and `net.size + 1`.
     for end in (a, b):
         station = MidEdgeJunction(
             node=net.size + len(new_points),
@@ -149,7 +156,11 @@ def _connect_new_junction(
     stations: list[MidEdgeJunction],
     new_points: list[int],
 ) -> None:
-    """Add edges from a new mid-edge junction to both ends of its edge and to other new junctions on it."""
+    """Add edges from a new mid-edge junction to both ends of its edge and to other new junctions on it.
+
+    `stations` are the earlier ones, without `station`. `new_points` are the points of the junctions that this link
+    adds, including `station`'s. Those junctions are numbered from `net.size`, and are not yet in `net.node_point`.
+    """
     net = cost.net
 
     def get_junction_point(node: int) -> int:
@@ -224,17 +235,21 @@ def _build_costs_with_added_edges(
     two_zeros = np.zeros(2, np.int64)
     raw = replace(
         raw,
+        # These have one value for each point. The new points have no height, no gate or kerb (`spot`), and no id.
         lon7=np.concatenate([raw.lon7, lon7]),
         lat7=np.concatenate([raw.lat7, lat7]),
         height_cm=np.concatenate([raw.height_cm, two_zeros + NO_HEIGHT]),
         spot=np.concatenate([raw.spot, two_zeros]),
         point_id=np.concatenate([raw.point_id, two_zeros]),
+        # `refs` lists the points of all ways, one way after another, and `length_mm` the step from each to the next.
+        # A length of 0 means that none was surveyed; the link's real length is in its segment, in `added_edges`.
         refs=np.concatenate([raw.refs, new_points]),
         length_mm=np.concatenate([raw.length_mm, two_zeros]),
+        # These have one value for each way. `start` holds where each begins in `refs`, and then where the last ends.
         start=np.append(raw.start, raw.start[-1] + 2),
         flags=np.append(raw.flags, flags | int(Way.DRAWN)),
         way_id=np.append(raw.way_id, 0),
-        name=np.append(raw.name, 0),
+        name=np.append(raw.name, 0),  # an index into `raw.names`, where 0 is the empty name
     )
 
     u = np.concatenate([net.u, added_edges.u])
@@ -257,7 +272,8 @@ def _build_costs_with_added_edges(
         component=label_connected_components(u, v, net.size + 2),
         outcomes=net.outcomes,
         stations=tuple(stations),
-        links_from=net.surveyed,  # the first segment that belongs to a link
+        # The surveyed segments come first, so their count is the index of the first segment of any link.
+        links_from=net.surveyed,
     )
     shut = np.concatenate([cost.shut, [False, False]])  # both new junctions are open
     return Costs(extended_net, cost.walker, segments.ahead, segments.back, shut)

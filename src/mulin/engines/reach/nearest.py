@@ -2,6 +2,9 @@
 
 A "need" is a facility type, a "door" a home's snapped entrance, and `foot` the times between snapped points and the
 ends of their edges. In array shapes, N counts junctions, D doors and C facility types.
+
+An edge runs between the junctions `u` and `v`. Stored times are int32 milliseconds, where `UNREACHED`, the largest
+int32, means out of reach. Times are added as int64, where `BLOCKED` is a mark far above any sum of int32 times.
 """
 
 from __future__ import annotations
@@ -78,17 +81,21 @@ def find_network_entry_junctions(
     edge = points.edge[attached]
     u_ms, v_ms = (foot.from_u, foot.from_v) if towards else (foot.to_u, foot.to_v)
 
-    # A point enters at both ends of its edge, and at any junction that a what-if link has put on that edge.
+    # A point enters at both ends of its edge.
     point_parts = [attached, attached]
     node_parts = [net.u[edge], net.v[edge]]
     ms_parts = [u_ms[attached], v_ms[attached]]
+
+    # A what-if link is a trial way, which begins and ends at new junctions in the middle of edges (`net.stations`).
+    # A point also enters at any of those that lies on its own edge.
     if net.stations:
         stations = snap_mid_edge_junctions(net)
         station_costs = compute_times_to_edge_ends(cost, stations)
-        if towards:
+        # Both functions take the side from which one walks first, and the side to which one walks second.
+        if towards:  # from the station to the point
             station_index, point = find_pairs_on_same_edge(stations, points)
             ms_parts.append(compute_same_edge_times(stations, station_costs, points, foot, (station_index, point)))
-        else:
+        else:  # from the point to the station
             point, station_index = find_pairs_on_same_edge(points, stations)
             ms_parts.append(compute_same_edge_times(points, foot, stations, station_costs, (point, station_index)))
 
@@ -200,11 +207,11 @@ def compute_home_to_facility_times(
     (D,) int32, (D,) int32, (D,) int64
 
     """
-    net = reach.cost.net
     junction_ms = reach.time_ms[number]
 
     # The candidate walks of a door: first, one through each junction at which it enters the network.
     entry_door, entry_node, entry_ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
+    # From a junction that is out of reach, the walk gets the time `BLOCKED`, and is dropped at the limit below.
     onward_ms = np.where(junction_ms[entry_node] < UNREACHED, junction_ms[entry_node].astype(np.int64), BLOCKED)
 
     # A facility on the home's own edge is reached without passing any junction, so the search misses it.
@@ -224,7 +231,8 @@ def compute_home_to_facility_times(
     else:
         facility_index = np.zeros(len(entry_node) + len(direct_facility), np.int64)
 
-    # Keep the fastest walk of each door: lexsort orders by its last key first.
+    # Keep the fastest walk of each door: lexsort orders by its last key first, so it is the first of that door's run.
+    # `order`, `fastest_walks` and `kept_walks` all hold positions in the arrays of candidate walks.
     order = np.lexsort((first_junction, facility_index, total_ms, door))
     fastest_walks = order[_mark_run_starts(door[order])]
     kept_walks = fastest_walks[total_ms[fastest_walks] <= reach.limit_ms]
@@ -236,41 +244,50 @@ def compute_home_to_facility_times(
     time[reached_doors] = total_ms[kept_walks]
     nearest_facility[reached_doors] = facility_index[kept_walks]
     next_junction[reached_doors] = first_junction[kept_walks]
-    assert net.size == len(junction_ms)  # noqa: S101  an answer of another network would be read without an error
+    # Times that were computed on another network would index without an error, and give wrong results.
+    assert reach.cost.net.size == len(junction_ms)  # noqa: S101
     return time, nearest_facility, next_junction
 
 
 def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[Ints, Ints]:
     """Return each junction's parent (the next junction towards its nearest facility, or -1) and that facility."""
+    # A real time plus an arc's cost could equal `UNREACHED` and pass for a way on. It can never equal `BLOCKED`.
     time64 = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
     parent = _find_next_junctions(cost, time64)
     parent[time == UNREACHED] = -1
 
-    # The fastest walk from each entry junction straight to a facility: lexsort orders by its last key first.
+    # An entry is a walk from a junction straight to a facility on an adjoining edge. Keep the fastest entry of each
+    # junction: lexsort orders by its last key first.
     facility_costs = compute_times_to_edge_ends(cost, points)
     entry_facility, entry_node, entry_ms = find_network_entry_junctions(cost, points, facility_costs, towards=True)
     order = np.lexsort((entry_facility, entry_ms, entry_node))
     fastest_entries = order[_mark_run_starts(entry_node[order])]
+    direct_node = entry_node[fastest_entries]
+    direct_ms = entry_ms[fastest_entries]
+    direct_facility = entry_facility[fastest_entries]
 
     # A junction for which the search found nothing faster than that walk is a root of the tree.
-    searched_ms = time64[entry_node[fastest_entries]]
-    root_entries = fastest_entries[entry_ms[fastest_entries] == searched_ms]
-    roots = entry_node[root_entries]
+    is_root = direct_ms == time64[direct_node]
+    roots = direct_node[is_root]
     parent[roots] = -1
     facility_of_root = np.full(cost.net.size, -1, np.int64)
-    facility_of_root[roots] = entry_facility[root_entries]
+    facility_of_root[roots] = direct_facility[is_root]
 
     return parent, facility_of_root[_find_tree_roots(parent)]
 
 
 def _find_next_junctions(cost: Costs, time_ms: Ints) -> Ints:
     """Return for each junction the lowest neighbour that a fastest way passes next, or -1 if there is none."""
+    # The search runs backwards from the facilities, so the graph is stored transposed: an arc's row is the junction
+    # to which one walks, and its column the one from which one walks.
     walk_from = cost.net.topology.indices
     walk_to = cost.net.topology.rows
+    arc_ms = cost.to_goal  # the time to walk each arc, in the order of that graph
     # A fastest way uses an arc if the arc's cost is just the difference between the times at its ends.
-    used_arcs = np.flatnonzero(time_ms[walk_to] + cost.to_goal == time_ms[walk_from])
+    used_arcs = np.flatnonzero(time_ms[walk_to] + arc_ms == time_ms[walk_from])
 
-    # The arcs are sorted by `walk_to`. Assigned in reverse, a junction's lowest neighbour is written last and stays.
+    # A junction may have several such arcs, and NumPy keeps the last value that is assigned to an index. The arcs are
+    # sorted by `walk_to`, so they are assigned in reverse for the lowest neighbour to stay.
     reversed_arcs = used_arcs[::-1]
     next_junction = np.full(cost.net.size, -1, np.int64)
     next_junction[walk_from[reversed_arcs]] = walk_to[reversed_arcs]

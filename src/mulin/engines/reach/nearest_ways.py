@@ -39,7 +39,11 @@ class Projections:
 
 
 def _pair_points_with_near_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None) -> tuple[Ints, Ints]:
-    """Return the point and the segment of every pair that may be within the radius, or by default may be nearest."""
+    """Return the point and the segment of every pair that may be within the radius, or by default may be nearest.
+
+    A k-d tree can only find points, and a long segment may pass close by while its middle is far away. So every
+    segment is cut into pieces of at most `PIECE_M` metres, and `net.pieces` has a tree of the pieces' midpoints.
+    """
     segment_of_piece, tree = net.pieces
     xy = net.project(lon7, lat7)
     if radius_m is None:

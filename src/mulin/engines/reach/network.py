@@ -1,4 +1,9 @@
-"""The walking network: junctions, the edges between them, and the surveyed segments of each edge."""
+"""The walking network: junctions, the edges between them, and the surveyed segments of each edge.
+
+It is built from `RawWays`, whose `refs` lists the points of all ways, one way after another. `start` holds the position
+at which each way begins there. For example, the ways 7-8-9 and 9-4 have `refs` [7, 8, 9, 9, 4] and `start` [0, 3, 5].
+`steps()` returns the positions at which a segment begins, here [0, 1, 3]; each segment ends at the next position.
+"""
 
 from __future__ import annotations
 
@@ -145,8 +150,13 @@ class Network:
 
     @cached_property
     def topology(self) -> Topology:
-        """Return the network's arcs in compressed sparse rows."""
-        # Each edge gives two arcs, one for either direction.
+        """Return the network's arcs in compressed sparse rows.
+
+        A slot is one stored cell of the matrix. For example, two edges from junction 0 to 1 give the arcs 0 and 1
+        (forwards) and 2 and 3 (back). Then `arcs` is [2, 3, 0, 1], and its two slots begin at `first` [0, 2].
+        """
+        # Each edge gives two arcs: first all from u to v, then all from v to u. Searches run backwards from the goal,
+        # so an arc's row is the junction at which it ends.
         rows = np.concatenate([self.v, self.u])
         columns = np.concatenate([self.u, self.v])
         key = rows * self.size + columns  # one number that sorts by row and then by column
@@ -189,7 +199,8 @@ class Network:
     def barriers(self) -> tuple[Ints, shapely.STRtree]:
         """Return the flags and a spatial index of the wall and water segments that separate homes from ways."""
         raw = self.raw
-        positions = raw.steps(int(BARRIERS))  # in `raw.refs`, of each segment's first point; the next is its second
+        # The segments of walls and water. Each runs from the point at its position in `raw.refs` to the next point.
+        positions = raw.steps(flags=int(BARRIERS))
         ends = np.stack([self.xy[raw.refs[positions]], self.xy[raw.refs[positions + 1]]], axis=1)
         way = np.searchsorted(raw.start, positions, side="right") - 1  # the last way that starts at or before it
         return raw.flags[way] & int(BARRIERS), shapely.STRtree(shapely.linestrings(ends))
@@ -254,13 +265,13 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
 
 def _list_segments(raw: RawWays) -> tuple[Ints, Ints, Ints, Ints]:
     """Return the first point, second point, way and length in millimetres of every walkable segment."""
-    positions = raw.steps()  # in `raw.refs`, of each segment's first point; the next is its second
+    positions = raw.steps()  # without flags, only those of walkable ways
     a = raw.refs[positions]
     b = raw.refs[positions + 1]
     way_at_position = np.repeat(np.arange(len(raw.flags)), np.diff(raw.start))
     way = way_at_position[positions]
 
-    given_length = raw.length_mm[positions]
+    given_length = raw.length_mm[positions]  # the surveyed length from each position to the next; 0 if there is none
     straight_length = compute_distance_mm(raw.lon7[a], raw.lat7[a], raw.lon7[b], raw.lat7[b])
     length = np.where(given_length > 0, given_length, straight_length)
 

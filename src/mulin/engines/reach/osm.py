@@ -63,15 +63,15 @@ class ParsedWays:
     Parameters
     ----------
     ids, xs, ys
-        Points of all ways one after another.
+        The OpenStreetMap id, longitude and latitude of the points of all ways, one way after another.
     count
-        (W,) how many of them belong to each way.
+        (W,) how many of them belong to each of the W ways.
     flags, way_ids, name
-        (W,) of every way.
+        (W,) each way's flags of `Way`, its OpenStreetMap id, and the index of its street name in `names`.
     names
         Street names in the order in which they were met.
     spots
-        Point -> flags and height, where there is something to say.
+        By a point's id, its flags (such as gate or kerb) and its height in centimetres, if it has either.
 
     """
 
@@ -111,7 +111,12 @@ class ParsedWays:
         )
 
     def to_raw_ways(self) -> RawWays:
-        """Convert the parsed data to `RawWays`, storing each point once."""
+        """Convert the parsed data to `RawWays`, storing each point once.
+
+        There, `refs` lists the ways' points as indexes into the arrays of points, and `start` is where each way begins
+        in `refs`. For example, ways over the ids 70-80-90 and 90-40 give `point_id` [40, 70, 80, 90], `refs`
+        [1, 2, 3, 3, 0] and `start` [0, 3, 5]. `spot` holds each point's flags.
+        """
         point_id, first_occurrence, refs = np.unique(self.ids, return_index=True, return_inverse=True)
         height_cm = np.full(len(point_id), NO_HEIGHT, np.int64)
         spot = np.zeros(len(point_id), np.int64)
@@ -138,7 +143,7 @@ class ParsedWays:
             flags=self.flags,
             way_id=self.way_ids,
             name=self.name,
-            length_mm=np.zeros(len(refs), np.int64),
+            length_mm=np.zeros(len(refs), np.int64),  # 0 stands for the straight line, as the file gives no lengths
             names=self.names,
         )
 

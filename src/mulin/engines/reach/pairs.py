@@ -55,6 +55,8 @@ def many_to_many(
 ) -> Pairs:
     """Return the walking times within the limit from every a to every b, searching from the smaller side.
 
+    `kernel` has no effect; it is accepted because earlier versions had a compiled search.
+
     Raises
     ------
     BadQuestion
@@ -62,19 +64,26 @@ def many_to_many(
 
     """
     limit_ms = convert_limit_to_ms(limit_s)
+    # One search is run from each of the `few`, and the `many` are looked up in its result. A walk always leads from a
+    # to b, and may take another time in the other direction. `towards` says that the walk ends at the given points,
+    # so it is true for whichever side is b.
     starts_at_a = len(a) <= len(b)
     few, many = (a, b) if starts_at_a else (b, a)
+    walks_towards_many = starts_at_a
+    walks_towards_few = not starts_at_a
+
     # One row for each way in which a point of the larger side joins the network: the point, the junction and the time.
     entry_point, entry_node, entry_ms = find_network_entry_junctions(
-        cost, many, compute_times_to_edge_ends(cost, many), towards=starts_at_a
+        cost, many, compute_times_to_edge_ends(cost, many), towards=walks_towards_many
     )
 
     junction_ms = np.full(cost.net.size, BLOCKED, np.int64)
     few_indexes = []
     many_indexes = []
     walk_times = []
-    starts = list_search_start_junctions(cost, few, towards=not starts_at_a)
-    for few_index, reached_nodes, reached_ms in search_from_each_start(cost, starts, limit_ms, towards=not starts_at_a):
+    starts = list_search_start_junctions(cost, few, towards=walks_towards_few)
+    searches = search_from_each_start(cost, starts, limit_ms, towards=walks_towards_few)
+    for few_index, reached_nodes, reached_ms in searches:
         junction_ms[reached_nodes] = reached_ms
         walk_ms = junction_ms[entry_node] + entry_ms
         within_limit = np.flatnonzero(walk_ms <= limit_ms)
