@@ -68,6 +68,7 @@ def _validate_account_limit_change(draft: LedgerDraft, command: Command, account
 
     if settings.ceiling is not None:
         exceeds_ceiling = account.posted + account.held_in > settings.ceiling
+        # This is only a safeguard: an account that passes the checks of floor and ceiling also passes this one.
         holds_exceed_range = settings.floor is not None and account.held_out > settings.ceiling - settings.floor
         if exceeds_ceiling or holds_exceed_range:
             return Refused("ceiling")

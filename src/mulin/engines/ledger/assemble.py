@@ -44,11 +44,14 @@ def build_state_from_rows(
     accounts, rows : iterables of sequences
         In the order of `ACCOUNT_COLUMNS` and `ROW_COLUMNS`; rows by number.
     answers : iterable of (int or None, int or None, int)
-        What later rows reverse or settle, and their number.
+        The later rows that reverse one of `rows` or end its hold, each as its columns `reverses`, `settles` and
+        `number`.
     uses : iterable of (str, int, bool)
-        Visit, turn and whether it stands; ascending turns.
+        The rows that credited the wanted visits, each as the visit's id, its `turn`, and whether the row is still in
+        effect. A visit can be credited again once its row has been cancelled, and `turn` counts these attempts from 1.
+        They must come in ascending order, because only the last turn of each visit is kept.
     services : iterable
-        Helper, then the fields of `CreditedService`; by number.
+        The recent credited visits of the wanted helpers: the helper, then the fields of `CreditedService`; by number.
 
     """
     rows_by_number = {values[0]: Row(*values) for values in rows}  # a row's first column is its number
@@ -64,6 +67,7 @@ def build_state_from_rows(
     for helper, *values in services:
         services_by_helper[helper] = (*services_by_helper.get(helper, ()), CreditedService(*values))
 
+    latest_usage_by_visit = {visit: VisitUsage(turn, in_effect=bool(in_effect)) for visit, turn, in_effect in uses}
     accounts_by_id = {values[0]: Account._make(values) for values in accounts}  # an account's first column is its id
     head_number, head_hash = head
     return State(
@@ -73,7 +77,7 @@ def build_state_from_rows(
         keys={row.key: number for number, row in rows_by_number.items()},
         reversed_by=reversed_by,
         settled_by=settled_by,
-        visits={visit: VisitUsage(turn, in_effect=bool(in_effect)) for visit, turn, in_effect in uses},
+        visits=latest_usage_by_visit,
         services=services_by_helper,
         number=head_number,
         head=head_hash,

@@ -1,4 +1,13 @@
-"""An audit of the journal against the stored balances, using only the journal's rows."""
+"""An audit of the journal against the stored balances, using only the journal's rows.
+
+A command is one request to the ledger. It writes its main row, and the engine may add rows to it, such as one that
+moves a surplus to the shared pool. The rows of a command are consecutive, and each has the number of the first of them
+in `first`.
+
+A transfer's row has the phase "posted" if its minutes move at once, or "held" if they are only reserved. A hold is
+ended by a later row that names it in `settles`: a "settled" row moves the minutes, a "voided" or "expired" row
+releases them. An account command, such as opening or freezing, writes a row with a `src` and no `dst`.
+"""
 
 from __future__ import annotations
 
@@ -61,17 +70,23 @@ class _Audit:
         if row.number in self.reversed_by:
             return False
 
-        settling_number = self.settled_by.get(row.number)
-        if settling_number is None:
+        hold_ending_number = self.settled_by.get(row.number)
+        if hold_ending_number is None:  # it was posted at once, or is still held
             return True
-        return self.rows[settling_number].phase == "settled" and settling_number not in self.reversed_by
+
+        was_paid_out = self.rows[hold_ending_number].phase == "settled"  # and not voided or expired
+        return was_paid_out and hold_ending_number not in self.reversed_by
 
     def check_row(self, row: Row) -> None:
         """Audit one journal row and replay it, recording each inconsistency."""
         self._check_hash_chain(row)
         self._check_references(row)
         self._check_approval_and_evidence(row)
-        if row.first != self.first:  # a new command begins
+
+        # A balance may exceed its ceiling in the middle of a command, so ceilings are checked when a command is over.
+        # That is known only at the first row of the next one, and must be done before that row changes any balance.
+        begins_new_command = row.first != self.first
+        if begins_new_command:
             self._check_maximum_balances(last_row_number=row.number - 1)
 
         self.first = row.first
@@ -122,7 +137,7 @@ class _Audit:
             self.add_finding("reference", row.number, "reverses=None")
 
     def _check_approval_and_evidence(self, row: Row) -> None:
-        """Check a completed transfer of a kind that needs a second person's approval."""
+        """Check a row that moves minutes, if its kind of transfer needs a second person's approval."""
         kind = TRANSFERS.get(row.kind)
         if kind is None or not kind.approval or row.phase not in {"posted", "settled"}:
             return
@@ -134,6 +149,9 @@ class _Audit:
         lacks_approval = original_row is None or _lacks_second_person(original_row)
         if is_main_row and lacks_approval:
             self.add_finding("approval", row.number)
+
+        # `kind.evidence` means that the transfer must carry a visit; the engine adds no rows of such a kind. A
+        # "settled" row never carries one, because the visit is on the held row.
         if kind.evidence and row.phase == "posted" and row.visit is None:
             self.add_finding("visit", row.number, "none")
 
@@ -150,17 +168,22 @@ class _Audit:
                 self.add_finding(
                     "balance", row.number, f"account={account_id} stated={balance_after} counted={account.posted}"
                 )
+            # `room` is how far the balance, less the minutes held to leave, is above the floor; None without a floor.
             if account.room is not None and account.room < 0:
                 self.add_finding("floor", row.number, f"account={account_id} room={account.room}")
 
     def _check_maximum_balances(self, last_row_number: int) -> None:
-        """Check accounts' maximum balances after a command's last row, once any surplus went to the shared pool."""
+        """Check the ceilings of the two accounts of a command's last row, once any surplus went to the shared pool.
+
+        An account that was credited too much is one of them, either as the receiver of the credit or as the payer of
+        the row that follows it.
+        """
         last_row = self.rows.get(last_row_number)
         if last_row is None:
             return
 
         for account_id in (last_row.src, last_row.dst):
-            account = self.accounts.get(account_id or 0)  # an account command has no `dst`
+            account = self.accounts.get(account_id or 0)  # `dst` may be None, and no account has the id 0
             if account is None or account.ceiling is None:
                 continue
             if account.posted > account.ceiling:

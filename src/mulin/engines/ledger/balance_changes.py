@@ -109,7 +109,9 @@ class CommandRowWriter:
         """Write one transfer row and update both accounts.
 
         `main` marks the row that the command asked for, as against a side effect. `turn` is given only for a row that
-        credits a visit, and counts that visit's postings from 1.
+        credits a visit. A visit can be credited again after its row was cancelled, and `turn` counts these attempts
+        from 1. `reverses` is the number of the row that this one undoes, and `settles` that of the held row whose
+        reservation it ends. `until` is the Unix time at which a held row's reservation lapses.
         """
         draft = self.draft
         command = self.command
@@ -128,18 +130,18 @@ class CommandRowWriter:
         # The values of `Row`, in its order and without the hash.
         row = draft.append(
             (
-                draft.number + 1,
-                self._next_row_key(main=main),
+                draft.number + 1,  # number
+                self._next_row_key(main=main),  # key
                 kind,
                 phase,
                 src,
                 dst,
                 minutes,
-                src_after.seq,
-                dst_after.seq,
-                src_after.posted,
-                dst_after.posted,
-                *visit_columns,
+                src_after.seq,  # src_seq
+                dst_after.seq,  # dst_seq
+                src_after.posted,  # src_after
+                dst_after.posted,  # dst_after
+                *visit_columns,  # visit, turn, helper, served, began, ended
                 reverses,
                 settles,
                 self.first,
@@ -148,7 +150,7 @@ class CommandRowWriter:
                 command.approved_by,
                 command.at,
                 until,
-                self.basis if main else "",
+                self.basis if main else "",  # basis
             )
         )
         self.rows.append(row)

@@ -19,8 +19,13 @@ def creditable(visit: Visit, policy: Policy) -> int | None:
 
     Examples
     --------
+    A visit was planned for one hour, and the helper came ten minutes early and left five minutes late. It earns the
+    planned 60 minutes, or 70 if five minutes of grace count at each end.
+
     >>> from datetime import date
-    >>> hour = Visit("v", "visit", "h", "b", "r", "c", 0, 3600, 7200, 3000, 7500)
+    >>> plan = {"planned_at": 0, "planned_from": 3600, "planned_until": 7200}
+    >>> people = {"helper": "h", "beneficiary": "b", "recorder": "r", "confirmer": "c"}
+    >>> hour = Visit(id="v", service="visit", checkin=3000, checkout=7500, **plan, **people)
     >>> creditable(hour, Policy("p", date(1970, 1, 1))), creditable(hour, Policy("p", date(1970, 1, 1), grace=5))
     (60, 70)
 

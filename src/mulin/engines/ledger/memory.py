@@ -40,10 +40,12 @@ class MemoryStore:
     def load_locked(self, wanted: Needs) -> State:
         """Return the part of the ledger (accounts, rows, visits) that some commands need."""
         ledger = self._whole
-        # Load every row of the commands that have one of the keys, and the held rows that those settle.
-        first_row_numbers = {ledger.rows[ledger.keys[key]].first for key in wanted.keys if key in ledger.keys}
+        # A key names one row, but a command may have written several. They all have the same `first` row number.
+        rows_with_keys = [ledger.rows[ledger.keys[key]] for key in wanted.keys if key in ledger.keys]
+        first_row_numbers = {row.first for row in rows_with_keys}
         command_rows = [row for first in first_row_numbers for row in iter_command_rows(ledger.rows, first)]
         row_numbers = {row.number for row in command_rows}
+        # A row that ends a reservation of minutes names the row that made it in `settles`, so that one is loaded too.
         row_numbers |= {row.settles for row in command_rows if row.settles is not None}
         rows = {number: ledger.rows[number] for number in sorted(row_numbers)}
 
@@ -57,6 +59,7 @@ class MemoryStore:
 
         accounts = {account_id: ledger.accounts[account_id] for account_id in self._add_pool_ids(account_ids)}
 
+        # A service is a visit that a helper was credited for. The rules on earning look back as far as `wanted.since`.
         recent_services = {}
         for helper in wanted.helpers:
             services = ledger.services.get(helper, ())

@@ -9,6 +9,20 @@ from __future__ import annotations
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.assemble import ROW_COLUMNS, build_cancelled_row_sql
 
+# `PostgresStore.load_locked` calls this with the fields of `Needs`. It locks the head and returns a JSON array of six
+# parts, of which any but the first two is null if nothing was found:
+#
+#   v_head      the number and hash of the journal's last row
+#   (accounts)  one array per column: the accounts asked for, those of `v_known`, the issue and debt accounts if
+#               `v_roles` is set, and the pools of all these
+#   v_known     the rows of the commands that have one of `v_keys`, and the held rows that those settle
+#   v_answers   (reverses, settles, number) of the later rows that reverse or settle a row of `v_known`
+#   v_uses      (visit, turn, still in effect) of the rows that credited one of `v_visits`
+#   v_services  the credited visits of `v_helpers` that began at `v_since` or later and are still in effect
+#
+# A command may write several rows, and `first` is the number of the first of them. `settles` is the number of the row
+# whose reservation a row ends. `v_numbers` holds the commands' `first` numbers, and is then widened to the numbers of
+# all rows of `v_known`. The index on `first` leaves out the first rows themselves, so those are found by `number`.
 _LOAD = """
 CREATE OR REPLACE FUNCTION {p}_load(v_accounts bigint[], v_keys text[], v_visits text[], v_helpers text[],
  v_since bigint, v_roles boolean) RETURNS text LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan AS $$
@@ -44,6 +58,15 @@ BEGIN
   v_known, v_answers, v_uses, v_services);
 END $$"""
 
+# `PostgresStore.flush` calls this once per post. It raises an error if a row count is not as expected.
+#
+# - `v_rows` are the new journal rows. For a large post it is empty, because the rows were sent beforehand by COPY.
+# - `v_accounts` are the accounts that are new or have new settings, as whole rows.
+# - `v_ids` to `v_owed` are parallel arrays with the figures of the other changed accounts, which is cheaper to send.
+# - The head moves from the row number `v_before` to `v_number`, whose hash is `v_hash`.
+#
+# An earlier version of the function had no parallel arrays. `CREATE OR REPLACE` would leave it in place as an overload,
+# so it is dropped.
 _FLUSH = """
 DROP FUNCTION IF EXISTS {p}_flush({p}_row[], {p}_account[], bigint, bigint, text);
 CREATE OR REPLACE FUNCTION {p}_flush(v_rows {p}_row[], v_accounts {p}_account[], v_ids bigint[], v_seq bigint[],

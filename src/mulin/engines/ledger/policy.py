@@ -142,7 +142,12 @@ def flaws(policies: Iterable[Policy]) -> list[Flaw]:
 
 
 def compute_lookback_seconds(policies: Iterable[Policy]) -> int:
-    """Return how many seconds of a helper's history any rule of these policies may need."""
+    """Return how many seconds of a helper's history any rule of these policies may need.
+
+    Her services are loaded by when they began, but a burst counts them by when they were recorded. One that was
+    recorded `burst_seconds` ago may have ended `late_days` before that, so the two periods are added.
+    """
     longest_days = max((max(policy.circle_days, policy.late_days) for policy in policies), default=0)
     longest_burst_seconds = max((policy.burst_seconds for policy in policies), default=0)
-    return (longest_days + 2) * DAY + longest_burst_seconds
+    margin_days = 2  # covers the length of a service, and the earlier services of a day that count towards `day_cap`
+    return (longest_days + margin_days) * DAY + longest_burst_seconds

@@ -32,8 +32,9 @@ _IDLE = 0  # psycopg.pq.TransactionStatus.IDLE; the driver is not needed to impo
 class PostgresStore:
     """A ledger store in three PostgreSQL tables, used through one function that loads and one that writes.
 
-    A post of its own asks the server twice: begin and load, flush and commit. It returns only when everything it wrote
-    is on disk.
+    The ledger's `post` enters `transaction`, calls `load_locked`, and then calls `flush` if there is anything to write.
+    Unless the caller has a transaction open, that normally takes two round trips: BEGIN is sent with the load, and
+    COMMIT with the flush. The post then returns only when everything it wrote is on disk.
 
     Parameters
     ----------
@@ -69,7 +70,11 @@ class PostgresStore:
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
-        """Run a block atomically, joining any open transaction; a new one commits at the last `flush`."""
+        """Run a block atomically, joining any open transaction.
+
+        To save round trips, a new transaction is begun by `load_locked` and committed by the last `flush`. If it is
+        still open when the block ends, there was nothing to write or something failed, so it is rolled back.
+        """
         connection = self.connection
         self._owns_transaction = connection.info.transaction_status == _IDLE
         try:
@@ -80,7 +85,7 @@ class PostgresStore:
             self._owns_transaction = False
             self._copy = None
             if began_transaction and not connection.closed and connection.info.transaction_status != _IDLE:
-                connection.rollback()  # nothing was written, or something went wrong
+                connection.rollback()
 
     def load_locked(self, wanted: Needs) -> State:
         """Lock the ledger's head row, which serialises all writers, and load the part that the commands need."""
@@ -93,14 +98,16 @@ class PostgresStore:
             list(wanted.keys),
             list(wanted.visits),
             list(wanted.helpers),
-            wanted.since,
-            wanted.roles,
+            wanted.since,  # the Unix time from which the helpers' credited visits are loaded
+            wanted.roles,  # whether the issue account and the debt account are needed
         )
         if must_begin:
             cursor.nextset()  # skip the result of BEGIN
 
         [(state_json,)] = cursor.fetchall()
-        # `answers` are the later rows that reverse or settle `rows`; `uses` are the earlier postings of the visits.
+        # `head` is the number and hash of the journal's last row, and `rows` are those of the wanted keys' commands.
+        # `answers` are the later rows that reverse or settle them, `uses` the earlier postings of the wanted visits,
+        # and `services` the wanted helpers' recent credited visits.
         head, account_columns, rows, answers, uses, services = json.loads(state_json)
         # Accounts arrive as one array per column. Any array is null when it has no entries.
         accounts = zip(*(column or () for column in account_columns), strict=True)
@@ -117,22 +124,33 @@ class PostgresStore:
         return state
 
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:
-        """Write rows, accounts and head with checked row counts, and commit if the store began the transaction.
+        """Write new journal rows; at a post's last flush also its accounts and the head.
 
-        Only the last flush has accounts. Earlier ones send their rows by COPY, so that the server stores them while
-        the next ones are computed.
+        A large post flushes its rows in batches, and passes `accounts` only with the last one. The earlier batches are
+        sent by COPY, so that the server stores them while the next ones are computed. `texts`, the rows as they were
+        hashed, belongs to the `Store` protocol and is not needed here.
         """
         last_row = rows[-1]
-        if not accounts:
+        is_last_flush = bool(accounts)
+        if not is_last_flush:
             self._copy_rows(rows)
             return
 
-        if self._copy is None:
-            rows_to_insert = list(rows)
-        else:
+        is_copy_open = self._copy is not None
+        if is_copy_open:  # the last rows go the same way as the earlier ones
             self._copy_rows(rows)
             rows_to_insert = []
+        else:
+            rows_to_insert = list(rows)
 
+        self._finish_post(rows_to_insert, accounts, last_row)
+
+    def _finish_post(self, rows_to_insert: list[Row], accounts: Sequence[Account], last_row: Row) -> None:
+        """Call the SQL function `<prefix>_flush`, and commit if the store began the transaction.
+
+        The function inserts the rows, saves the accounts and moves the head to `last_row`. It raises an error if the
+        number of new rows or of saved accounts is wrong, or if the head is no longer where it was loaded.
+        """
         # Most accounts keep their settings. Sending only their figures costs half as much.
         same_settings, new_settings = self._split_accounts_by_settings_change(accounts)
         figure_columns = [[account[position] for account in same_settings] for position in _FIGURE_POSITIONS]

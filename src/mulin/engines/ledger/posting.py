@@ -15,8 +15,12 @@ from mulin.engines.ledger.transfers import apply_transfer, matches_referenced_ro
 
 
 def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) -> bool:
-    """Return whether a command asks for what an existing row recorded, ignoring its author and time."""
-    if command.kind in ACCOUNT_COMMANDS:
+    """Return whether a command asks for what an existing row recorded, ignoring its author and time.
+
+    A command names the transfer that it `reverses` or `settles` by key, while a row names it by row number. So the
+    row's `target` is looked up, and its key is compared with the command's.
+    """
+    if command.kind in ACCOUNT_COMMANDS:  # the `basis` of such a row is the account's settings as JSON
         return (row.kind, row.src, row.basis) == (command.kind, command.src, serialize_account_settings(command))
 
     if command.kind == "reversal":
@@ -28,6 +32,8 @@ def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) ->
             and matches_referenced_row(command, src=target.dst, dst=target.src, minutes=target.minutes)
         )
 
+    # A transfer in the phase "held" only reserves its minutes. A resolution ends that with a row of the same accounts
+    # and minutes, whose phase is "settled", "voided" or "expired".
     if command.kind in PENDING_RESOLUTIONS:
         target = None if row.settles is None else draft.rows.get(row.settles)
         return (

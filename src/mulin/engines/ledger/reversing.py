@@ -34,15 +34,21 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
     if command.approved_by in {"", command.made_by}:  # a second person must approve
         return Refused("not_approved")
 
+    # A reversal undoes all rows of the transfer's command, which begin at the row number `row.first`. A draft holds
+    # only the part of the ledger that was loaded, and a transfer whose accounts are not in it counts as unknown.
     for command_row in iter_command_rows(draft.rows, row.first):
         if command_row.src not in draft.accounts or command_row.dst not in draft.accounts:
-            return Refused("no_transfer")  # it was not there yet when the locks were taken
+            return Refused("no_transfer")
 
     return None
 
 
 def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
-    """Move a journal row's minutes back; the debt account lends any minutes the payer no longer has."""
+    """Move a journal row's minutes back; the debt account lends any minutes the payer no longer has.
+
+    If the main row's minutes lift their receiver above her ceiling, the excess goes to her pool. That is not done for
+    an added row: the surplus that comes back from a pool is needed to pay back the main row, which follows.
+    """
     draft = writer.draft
     payer = row.dst or 0  # only an account command has no `dst`
     receiver = row.src
@@ -59,6 +65,7 @@ def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     writer.write_transfer_row("reversal", payer, receiver, minutes, main=is_main_row, reverses=row.number)
     if not is_main_row:
         return None
+    # Only the account's own ceiling applies here, and not the policy's cap on savings (`store_cap`).
     return move_excess_balance_to_pool(writer, receiver, minutes, store_cap=None)
 
 

@@ -53,13 +53,17 @@ class SqliteStore:
         # Table names are the only thing put into these texts; values are always bound.
         self._sql = {
             "head": f"SELECT number, hash FROM {head}",  # noqa: S608
-            # f: the first row of each command with one of the keys; g: all its rows; then the rows that those settle.
+            # A command may write several rows, and `first` is the number of the first of them. `f` is that number for
+            # each command with one of the keys, and `g` is all their rows. The index on `first` leaves out the first
+            # rows themselves, so those are found by `number`. A row that ends a reservation of minutes names the row
+            # that made it in `settles`, and the UNION adds those rows.
             "rows": f"WITH f AS (SELECT first FROM {row} WHERE key IN {json_list}), g AS (SELECT {columns} "  # noqa: S608
             f"FROM {row} t WHERE t.number IN f OR (t.first IN f AND t.first <> t.number)) SELECT * FROM g UNION "
             f"SELECT {columns} FROM {row} t JOIN g ON t.number = g.settles ORDER BY 1",
             # The later rows that reverse or settle the given rows.
             "answers": f"SELECT reverses, settles, number FROM {row} WHERE reverses IN {json_list} "  # noqa: S608
             f"UNION ALL SELECT reverses, settles, number FROM {row} WHERE settles IN {json_list}",
+            # The two accounts of which a ledger has only one each.
             "roles": f"SELECT id FROM {account} WHERE kind IN ('issue', 'debt')",  # noqa: S608
             "pools": f"SELECT DISTINCT pool FROM {account} WHERE id IN {json_list} AND pool IS NOT NULL",  # noqa: S608
             "accounts": f"SELECT {ACCOUNT_COLUMNS} FROM {account} WHERE id IN {json_list} ORDER BY id",  # noqa: S608
@@ -111,9 +115,33 @@ class SqliteStore:
 
     def load_locked(self, wanted: Needs) -> State:
         """Load the part of the ledger that the commands need; the immediate transaction serves as the lock."""
-        rows = self._run_named_query("rows", json.dumps(wanted.keys))
-        row_numbers = json.dumps([row[_NUMBER_COLUMN] for row in rows])
+        command_rows = self._run_named_query("rows", json.dumps(wanted.keys))
+        account_ids = self._list_needed_account_ids(wanted, command_rows)
+        head = self._run_named_query("head")[0]
+        accounts = self._run_named_query("accounts", json.dumps(account_ids))
 
+        # The later rows that reverse or settle those rows; the numbers are bound once for each of the two.
+        row_numbers = json.dumps([row[_NUMBER_COLUMN] for row in command_rows])
+        later_rows = self._run_named_query("answers", row_numbers, row_numbers) if command_rows else ()
+
+        # The rules on earning need to know whether a visit was credited before, and the helpers' other recent visits.
+        visit_postings = self._run_named_query("uses", json.dumps(wanted.visits)) if wanted.visits else ()
+        services = self._run_named_query("services", json.dumps(wanted.helpers), wanted.since) if wanted.helpers else ()
+        return build_state_from_rows(
+            self.policies,
+            head=head,
+            accounts=accounts,
+            rows=command_rows,
+            answers=later_rows,
+            uses=visit_postings,
+            services=services,
+        )
+
+    def _list_needed_account_ids(self, wanted: Needs, rows: Sequence[tuple[Any, ...]]) -> list[int]:
+        """Return the sorted ids of the accounts that the commands name, of those in `rows`, and of their pools.
+
+        An account's pool is the shared account that takes its surplus, so a credit to the account may change it too.
+        """
         account_ids = {*wanted.accounts}
         for row in rows:
             account_ids.add(row[_SRC_COLUMN])
@@ -123,25 +151,13 @@ class SqliteStore:
             account_ids |= {account for (account,) in self._run_named_query("roles")}
 
         account_ids |= {pool for (pool,) in self._run_named_query("pools", json.dumps(sorted(account_ids)))}
-
-        head = self._run_named_query("head")[0]
-        accounts = self._run_named_query("accounts", json.dumps(sorted(account_ids)))
-        # The numbers are bound twice: once to find reversals and once to find settlements.
-        later_rows = self._run_named_query("answers", row_numbers, row_numbers) if rows else ()
-        visit_postings = self._run_named_query("uses", json.dumps(wanted.visits)) if wanted.visits else ()
-        services = self._run_named_query("services", json.dumps(wanted.helpers), wanted.since) if wanted.helpers else ()
-        return build_state_from_rows(
-            self.policies,
-            head=head,
-            accounts=accounts,
-            rows=rows,
-            answers=later_rows,
-            uses=visit_postings,
-            services=services,
-        )
+        return sorted(account_ids)
 
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:
-        """Write journal rows, accounts and the head, raising TornError if a row count is wrong."""
+        """Write journal rows, accounts and the head, raising TornError if a row count is wrong.
+
+        `texts`, the rows as they were hashed, belongs to the `Store` protocol and is not needed here.
+        """
         connection = self.connection
         last_row = rows[-1]
         previous_head_number = rows[0].number - 1
