@@ -1,4 +1,7 @@
-"""Fixtures that every test may use."""
+"""Fixtures that every test may use.
+
+An import marked "settings first" stands inside its fixture so that Django's settings are loaded before it runs.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,9 @@ from tests.network_guard import block_outbound_connections
 if TYPE_CHECKING:
     from tests.snapshot import Snapshot
 
-collect_ignore = ["children"]  # looking there for doctests would set the clock a second time
+# `children/sitecustomize.py` shifts the clock when it is imported, which `tests/clock.py` has already done. Collecting
+# its doctests would import it again and shift the clock twice.
+collect_ignore = ["children"]
 
 
 @pytest.fixture(scope="session")
@@ -64,26 +69,34 @@ def _duty_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(autouse=True)
 def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Start each test with the feature switches of an empty database; they are read again after a change."""
+    """Start each test with every optional feature ("practice") switched on.
+
+    A process caches the switches in `state._memory`. A feature is on unless it was switched off, so an empty cache that
+    never expires has them all on. Switching a feature in a test expires the cache, and the switches are read again.
+    """
     from mulin.core.practices import state  # settings first
 
-    monkeypatch.setattr(state, "SECONDS", float("inf"))
-    # Changes by other processes are noticed only in tests that ask for it.
+    monkeypatch.setattr(state, "SECONDS", float("inf"))  # the lifetime of the cache once it has been read again
+    # The version tells a process that another one has switched a feature. Here it stays at that of the cache.
     monkeypatch.setattr(state, "_read_feature_switch_version", lambda: 0)
     monkeypatch.setattr(state, "_memory", state._SwitchCache(version=0, until=float("inf")))
 
 
 @pytest.fixture(scope="session")
-def _lent(django_db_modify_db_settings: None) -> bool:
-    """Return whether the run reuses the tables of an earlier run, because no migration has changed since."""
+def _database_from_cache(django_db_modify_db_settings: None) -> bool:
+    """Create the test database anew; return whether it has all its tables from the cache of migrated tables."""
     from tests import schema_dump  # settings first
 
     return schema_dump.create_database_from_cache()
 
 
 @pytest.fixture(scope="session")
-def django_db_keepdb(_lent: object) -> bool:
-    """Drop the test database at the start of the next run, not at the end: PostgreSQL cannot drop one in use."""
+def django_db_keepdb(_database_from_cache: object) -> bool:
+    """Make pytest-django use the database that `_database_from_cache` creates, and leave it there after the run.
+
+    pytest-django asks for this fixture before it sets up the database, so the argument makes ours exist by then.
+    PostgreSQL cannot drop a database in use, so it is dropped at the start of the next run instead.
+    """
     return True
 
 
@@ -97,7 +110,7 @@ def django_db_setup(
     from tests import schema_dump, snapshot  # settings first
 
     with django_db_blocker.unblock():
-        if not request.getfixturevalue("_lent"):
+        if not request.getfixturevalue("_database_from_cache"):
             schema_dump.cache_sqlite_tables()
         empty_snapshot = snapshot.take_snapshot()
     with pytest.MonkeyPatch.context() as patch:
@@ -120,6 +133,10 @@ def _dead_rows_are_removed(request: pytest.FixtureRequest, django_db_blocker: Dj
 
 @pytest.fixture(autouse=True)
 def _prebuilt_data_is_replayed(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Let functions marked `@prebuilt` replay the SQL that they ran in an earlier test of the same file.
+
+    A replay is only safe while the test has written nothing else, so `track_writes` watches the test's statements.
+    """
     from tests.prebuilt import track_writes  # settings first
 
     with track_writes(str(request.path)):

@@ -83,7 +83,10 @@ class NewStreet:
         return self.open_branch().follow("添加成员").submit(text=text).submit()
 
     def write_up(self, role: str = "secretary", **typed: Any) -> Page:
-        """Send the one form, by default for a talk on 27 December."""
+        """Record a meeting or activity in the work log; by default a discussion ("talk") held on 27 December.
+
+        `typed` adds or replaces values of the form's fields.
+        """
         values = {"category": "talk", "title": "电动车充电恳谈会", "day": "2026-12-27", **typed}
         return self.open("/desk/worklog/new/", role).send(**values)
 

@@ -26,9 +26,12 @@ from django.utils.translation import get_language
 Arguments = ParamSpec("Arguments")
 Result = TypeVar("Result")
 
+# Takes the names of sequences and the next id that each is to give. PostgreSQL evaluates the columns from left to
+# right, so `nextval` reads the id that was due before `setval` replaces it. The statement is stripped because
+# `Tracker` takes whatever does not begin with "SELECT" for a write.
 SET_SEQUENCES = """
     SELECT name, nextval(name), setval(name, next, false) FROM unnest(%s::text[], %s::bigint[]) AS wanted (name, next)
-"""
+""".strip()
 
 
 class Statement(NamedTuple):
@@ -38,7 +41,11 @@ class Statement(NamedTuple):
 
 @dataclass
 class Recording:
-    """What one call wrote and returned, and the recordings of the calls that came straight after it."""
+    """What one call wrote and returned, and the recordings of the calls that came straight after it.
+
+    Recordings form a tree whose root is the empty database. If one test calls `street()` and then `residents()`, and
+    another `street()` and then `shops()`, the recording of `street()` has the other two in `following`.
+    """
 
     statements: list[Statement] = field(default_factory=list)
     first_ids: dict[str, int] = field(default_factory=dict)  # by PostgreSQL sequence
@@ -54,10 +61,14 @@ _empty_databases: dict[str, Recording] = defaultdict(Recording)
 
 @dataclass
 class Tracker:
-    """An execute wrapper that knows whether a test's database holds nothing but recorded rows."""
+    """An execute wrapper that knows whether a test's database holds nothing but recorded rows.
+
+    `position` is the node in the tree of recordings that the database now matches. Any other write sets it to None,
+    and the rest of the test replays nothing. `recording` collects the statements while a function is being recorded.
+    """
 
     connection: BaseDatabaseWrapper
-    position: Recording | None  # the last recording in the database; None after any other write
+    position: Recording | None
     recording: Recording | None = None
 
     def __call__(self, execute: Callable[..., Any], sql: str, params: Any, many: bool, context: Any) -> Any:  # noqa: FBT001
@@ -103,7 +114,7 @@ class Tracker:
         if not next_ids:
             return {}
         with self.connection.cursor() as cursor:
-            cursor.execute(SET_SEQUENCES.strip(), [list(next_ids), list(next_ids.values())])
+            cursor.execute(SET_SEQUENCES, [list(next_ids), list(next_ids.values())])
             return {name: replaced for name, replaced, _new in cursor.fetchall()}
 
 
@@ -159,6 +170,8 @@ def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
             return build(*args, **kwargs)
 
         recordings = tracker.position.following
+        # Arguments that are not plain are results of earlier prebuilt calls. Those calls are what led to `position`,
+        # so the key need not repeat them.
         plain_arguments = [value for value in (*args, *kwargs.values()) if isinstance(value, str | int)]
         minute = timezone.now().replace(second=0, microsecond=0)
         key = (build, minute, _describe_settings(), *plain_arguments)
@@ -170,7 +183,8 @@ def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
             return pickle.loads(recordings[key].result)  # noqa: S301 - written below
 
         recording = Recording()
-        tracker.position = None  # a prebuilt function that this one calls becomes part of this recording
+        # Without a position, a prebuilt function that this one calls simply runs, and so joins this recording.
+        tracker.position = None
         tracker.recording = recording
         try:
             result = build(*args, **kwargs)

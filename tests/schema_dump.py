@@ -21,6 +21,7 @@ from mulin.operations.moving.target import replace_url_schema
 from tests.cluster import binaries, empty_database
 
 ROOT = Path(__file__).resolve().parent.parent
+# The SQL from which a new installation on SQLite starts. It may lack the latest migrations.
 DUMP = ROOT / "src/mulin/operations/installing/tables.sql"
 SHELF = ROOT / ".pytest_cache" / "migrated"
 
@@ -59,25 +60,27 @@ def _move_schema(url: str, source: str, target: str) -> None:
         schemas.move_schema_contents(database.cursor(), source=source, target=target)
 
 
-def _load_postgres_tables(database: str, url: str) -> None:
-    """Load the tables into a PostgreSQL database. The first process to ask migrates, on the server of that address.
+def _load_postgres_tables(target_name_or_url: str, *, server_url: str) -> None:
+    """Load the cached tables into a PostgreSQL database, first filling the cache if it is empty.
 
-    It migrates the harder way, in a schema, so that other tests can start from a street in one.
+    To fill it, one process migrates a temporary database on the server of `server_url`. An installation may live in a
+    named schema instead of "public". The migrations run in such a schema, "street", to prove that they work there too.
+    The tables then move to "public", where the dump is to create them.
     """
     cache_path = _get_cache_path("postgresql")
     with (SHELF / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not cache_path.exists():
-            with empty_database(url, f"migrated_{os.getpid()}") as new_url:
+            with empty_database(server_url, f"migrated_{os.getpid()}") as new_url:
                 env = {**os.environ, "DATABASE_URL": replace_url_schema(new_url, "street")}
                 subprocess.run(
                     [sys.executable, "-m", "mulin", "migrate"], env=env, check=True, stdout=subprocess.DEVNULL
                 )
-                _move_schema(new_url, "street", schemas.DEFAULT)
+                _move_schema(new_url, source="street", target=schemas.DEFAULT)
                 _run_postgres_program("pg_dump", "--no-owner", "-f", str(SHELF / "part"), new_url)
             _store_in_cache(SHELF / "part", cache_path)
 
-    _run_postgres_program("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", database, "-f", str(cache_path))
+    _run_postgres_program("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", target_name_or_url, "-f", str(cache_path))
 
 
 def create_database_from_cache() -> bool:
@@ -86,7 +89,7 @@ def create_database_from_cache() -> bool:
     if connection.vendor == "postgresql":
         _run_postgres_program("dropdb", "--if-exists", "--force", name)
         _run_postgres_program("createdb", name)
-        _load_postgres_tables(name, os.environ["DATABASE_URL"])
+        _load_postgres_tables(name, server_url=os.environ["DATABASE_URL"])
         return True
 
     cache_path = _get_cache_path("sqlite")
@@ -95,7 +98,9 @@ def create_database_from_cache() -> bool:
         shutil.copyfile(cache_path, name)
         return True
 
-    with closing(sqlite3.connect(name)) as database:  # tests/promises runs the dumped migrations on SQLite
+    # Nothing is cached yet. Starting from `DUMP` leaves Django only the migrations that are newer than the dump.
+    # The older ones, which are skipped here, are run on SQLite by tests/promises.
+    with closing(sqlite3.connect(name)) as database:
         database.executescript(DUMP.read_text(encoding="utf-8"))
 
     return False
@@ -107,9 +112,9 @@ def create_home_tables(home: Path, url: str = "", schema: str = "") -> None:
     if not url:
         shutil.copyfile(_get_cache_path("sqlite"), home / "mulin.sqlite3")
         return
-    _load_postgres_tables(url, url)
+    _load_postgres_tables(url, server_url=url)
     if schema:
-        _move_schema(url, schemas.DEFAULT, schema)
+        _move_schema(url, source=schemas.DEFAULT, target=schema)
 
 
 def cache_sqlite_tables() -> None:

@@ -15,7 +15,11 @@ ENTERED = pytest.StashKey[bool]()
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_cmdline_main(config: pytest.Config) -> int | None:
-    """Run pytest above this frame."""
+    """Run the whole pytest session inside this function's frame, which the last line of the module enlarges.
+
+    pytest calls the implementations of this hook in turn until one returns something other than None. This one comes
+    first and calls the hook again. On that second call it returns None, so pytest's own implementation runs the tests.
+    """
     if ENTERED in config.stash:
         return None
     config.stash[ENTERED] = True

@@ -263,6 +263,11 @@ def test_every_foreign_key_to_a_person_says_what_life_events_do() -> None:
 
 
 def test_what_a_link_declares_can_be_undone_and_verified() -> None:
+    """A link declares what happens to the rows of one foreign key to a person; `key` is "app.Model.field".
+
+    `left` applies when the person moves away, `died` when they die, `back` when either is undone as a mistake, and
+    `merged` when two records of one person are merged. `why` gives the reason in words.
+    """
     staying_keys = {key for rule in merging.list_merge_rules() for key in rule.stays}
     for link in life_events.list_person_links():
         assert link.why, link.key
@@ -274,10 +279,12 @@ def test_what_a_link_declares_can_be_undone_and_verified() -> None:
         if ends_on_departure:
             assert link.died is OnDeparture.ENDS, link.key
 
-        # `mulin verify` looks among the running rows for those of the departed, and for two that agree in `once`.
+        # `link.running` returns the rows that are still active. `mulin verify` needs it for two checks: that a departed
+        # person has no active row, and that a merged person has no two with equal values in the columns `link.once`.
         if ends_on_departure or link.once:
             assert link.running, link.key
 
+        # The link and the rules that carry out a merge must agree on whether the rows are left alone.
         stays_on_merge = link.merged is OnMerge.STAYS
         assert stays_on_merge == (link.key in staying_keys), link.key
 
@@ -470,13 +477,18 @@ def test_the_reference_lists_every_verb_of_the_register() -> None:
 
 
 def test_every_action_that_is_labelled_as_an_edit_merges_concurrent_ones() -> None:
-    # An action is a call with at least three arguments, its label first. It merges edits if it has `edits=`.
+    """An `Action` is a form on a staff page, declared as `Action(label, run, form, ...)` or through a wrapper.
+
+    With `edits=True` it saves only the fields that the user changed, so it keeps a colleague's change to the others.
+    Every action whose label begins with 编辑 ("Edit") must set `edits`. Wrappers have many names, so any call with
+    three or more positional arguments and such a label first counts as an action, unless it builds a link.
+    """
     unmerged_actions = []
     for path in list_source_files(".py"):
         for node in list_nodes(path.read_text(encoding="utf-8")):
             if not isinstance(node, ast.Call) or len(node.args) <= 2:
                 continue
-            is_link = ast.unparse(node.func).endswith("ink")  # `Link` and `build_action_link` take such labels too
+            is_link = ast.unparse(node.func).endswith("ink")  # matches both `Link` and `build_action_link`
             is_labelled_as_edit = ast.unparse(node.args[0]).startswith("_('编辑")
             options = {keyword.arg for keyword in node.keywords}
             if is_labelled_as_edit and not is_link and "edits" not in options:

@@ -35,6 +35,8 @@ def test_every_former_path_warns_and_gives_todays_module(monkeypatch: pytest.Mon
 def test_module_that_left_its_package_is_still_imported_from_the_former_package(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
+    """The package `project.imports` is now `core.imports`, but its module `books` went to `apps.sharing.imports`."""
+    # The former package is an alias of `core.imports`, so Python looks for `books` there. Forget any earlier import.
     monkeypatch.delitem(sys.modules, "mulin.core.imports.books", raising=False)
     monkeypatch.delattr("mulin.core.imports.books", raising=False)
 

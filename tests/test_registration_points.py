@@ -39,7 +39,8 @@ def find_changed_expression(node: ast.AST) -> ast.expr | None:
     """Return what the node changes in place: `a` for `a.append(x)`, `a[k] = x`, `del a[k]` or `a += x`."""
     match node:
         case ast.Call(func=ast.Attribute(value=ast.Subscript(), attr="remove")):
-            return None  # as likely a method of an item that is no collection
+            # The item `a[k]` may be an object with a `remove` method of its own, which leaves `a` as it is.
+            return None
         case ast.Call(func=ast.Attribute(value=target, attr=method)) if method in MUTATORS:
             return target
         case ast.Subscript(value=target, ctx=ast.Store() | ast.Del()) | ast.AugAssign(target=target):

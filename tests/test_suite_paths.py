@@ -9,8 +9,13 @@ from tests.child_processes import ROOT
 
 
 def test_every_path_prefix_of_the_plugins_matches_a_file() -> None:
-    groups = set(shares.TOGETHER.values())
-    prefixes = {*tiers.FULL_PATHS, *shares.TOGETHER, *shares.ALONE, *shares.LONGEST} - groups
+    """The plugin `tiers` marks the slow tests, and `shares` distributes the tests over parallel workers.
+
+    `TOGETHER` maps a path prefix to the name of a group that one worker runs, such as "tests/demo/" to "the demo".
+    `ALONE` holds files whose tests may be split up. `LONGEST` holds what starts first: paths, and also names of groups.
+    """
+    group_names = set(shares.TOGETHER.values())
+    prefixes = {*tiers.FULL_PATHS, *shares.TOGETHER, *shares.ALONE, *shares.LONGEST} - group_names
 
     assert len(prefixes) > 30
     assert [prefix for prefix in sorted(prefixes) if not any(ROOT.glob(f"{prefix}*"))] == []

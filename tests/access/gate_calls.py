@@ -68,20 +68,28 @@ def _list_possible_strings(node: ast.expr, names: dict[str, Any]) -> list[str]:
 
 
 def _find_annotated_class(annotation: Any, names: dict[str, Any]) -> type | None:
-    """The class in `Row`, `Row | None` or `QuerySet[Row]`."""
+    """The class `Row` in the annotations `Row`, `Row | None` and `QuerySet[Row]`; None if there is no annotation.
+
+    The annotation may be source text, a node of a syntax tree, or an object that Python has already evaluated.
+    """
     if annotation is None or isinstance(annotation, type):
         return annotation
     if isinstance(annotation, str):
-        annotation = ast.parse(annotation, mode="eval").body
-    if not isinstance(annotation, ast.expr):  # an annotation that Python has already evaluated
-        type_arguments = getattr(annotation, "__args__", ())
-        return next((argument for argument in type_arguments if isinstance(argument, type)), None)
-    if isinstance(annotation, ast.BinOp):
-        return _find_annotated_class(annotation.left, names)
-    if isinstance(annotation, ast.Subscript):
-        return _find_annotated_class(annotation.slice, names)
+        return _find_class_in_node(ast.parse(annotation, mode="eval").body, names)
+    if isinstance(annotation, ast.expr):
+        return _find_class_in_node(annotation, names)
 
-    target = _resolve_dotted_name(annotation, names)
+    type_arguments = getattr(annotation, "__args__", ())  # of an evaluated `Row | None` or `list[Row]`
+    return next((argument for argument in type_arguments if isinstance(argument, type)), None)
+
+
+def _find_class_in_node(node: ast.expr, names: dict[str, Any]) -> type | None:
+    if isinstance(node, ast.BinOp):  # `Row | None`
+        return _find_class_in_node(node.left, names)
+    if isinstance(node, ast.Subscript):  # `QuerySet[Row]`
+        return _find_class_in_node(node.slice, names)
+
+    target = _resolve_dotted_name(node, names)
     return target if isinstance(target, type) else None
 
 
@@ -100,7 +108,11 @@ def _find_attribute_class(owner: type | None, name: str) -> type | None:
 
 
 class _Function:
-    """Infers the classes of expressions inside one function."""
+    """Infers the classes of expressions inside one function.
+
+    `names` holds the globals of the function's module. `known` maps each parameter and local variable to its class,
+    or to None if that is unknown.
+    """
 
     def __init__(self, node: ast.FunctionDef, names: dict[str, Any]) -> None:
         self.names = names
@@ -116,21 +128,24 @@ class _Function:
                 self.known[name] = None if is_in_conflict else inferred
 
     def infer(self, node: ast.expr) -> type | None:
-        if isinstance(node, ast.Name) and node.id in self.known:
+        """Return the class of an expression's value; a manager or a queryset counts as its model."""
+        if isinstance(node, ast.Name) and node.id in self.known:  # a parameter or local variable
             return self.known[node.id]
 
         if isinstance(node, ast.Call):
+            # `gate.filter_visible(rows, ...)` returns some of `rows`. Any other call is judged by what is called,
+            # because the branches below give, for a class, function or method, the class of what it returns.
             filters_first_argument = ast.unparse(node.func) in {"gate.get_visible_or_404", "gate.filter_visible"}
             source_of_class = node.args[0] if filters_first_argument else node.func
             return self.infer(source_of_class)
 
         target = _resolve_dotted_name(node, self.names)
-        if isinstance(target, type):
+        if isinstance(target, type):  # `Person`
             return target
-        if inspect.isfunction(target):
+        if inspect.isfunction(target):  # `find_person`, defined with `-> Person | None`
             return_annotation = target.__annotations__.get("return")
             return _find_annotated_class(return_annotation, inspect.unwrap(target).__globals__)
-        if isinstance(node, ast.Attribute):
+        if isinstance(node, ast.Attribute):  # `person.place` or `Person.objects.filter`
             return _find_attribute_class(self.infer(node.value), node.attr)
         return None
 
