@@ -199,7 +199,9 @@ class LedgerDraft:
 
     def _allow_visit_to_earn_again(self, row: Row) -> None:
         """Release the visit of a reversed, voided or expired row, so that the visit can earn again."""
-        origin = row if row.settles is None else self.rows[row.settles]  # the visit stands on the reservation
+        # An earning that is held first has two rows: the held one, which records the visit, and a later one that
+        # `settles` it. If it is that later row which is reversed, the visit has to be read from the held one.
+        origin = row if row.settles is None else self.rows[row.settles]
         if origin.visit is None:
             return
 

@@ -142,7 +142,8 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
     commands : sequence of Command
         One or many; a batch of a thousand costs one lock, one flush and one commit.
     linked : sequence of (int, int)
-        Chains that are posted all or nothing.
+        Chains that are posted all or nothing, each as the start and stop of a slice of `commands`. For example, (0, 2)
+        links the first two commands.
 
     Returns
     -------
@@ -155,22 +156,26 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
     with store.transaction():
         state = store.load_locked(needs(checked_commands, store.policies))
         draft = LedgerDraft(state)
-        last_old_number = draft.number  # `draft.number` is the number of the journal's last row
+        # Rows are numbered consecutively, and `draft.number` is the number of the last one so far.
+        last_old_number = draft.number
         last_flushed_number = last_old_number
         results = []
         for result in apply_commands_to_draft(draft, checked_commands, linked):
             results.append(result)
+            # The changed accounts are written only by the final flush, which needs a row of its own. A batch is
+            # therefore flushed only once a row follows it: in an empty journal, rows 1 to 200 go once row 201 exists.
             batch_end = last_flushed_number + FLUSH_BATCH_ROWS
-            if draft.number > batch_end:  # not `>=`: the final flush needs at least one row
-                batch = draft.list_rows_between(last_flushed_number, batch_end)
-                store.flush(batch, (), draft.texts)  # the accounts go with the final flush only
+            if draft.number > batch_end:
+                batch = draft.list_rows_between(after=last_flushed_number, until=batch_end)
+                store.flush(batch, (), draft.texts)
                 last_flushed_number = batch_end
 
         if draft.number > last_flushed_number:
-            new_rows = draft.list_rows_between(last_old_number, draft.number)
+            new_rows = draft.list_rows_between(after=last_old_number, until=draft.number)
             touched_ids = {row.src for row in new_rows} | {row.dst for row in new_rows if row.dst is not None}
             changed_accounts = [draft.accounts[account_id] for account_id in sorted(touched_ids)]
             flushed_count = last_flushed_number - last_old_number
-            store.flush(new_rows[flushed_count:], changed_accounts, draft.texts)
+            unflushed_rows = new_rows[flushed_count:]
+            store.flush(unflushed_rows, changed_accounts, draft.texts)
 
     return results

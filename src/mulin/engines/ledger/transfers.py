@@ -1,4 +1,17 @@
-"""Rules for posting a transfer and for settling, voiding or expiring a pending one."""
+"""Rules for posting a transfer and for settling, voiding or expiring a pending one.
+
+The ledger keeps a time bank's minutes. New minutes come out of its one `issue` account. These kinds of transfer have
+rules of their own here:
+
+- "earn": new minutes for a visit to a neighbour. "redeem" spends minutes, and "lapse" takes back expired ones.
+- "gift": to a relative. "join": between two accounts of the same person.
+- "issue": new minutes for a fund. "carry": a person's balance from an older record, into a new account.
+- "clear": settles a partner's account against the issue account, in either direction.
+- "repay": a person pays off a debt. "writeoff": the debt is forgiven.
+
+`command.pending` is None for a transfer that is posted at once. Otherwise the minutes are only held (reserved), and it
+is the time at which that reservation lapses.
+"""
 
 from __future__ import annotations
 
@@ -67,9 +80,14 @@ def move_excess_balance_to_pool(
     return None
 
 
-def _validate_transfer_accounts(command: Command, kind: TransferKind, src: Account, dst: Account) -> Refused | None:
+def _validate_transfer_accounts(
+    command: Command, transfer_kind: TransferKind, src: Account, dst: Account
+) -> Refused | None:
+    # Each kind of transfer lists the kinds of account (person, pool and so on) that it may run from and to.
+    are_account_kinds_allowed = src.kind in transfer_kind.src and dst.kind in transfer_kind.dst
+    # A "clear" may run either way, so both its lists hold "partner" and "issue". It still needs one account of each.
     clears_within_one_kind = command.kind == "clear" and src.kind == dst.kind
-    if src.kind not in kind.src or dst.kind not in kind.dst or clears_within_one_kind:
+    if not are_account_kinds_allowed or clears_within_one_kind:
         return Refused("wrong_accounts", f"src={src.kind} dst={dst.kind}")
 
     for account in (src, dst):
@@ -125,8 +143,10 @@ def _validate_balance_limits(command: Command, policy: Policy, src: Account, dst
     if src.room is not None and command.minutes > src.room:
         return Refused("floor", f"account={src.id} room={max(0, src.room)}")
 
+    # The limits on the receiving account do not apply where its owner ends up with no more than before. The minutes of
+    # a write-off leave again at once to repay the debt, and those of a join were already the same person's.
     if command.kind in {"writeoff", "join"}:
-        return None  # no cap applies: a write-off is repaid at once, and a join gives nothing away
+        return None
     if command.kind in CREDITS_WITH_SURPLUS and dst.pool is not None:
         return None  # what exceeds the limits moves on to the pool
 
@@ -189,7 +209,10 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
 
 
 def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, src: Account) -> Result:
-    """Write the row of a validated transfer, then the rows of its side effects: a repayment or a surplus."""
+    """Write the row of a validated transfer, then the rows of its side effects: a repayment or a surplus.
+
+    `main=True` marks the row that the command asked for, and `main=False` a row that is such a side effect.
+    """
     writer = CommandRowWriter(draft, command, policy.id, serialize_command_evidence(command))
     review_reason = earning.find_reason_to_review_earning(draft, command, policy) if command.kind == "earn" else None
     held_until = command.pending
@@ -214,6 +237,7 @@ def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, s
         if refusal:
             return refusal
 
+    # Unlike an account's floor, the policy's soft floor refuses nothing: a balance below it only gives a warning.
     soft_floor = policy.soft_floor
     below_soft_floor = soft_floor is not None and src.kind == "person" and draft.accounts[src.id].posted < soft_floor
     warnings = ("soft_floor",) if below_soft_floor else ()

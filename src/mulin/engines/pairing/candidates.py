@@ -290,7 +290,9 @@ def candidates(
         household for household in households if _find_reason_to_exclude_household(household, day) is None
     ]
 
-    edges: list[tuple[int, int, int, bool]] = []  # household, helper, cost, whether they are a pair today
+    # An edge is a possible pair: the household's index in `ready_households` (its row), the helper's index in
+    # `fit_helpers` (its column), the cost, and whether the two are a pair today.
+    edges: list[tuple[int, int, int, bool]] = []
     counts: dict[str, Counter[str]] = {}
     helper_nodes = np.array([helper.node for helper in fit_helpers], np.int64)
     for row, household in enumerate(ready_households):
@@ -299,11 +301,15 @@ def candidates(
         options, refusal_counts = _rank_helpers(household, fit_helpers, seconds, weights, bans)
         refusal_counts["beyond_nearest"] = max(0, len(options) - k)
         counts[household.id] = refusal_counts
-        edges += sorted([(row, col, cost, not is_new) for is_new, cost, col in options[:k]])
+        best_options = options[:k]  # each is (the helper is new to the household, cost, column)
+        household_edges = [(row, col, cost, not is_new) for is_new, cost, col in best_options]
+        edges += sorted(household_edges)  # by column
 
     # One array for each of the four values of an edge; the reshape gives four empty ones if there is no edge.
     rows, cols, costs, is_current = np.array(edges, np.int64).reshape(-1, 4).T
     helpers_wanted = [household.wanted for household in ready_households]
+    # `weights.load` prices a helper's first, second ... household, so nobody can take more than it has prices for.
+    capacities = [min(helper.capacity, len(weights.load)) for helper in fit_helpers]
     all_want_one = all(count == 1 for count in helpers_wanted)
     problem = Problem(
         helpers=[helper.id for helper in fit_helpers],
@@ -311,7 +317,7 @@ def candidates(
         rows=rows.copy(),
         cols=cols.copy(),
         cost=costs.copy(),
-        capacity=np.array([min(helper.capacity, len(weights.load)) for helper in fit_helpers], np.int64),
+        capacity=np.array(capacities, np.int64),
         risk=np.array([household.risk for household in ready_households], np.int64),
         wanted=None if all_want_one else np.array(helpers_wanted, np.int64),
         load_cost=weights.load,

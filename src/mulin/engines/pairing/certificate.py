@@ -56,8 +56,16 @@ def _count_household_and_helper_pairs(problem: Problem, plan: Plan) -> tuple[Int
 
 
 def _compute_missing_helper_penalties(problem: Problem) -> tuple[Ints, Ints]:
-    """Return each household's penalty for missing one of several helpers, and for having no helper at all."""
+    """Return each household's penalty for missing one of several helpers, and for having no helper at all.
+
+    `problem.unmet` is a price in seconds, so high that no saving on walks makes up for a missing helper. A household
+    pays it times its risk (1 to 4). `problem.demand` is how many helpers each household wants; `problem.wanted` is the
+    same array, or None as a shorthand for one each.
+    """
     base_penalty = problem.risk * problem.unmet
+
+    # Anybody's first helper comes before anybody's second: with the surcharge, having none at risk 1 costs 5 times
+    # `unmet`, and missing a second at risk 4 only 4 times. If nobody wants a second, there is nothing to outrank.
     any_wants_several = problem.wanted is not None and bool((problem.demand > 1).any())
     no_helper_surcharge = RISK_CLASSES * problem.unmet if any_wants_several else 0
     return base_penalty, base_penalty + no_helper_surcharge
@@ -71,7 +79,11 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
         sum_i [k_i u_i - sum_t max(0, u_i - g_it)] - sum_h sum_s max(0, p_h - f_s) - sum_e max(0, u_i - c_e - p_h)
 
     Household i wants k_i helpers and pays g_it for the t-th that is missing; f_s is the load cost of a helper's
-    slot s, and c_e the cost of the edge e between household i and helper h.
+    slot s, and c_e the cost of the edge e between household i and helper h. The three sums are `household_term`,
+    `helper_term` and `edge_term` below.
+
+    A plan is judged on the problem as it was solved: without the helpers who have left (`plan.left`), and with
+    `plan.stability` seconds taken off the cost of each pair that exists today.
     """
     problem = problem.without(plan.left)
     household_price = plan.household_price  # u
@@ -79,7 +91,7 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     cost = discount_costs_of_current_pairs(problem, plan.stability)  # c
     base_penalty, last_penalty = _compute_missing_helper_penalties(problem)  # g
 
-    # By household. Of the k helpers it wants, one is missed at `last_penalty` and the others at `base_penalty`.
+    # By household; `problem.demand` is k. Of its k helpers, one is missed at `last_penalty`, others at `base_penalty`.
     wants_helper = problem.demand > 0
     further_helpers = np.maximum(problem.demand - 1, 0)
     excess_over_last = np.maximum(0, household_price - last_penalty) * wants_helper
@@ -87,7 +99,7 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     household_term = int((problem.demand * household_price - excess_over_base - excess_over_last).sum())
 
     helper_term = 0
-    for slot, load_cost in enumerate(problem.load_cost):
+    for slot, load_cost in enumerate(problem.load_cost):  # s and f_s; slot 0 is a helper's first household
         has_slot = problem.capacity > slot
         helper_term += int(np.maximum(0, helper_price - load_cost)[has_slot].sum())
 

@@ -2,6 +2,16 @@
 
 A household's price is what it would cost if it wanted one helper more, a helper's what one household more would
 cost. The savings are the other side: what one helper less wanted, or one slot more, would save.
+
+All costs are in seconds. A `Problem` provides:
+
+- `demand`: how many helpers each household wants. `wanted` is the same array, or None as a shorthand for one each.
+- `load_cost`: what a helper's first, second ... household costs, at index 0, 1 ... Each of these places is a "slot".
+- `unmet`: a price so high that no saving on walks makes up for a missing helper. A household pays it times its `risk`
+  (1 to `RISK_CLASSES`) for each helper that it lacks.
+
+Anybody's first helper comes before anybody's second. So if some household wants several, having no helper at all is
+priced as if the risk were `RISK_CLASSES` higher. The highest possible penalty is thus `2 * RISK_CLASSES * unmet`.
 """
 
 from __future__ import annotations
@@ -68,6 +78,15 @@ def _concatenate_ranges(begins: Ints, ends: Ints) -> Ints:
 def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 1_000_000) -> tuple[Ints, Ints] | None:
     """Return the dual prices of households and helpers: their distances to the sink in the residual network.
 
+    Each price is the cheapest way to absorb one more request for help, and the two kinds depend on each other:
+
+    - A household goes without a helper and pays the penalty, or it takes a candidate whom it does not have yet. That
+      costs the edge's cost plus that helper's price.
+    - A helper uses a free slot at its load cost, or one of the helper's households leaves to make room. That costs the
+      household's price, less the cost of the pair that ends.
+
+    The prices start from the direct choices, and are lowered in turns until none changes (as in Bellman-Ford).
+
     Parameters
     ----------
     problem : Problem
@@ -100,7 +119,7 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     edges_by_helper = np.zeros(0, np.int64)
     starts = np.zeros(0, np.int64)
     for _ in range(most_rounds):
-        # A helper gets cheaper if one of its households could cheaply go elsewhere.
+        # A helper gets room if one of its households leaves, at that household's price less the pair's cost.
         offers_to_helpers = np.where(household_price[pair_row] < FAR, household_price[pair_row] - pair_cost, FAR)
         is_better = offers_to_helpers < helper_price[pair_col]
         if not is_better.any():
@@ -121,18 +140,22 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     else:
         return None  # the prices never settled
 
-    if problem.wanted is None:  # with one helper each, a household's price need not exceed the cost of its pair
+    # A household that wants several helpers needs different ones, so its own helpers made it no offer above. If all
+    # want just one, that restriction has no effect, and the household's own pair counts as an offer too.
+    if problem.wanted is None:
         np.minimum.at(household_price, pair_row, pair_cost + helper_price[pair_col])
 
+    # Whoever received no offer still has the price FAR. The caps replace it with a price that can be summed.
     max_helper_price = compute_prohibitive_helper_price(problem, cost)
-    max_household_price = 2 * RISK_CLASSES * problem.unmet
+    max_household_price = 2 * RISK_CLASSES * problem.unmet  # the highest possible penalty
     return np.minimum(household_price, max_household_price), np.minimum(helper_price, max_helper_price)
 
 
 def compute_prohibitive_helper_price(problem: Problem, cost: Ints) -> int:
     """Return a helper price so high that leaving any household unserved is cheaper, on any edge."""
-    lowest_cost = int(cost.min(initial=0))  # never above 0
-    return 2 * RISK_CLASSES * problem.unmet - lowest_cost
+    highest_penalty = 2 * RISK_CLASSES * problem.unmet  # the highest risk, and as much again for having no helper
+    lowest_cost = int(cost.min(initial=0))  # never above 0; an edge with a negative cost offsets part of the price
+    return highest_penalty - lowest_cost
 
 
 def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: int = 10_000) -> tuple[Ints, Ints]:
@@ -154,20 +177,27 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
     unused = np.flatnonzero(~used)
     served, load = _count_pairs(problem, rows[pairs], cols[pairs])
 
+    # A helper with `load` households pays `problem.load_cost[load - 1]` for the last of them. The leading 0 shifts the
+    # costs by one, so that `load` itself is the index.
+    last_slot_costs = np.array((0, *problem.load_cost), np.int64)
+
     # A saving of -FAR means that none has been found yet.
-    load_costs = np.array((0, *problem.load_cost), np.int64)  # by load: what the helper's last household costs
     household_saving = _compute_extra_helper_gains(problem, served)
-    helper_saving = np.where(load > 0, load_costs[load], -FAR)
+    helper_saving = np.where(load > 0, last_slot_costs[load], -FAR)
+    pair_helpers = cols[pairs]
+    unused_households = rows[unused]
     for _ in range(most_rounds):
         previous_saving = helper_saving.copy()
 
         # A household that gives up a helper saves the pair's cost, and what that helper's free slot saves.
-        reached_pairs = pairs[helper_saving[cols[pairs]] > -FAR]
+        has_helper_saving = helper_saving[pair_helpers] > -FAR
+        reached_pairs = pairs[has_helper_saving]
         savings_by_pair = cost[reached_pairs] + helper_saving[cols[reached_pairs]]
         np.maximum.at(household_saving, rows[reached_pairs], savings_by_pair)  # each keeps its highest saving
 
         # A helper's free slot saves what a household would save by moving there, less the new pair's cost.
-        reached_unused = unused[household_saving[rows[unused]] > -FAR]
+        has_household_saving = household_saving[unused_households] > -FAR
+        reached_unused = unused[has_household_saving]
         savings_by_edge = household_saving[rows[reached_unused]] - cost[reached_unused]
         np.maximum.at(helper_saving, cols[reached_unused], savings_by_edge)
         if (previous_saving == helper_saving).all():

@@ -1,4 +1,9 @@
-"""Explanations of a pairing plan: why each pair, the next best helpers, and where one more helper saves most."""
+"""Explanations of a pairing plan: why each pair, the next best helpers, and where one more helper saves most.
+
+An "edge" is a possible pair. Edge e joins the household with the index `problem.rows[e]` and the helper with the index
+`problem.cols[e]`, and `plan.edges` lists the edges that were chosen. All costs are in seconds. Besides the cost of its
+edge, a pair pays for the helper's "slot": `problem.load_cost[0]` for a first household, `[1]` for a second, and so on.
+"""
 
 from __future__ import annotations
 
@@ -61,11 +66,13 @@ class Why:
 def _compute_release_saving(problem: Problem, plan: Plan, row: int, pair_helpers: Ints, pair_costs: Ints) -> int:
     """Return what a household saves by giving up the dearest of its helpers, or by no longer being left out."""
     load = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers))  # households, by helper
-    savings = []
+    savings: list[int] = []
     for helper, pair_cost in zip(pair_helpers.tolist(), pair_costs.tolist(), strict=True):
         last_slot_cost = problem.load_cost[load[helper] - 1]
         savings.append(pair_cost + last_slot_cost)
-    return max(savings) if savings else problem.unmet_cost(row, 0)
+    if savings:
+        return max(savings)
+    return problem.unmet_cost(row, unit=0)  # it has no helper: the penalty for the first one that it misses
 
 
 def _list_rival_households(problem: Problem, plan: Plan, row: int, candidate_helpers: Ints) -> tuple[str, ...]:
@@ -96,15 +103,20 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
     """
     problem = problem.without(plan.left)  # the helpers who have left
     row = list(problem.households).index(household)
-    all_edges = np.arange(problem.start[row], problem.start[row + 1])  # a household's edges are consecutive
-    edges = all_edges[problem.capacity[problem.cols[all_edges]] > 0]
+    # A household's edges are consecutive, and `problem.start` holds the first edge of each household.
+    all_edges = np.arange(problem.start[row], problem.start[row + 1])
+    edges = all_edges[problem.capacity[problem.cols[all_edges]] > 0]  # without helpers who can take nobody
 
     # Each of these arrays has one entry for each of `edges`.
     helpers = problem.cols[edges]
     cost = discount_costs_of_current_pairs(problem, plan.stability)[edges]
     price = plan.helper_price[helpers]
-    # Whether each edge is among the plan's, which are sorted; `np.isin` is slower.
+    # `used` is `np.isin(edges, plan.edges)`, computed faster. `plan.edges` is sorted, so the positions before and after
+    # an edge's place in it differ only if the edge is there.
     used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)
+
+    # Changing to another helper costs the new pair (`cost`) and making room at that helper (`price`), and saves what
+    # the household gives up. This is an upper limit, because another household might gain from the slot that it frees.
     saving = _compute_release_saving(problem, plan, row, helpers[used], cost[used])
     extra_costs = np.where(used, 0, np.maximum(0, cost + price - saving))
 
@@ -162,9 +174,13 @@ def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
     used = np.zeros(len(problem.rows), bool)
     used[plan.edges] = True
 
+    # By household: what the rest of the plan would save if the household got one of its helpers from somewhere else.
     household_saving, _ = compute_marginal_savings(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
-    # A new helper has the edges of the one at the same node, and takes the household that gains most.
-    gain_by_edge = household_saving[problem.rows] - cost - problem.load_cost[0]
+
+    # The new helper is imagined as a copy of an existing one, with the same edges at the same costs. Taking a household
+    # brings that household's saving, and costs the edge and the new helper's first slot.
+    first_slot_cost = problem.load_cost[0]
+    gain_by_edge = household_saving[problem.rows] - cost - first_slot_cost
     gain = np.zeros(len(problem.helpers), np.int64)  # by helper: the highest over its edges
     np.maximum.at(gain, problem.cols, gain_by_edge)
 

@@ -1,4 +1,10 @@
-"""The pairing solver based on SciPy's sparse bipartite matching, with dual prices as proof."""
+"""The pairing solver based on SciPy's sparse bipartite matching, with dual prices as proof.
+
+An "edge" is a possible pair. Edge e joins the household with the index `problem.rows[e]` and the helper with the index
+`problem.cols[e]`, at `cost[e]` seconds. A matching pairs one to one, so each helper is split into "slots", one for each
+household that the helper may take. The first slot costs `problem.load_cost[0]` seconds extra, the second `[1]`, and so
+on. A household that stays unserved costs its risk times `problem.unmet`, which is more than any walk.
+"""
 
 from __future__ import annotations
 
@@ -18,8 +24,12 @@ def _build_slot_matrix(problem: Problem, cost: Ints, slots_by_helper: Ints) -> s
     first_slot = np.concatenate(([0], np.cumsum(slots_by_helper)))  # by helper, and the total at the end
     slot_count = int(first_slot[-1])
 
-    # An edge gives one entry for every slot of its helper. Two edges with 2 and 3 slots give
-    # entry_edge = [0, 0, 1, 1, 1] and entry_load = [0, 1, 0, 1, 2]: the helper's first, second ... household.
+    # An edge gives one entry of the matrix for every slot of its helper. For two edges with 2 and 3 slots:
+    #
+    # - `entries_by_edge` is [2, 3]
+    # - `first_entry_by_edge` is [0, 2]
+    # - `entry_edge` is [0, 0, 1, 1, 1]
+    # - `entry_load` is [0, 1, 0, 1, 2], for the helper's first, second ... slot
     entries_by_edge = slots_by_helper[problem.cols]
     first_entry_by_edge = np.cumsum(entries_by_edge) - entries_by_edge
     entry_edge = np.repeat(np.arange(len(problem.rows)), entries_by_edge)
@@ -27,8 +37,8 @@ def _build_slot_matrix(problem: Problem, cost: Ints, slots_by_helper: Ints) -> s
     entry_helper = problem.cols[entry_edge]
 
     households = np.arange(household_count)
-    rows = np.concatenate((problem.rows[entry_edge], households))
-    columns = np.concatenate((first_slot[entry_helper] + entry_load, slot_count + households))
+    matrix_rows = np.concatenate((problem.rows[entry_edge], households))
+    matrix_columns = np.concatenate((first_slot[entry_helper] + entry_load, slot_count + households))
 
     # The matching wants weights above 0. Raising all of them by the same amount moves no optimum.
     lowest_cost = min(0, int(cost.min())) if len(cost) else 0
@@ -38,7 +48,8 @@ def _build_slot_matrix(problem: Problem, cost: Ints, slots_by_helper: Ints) -> s
     weights = np.concatenate((slot_weights, unserved_weights))
 
     return scipy.sparse.csr_array(
-        (weights.astype(np.float64), (rows, columns)), shape=(household_count, slot_count + household_count)
+        (weights.astype(np.float64), (matrix_rows, matrix_columns)),
+        shape=(household_count, slot_count + household_count),
     )
 
 
@@ -56,11 +67,11 @@ def _find_edges(problem: Problem, households: Ints, helpers: Ints) -> Ints:
 
 
 def _match_households_to_slots(problem: Problem, cost: Ints) -> Ints:
-    """Return the edges of the best pairs; a helper has one slot for each household that she may take.
+    """Return the edges of the best pairs.
 
-    All candidate edges go into the matching, because fewer do not help: on 50,000 helpers and 20,000 households the 14
-    nearest edges of each household took as long as all 42, and with fewer the prices asked for more edges and a second
-    matching.
+    Every edge goes into the matching, because leaving out the long ones saves no time. With 50,000 helpers and 20,000
+    households, each household's 14 nearest edges took as long as all 42. With fewer still, the result was not optimal
+    and the matching had to be run again.
     """
     edges_by_helper = np.bincount(problem.cols, minlength=len(problem.helpers))
     slots_by_helper = np.minimum(problem.capacity, edges_by_helper)

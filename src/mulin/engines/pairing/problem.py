@@ -106,7 +106,8 @@ class Problem:
         if self.nodes is not None and len(self.nodes) != len(self.helpers):
             raise ValueError("nodes has another length than the helpers")
 
-        highest_penalty = 2 * RISK_CLASSES * self.unmet  # the most that `unmet_cost` returns
+        # `unmet` is the penalty in seconds for a missing helper, and `unmet_cost` multiplies it by at most this much.
+        highest_penalty = 2 * RISK_CLASSES * self.unmet
         if highest_penalty * max(1, self.units) >= 2**62:
             raise ValueError("costs too large for 64 bits")
 
@@ -144,24 +145,35 @@ class Problem:
 
     @cached_property
     def unmet(self) -> int:
-        """Return the base penalty for a missing helper, above all other costs together, so coverage comes first.
+        """Return the base penalty, in seconds, for a helper that a household wants but does not get.
 
-        A household's penalty is its risk times this. That covers as many as possible of risk 4, then of risk 3 and so
-        on, because the sets of households that can be covered together form a matroid, where the greedy choice is best.
+        Serving a household matters more than any walk, so the penalty exceeds all that a plan could save on its pairs.
+
+        A household's penalty is its risk times this. Two households of risk 3 together weigh more than one of risk 4,
+        but serving one household never displaces more than one other. The cheapest plan therefore covers as many as
+        possible of risk 4, then of risk 3, and so on.
         """
         if not len(self.cost):
             return 1
+
+        # Each wanted helper adds an edge's cost to a plan, or 0 if it is missing, so the range reaches down to 0.
         spread = int(self.cost.max()) - min(0, int(self.cost.min()))
-        return self.units * (spread + self.load_cost[-1]) + 1
+        most_saved_per_helper = spread + self.load_cost[-1]
+        return self.units * most_saved_per_helper + 1
 
     def unmet_cost(self, household: int, unit: int) -> int:
-        """Return the penalty for a household's `unit`-th missing helper (from 0); losing the last costs most."""
+        """Return the penalty for a household's `unit`-th missing helper (from 0); losing the last costs most.
+
+        For example, a household that wants two helpers misses unit 0 if it has one, and units 0 and 1 if it has none.
+        """
         risk = int(self.risk[household])
         wanted = int(self.demand[household])
-        # Where some want several helpers, being left with none costs more than any other missing helper.
+        is_left_with_nobody = unit == wanted - 1
+
+        # Anybody's first helper comes before anybody's second, so having nobody at risk 1 (weight 5) outranks missing a
+        # second helper at risk 4 (weight 4). If no household wants a second, there is nothing to outrank.
         any_wants_several = self.wanted is not None and bool((self.demand > 1).any())
-        is_last_helper = unit == wanted - 1 and any_wants_several
-        weight = risk + RISK_CLASSES if is_last_helper else risk
+        weight = risk + RISK_CLASSES if is_left_with_nobody and any_wants_several else risk
         return weight * self.unmet
 
 
