@@ -1,4 +1,8 @@
-"""A fast siting heuristic: iterated local search that swaps one chosen site for another."""
+"""A fast siting heuristic: iterated local search that swaps one chosen site for another.
+
+The task is to choose p of m sites for n demands, such as homes. `problem.cost` has a row for each demand and a column
+for each site, and each demand is served by its cheapest chosen site. A site is identified by its column.
+"""
 
 from __future__ import annotations
 
@@ -22,20 +26,20 @@ def run_local_search(
     Parameters
     ----------
     problem
-        The question.
+        The costs, the number p of sites to choose, and the fixed sites that must be among them.
     rounds
-        Kicks; 0 = one descent from the start.
+        How often the best choice is perturbed and improved again; with 0 the start is improved once.
     seed
-        Same seed, same answer.
+        The seed of the random swaps; the same seed gives the same answer.
     start
-        (p,) columns to begin with; None takes the fixed ones and the cheapest on the whole.
+        The p sites to begin with; None takes the fixed ones and those with the lowest total cost.
     kernel
-        False leaves the compiled loop aside.
+        Whether to use the C library if it is available; False forces the NumPy version.
 
     Returns
     -------
     (p,) int64
-        Columns of the problem, ascending.
+        The chosen sites, ascending.
 
     """
     chosen = choose_initial_sites(problem) if start is None else np.array(start)
@@ -128,7 +132,10 @@ def _descend_to_local_optimum(problem: MedianProblem, chosen: Ints) -> tuple[Int
 
 
 def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
-    """Return the saving from swapping chosen site r for site j, shape (p, m); very negative if not allowed.
+    """Return what each swap would save, as a (p, m) array; very negative where the swap is not allowed.
+
+    The entry [r, j] is for closing the site `chosen[r]` and opening site j. In the example, three demands pay
+    0 + 9 + 9 = 18 at site 0 and would pay 9 + 0 + 0 = 9 at site 1, so the swap saves 9.
 
     Examples
     --------
@@ -146,9 +153,7 @@ def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
     # (n,) the cost at the second nearest chosen site; with only one chosen, the dearest site stands in for it.
     other_cost = chosen_cost.copy()
     other_cost[rows, nearest] = np.iinfo(np.int64).max
-    dearest_cost = cost.max(axis=1)
-    next_best_cost = np.minimum(other_cost.min(axis=1), dearest_cost) if len(chosen) > 1 else dearest_cost
-    second_cost = np.maximum(nearest_cost, next_best_cost)
+    second_cost = other_cost.min(axis=1) if len(chosen) > 1 else cost.max(axis=1)
 
     # (m,) what opening a site saves, whichever site is closed for it.
     opening_savings = np.maximum(nearest_cost[:, None] - cost, 0).sum(axis=0)

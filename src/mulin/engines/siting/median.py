@@ -1,4 +1,13 @@
-"""The p-median problem: choosing sites with the least total cost, with a proof of optimality."""
+"""The p-median problem: choosing sites with the least total cost, with a proof of optimality.
+
+A `MedianProblem`'s `cost` has a row for each demand and a column for each allowed site, with the demands' weights
+already multiplied in.
+
+The proof is a lower bound. Give each demand a "price" (a Lagrange multiplier), and let a site earn from each demand the
+amount by which the price exceeds the cost there. No plan costs less than the sum of the prices less the p highest
+earnings. The "ascent" adjusts the prices step by step to raise this bound. To stay exact, prices and bounds are whole
+numbers, multiplied by `scale`.
+"""
 
 from __future__ import annotations
 
@@ -151,10 +160,15 @@ def solve_p_median(
     kernel: bool = True,
     note: str = "",
 ) -> Siting:
-    """Solve a validated p-median problem by local search, Lagrangian bounds and branch and bound."""
+    """Solve a validated p-median problem by local search, Lagrangian bounds and branch and bound.
+
+    The numbers of rounds only set the effort, and are lower without the C library (`kernel`). Each search has a seed of
+    its own, so that it tries other swaps.
+    """
     kernel = kernel and load_siting_c_library() is not None
     deadline = None if time_s is None else time.monotonic() + time_s
 
+    # Find a good plan, and a lower bound for the whole problem, which is the root of the branch-and-bound tree.
     scale = choose_dual_price_scale(question)
     is_search_cheap = kernel or question.cost.size <= SMALL_CELLS
     first_rounds = 60 if is_search_cheap else 8
@@ -163,26 +177,36 @@ def solve_p_median(
     if root.chosen is not None:  # the ascent came across a better plan
         chosen = run_local_search(question, rounds=30, seed=2, start=root.chosen, kernel=kernel)
 
-    root.upper = question.compute_total_cost(chosen)  # from here on, always the cost of `chosen`
-
     # A proof takes longest where the plan is not yet the best: look again before proving.
+    chosen = _search_until_proven_or_fruitless(question, chosen, root, scale, kernel=kernel)
+
+    node_limit = max_nodes if kernel else min(max_nodes, MAX_NODES_WITHOUT_KERNEL)
+    proof = run_branch_and_bound(question, root, scale, node_limit, deadline, kernel=kernel)
+    if proof.chosen is not None:  # the proof came across a better plan
+        chosen = np.sort(proof.chosen)
+
+    return build_siting_result(question, chosen, proof, within_permille=within_permille, note=note)
+
+
+def _search_until_proven_or_fruitless(
+    question: MedianProblem, chosen: Ints, root: AscentResult, scale: int, *, kernel: bool
+) -> Ints:
+    """Repeat the local search until the root's bound proves the sites optimal, or searching no longer improves them.
+
+    Return the sites, and store their cost in `root.upper`, which is the cost that branch and bound has to beat.
+    """
+    root.upper = question.compute_total_cost(chosen)
     max_fruitless_searches = 3 if kernel else 1
     rounds = 400 if kernel else 20
     fruitless_searches = 0
-    seed = 3
+    seed = 3  # the earlier searches used 1 and 2
     while not is_optimality_gap_closed(root, scale) and fruitless_searches < max_fruitless_searches:
         chosen = run_local_search(question, rounds, seed=seed, start=chosen, kernel=kernel)
         total_cost = question.compute_total_cost(chosen)
         fruitless_searches = 0 if total_cost < root.upper else fruitless_searches + 1
         root.upper = total_cost
         seed += 1
-
-    node_limit = max_nodes if kernel else min(max_nodes, MAX_NODES_WITHOUT_KERNEL)
-    proof = run_branch_and_bound(question, root, scale, node_limit, deadline, kernel=kernel)
-    if proof.chosen is not None:
-        chosen = np.sort(proof.chosen)
-
-    return build_siting_result(question, chosen, proof, within_permille=within_permille, note=note)
+    return chosen
 
 
 def build_siting_result(
@@ -220,11 +244,13 @@ def choose_dual_price_scale(question: MedianProblem) -> int:
 
 
 def compute_root_lagrange_multipliers(question: MedianProblem, upper: int, scale: int, *, kernel: bool) -> AscentResult:
-    """Run the subgradient ascent at the root node, before any branching."""
+    """Run the subgradient ascent at the root node, before any branching; `upper` is the cost of the best known plan."""
     status = np.where(question.fixed, IN, FREE).astype(np.int8)
-    # Each demand's price starts at its second-lowest cost, or at its only one.
+    # Any prices give a valid bound. Each demand's starts at its second-lowest cost, the highest price at which only its
+    # cheapest site earns from it; with a single site it starts at that site's cost.
     second_lowest = min(question.cost.shape[1] - 1, 1)  # an index into each demand's sorted costs
     start_price = np.partition(question.cost, second_lowest, axis=1)[:, second_lowest] * scale
+    # The step size starts at `theta`, shrinks after `patience` rounds without progress, and stops at `theta_end`.
     settings = ROOT_SETTINGS if kernel else SubgradientSettings(rounds=500, patience=12, theta=1.2, theta_end=1e-2)
     return run_subgradient_ascent(question, status, start_price, settings, upper=upper, scale=scale, kernel=kernel)
 
@@ -293,7 +319,7 @@ def is_valid_siting_plan(question: MedianProblem, siting: Siting) -> bool:
     if not np.isin(siting.assign, sites).all():
         return False
 
-    assigned_cost = question.cost[np.arange(len(question.cost)), assigned_columns]
+    assigned_cost = question.cost[np.arange(len(question.cost)), assigned_columns]  # already weighted
     if question.compute_total_cost(columns) != siting.value or int(assigned_cost.sum()) != siting.value:
         return False
     if siting.certificate is None:

@@ -159,7 +159,8 @@ class _ProgrammeModel:
     """The mixed-integer programme that allocates floor area to rooms and time slots.
 
     Creating it builds the variables, the constraints and the objective. A variable is known by its column. A constraint
-    is a row of coefficients, whose weighted sum of variables must lie between a low and a high limit.
+    is a row of coefficients, whose weighted sum of variables must lie between a low and a high limit. So `a <= 5 * b`
+    is written as `a - 5 * b <= 0`: the row `{column of a: 1, column of b: -5}` with `high=0`.
     """
 
     sites: Mapping[str, int]
@@ -184,7 +185,7 @@ class _ProgrammeModel:
         # The solver minimises, so each person served counts as minus the room's priority.
         priority = {room.code: room.priority for room in self.rooms}
         self.objective = np.zeros(len(self.upper_bounds))
-        for (wish_number, _site), column in self.people_served.items():
+        for (wish_number, _site), column in self.served_columns.items():
             self.objective[column] = -priority[self.wishes[wish_number].room]
 
         self.wanted_score = sum(wish.people * priority[wish.room] for wish in self.wishes)  # if everybody is served
@@ -196,21 +197,21 @@ class _ProgrammeModel:
 
     def _add_all_variables(self) -> None:
         """Set five dicts, each with the columns of one kind of variable."""
-        self.is_site_open = {site: self._add_variable(upper_bound=1) for site in self.sites}
-        self.built_area = {
+        self.site_open_columns = {site: self._add_variable(upper_bound=1) for site in self.sites}
+        self.built_area_columns = {
             (site, share): self._add_variable(upper_bound=self.sites[site])
             for site, share in product(self.sites, self.shares)
         }
 
         sessions = list(product(self.sites, [room.code for room in self.rooms], self.slots))
         largest_area = max(self.sites.values())
-        self.is_offered = {session: self._add_variable(upper_bound=1) for session in sessions}
-        self.used_area = {session: self._add_variable(upper_bound=largest_area) for session in sessions}
+        self.offered_columns = {session: self._add_variable(upper_bound=1) for session in sessions}
+        self.used_area_columns = {session: self._add_variable(upper_bound=largest_area) for session in sessions}
 
-        self.people_served: dict[tuple[int, str], int] = {}
+        self.served_columns: dict[tuple[int, str], int] = {}
         for wish_number, wish in enumerate(self.wishes):
             for site in sorted(self.reachable_sites[wish.who]):
-                self.people_served[wish_number, site] = self._add_variable(upper_bound=wish.people)
+                self.served_columns[wish_number, site] = self._add_variable(upper_bound=wish.people)
 
     def _add_variable(self, upper_bound: float) -> int:
         """Add a variable that runs from 0 to `upper_bound`, and return its column."""
@@ -228,7 +229,7 @@ class _ProgrammeModel:
 
         # No more people are served than wish to come.
         for wish_number, wish in enumerate(self.wishes):
-            row = {self.people_served[wish_number, site]: 1.0 for site in self.reachable_sites[wish.who]}
+            row = {self.served_columns[wish_number, site]: 1.0 for site in self.reachable_sites[wish.who]}
             if row:
                 self._add_constraint(row, low=0, high=wish.people)
 
@@ -236,23 +237,25 @@ class _ProgrammeModel:
         for room in self.rooms:
             if room.sessions:
                 session_row: ConstraintRow = {
-                    column: 1 for (_site, code, _slot), column in self.is_offered.items() if code == room.code
+                    column: 1 for (_site, code, _slot), column in self.offered_columns.items() if code == room.code
                 }
                 self._add_constraint(session_row, low=room.sessions)
 
-        open_sites = dict.fromkeys(self.is_site_open.values(), 1.0)
+        open_sites = dict.fromkeys(self.site_open_columns.values(), 1.0)
         self._add_constraint(open_sites, low=0, high=self.max_sites)
 
     def _add_site_constraints(self, site: str) -> None:
-        # The built areas add up to at most the site's area, or to 0 if the site is not open.
-        built_areas = {self.built_area[site, share]: 1.0 for share in self.shares}
-        self._add_constraint(built_areas | {self.is_site_open[site]: -self.sites[site]}, high=0)
+        # sum of built areas <= the site's area * is_open, so nothing is built at a site that is not open
+        built_areas = {self.built_area_columns[site, share]: 1.0 for share in self.shares}
+        self._add_constraint(built_areas | {self.site_open_columns[site]: -self.sites[site]}, high=0)
 
         for slot in self.slots:
             for share in self.shares:
-                # The rooms of a group together use at most what is built for it.
-                used_areas = {self.used_area[site, room.code, slot]: 1.0 for room in self.rooms if room.share == share}
-                self._add_constraint(used_areas | {self.built_area[site, share]: -1}, high=0)
+                # sum of the areas that a group's rooms use in this slot <= the area built for the group
+                used_areas = {
+                    self.used_area_columns[site, room.code, slot]: 1.0 for room in self.rooms if room.share == share
+                }
+                self._add_constraint(used_areas | {self.built_area_columns[site, share]: -1}, high=0)
 
             for room in self.rooms:
                 self._add_room_constraints(site, room, slot)
@@ -260,15 +263,15 @@ class _ProgrammeModel:
     def _add_room_constraints(self, site: str, room: Room, slot: str) -> None:
         """Keep an offered room within its least and most area, at an open site, and large enough for its guests."""
         session = site, room.code, slot
-        area = self.used_area[session]
-        is_offered = self.is_offered[session]
+        area = self.used_area_columns[session]
+        is_offered = self.offered_columns[session]
         self._add_constraint({area: 1, is_offered: -room.most_m2}, high=0)  # area <= most_m2 * is_offered
         self._add_constraint({area: 1, is_offered: -room.least_m2}, low=0)  # area >= least_m2 * is_offered
-        self._add_constraint({is_offered: 1, self.is_site_open[site]: -1}, high=0)  # is_offered <= is_site_open
+        self._add_constraint({is_offered: 1, self.site_open_columns[site]: -1}, high=0)  # only at an open site
 
         # guests * dm2_per_person <= area, both in tenths of a square metre
         guests: ConstraintRow = {}
-        for (wish_number, guest_site), column in self.people_served.items():
+        for (wish_number, guest_site), column in self.served_columns.items():
             wish = self.wishes[wish_number]
             if (guest_site, wish.room, wish.slot) == session:
                 guests[column] = room.dm2_per_person
@@ -285,24 +288,26 @@ class _ProgrammeModel:
 
         `dual_bound` is the lowest that the objective (minus the served score) can possibly be.
         """
-        served = {key: int(solution[column]) for key, column in self.people_served.items() if solution[column]}
+        served = {key: int(solution[column]) for key, column in self.served_columns.items() if solution[column]}
         priority = {room.code: room.priority for room in self.rooms}
         served_score = sum(people * priority[self.wishes[number].room] for (number, _site), people in served.items())
         unmet = self.wanted_score - served_score
 
+        # For example, with 100 wanted and a `dual_bound` of -92.5, at most 92.5 can be served and at least 8 are unmet.
+        most_served_score = -dual_bound
         # HiGHS computes in floating point: a bound a hair above a whole number is that number.
         tolerance = 1e-6 * max(1.0, self.wanted_score)
-        least_unmet = int(np.ceil(self.wanted_score + dual_bound - tolerance))
+        least_unmet = int(np.ceil(self.wanted_score - most_served_score - tolerance))
 
-        sessions = {session for session, column in self.is_offered.items() if solution[column]}
+        sessions = {session for session, column in self.offered_columns.items() if solution[column]}
         offered = self._compute_open_room_areas(served, sessions)
         return Programme(
-            sites=tuple(site for site, column in self.is_site_open.items() if solution[column]),
+            sites=tuple(site for site, column in self.site_open_columns.items() if solution[column]),
             area=self._compute_floor_areas_to_build(offered),
             offered=offered,
             served=served,
             unmet=unmet,
-            lower_bound=min(unmet, max(least_unmet, 0)),
+            lower_bound=min(unmet, max(least_unmet, 0)),  # kept between 0 and what this plan achieves
             proven=least_unmet >= unmet,
         )
 

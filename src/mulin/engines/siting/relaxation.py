@@ -1,7 +1,12 @@
 """Exact dual prices from the p-median's linear relaxation, restricted to the few pairs that can matter.
 
-p-median relaxations are often integral. Then the best prices close the gap at the root, but steps towards them never
-quite arrive. HiGHS finds them at once; what they prove is recomputed in whole numbers, whoever found them.
+The task is to choose p of m sites for n demands. A lower bound on its cost comes from giving each demand a "price": a
+site earns from a demand the amount by which the price exceeds the cost there, and no plan costs less than the sum of
+the prices less the p highest earnings. Prices are whole numbers, multiplied by `scale`.
+
+The best prices are the dual values of the linear relaxation, in which sites may be partly open. They often raise the
+bound to the cost of the best plan, which proves it optimal without any branching. Adjusting prices step by step never
+quite reaches them, but the solver HiGHS finds them at once. The caller recomputes the bound in whole numbers.
 """
 
 from __future__ import annotations
@@ -25,7 +30,9 @@ def refine_dual_prices_by_lp(
 
     If the relaxation is too large to solve, return the given prices and None.
     """
-    # Nobody pays much more than the price for being served; who needs dearer sites after all gets them next round.
+    # A linear programme with every pair of demand and site would be too large. A site earns nothing from a demand whose
+    # price is below the cost there, so such pairs are left out, with a margin of a quarter as prices will change.
+    # For example, a demand with the price 80 keeps the sites that cost it up to 100.
     pairs = problem.cost * scale <= price[:, None] * 5 // 4  # (n, m): whether a demand may be served by a site
     chosen = None
     for _ in range(ROUNDS):
@@ -38,6 +45,8 @@ def refine_dual_prices_by_lp(
         price, site_openings = solution
         most_open_first = np.argsort(-site_openings, kind="stable")
         chosen = np.sort(most_open_first[: problem.p])
+        # If a new price exceeds the cost of a pair that was left out, that site earns something which the solver did
+        # not see. Such pairs are added and the programme is solved again.
         missing_pairs = (problem.cost * scale < price[:, None]) & ~pairs
         if not missing_pairs.any():
             break
@@ -52,7 +61,12 @@ def _solve_lp_relaxation(
 ) -> tuple[Ints, NDArray[np.float64]] | None:
     """Solve the linear relaxation and return the demand prices (n,) and the site openings (m,).
 
-    A demand that has no site among the candidate pairs pays its highest cost.
+    The variables are how far each pair is used (x), how far each site is open (y), and for each demand a fallback (f)
+    at its highest cost, so that a demand without any pair can still be served. The total cost is minimised subject to:
+
+    - x - y <= 0 for each pair and its site,
+    - sum of x + f = 1 for each demand,
+    - sum of y = p.
     """
     n, m = problem.cost.shape  # demands, sites
     unit = float(max(problem.cost.max(), 1))  # the solver gets costs between 0 and 1
@@ -63,7 +77,7 @@ def _solve_lp_relaxation(
     pairs_of_demand = scipy.sparse.coo_array((ones, (demand, pair_indexes)), shape=(n, pair_count))
     minus_site_of_pair = scipy.sparse.coo_array((-ones, (pair_indexes, site)), shape=(pair_count, m))
 
-    # The variables are the pairs, then the site openings, then one fallback for each demand.
+    # The columns are all x, then all y, then all f.
     objective = np.concatenate([problem.cost[demand, site], np.zeros(m), problem.cost.max(axis=1)]) / unit
     # A pair less its site's opening is at most 0, so a site serves only as far as it is open.
     only_open_sites = scipy.sparse.block_array(
@@ -91,7 +105,9 @@ def _solve_lp_relaxation(
     if solution.x is None:
         return None
 
+    # The marginal of a demand's equation is what serving that demand adds to the total cost, which is its price. The
+    # solver's costs were divided by `unit`, so that is undone before scaling.
     demand_duals = solution.eqlin.marginals[:n]  # the last equation is that of the p sites
     price: Ints = np.rint(demand_duals * unit * scale).astype(np.int64)
     site_openings = solution.x[pair_count : pair_count + m]
-    return np.maximum(price, 0), site_openings
+    return np.maximum(price, 0), site_openings  # no cost is negative, so a negative price would only lower the bound

@@ -9,7 +9,8 @@ from dataclasses import dataclass
 from mulin.engines.tally.ballot import AGAINST, BLANK, FOR, UNCLEAR, Ballot, Post, Reading
 from mulin.engines.tally.rules import Rules, Twice, Voids, WriteIns
 
-# A paper's marks are a string with one character for each line: `FOR`, `AGAINST`, `BLANK`, `UNCLEAR` or `VOID`.
+# A paper's marks are a string with one character for each line: `FOR` ("o"), `AGAINST` ("x"), `BLANK` ("-") or
+# `UNCLEAR` ("?") as they were read, and `VOID` once the rules have been applied.
 VOID = "!"  # a line that counts for nothing; unlike `UNCLEAR` it spoils no more than itself
 
 
@@ -82,20 +83,26 @@ class _PaperEvaluator:
             self.lines_of_same_person = [indexes for indexes in line_indexes_by_name.values() if len(indexes) > 1]
 
     def _void_struck_and_add_write_ins(self, typed: str) -> str:
-        """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added."""
+        """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added.
+
+        `typed` has a mark for each printed name only; the result has one for each of `self.lines`.
+        """
         printed_marks = iter(typed)
         marks = ""
         for post, begin, end in self.spans:
-            # The iterator carries on from post to post; each takes as many marks as it has printed names.
+            # The iterator carries on from post to post. `zip` reads `post.names` first and stops when they run out, so
+            # it takes no mark of the next post.
             for name, mark in zip(post.names, printed_marks, strict=False):
                 if name in self.ballot.struck:
                     marks += VOID
-                elif (post.key, name) in self.written:  # printed, and written out as well
+                elif (post.key, name) in self.written:
+                    # Writing a printed name out is a vote for it. A mark against the same name contradicts that.
                     marks += FOR if mark in {FOR, BLANK} else UNCLEAR
                 else:
                     marks += mark
 
-            write_in_count = end - len(marks)  # the post's remaining lines
+            # `marks` now reaches to this post's last printed line, and its remaining lines up to `end` are write-ins.
+            write_in_count = end - len(marks)
             if self.rules.write_ins == WriteIns.AFTER_AGAINST:  # each write-in needs a vote against under this post
                 are_write_ins_valid = write_in_count <= marks.count(AGAINST, begin)
             else:
@@ -131,9 +138,15 @@ class _PaperEvaluator:
         if spoiled is None:
             return None
 
-        # Votes for one person under several posts: `rules.twice` says whether that voids the paper, the posts, all
-        # those votes, or all but the one for the highest post. A vote under an already spoiled post is not one of them.
+        # If a paper votes for one person under several posts, `rules.twice` says what that makes void:
+        #   BALLOT  the whole paper
+        #   POSTS   each of those posts
+        #   LINES   each of those votes
+        #   HIGHER  each of those votes but the one for the highest post
+        #   BOTH    nothing; `lines_of_same_person` is then empty
         twice = self.rules.twice
+        # A vote under a post that was spoiled above is ignored. `spoiled` grows in the loop, so a copy is tested;
+        # otherwise the result would depend on which person is looked at first.
         already_spoiled = frozenset(spoiled)
         for indexes in self.lines_of_same_person:
             voted_indexes = [
@@ -164,6 +177,9 @@ class _PaperEvaluator:
 def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
     """Return a ballot paper as it is counted: `UNCLEAR` on every void line, and only the valid write-ins.
 
+    A `Reading` has no mark for a void line, so `UNCLEAR` stands in for `VOID`. In the example, "oo" is two votes for
+    the one seat of chair. By default that voids only this post, and the members' marks "ox-" stay as they are.
+
     Examples
     --------
     >>> ballot = Ballot((Post("chair", 1, ("A", "B")), Post("member", 2, ("C", "D", "E"))))
@@ -189,8 +205,9 @@ def _build_vote_totals(
 ) -> Sums:
     """Build the vote totals from the valid parts of ballot papers; a candidate's remainder counts as blank.
 
-    `mark_counts` is by post, name and mark. Under `UNCLEAR` it counts the void lines on papers that are valid for the
-    post; the other papers are in `void_posts`.
+    A line is void on a paper either because its whole post is, or on its own. `void_posts` counts the first sort by
+    post. `mark_counts` is by post, name and mark, and under `VOID` counts only the second sort. The two are kept apart
+    because a write-in has no mark on papers that do not name it, yet is void on all of them that are void for its post.
     """
     post_rank = {post.key: rank for rank, post in enumerate(ballot.posts)}
     write_ins = {(post, name) for post, name, _mark in mark_counts} - set(ballot.lines)
@@ -203,7 +220,7 @@ def _build_vote_totals(
     for post, name in (*ballot.lines, *sorted(write_ins, key=get_write_in_order)):
         yes = mark_counts[post, name, FOR]
         no = mark_counts[post, name, AGAINST]
-        void_votes = papers if name in ballot.struck else void_posts[post] + mark_counts[post, name, UNCLEAR]
+        void_votes = papers if name in ballot.struck else void_posts[post] + mark_counts[post, name, VOID]
         blank = papers - yes - no - void_votes
         lines.append(Line(post, name, yes, no, blank, void_votes, written=(post, name) in write_ins))
 
@@ -213,7 +230,11 @@ def _build_vote_totals(
 def _count_marks(
     lines: Sequence[tuple[str, str]], paper_marks: Sequence[str], spoiled: Counter[str]
 ) -> Counter[tuple[str, str, str]]:
-    """Count the marks of papers that have the same lines; `spoiled` says how many of them are void for each post."""
+    """Count the marks of papers that have the same lines; `spoiled` says how many of them are void for each post.
+
+    A paper that is void for a post has `VOID` on all of that post's lines. `_build_vote_totals` adds those papers for
+    the whole post, so they are subtracted here. For example, 5 `VOID` marks with 3 papers void for the post count as 2.
+    """
     mark_counts: Counter[tuple[str, str, str]] = Counter()
     all_marks = "".join(paper_marks)
     for index, (post, name) in enumerate(lines):
@@ -221,7 +242,7 @@ def _count_marks(
             column = all_marks[index :: len(lines)]  # this line's mark on every paper
             mark_counts[post, name, FOR] = column.count(FOR)
             mark_counts[post, name, AGAINST] = column.count(AGAINST)
-            mark_counts[post, name, UNCLEAR] = column.count(VOID) - spoiled[post]  # only where the post is valid
+            mark_counts[post, name, VOID] = column.count(VOID) - spoiled[post]
     return mark_counts
 
 
@@ -290,6 +311,6 @@ def total(ballot: Ballot, tables: Iterable[Sums]) -> Sums:
                 mark_counts[line.post, line.name, FOR] += line.yes
                 mark_counts[line.post, line.name, AGAINST] += line.no
                 # Only the void lines of papers that are valid for the post, as `_build_vote_totals` expects.
-                mark_counts[line.post, line.name, UNCLEAR] += line.void - table.void_posts[line.post]
+                mark_counts[line.post, line.name, VOID] += line.void - table.void_posts[line.post]
 
     return _build_vote_totals(ballot, papers, void, void_posts, mark_counts)

@@ -12,7 +12,10 @@ RUN_OFF_REASONS = frozenset({Reason.TOO_FEW_VOTES, Reason.OUTVOTED, Reason.SEAT_
 
 
 def _select_top_candidates(outcomes: list[Outcome], seats: int, spare: int) -> set[str]:
-    """Return the `seats + spare` best-placed candidates, and everybody tied with the last of them."""
+    """Return the `seats + spare` best-placed candidates, and everybody tied with the last of them.
+
+    `outcomes` are in the order of `Result.outcomes`, with the most votes first.
+    """
     if seats <= 0 or not outcomes:
         return set()
     best_placed = outcomes[: seats + spare]
@@ -25,14 +28,22 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
 
     After a tie only the tied stand; for other open seats the best of the rest; for a seat kept for a woman the best
     women. A void vote is repeated as it was. Posts that are filled stay on the ballot with no seats and no names, so
-    that rank, relatives and the woman's seat still hold. Too few names may be left: compare with `fewest_standing`.
+    that rank, relatives and the woman's seat still hold.
+
+    Of a post's `result.open_seats`, `result.tied_seats` were left open by a tie, and `result.kept_for_women` can go
+    only to a woman. `rules.spare` is how many more names than seats stand; the default is 1. Fewer may be left than an
+    election requires, which the caller can check with `tally.fewest_standing`.
+
+    In the example, each string is a paper with "o" for a vote, and all four voters take part. A gets 4 votes, B 2, C 1
+    and D none. Only A has more than half, so one seat stays open, and B and C stand for it.
 
     Examples
     --------
     >>> from mulin.engines.tally import Reading, Turnout, count, decide
     >>> ballot = Ballot((Post("member", 2, ("A", "B", "C", "D")),))
     >>> sums = count(ballot, Rules(), map(Reading, ["oo--", "oo--", "o-o-", "o---"]))
-    >>> second_vote(ballot, Rules(), decide(ballot, Rules(), sums, Turnout(4, 4, 4, 4))).posts
+    >>> turnout = Turnout(due=4, present=4, issued=4, returned=4)
+    >>> second_vote(ballot, Rules(), decide(ballot, Rules(), sums, turnout)).posts
     (Post(key='member', seats=1, names=('B', 'C'), held=('A',)),)
     """
     if result.faults:
