@@ -92,7 +92,11 @@ def _is_in_cycle_of_hidden_cells(hidden: set[Cell], cell: Cell) -> bool:
 def _choose_next_cell_to_hide(
     table: Sequence[Sequence[int]], hidden: set[Cell], exposed_cell: Cell, direction: str
 ) -> Cell | None:
-    """Return the next table cell to hide: the smallest non-zero in the row or column, or one closing a cycle."""
+    """Return the next table cell to hide, so that the totals no longer reveal `exposed_cell`; None if there is none.
+
+    `direction` is "row" or "column" if too few people are hidden there, and "path" if the cell lies on no closed path
+    of hidden cells. Of the cells that would help, the smallest is chosen.
+    """
     candidates = []
     for r, row in enumerate(table):
         for c, count in enumerate(row):
@@ -102,7 +106,9 @@ def _choose_next_cell_to_hide(
     exposed_row, exposed_column = exposed_cell
     in_row = [(r, c) for r, c in candidates if r == exposed_row]
     in_column = [(r, c) for r, c in candidates if c == exposed_column]
-    # With a hidden cell in the exposed one's column and another in its row, these are a rectangle's fourth corner.
+
+    # The shortest closed path is a rectangle. If (0, 0) is exposed, and (0, 2) and (1, 0) are hidden too, then hiding
+    # (1, 2) closes one. `closing_cells` are such fourth corners.
     partner_rows = {r for r, c in hidden if c == exposed_column}
     partner_columns = {c for r, c in hidden if r == exposed_row}
     closing_cells = [(r, c) for r, c in candidates if r in partner_rows and c in partner_columns]
@@ -112,6 +118,7 @@ def _choose_next_cell_to_hide(
     elif direction == "column":
         preferences = [in_column]
     else:
+        # A longer path may turn at cells anywhere in the table, so as a last resort any cell is hidden.
         preferences = [closing_cells, in_row + in_column, candidates]
 
     for cells in preferences:

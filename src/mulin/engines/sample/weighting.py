@@ -99,7 +99,11 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
 def _compute_group_target_weights(groups: Sequence[str], people: Mapping[str, int]) -> tuple[np.ndarray, np.ndarray]:
     """Return each answer's group number and the total weight that each group should have.
 
-    Answers in a group of which nothing is known keep the weight they would have had without the margin.
+    The weights have a mean of 1, so all targets add up to the number of answers. A group whose population is unknown
+    gets its own number of answers as its target. The known groups share the rest in proportion to their populations.
+
+    For example, with 1 "old", 3 "young" and 2 "unknown" answers, and as many old people as young, the targets are 2
+    for each of the three groups.
     """
     names = sorted(set(groups))
     index = {name: number for number, name in enumerate(names)}
@@ -131,7 +135,11 @@ def compute_effective_sample_size(weights: Sequence[int]) -> tuple[int, int]:
     squares = sum(weight * weight for weight in weights)
     if not squares:
         return 0, 1000
-    # Adding half the divisor before `//` rounds to the nearest integer; both are doubled to keep that half whole.
-    effective_tenths = (20 * total * total + squares) // (2 * squares)
-    design_permille = (2000 * len(weights) * squares + total * total) // (2 * total * total)
+    effective_tenths = _divide_to_nearest(10 * total * total, squares)
+    design_permille = _divide_to_nearest(1000 * len(weights) * squares, total * total)
     return effective_tenths, design_permille
+
+
+def _divide_to_nearest(dividend: int, divisor: int) -> int:
+    """Divide exactly and round half up, without a float."""
+    return (2 * dividend + divisor) // (2 * divisor)

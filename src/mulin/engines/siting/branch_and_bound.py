@@ -1,4 +1,12 @@
-"""Branch and bound over Lagrangian bounds, recording a certificate as it goes."""
+"""Branch and bound over Lagrangian bounds, recording a certificate as it goes.
+
+The problem is the p-median: choose `p` of the sites so that the total cost of serving each demand point from its
+cheapest chosen site is least. The search splits it into cases, by deciding for one site at a time whether it is chosen.
+
+A case's lower bound comes from prices, which are one Lagrange multiplier for each demand point (see `lagrange`). Any
+prices give a valid bound, and a subgradient ascent looks for those that give a high one. Its result also has `earn`,
+each site's term in the bound, and `often`, the share of its last steps in which each site was picked.
+"""
 
 from __future__ import annotations
 
@@ -66,16 +74,17 @@ def run_branch_and_bound(
     Parameters
     ----------
     problem
-        The question.
+        The costs, the sites and how many to choose.
     root
-        Prices at the root, and the best choice known.
+        The ascent's result before any site is decided: its prices, and the cost of the best choice known (`upper`).
     scale
         Prices and bounds are in units of 1 / scale.
     max_nodes, deadline
         Where to stop; what is proven by then is returned. A deadline (monotonic seconds) makes the answer depend on
-        the machine, a number of cases does not.
+        the machine, a number of cases does not. When a cheaper choice turns up, the search starts again, and each
+        abandoned search counts as one case.
     kernel
-        False leaves the compiled loop aside.
+        False runs the ascent and the local search in NumPy instead of the compiled C library.
 
     """
     upper = root.upper
@@ -119,64 +128,70 @@ def _search_branch_and_bound_tree(
         A choice cheaper than `upper` turned up.
 
     """
-    status = np.where(problem.fixed, IN, FREE).astype(np.int8)
-    bound, status = compute_branch_node_bound(problem.cost, root.price, status, scale=scale, p=problem.p, upper=upper)
-    branches = [_LEAF]
-    prices = [root.price]
-    if bound >= upper:  # the root alone proves it
-        return Certificate(scale, np.array(branches), np.array(prices)), upper, 1
+    initial_status = np.where(problem.fixed, IN, FREE).astype(np.int8)
+    root_bound, root_status = compute_branch_node_bound(
+        problem.cost, root.price, initial_status, scale=scale, p=problem.p, upper=upper
+    )
+    if root_bound >= upper:  # the root alone proves it
+        return Certificate(scale, np.array([_LEAF]), np.array([root.price])), upper, 1
 
-    # Leave out the sites that the root's bound has ruled out.
-    kept_columns = np.flatnonzero(status != OUT)
+    # Leave out the sites that the root's bound has ruled out. From here on, every status and site is a column of
+    # `reduced_problem`. `kept_columns` maps such a column back to one of `problem`, for reporting a choice, and
+    # `reduced_problem.sites` maps it to the site's own number, for the certificate.
+    kept_columns = np.flatnonzero(root_status != OUT)
     reduced_problem = problem.restrict_to_sites(kept_columns)
-    status = status[kept_columns]
+    reduced_status = root_status[kept_columns]
+    first_site = _choose_branching_site(reduced_status, root.often[kept_columns])
+    branches = [int(reduced_problem.sites[first_site])]
+    prices = [root.price]
     lower = upper
-    branch_site = _choose_branching_site(status, root.often[kept_columns])
-    branches[0] = int(reduced_problem.sites[branch_site])  # the root is split after all
 
     # Where the bound is close to `upper`, slightly better prices may close both halves at once.
     start_price = root.price
     lp_choice = None
-    is_gap_small = (upper - bound) * SMALL_GAP_DIVISOR <= upper
+    is_gap_small = (upper - root_bound) * SMALL_GAP_DIVISOR <= upper
     if is_gap_small:
-        start_price, lp_choice = refine_dual_prices_by_lp(reduced_problem, status, root.price, scale)
+        start_price, lp_choice = refine_dual_prices_by_lp(reduced_problem, reduced_status, root.price, scale)
     if lp_choice is not None and reduced_problem.compute_total_cost(lp_choice) < upper:
         raise _CheaperChoiceFound(reduced_problem.compute_total_cost(lp_choice), kept_columns[lp_choice])
 
     # An entry is a parent's status and prices, and the decision on one more site. IN is pushed last, so it goes first.
-    stack = [(status, start_price, branch_site, OUT), (status, start_price, branch_site, IN)]
+    stack = [(reduced_status, start_price, first_site, OUT), (reduced_status, start_price, first_site, IN)]
     while stack:
         parent_status, price, site, decision = stack.pop()
-        status = parent_status.copy()
-        status[site] = decision
+        case_status = parent_status.copy()
+        case_status[site] = decision
 
         # Once the budget is spent, the remaining cases become leaves with their parent's prices.
         is_out_of_budget = len(branches) + len(stack) >= max_nodes or _has_passed(deadline)
         ascent = None
         if not is_out_of_budget:
             ascent = run_subgradient_ascent(
-                reduced_problem, status, price, NODE_SETTINGS, upper=upper, scale=scale, kernel=kernel
+                reduced_problem, case_status, price, NODE_SETTINGS, upper=upper, scale=scale, kernel=kernel
             )
             if ascent.upper < upper and ascent.chosen is not None:
                 raise _CheaperChoiceFound(ascent.upper, kept_columns[ascent.chosen])
             price = ascent.price
 
+        # Computing the bound also decides every site whose other state could not beat `upper`.
         earn = None if ascent is None else ascent.earn
-        bound, status = compute_branch_node_bound(
-            reduced_problem.cost, price, status, scale=scale, p=problem.p, upper=upper, earn=earn
+        bound, narrowed_status = compute_branch_node_bound(
+            reduced_problem.cost, price, case_status, scale=scale, p=problem.p, upper=upper, earn=earn
         )
         prices.append(price)
         if bound >= upper or ascent is None:
             branches.append(_LEAF)
             lower = min(lower, bound)
-            if bound < upper and _has_one_site_selection_left(status, problem.p):
-                only_choice = np.flatnonzero(_get_sites_not_ruled_out(status, problem.p))
+            # If only one choice of sites is left, `bound` is its real cost. An ascent would already have tried that
+            # choice and reported it above, so this matters only where the budget allowed none.
+            if bound < upper and _has_one_site_selection_left(narrowed_status, problem.p):
+                only_choice = np.flatnonzero(_get_sites_not_ruled_out(narrowed_status, problem.p))
                 raise _CheaperChoiceFound(bound, kept_columns[only_choice])
             continue
 
-        branch_site = _choose_branching_site(status, ascent.often)
+        branch_site = _choose_branching_site(narrowed_status, ascent.often)
         branches.append(int(reduced_problem.sites[branch_site]))
-        stack += [(status, price, branch_site, OUT), (status, price, branch_site, IN)]
+        stack += [(narrowed_status, price, branch_site, OUT), (narrowed_status, price, branch_site, IN)]
 
     return Certificate(scale, np.array(branches), np.array(prices)), lower, len(branches)
 

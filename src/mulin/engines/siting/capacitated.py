@@ -1,4 +1,8 @@
-"""Capacitated facility location: which sites to open and where people go when the nearest site is full."""
+"""Capacitated facility location: which sites to open and where people go when the nearest site is full.
+
+The plan comes from HiGHS, the solver behind `scipy.optimize`. It comes with a price for each address (a Lagrange
+multiplier), from which `compute_lower_bound` derives, without a solver, a cost that no plan can beat.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +19,7 @@ from mulin.engines.siting.problem import MAX_TOTAL_COST, get_allowed_and_fixed_s
 
 Ints = NDArray[np.int64]
 SCALE = 1024  # prices are whole numbers in units of 1 / SCALE
+_MAX_SCALED_TOTAL_COST = MAX_TOTAL_COST * 64.0  # 2**58, so that sums of scaled costs stay well within int64
 
 
 @dataclass(frozen=True)
@@ -73,13 +78,13 @@ def capacitated(
     demand, capacity
         (n,) people, (m,) places.
     p
-        How many sites to open; None = as many as pay, given `opening`.
+        How many sites to open. With None, any number may be opened, whichever makes the total cost least.
     opening
         (m,) whole cost of opening a site; None = 0.
     fixed, forbidden
         Sites that must, and that must not be opened.
     within_permille
-        How much dearer an alternative may be.
+        An alternative is a plan with one site exchanged. It is listed if it costs at most this many thousandths more.
     time_s
         Longest time for HiGHS.
 
@@ -87,8 +92,10 @@ def capacitated(
     ------
     TooLittleRoom
         The largest sites that may be opened hold fewer people than there are.
-    BadCosts, Impossible
-        As in `p_median`.
+    BadCosts
+        A table is empty, negative, not whole, too large, or of the wrong size.
+    Impossible
+        No choice of sites meets `p`, `fixed` and `forbidden`, or none was found in time.
 
     Examples
     --------
@@ -179,7 +186,7 @@ class _CapacitatedProblem:
                 f"成本表是 {n} 行 {m} 列，人数有 {len(self.demand)} 个，容量有 {len(self.capacity)} 个，对不上"
             )
 
-        if float(self.cost.max()) * float(self.demand.sum()) * SCALE > MAX_TOTAL_COST * 64.0:
+        if float(self.cost.max()) * float(self.demand.sum()) * SCALE > _MAX_SCALED_TOTAL_COST:
             raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
 
         self.p = p
@@ -306,28 +313,34 @@ class _CapacitatedProblem:
         return price
 
     def compute_lower_bound(self, price: Ints) -> int:
-        """Return the lower bound on the cost that the dual prices prove.
+        """Return the lower bound on the cost that the prices prove, by Lagrangian relaxation.
 
-        A site that is open takes the people who gain most per head until it is full; p sites (or all that pay) are
-        opened. Whole numbers throughout.
+        Every real plan serves each person once. Its cost is therefore unchanged if each person's price is added once,
+        and subtracted again wherever that person is served:
+
+            cost = sum of demand * price + sum over the open sites of (opening + sum of flow * (walk - price))
+
+        Now drop the rule that everybody is served exactly once. Each site can then minimise its own term, by taking
+        only people whose `walk - price` is negative, the most negative first, until it is full. No real plan has lower
+        terms, so opening the sites with the lowest ones gives a lower bound.
         """
-        net_cost = self.cost * SCALE - np.asarray(price, np.int64)[:, None]  # below zero, a person gains
-        site_costs = self.opening * SCALE
+        walk_minus_price = self.cost * SCALE - np.asarray(price, np.int64)[:, None]  # (n, m)
+        site_terms = self.opening * SCALE
         for site in range(len(self.capacity)):
-            best_gain_first = np.argsort(net_cost[:, site], kind="stable")  # (n,) addresses
-            filled_so_far = np.minimum(np.cumsum(self.demand[best_gain_first]), self.capacity[site])
+            lowest_first = np.argsort(walk_minus_price[:, site], kind="stable")  # (n,) addresses
+            filled_so_far = np.minimum(np.cumsum(self.demand[lowest_first]), self.capacity[site])
             admitted = np.diff(filled_so_far, prepend=0)  # how many of each address still find a place
-            cost_per_head = np.minimum(net_cost[best_gain_first, site], 0)  # those who gain nothing stay away
-            site_costs[site] += int((cost_per_head * admitted).sum())
+            term_per_head = np.minimum(walk_minus_price[lowest_first, site], 0)  # the others are not taken
+            site_terms[site] += int((term_per_head * admitted).sum())
 
         optional_sites = np.setdiff1d(self.allowed_sites, self.required_sites)
-        optional_costs = np.sort(site_costs[optional_sites])
+        optional_terms = np.sort(site_terms[optional_sites])
         if self.p is None:
-            opened_costs = optional_costs[optional_costs < 0]
+            opened_terms = optional_terms[optional_terms < 0]
         else:
-            opened_costs = optional_costs[: self.p - len(self.required_sites)]
+            opened_terms = optional_terms[: self.p - len(self.required_sites)]
 
-        total = int((self.demand * price).sum()) + int(site_costs[self.required_sites].sum()) + int(opened_costs.sum())
+        total = int((self.demand * price).sum()) + int(site_terms[self.required_sites].sum()) + int(opened_terms.sum())
         return -(-total // SCALE)  # rounded up
 
     def _build_objective_coefficients(self) -> NDArray[np.float64]:
@@ -386,5 +399,6 @@ class _CapacitatedProblem:
 def _get_allowed_and_required_sites(m: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
     """Return the allowed and the required sites when any number of sites may be opened."""
     forbidden_sites = list(forbidden)
+    # `get_allowed_and_fixed_sites` also checks the number of sites to open. The largest possible number passes that.
     allowed_count = max(1, m - len(set(forbidden_sites)))
-    return get_allowed_and_fixed_sites(m, allowed_count, fixed, forbidden_sites)
+    return get_allowed_and_fixed_sites(m, p=allowed_count, fixed=fixed, forbidden=forbidden_sites)

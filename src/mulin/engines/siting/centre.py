@@ -1,4 +1,8 @@
-"""The p-centre problem: choosing sites so that the longest walk is as short as possible."""
+"""The p-centre problem: choosing sites so that the longest walk is as short as possible.
+
+A `MedianProblem` has columns only for the sites that are not forbidden. The functions here choose columns, and
+`problem.sites` maps each column back to the caller's site number.
+"""
 
 from __future__ import annotations
 
@@ -64,21 +68,32 @@ def p_centre(
     Parameters
     ----------
     cost
-        (n, m) whole seconds or metres.
-    p, fixed, forbidden, within_permille, kernel
-        As in `p_median`.
+        (n, m) whole seconds or metres from demand point i to site j.
+    p
+        How many sites to choose, fixed ones included.
+    fixed, forbidden
+        The sites that must be chosen, and those that must not.
+    within_permille
+        An alternative is a plan with one site exchanged. It is listed if its longest walk is at most this many
+        thousandths longer.
     max_nodes
-        Cases the certificate may take; beyond, the bound is HiGHS's word (`solver_bound`) and there is no certificate.
+        How many branch-and-bound nodes the proof may take. If they do not suffice, the plan has no certificate, and
+        only the solver vouches for it (`solver_bound`).
+    kernel
+        False uses NumPy instead of the compiled C library, and then allows the proof 100 nodes.
 
     Raises
     ------
-    BadCosts, Impossible
-        As in `p_median`.
+    BadCosts
+        The table is empty, negative, not whole or too large.
+    Impossible
+        No choice of sites meets `p`, `fixed` and `forbidden`.
 
     Notes
     -----
-    Bisection over the distinct costs; each step asks HiGHS for a cover with at most p sites. The certificate proves
-    that within the next shorter radius some demand stays uncovered whatever p sites are chosen.
+    Bisection over the distinct costs; each step asks HiGHS, SciPy's solver, for a cover with at most p sites. The
+    certificate is a proof that `verify_centre` can check without a solver. It shows that within the next shorter
+    radius some demand stays uncovered whatever p sites are chosen.
 
     Examples
     --------
@@ -155,22 +170,32 @@ def verify_centre(
 
 
 def _build_radius_coverage_problem(problem: MedianProblem, value: int) -> MedianProblem:
-    """Build a p-median problem counting demand points at least `value` away; cost 0 means a shorter radius."""
+    """Build a p-median problem whose total cost is the number of demand points that must walk `value` or more.
+
+    A walk costs 1 if it is at least `value`, and 0 if it is shorter. So a plan costs 0 exactly if its longest walk is
+    shorter than `value`.
+    """
     return MedianProblem((problem.cost >= value).astype(np.int64), problem.sites, problem.fixed, problem.p)
 
 
 def _prove_covering_radius_minimal(
     problem: MedianProblem, value: int, max_nodes: int, *, kernel: bool
 ) -> tuple[Certificate | None, int]:
-    """Return the proof that any shorter radius leaves somebody uncovered, if one is found, and the cases looked at."""
+    """Return the proof that no plan has a longest walk below `value`, if one is found, and the nodes that it took.
+
+    A better plan would cost 0 in the coverage problem, and the plan at hand costs at least 1. So the p-median search is
+    asked to beat a cost of 1. If it proves a lower bound of 1 instead, no better plan exists.
+    """
     if value == _compute_trivial_bound(problem):
         return None, 0
 
     coverage_problem = _build_radius_coverage_problem(problem, value)
+    # The search starts from these multipliers. They are whole numbers, in units of 1 / `_PRICE_SCALE` of the cost.
     root = compute_root_lagrange_multipliers(coverage_problem, upper=1, scale=_PRICE_SCALE, kernel=kernel)
     node_limit = max_nodes if kernel else _MAX_NODES_WITHOUT_KERNEL
     proof = run_branch_and_bound(coverage_problem, root, _PRICE_SCALE, node_limit, deadline=None, kernel=kernel)
-    certificate = proof.certificate if proof.lower >= 1 else None
+    leaves_somebody_uncovered = proof.lower >= 1
+    certificate = proof.certificate if leaves_somebody_uncovered else None
     return certificate, proof.nodes
 
 

@@ -1,6 +1,11 @@
 """Certificates of optimality for siting: Lagrangian prices, in a branch-and-bound tree where they leave a gap.
 
-Checking needs no solver: recompute what every site earns at the prices, add up, compare.
+The problem is to choose `p` sites so that serving each demand point from its cheapest chosen site costs least. A price
+is a number for each demand point, a Lagrange multiplier. What a site "earns" is the sum of min(0, cost - price) over
+the demand points, so it is never positive. Whatever the prices are, no choice costs less than their sum plus the `p`
+lowest earnings. Checking a certificate therefore needs no solver, only this sum for each case of the tree.
+
+A case is a `status` of every site: chosen (IN), ruled out (OUT) or undecided (FREE).
 """
 
 from __future__ import annotations
@@ -56,59 +61,65 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
     Parameters
     ----------
     problem, certificate
-        The question, and the proof.
+        The costs and sites, and the proof.
     upper
         Cost of a known choice. A case is closed as soon as nothing in it is cheaper than that.
 
     Notes
     -----
-    In every case the sites whose other state would cost at least `upper` are fixed first; their number makes the rest
-    small. A malformed certificate proves nothing: the answer is then 0.
+    The tree is replayed as the search built it. In every case, a site is first fixed as IN or OUT if its other state
+    would cost at least `upper`. A malformed certificate proves nothing: the answer is then 0.
 
     """
-    column_of_site = {int(site): column for column, site in enumerate(problem.sites)}
-    root_status = np.where(problem.fixed, IN, FREE).astype(np.int8)
-    cost = problem.cost
-    proven_bound = upper
+    if not certificate.cases:
+        return 0
 
-    # The cases still to be checked, the next one last. Each is its parent's status of all sites, the column on which
-    # the parent split, and whether that column is now IN or OUT. The root changes no column, which FREE stands for.
-    pending_cases: list[tuple[SiteStatus, int, int]] = [(root_status, 0, FREE)]
+    initial_status = np.where(problem.fixed, IN, FREE).astype(np.int8)
+    root_bound, root_status = compute_branch_node_bound(
+        problem.cost, certificate.price[0], initial_status, scale=certificate.scale, p=problem.p, upper=upper
+    )
+
+    # Sites that are OUT at the root are OUT in every case, so the tree is replayed on the other columns only.
+    kept_columns = np.flatnonzero(root_status != OUT)
+    kept_cost = problem.cost[:, kept_columns]
+    column_of_site = {int(site): column for column, site in enumerate(problem.sites[kept_columns])}
+
+    proven_bound = upper
+    pending_statuses = [root_status[kept_columns]]  # of the cases still to be checked, the next one last
     for case in range(certificate.cases):
-        if not pending_cases:
+        if not pending_statuses:
             return 0
 
-        parent_status, split_column, split_state = pending_cases.pop()
-        status = parent_status.copy()
-        if split_state != FREE:
-            if status[split_column] != FREE:
-                return 0
-            status[split_column] = split_state
-
-        bound, status = compute_branch_node_bound(
-            cost, certificate.price[case], status, scale=certificate.scale, p=problem.p, upper=upper
-        )
+        status = pending_statuses.pop()
         if case == 0:
-            # Columns that are out at the root are out in every case, so they are dropped and the rest renumbered.
-            kept_columns = np.flatnonzero(status != OUT)
-            cost = cost[:, kept_columns]
-            status = status[kept_columns]
-            column_of_site = {int(site): column for column, site in enumerate(problem.sites[kept_columns])}
+            bound = root_bound
+        else:
+            bound, status = compute_branch_node_bound(
+                kept_cost, certificate.price[case], status, scale=certificate.scale, p=problem.p, upper=upper
+            )
 
-        next_split_site = int(certificate.branch[case])
-        is_leaf = next_split_site < 0
+        split_site = int(certificate.branch[case])
+        is_leaf = split_site < 0
         if is_leaf:
             proven_bound = min(proven_bound, bound)
             continue
-        if next_split_site not in column_of_site:
+
+        split_column = column_of_site.get(split_site)
+        if split_column is None or status[split_column] != FREE:
             return 0
+        pending_statuses.append(_decide_site(status, split_column, OUT))
+        pending_statuses.append(_decide_site(status, split_column, IN))
 
-        pending_cases.append((status, column_of_site[next_split_site], OUT))
-        pending_cases.append((status, column_of_site[next_split_site], IN))
-
-    if pending_cases:  # some cases were never looked at
+    if pending_statuses:  # some cases were never looked at
         return 0
     return proven_bound
+
+
+def _decide_site(status: SiteStatus, column: int, decision: int) -> SiteStatus:
+    """Return a copy of a case's status in which one more site is IN or OUT."""
+    decided_status = status.copy()
+    decided_status[column] = decision
+    return decided_status
 
 
 def compute_branch_node_bound(
@@ -116,7 +127,8 @@ def compute_branch_node_bound(
 ) -> tuple[int, SiteStatus]:
     """Return a branch-and-bound node's lower bound (at most `upper`) and which sites are then forced in or out.
 
-    `earn` is what every site earns at the prices, where that is known already.
+    `price` and `earn` are multiplied by `scale`, so that they are whole numbers; `cost`, `upper` and the returned bound
+    are not. `earn` is computed from the prices unless it is passed in.
     """
     price = price.astype(np.int64)
     if _is_site_selection_forced(status, p):
@@ -124,18 +136,19 @@ def compute_branch_node_bound(
 
     if earn is None:
         earn = compute_lagrangian_site_gains(cost, price, scale)
-    bound = compute_lagrangian_bound(price, earn, status, p)
-    # Costs are integers, so any bound above `upper - 1` rules out a cheaper choice.
+    scaled_bound = compute_lagrangian_bound(price, earn, status, p)
+    # Costs are integers, so a cheaper choice costs at most `upper - 1`, and any bound above that rules it out.
+    # For example, with `upper` 50 and `scale` 10, a scaled bound of 491 means 49.1, which is enough.
     target = (upper - 1) * scale + 1
-    if bound >= target:
+    if scaled_bound >= target:
         return upper, status
 
-    status = fix_sites_by_reduced_cost(bound, earn, status, p, target)
+    status = fix_sites_by_reduced_cost(scaled_bound, earn, status, p, target)
     # What was fixed away costs at least `upper`; if nothing is left to choose, only one choice remains to be looked at.
     if _is_site_selection_forced(status, p):
         return min(upper, compute_forced_selection_cost(cost, status, p)), status
 
-    unscaled_bound = -(-bound // scale)  # rounded up
+    unscaled_bound = -(-scaled_bound // scale)  # rounded up
     return min(upper, unscaled_bound), status
 
 

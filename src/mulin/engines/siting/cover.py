@@ -50,18 +50,29 @@ def max_cover(
     Parameters
     ----------
     cost
-        (n, m) whole seconds or metres.
+        (n, m) whole seconds or metres from demand point i to site j.
+    p
+        How many sites to choose, fixed ones included.
     radius
         What counts as reached: at most this.
-    p, weight, fixed, forbidden, max_nodes, kernel
-        As in `p_median`.
+    weight
+        (n,) whole numbers of people; None = 1 each.
+    fixed, forbidden
+        The sites that must be chosen, and those that must not.
     within_permille
-        How many of those covered an alternative may leave out.
+        An alternative is a plan with one site exchanged. It is listed if it covers at most this many thousandths
+        fewer people.
+    max_nodes
+        How many branch-and-bound nodes the proof of optimality may take.
+    kernel
+        False uses NumPy instead of the compiled C library.
 
     Raises
     ------
-    BadCosts, Impossible
-        As in `p_median`; also a negative radius.
+    BadCosts
+        A table is empty, negative, not whole or too large, or the radius is negative.
+    Impossible
+        No choice of sites meets `p`, `fixed` and `forbidden`.
 
     Notes
     -----
@@ -75,6 +86,8 @@ def max_cover(
 
     """
     problem = build_max_coverage_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
+    # The solver would take the margin for alternatives as a share of its cost, the people who are not covered. Here it
+    # is a share of those who are, so the alternatives are listed separately below.
     siting = solve_p_median(
         problem, within_permille=0, max_nodes=max_nodes, kernel=kernel, note=f"覆盖最多：{radius} 以内算到得了"
     )

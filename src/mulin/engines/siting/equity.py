@@ -55,7 +55,10 @@ class Equity:
 
 
 def _compute_log_costs(seconds: Ints, people: Ints, kappa: float) -> NDArray[np.float64]:
-    """Return the (n, m) logarithms of people * exp(kappa * seconds); an empty address counts as one person."""
+    """Return the (n, m) logarithms of people * exp(kappa * seconds).
+
+    An address without people is computed as one person, only to avoid log(0). The caller must ignore those rows.
+    """
     log_people = np.log(np.maximum(people, 1))
     log_costs: NDArray[np.float64] = log_people[:, None] + kappa * seconds
     return log_costs
@@ -79,19 +82,28 @@ def equity(
     ----------
     cost_s
         (n, m) whole seconds of demand i to site j.
-    p, fixed, forbidden, max_nodes, kernel
-        As in `p_median`.
+    p
+        How many sites to choose, fixed ones included.
     kappa
         Aversion per second; larger looks more at the worst-off. None takes 1 / mean of `cost_s`.
     weight
         (n,) whole numbers of people; None = 1 each.
+    fixed, forbidden
+        The sites that must be chosen, and those that must not.
     within_permille
-        How much longer the equivalent of an alternative may be.
+        An alternative is a plan with one site exchanged. It is listed if its equivalent is at most about this many
+        thousandths longer.
+    max_nodes
+        How many branch-and-bound nodes the proof of optimality may take.
+    kernel
+        False uses NumPy instead of the compiled C library.
 
     Raises
     ------
-    BadCosts, Impossible
-        As in `p_median`; also a kappa that is not positive, or nobody to be served.
+    BadCosts
+        A table is empty, negative or not whole, kappa is not positive, or there is nobody to be served.
+    Impossible
+        No choice of sites meets `p`, `fixed` and `forbidden`.
 
     Examples
     --------
@@ -116,19 +128,21 @@ def equity(
     quick_plan_columns = run_local_search(plain_problem, rounds=20, kernel=kernel)
     quick_plan_sites = allowed_sites[quick_plan_columns]
 
-    # The quickly found plan sets the unit of cost. Its costs are added up as logarithms, which cannot overflow.
+    # The solver needs whole numbers, but people * exp(kappa * seconds) can have any size. So a quickly found plan sets
+    # the unit: its sum of costs is called `UNITS` units. The sum is kept as a logarithm, which cannot overflow.
     log_costs = _compute_log_costs(seconds, people, kappa)
     log_cost_at_nearest_site = log_costs[:, quick_plan_sites].min(axis=1)  # (n,)
     is_inhabited = people > 0
     quick_plan_log_sum = float(np.logaddexp.reduce(log_cost_at_nearest_site[is_inhabited]))
-    log_unit = quick_plan_log_sum - math.log(UNITS)
-    quick_plan_ede = (quick_plan_log_sum - math.log(int(people.sum()))) / kappa
+    log_unit = quick_plan_log_sum - math.log(UNITS)  # unit = sum / UNITS
+    quick_plan_ede = (quick_plan_log_sum - math.log(int(people.sum()))) / kappa  # EDE = ln(sum / people) / kappa
 
     kolm_pollak_costs = compute_kolm_pollak_costs(seconds, people, kappa, log_unit)
     problem = build_median_problem(kolm_pollak_costs, p, weight=None, fixed=fixed, forbidden=forbidden)
 
     # The margin is given for the equivalent, but the solver needs it for the sum of costs. An equivalent that is
-    # d seconds longer has a sum that is exp(kappa * d) times as large.
+    # d seconds longer has a sum that is exp(kappa * d) times as large. For example, 20 permille of 500 seconds is 10;
+    # with kappa 0.01 the sum may then be exp(0.1) = 1.105 times as large, which is a margin of 105 permille.
     margin_exponent = min(kappa * quick_plan_ede * within_permille / 1000, _MAX_MARGIN_EXPONENT)
     cost_margin_permille = int(math.expm1(margin_exponent) * 1000)
     siting = solve_p_median(

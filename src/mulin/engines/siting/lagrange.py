@@ -3,6 +3,9 @@
 Each demand i offers a price u_i for being served. A site j then earns r_j = sum over i of min(0, c_ij - u_i), and no
 choice of p sites can cost less than sum u_i plus the p least r_j. Good prices are found by subgradient steps; what a
 price vector proves, five lines of NumPy recompute.
+
+The code calls r_j `earn`, or a site's gain. It is never positive, and it is counted as a cost: a site with -8 is
+"cheaper" than one with -3, and is picked first.
 """
 
 from __future__ import annotations
@@ -92,8 +95,11 @@ def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int
 def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int, target: int) -> SiteStatus:
     """Force each undecided site in or out if the opposite costs at least the scaled target; return all states.
 
-    The bound picks the cheapest free sites. Opening another one pushes out the dearest of those, and closing a picked
-    one brings in the cheapest of the others.
+    The bound picks the free sites with the lowest `earn`. Opening another one pushes out the dearest of those, and
+    closing a picked one brings in the cheapest of the others. Either swap can only raise the bound.
+
+    For example, with `earn` of -8, -5 and -1 and two sites to pick, opening the third instead of the second raises the
+    bound by 4. If that reaches `target`, the third site is OUT.
     """
     free_sites = np.flatnonzero(status == FREE)
     missing_count = p - int((status == IN).sum())
@@ -133,17 +139,17 @@ def run_subgradient_ascent(
     Parameters
     ----------
     problem, status
-        The question, and which sites are in, out or free.
+        The costs, and which sites are in, out or free.
     price
         (n,) scaled prices to start from.
     steps
-        How hard to look.
+        The iteration limits and step sizes.
     upper
         Cost of the best choice known.
     scale
         Prices and bounds are in units of 1 / scale.
     kernel
-        False leaves the compiled loop aside.
+        False uses NumPy instead of the compiled C library.
 
     """
     library = load_siting_c_library() if kernel else None
@@ -192,6 +198,12 @@ def run_subgradient_ascent(
 def _run_subgradient_ascent_numpy(
     problem: MedianProblem, status: SiteStatus, price: Ints, steps: SubgradientSettings, *, upper: int, scale: int
 ) -> AscentResult:
+    """Run the ascent in NumPy, by the same method as `siting_ascend` in kernel.c.
+
+    Each round picks the best sites at `current_price`, records the bound and the plan in `best` if they improve on it,
+    and moves the prices one step. `direction` is that step's direction, `theta` scales its length, and
+    `stalled_rounds` counts the rounds since the bound last rose noticeably.
+    """
     cost = problem.cost
     scaled_cost = problem.cost * scale
     open_sites = np.flatnonzero(status == IN)
@@ -212,7 +224,7 @@ def _run_subgradient_ascent_numpy(
     theta = steps.theta
     stalled_rounds = 0
     for _ in range(steps.rounds):
-        # Pick the sites that are cheapest at the current prices; they give a lower bound.
+        # Pick the sites with the lowest (most negative) `earn` at the current prices; they give a lower bound.
         earn = np.minimum(scaled_cost - current_price[:, None], 0).sum(axis=0)  # (m,)
         cheapest_first = free_sites[np.lexsort((free_sites, earn[free_sites]))]  # ties by site number
         picked_sites = np.sort(np.concatenate([open_sites, cheapest_first[:missing_count]]))
@@ -255,10 +267,12 @@ def _run_subgradient_ascent_numpy(
             continue
 
         direction = subgradient + _MOMENTUM * direction
-        if float(direction @ subgradient) <= 0:  # the momentum leads downhill, so drop it
+        # If the momentum leads downhill, drop it. The next round, at the same prices, follows the subgradient alone.
+        if float(direction @ subgradient) <= 0:
             direction = np.zeros(len(cost))
             continue
 
+        # Polyak's step size: the gap between the best plan and this bound, over the squared length of the direction.
         step = theta * (best.upper * scale - bound) / float(direction @ direction)
         current_price = np.maximum(current_price + np.rint(step * direction).astype(np.int64), 0)
 
