@@ -1,4 +1,10 @@
-"""The route from one home to one facility: directions in words, or the obstacle that blocks it."""
+"""The route from one home to one facility: directions in words, or the obstacle that blocks it.
+
+The network consists of junctions and of edges between them. Edge `e` runs from junction `net.u[e]` to `net.v[e]`. It
+is a chain of straight segments, numbered from `seg_start[e]` up to `seg_start[e + 1]`, each from point `seg_a` to point
+`seg_b`. An arc is an edge walked in one direction: of E edges, arc `e` goes from u to v, and arc `E + e` from v to u.
+A need is a type of facility, such as a pharmacy.
+"""
 
 from __future__ import annotations
 
@@ -179,9 +185,13 @@ def _reverse_spans(spans: list[SegmentSpan]) -> list[SegmentSpan]:
 
 
 def _find_fastest_arc(cost: Costs, node: int, next_node: int) -> int:
-    """Return the fastest of the parallel arcs that lead from one junction to the next."""
+    """Return the fastest arc from `node` to `next_node`; two junctions may be joined by several edges."""
     topology = cost.net.topology
-    slot = topology.get_arc_slot(next_node, node)
+    # The topology is a sparse matrix with one entry (slot) for each direction between two neighbouring junctions.
+    # Searches run backwards from the goal, so a walk is stored in the row of the junction where it ends.
+    slot = topology.get_arc_slot(row=next_node, column=node)
+
+    # `topology.arcs` lists all arcs, grouped by slot, and `topology.first` says where each slot's group begins.
     is_last_slot = slot + 1 >= len(topology.first)
     start = int(topology.first[slot])
     stop = len(topology.arcs) if is_last_slot else int(topology.first[slot + 1])
@@ -201,6 +211,7 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
     if first < 0:
         return _list_segment_spans_between(cost, door_position, goal_position)
 
+    # The route has three parts: from the door to the first junction, from junction to junction, and on to the goal.
     next_junctions, _facilities = reach.tree(number)
     pieces = _trace_route_to_junction(cost, int(door.edge[0]), door_position, first)
     node = first
@@ -216,14 +227,19 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
         pieces += edge_spans if arc < edge_count else _reverse_spans(edge_spans)
         node = next_node
 
-    spans_from_goal = _trace_route_to_junction(cost, int(goal.edge[0]), goal_position, node, towards=True)
+    # The last part is traced from the goal to the last junction, and then turned round.
+    spans_from_goal = _trace_route_to_junction(cost, int(goal.edge[0]), goal_position, node, walked_in_reverse=True)
     return pieces + _reverse_spans(spans_from_goal)
 
 
 def _trace_route_to_junction(
-    cost: Costs, edge: int, position: tuple[int, int], node: int, *, towards: bool = False
+    cost: Costs, edge: int, position: tuple[int, int], node: int, *, walked_in_reverse: bool = False
 ) -> list[SegmentSpan]:
-    """Return the cheapest spans from a position on an edge to a junction at its end or added on it."""
+    """Return the fastest spans from a position on an edge to the junction `node`, which lies on the same edge.
+
+    The junction is an end of the edge, or one of `net.stations`, where a proposed new path (a what-if link) joins the
+    edge. With `walked_in_reverse`, the spans are timed for the walk from the junction to the position.
+    """
     net = cost.net
     first_segment = int(net.seg_start[edge])
     last_segment = int(net.seg_start[edge + 1]) - 1
@@ -239,17 +255,21 @@ def _trace_route_to_junction(
     ]
 
     routes = [_list_segment_spans_between(cost, position, target) for target in targets]
-    return min(routes, key=lambda pieces: sum_walking_ms(cost, pieces, towards=towards))
+    return min(routes, key=lambda pieces: sum_walking_ms(cost, pieces, towards=walked_in_reverse))
 
 
 def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = False) -> int:
-    """Return the milliseconds needed to walk the segment spans, or to walk them backwards if `towards`."""
+    """Return the milliseconds needed to walk the spans; with `towards`, to walk them towards their beginning.
+
+    The two may differ, for example on a slope.
+    """
     total = 0
     for seg, begin, end in pieces:
         # For either direction, the times at the span's two ends; their difference is the time of the span.
         ahead_ms, back_ms = cost.part(np.array([seg, seg]), np.array([begin, end]))
-        is_forward = (end >= begin) != towards
-        begin_ms, end_ms = ahead_ms if is_forward else back_ms
+        runs_from_a_to_b = end >= begin
+        is_walked_from_a_to_b = not runs_from_a_to_b if towards else runs_from_a_to_b
+        begin_ms, end_ms = ahead_ms if is_walked_from_a_to_b else back_ms
         total += abs(int(end_ms) - int(begin_ms))
     return total
 
@@ -416,11 +436,16 @@ def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle |
 def _describe_blocked_segment(cost: Costs, seg: int) -> tuple[str, str]:
     """Return the kind of obstacle that blocks a segment for this walker, and the sentence that names it."""
     flags = int(cost.net.raw.flags[cost.net.seg_way[seg]])
-    if flags & Way.STEPS and cost.walker.stairs_ms_per_m is None:
+    # A walker's time for an obstacle is None if they cannot pass it. One who cannot pass a kerb is on wheels.
+    cannot_climb_stairs = cost.walker.stairs_ms_per_m is None
+    is_on_wheels = cost.walker.kerb_ms is None
+    if flags & Way.STEPS and cannot_climb_stairs:
         return "steps", "有台阶，没有坡道"
-    if flags & Way.NO_WHEELS and cost.walker.kerb_ms is None:
+    if flags & Way.NO_WHEELS and is_on_wheels:
         return "unfit", "有一段轮椅、婴儿车无法通行"
 
+    # One direction is known to cost `BLOCKED`, so equal costs mean that both do. A what-if closure blocks both
+    # directions without setting `Way.CLOSED`, so any such segment is reported as closed.
     is_blocked_both_ways = cost.ahead[seg] == cost.back[seg]
     if flags & Way.CLOSED or is_blocked_both_ways:
         return "works", "有一段路封闭了"

@@ -1,4 +1,12 @@
-"""Snapping homes and facilities to the walking network, and reporting those that cannot be attached."""
+"""Snapping homes and facilities to the walking network, and reporting those that cannot be attached.
+
+An edge of the network runs from junction `u` to junction `v`, as a chain of straight segments that are numbered in that
+direction. "Ahead" means from u towards v, and "back" the opposite. A point's *foot* is the nearest spot on a segment:
+
+    u ----+------- foot ---+------ v
+                    |
+                  point
+"""
 
 from __future__ import annotations
 
@@ -34,7 +42,8 @@ class Snap:
     island
         (D,) attached, but to a part that is cut off from the main network.
     across
-        (D,) no way lies on this side of a wall, so the point is attached over it; or of water, and then it is not.
+        (D,) a wall or water lies between the point and every way near enough. Over a wall the point is attached all
+        the same, and over water it is not.
 
     """
 
@@ -99,9 +108,10 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
 
     Notes
     -----
-    Two equally near segments: the first one. Nobody walks through a wall or over water to reach a way: where one lies
-    between, the nearest way on this side within `max_m` is taken. If there is none, a wall is passed all the same and
-    said (it has a gate that nobody has drawn), water is not.
+    Of two equally near segments, the first is taken. Nobody walks through a wall or over water to reach a way, so if
+    one lies between, the nearest unobstructed way within `max_m` is taken instead. If there is none, a way behind a
+    wall is accepted, since the wall probably has a gate that is not on the map, and the point is marked as `across`. A
+    way behind water is never accepted.
 
     """
     x7 = np.atleast_1d(np.asarray(lon7, np.int64))
@@ -122,19 +132,21 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     behind_barrier = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
     if len(behind_barrier):
         alternatives = project_onto_segments(net, x7[behind_barrier], y7[behind_barrier], max_m)
+        # For each alternative, the bits `Way.WALL` and `Way.WATER` of what lies between the point and that way.
         crossed_barriers = find_crossed_barriers(net, x7[behind_barrier], y7[behind_barrier], alternatives)
+        crosses_no_water = (crossed_barriers & ~int(Way.WALL)) == 0
+        crosses_nothing = crossed_barriers == 0
         attached[behind_barrier] = False
         across[behind_barrier] = True
         # The second pass overwrites the first: a way with nothing in between beats a nearer one behind a wall.
-        for allowed_barriers in (int(Way.WALL), 0):
-            crosses_nothing_else = (crossed_barriers & ~allowed_barriers) == 0
-            best = alternatives.select_rows(crosses_nothing_else).nearest()
-            moved_points = behind_barrier[best.point]
+        for is_acceptable, is_across in ((crosses_no_water, True), (crosses_nothing, False)):
+            best = alternatives.select_rows(is_acceptable).nearest()
+            moved_points = behind_barrier[best.point]  # `best.point` counts only the points in `behind_barrier`
             segment[moved_points] = best.segment
             metres[moved_points] = best.metres
             share[moved_points] = best.share
             attached[moved_points] = True
-            across[moved_points] = allowed_barriers > 0
+            across[moved_points] = is_across
 
     edge = np.where(attached, net.seg_edge[segment], -1)
     return Snap(
@@ -174,12 +186,17 @@ def compute_same_edge_times(
 
     `foot` and `goal` are the access costs of the doors and of the points.
     """
+    door_costs, point_costs = foot, goal
     door, point = pairs
     is_on_later_segment = points.segment[point] > doors.segment[door]
     is_on_same_segment = points.segment[point] == doors.segment[door]
     is_point_ahead = is_on_later_segment | (is_on_same_segment & (points.along_mm[point] >= doors.along_mm[door]))
-    on_way = np.where(is_point_ahead, goal.ahead[point] - foot.ahead[door], foot.back[door] - goal.back[point])
-    return on_way + foot.offset_ms[door] + goal.offset_ms[point]
+
+    # Both running totals grow from u towards v, so the one nearer to u is always subtracted from the one nearer to v.
+    walk_ahead_ms = point_costs.ahead[point] - door_costs.ahead[door]
+    walk_back_ms = door_costs.back[door] - point_costs.back[point]
+    on_way_ms = np.where(is_point_ahead, walk_ahead_ms, walk_back_ms)
+    return on_way_ms + door_costs.offset_ms[door] + point_costs.offset_ms[point]
 
 
 def snap_mid_edge_junctions(net: Network) -> Snap:
@@ -211,7 +228,8 @@ class AccessCosts:
     offset_ms
         (D,) the straight bit between the point and the way; it is part of the four above.
     ahead, back
-        (D,) running cost at the foot, for walks between two points of one edge.
+        (D,) running totals of the times for walking ahead, and back, over all segments up to the point's foot. They
+        work like milestones: if two feet on one edge have `ahead` 50 s and 80 s, the walk ahead between them is 30 s.
 
     """
 
@@ -231,23 +249,24 @@ def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
     # An unattached point borrows edge 0 for the arithmetic; its offset then blocks it.
     edge = np.where(is_attached, points.edge, 0)
     segment = np.where(is_attached, points.segment, 0)
-    part_ahead, part_back = cost.part(segment, points.along_mm)
-    rest_ahead = cost.ahead[segment] - part_ahead
-    rest_back = cost.back[segment] - part_back
+    # The foot divides its segment, which runs from point a (nearer to u) to point b (nearer to v).
+    a_to_foot_ms, foot_to_a_ms = cost.part(segment, points.along_mm)
+    foot_to_b_ms = cost.ahead[segment] - a_to_foot_ms
+    b_to_foot_ms = cost.back[segment] - foot_to_a_ms
 
     first = net.seg_start[edge]  # the edge's first segment
     past_last = net.seg_start[edge + 1]
     # Running sums over all segments: the difference of two is the time of the segments between them.
-    ahead = cost.sum_ahead
-    back = cost.sum_back
+    sum_ahead = cost.sum_ahead
+    sum_back = cost.sum_back
     offset = np.where(is_attached, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
     # Each time is that of the whole segments on the way, a part of the point's own segment, and the offset.
     return AccessCosts(
-        to_u=back[segment] - back[first] + part_back + offset,
-        to_v=ahead[past_last] - ahead[segment + 1] + rest_ahead + offset,
-        from_u=ahead[segment] - ahead[first] + part_ahead + offset,
-        from_v=back[past_last] - back[segment + 1] + rest_back + offset,
+        to_u=sum_back[segment] - sum_back[first] + foot_to_a_ms + offset,
+        to_v=sum_ahead[past_last] - sum_ahead[segment + 1] + foot_to_b_ms + offset,
+        from_u=sum_ahead[segment] - sum_ahead[first] + a_to_foot_ms + offset,
+        from_v=sum_back[past_last] - sum_back[segment + 1] + b_to_foot_ms + offset,
         offset_ms=offset,
-        ahead=ahead[segment] + part_ahead,
-        back=back[segment] + part_back,
+        ahead=sum_ahead[segment] + a_to_foot_ms,
+        back=sum_back[segment] + foot_to_a_ms,
     )

@@ -246,11 +246,16 @@ class RawWays:
     hours: Mapping[int, tuple[tuple[int, int], ...]] | None = None
 
     def steps(self, flags: int = 0) -> Ints:
-        """Return the positions in `refs` of the segments of walkable ways, or of ways with one of the given flags."""
+        """Return the positions in `refs` at which a segment begins; a step is a segment here, and not a stair.
+
+        Only the walkable ways are included or, if `flags` is given, only the ways that have one of those flags.
+        """
         starts_segment = np.ones(len(self.refs), bool)
         starts_segment[self.start[1:] - 1] = False  # the last point of a way starts none
 
-        is_way_wanted = (self.flags & flags) > 0 if flags else (self.flags & BARRIERS) == 0
+        is_walkable = (self.flags & BARRIERS) == 0  # by way, as are the following
+        has_given_flag = (self.flags & flags) > 0
+        is_way_wanted = has_given_flag if flags else is_walkable
         points_per_way = np.diff(self.start)
         is_on_wanted_way = np.repeat(is_way_wanted, points_per_way)
         return np.flatnonzero(starts_segment & is_on_wanted_way)

@@ -1,4 +1,18 @@
-"""What-if analysis: exact incremental updates of walking times when a facility, gate or way changes."""
+"""What-if analysis: exact incremental updates of walking times when a facility, gate or way changes.
+
+For each need (a type of facility), a `Reach` holds every junction's walking time to its nearest facility. A junction is
+*stale* if a change has broken its route, so that its time must be found again.
+
+The network's `topology` is a sparse matrix with one entry, called a slot, for each junction and each of its neighbours.
+Slot `s` lies in row `rows[s]` and column `indices[s]`, and the slots of row `r` run from `indptr[r]` up to
+`indptr[r + 1]`. Each slot has two times:
+
+- `cost.to_goal[s]` is the walk from the column's junction to the row's. Searches use it, since they spread outwards
+  from the facilities, against the direction of the walk.
+- `cost.from_start[s]` is the walk from the row's junction to the column's.
+
+An arc `(row, column)` in this module therefore stands for the walk from `column` to `row`.
+"""
 
 from __future__ import annotations
 
@@ -93,7 +107,9 @@ def what_if(
 
     """
     new_cost = cost or reach.cost
-    if new_cost.net is not reach.cost.net and new_cost.net.links_from is None:
+    # A link (a proposed new path) makes an extended copy of the network, which is marked by having `links_from`.
+    has_links = new_cost.net.links_from is not None
+    if new_cost.net is not reach.cost.net and not has_links:
         raise BadQuestion("前后不是同一张路网，不能这样比较")
 
     add = add or {}
@@ -106,24 +122,24 @@ def what_if(
     places = []
     all_nodes = []
     all_times = []
-    for number, need in enumerate(reach.needs):
+    for need_index, need in enumerate(reach.needs):
+        old_points = reach.places[need_index]
+        old_times = reach.time_ms[need_index]
         added_points = add.get(need)
         removed_numbers = remove.get(need, ())
-        points = _add_and_remove_facilities(reach.places[number], added_points, removed_numbers)
+        points = _add_and_remove_facilities(old_points, added_points, removed_numbers)
         places.append(points)
-        if points is reach.places[number] and has_same_costs:
+        if points is old_points and has_same_costs:
             nodes = np.empty(0, np.int64)
             time = np.empty(0, np.int32)
         elif has_same_costs:
-            nodes, time = _update_times_for_new_facilities(reach, number, points, added_points, removed_numbers)
+            nodes, time = _update_times_for_new_facilities(reach, need_index, points, added_points, removed_numbers)
         else:
             seeds = _find_facility_entry_junctions(new_cost, points)
-            stale_nodes = _find_junctions_needing_new_route(reach, number, seeds, slower)
-            faster_starts = _find_dijkstra_starts_at_faster_arcs(reach.time_ms[number], new_cost, stale_nodes, faster)
+            stale_nodes = _find_junctions_needing_new_route(reach, need_index, seeds, slower)
+            faster_starts = _find_dijkstra_starts_at_faster_arcs(old_times, new_cost, stale_nodes, faster)
             all_starts = _concatenate_dijkstra_starts(seeds, faster_starts)
-            nodes, time = _recompute_changed_walking_times(
-                new_cost, reach.time_ms[number], stale_nodes, all_starts, reach.limit_ms
-            )
+            nodes, time = _recompute_changed_walking_times(new_cost, old_times, stale_nodes, all_starts, reach.limit_ms)
 
         all_nodes.append(nodes)
         all_times.append(time)
@@ -132,11 +148,11 @@ def what_if(
 
 
 def _update_times_for_new_facilities(
-    reach: Reach, number: int, points: Snap, added_points: Snap | None, removed_numbers: Sequence[int]
+    reach: Reach, need_index: int, points: Snap, added_points: Snap | None, removed_numbers: Sequence[int]
 ) -> tuple[Ints, Times]:
     """Return the changed junctions and times of one need whose facilities are now `points`, with costs unchanged."""
     if len(removed_numbers):  # the junctions that led to a removed facility are stale
-        _parent, nearest_facility = reach.tree(number)
+        _parent, nearest_facility = reach.tree(need_index)
         stale_nodes = np.flatnonzero(np.isin(nearest_facility, removed_numbers))
         seed_points = points
     else:  # only the added facilities can change a time
@@ -144,7 +160,7 @@ def _update_times_for_new_facilities(
         seed_points = points if added_points is None else added_points
 
     seeds = _find_facility_entry_junctions(reach.cost, seed_points)
-    return _recompute_changed_walking_times(reach.cost, reach.time_ms[number], stale_nodes, seeds, reach.limit_ms)
+    return _recompute_changed_walking_times(reach.cost, reach.time_ms[need_index], stale_nodes, seeds, reach.limit_ms)
 
 
 def _add_and_remove_facilities(facilities: Snap, added_points: Snap | None, removed_numbers: Sequence[int]) -> Snap:
@@ -159,6 +175,7 @@ def _add_and_remove_facilities(facilities: Snap, added_points: Snap | None, remo
 
 
 def _find_facility_entry_junctions(cost: Costs, points: Snap) -> SearchStarts:
+    """Return the junctions on each facility's edge, with the time of the walk from there to the facility."""
     _, node, ms = find_network_entry_junctions(cost, points, compute_times_to_edge_ends(cost, points), towards=True)
     return node, ms
 
@@ -166,40 +183,62 @@ def _find_facility_entry_junctions(cost: Costs, points: Snap) -> SearchStarts:
 def _find_slower_and_faster_arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
     """Return the walking graph's arcs (row, column) that got slower and faster; new links count as faster."""
     topology = after.net.topology
-    size = before.net.size
-    old_weights = np.full_like(after.to_goal, UNREACHED)
-    # A link only appends junctions: the old slots keep their order among themselves.
-    old_weights[(topology.rows < size) & (topology.indices < size)] = before.to_goal
-    slower = np.flatnonzero(after.to_goal > old_weights)
-    faster = np.flatnonzero(after.to_goal < old_weights)
     rows = topology.rows
     columns = topology.indices
+
+    # A link adds junctions, and so slots. Its junctions are numbered after the old ones, so the slots between two old
+    # junctions are exactly the old slots, in their old order. A new slot counts as impassable before the change.
+    old_size = before.net.size
+    is_old_slot = (rows < old_size) & (columns < old_size)
+    old_weights = np.full_like(after.to_goal, UNREACHED)
+    old_weights[is_old_slot] = before.to_goal
+
+    slower = np.flatnonzero(after.to_goal > old_weights)
+    faster = np.flatnonzero(after.to_goal < old_weights)
     return (
         list(zip(rows[slower].tolist(), columns[slower].tolist(), strict=True)),
         list(zip(rows[faster].tolist(), columns[faster].tolist(), strict=True)),
     )
 
 
+def _find_route_ends_that_got_worse(reach: Reach, need_index: int, new_entries: SearchStarts) -> list[int]:
+    """Return the last junctions of routes whose final walk to a facility is now impossible or slower.
+
+    `new_entries` are the junctions next to the facilities after the change, with their times to these.
+    """
+    next_junction, _facility = reach.tree(need_index)
+    time = reach.time_ms[need_index]
+
+    # For each junction that existed before, the least time from it directly to a facility after the change.
+    new_nodes, new_ms = new_entries
+    existed_before = new_nodes < len(time)
+    direct_ms_after = np.full(len(time), UNREACHED, np.int64)
+    np.minimum.at(direct_ms_after, new_nodes[existed_before], new_ms[existed_before])
+
+    # A junction next to a facility ended a route if it had no next junction and took its time from that facility.
+    old_nodes, old_ms = _find_facility_entry_junctions(reach.cost, reach.places[need_index])
+    was_route_end = (next_junction[old_nodes] < 0) & (old_ms == time[old_nodes])
+    is_now_farther = direct_ms_after[old_nodes] > old_ms
+    route_ends: list[int] = old_nodes[was_route_end & is_now_farther].tolist()
+    return route_ends
+
+
 def _find_junctions_needing_new_route(
-    reach: Reach, number: int, new_entries: SearchStarts, slower: Iterable[tuple[int, int]]
+    reach: Reach, need_index: int, new_entries: SearchStarts, slower: Iterable[tuple[int, int]]
 ) -> Ints:
     """Return, in ascending order, the junctions whose shortest route no longer holds."""
-    parent, _ = reach.tree(number)  # each junction's next one towards its facility, or -1
-    time = reach.time_ms[number]
+    next_junction, _facility = reach.tree(need_index)  # each junction's next one towards its facility, or -1
     topology = reach.cost.net.topology
-    # For each junction that existed before, the least time from it directly to a facility after the change.
-    new_entry_ms = np.full(len(time), UNREACHED, np.int64)
-    entry_nodes, entry_ms = new_entries
-    is_old_node = entry_nodes < len(time)
-    np.minimum.at(new_entry_ms, entry_nodes[is_old_node], entry_ms[is_old_node])
 
-    # Start where a route entered a facility that is now gone or farther, or used a slower arc; then follow the tree.
-    node, ms = _find_facility_entry_junctions(reach.cost, reach.places[number])
-    is_route_end = (parent[node] < 0) & (ms == time[node])
-    is_now_farther = new_entry_ms[node] > ms
-    queue = node[is_route_end & is_now_farther].tolist()
-    queue += [column for row, column in slower if column < len(parent) and parent[column] == row]
+    # First the junctions whose own next step got worse: the walk to the facility, or to their next junction.
+    queue = _find_route_ends_that_got_worse(reach, need_index, new_entries)
+    queue += [
+        walk_start
+        for walk_end, walk_start in slower
+        if walk_start < len(next_junction) and next_junction[walk_start] == walk_end
+    ]
 
+    # Then every junction whose route passes through a stale one.
     stale_nodes: set[int] = set()
     while queue:
         junction = queue.pop()
@@ -207,7 +246,7 @@ def _find_junctions_needing_new_route(
             continue
         stale_nodes.add(junction)
         neighbours = topology.indices[topology.indptr[junction] : topology.indptr[junction + 1]]
-        routed_through_junction = neighbours[parent[neighbours] == junction]
+        routed_through_junction = neighbours[next_junction[neighbours] == junction]
         queue.extend(routed_through_junction.tolist())
 
     return np.array(sorted(stale_nodes), np.int64)
@@ -235,15 +274,20 @@ def _concatenate_dijkstra_starts(first_starts: SearchStarts, second_starts: Sear
 
 
 def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, stale_nodes: Ints) -> SearchStarts:
-    """Return as Dijkstra start points the junctions with a stale walking time that adjoin an up-to-date one."""
+    """Return one start for each stale junction and each of its neighbours: its time if it went by that neighbour.
+
+    Stale junctions have the `time` `UNREACHED`. A start by way of one therefore exceeds the limit, and the caller drops
+    it. What remains are the starts at the border of the stale area.
+    """
     topology = after.net.topology
-    # A junction's arcs are a run of slots that begins at its `indptr`. Join the runs of all stale junctions.
+    # List the slots in the rows of all stale junctions. For example, rows that begin at slots 10 and 40 and have 2 and
+    # 3 slots give `arcs_before` [0, 2], `place_in_run` [0, 1, 0, 1, 2] and `slots` [10, 11, 40, 41, 42].
     arc_counts = np.diff(topology.indptr)[stale_nodes]
     arcs_before = np.cumsum(arc_counts) - arc_counts
     place_in_run = np.arange(int(arc_counts.sum())) - np.repeat(arcs_before, arc_counts)
     slots = np.repeat(topology.indptr[stale_nodes], arc_counts) + place_in_run
 
-    # Through each arc, a stale junction's time is that of its neighbour plus the walk there.
+    # The stale junction is the row here, and the walk leads from it to its neighbour, so `from_start` applies.
     neighbours = topology.indices[slots]
     ms = time[neighbours].astype(np.int64) + after.from_start[slots]
     return np.repeat(stale_nodes, arc_counts), ms

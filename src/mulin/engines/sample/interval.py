@@ -38,10 +38,14 @@ def _compute_wilson_interval(proportion: float, size: float) -> tuple[float, flo
 def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] = ()) -> Share:
     """Return an option's weighted share of survey answers, with a Wilson interval at effective sample size.
 
-    The effective sample size is Kish's (Survey Sampling, 1965, 11.7: what unequal weights cost), each squared weight
-    multiplied by the finite population correction 1 - n/N of its stratum (Cochran, Sampling Techniques, 3rd edition
-    1977, 5.3): what everybody answered has no chance in it. The interval is Wilson's (1927). Strata make the true one a
-    little narrower still, so it errs to the side of doubt.
+    Unequal weights make a sample worth fewer answers than it has. That effective size is Kish's: the square of the
+    weights' sum, divided by the sum of their squares (Survey Sampling, 1965, 11.7).
+
+    Only those who did not answer are a source of sampling error. Each squared weight is therefore multiplied by its
+    `unseen` part, which is the finite population correction 1 - n/N of its stratum (Cochran, Sampling Techniques, 3rd
+    edition 1977, 5.3).
+
+    The interval is Wilson's (1927). With strata the true interval is a little narrower, so this one is cautious.
 
     Parameters
     ----------
@@ -65,7 +69,7 @@ def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] 
         return Share(permille=0, low=0, high=1000, points=100, sure=False)
 
     chosen_weight = sum(weight for weight, is_chosen in zip(weights, chosen, strict=True) if is_chosen)
-    permille = (2000 * chosen_weight + total) // (2 * total)  # rounded half up
+    permille = (1000 * chosen_weight + total // 2) // total  # adding half the divisor rounds half up
 
     squared_weights: float
     if unseen:

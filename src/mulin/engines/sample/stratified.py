@@ -33,10 +33,14 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
         room = {stratum: counts[stratum] - sizes[stratum] for stratum in counts if counts[stratum] > sizes[stratum]}
         population = sum(counts[stratum] for stratum in room)
 
-        # Each stratum's proportional share less what it has, multiplied by `population` to stay an exact integer.
+        # A stratum's fair share is `count * sample_size / population`, and its shortfall is that share less what it
+        # has. With 300 of 403 households and a sample of 40, the share is 29.8, so a stratum that has 2 lacks 27.8.
+        # The shortfall is kept multiplied by `population`, so that it is an exact integer.
         sample_size = sum(sizes[stratum] for stratum in room) + unallocated
         shortfall = {stratum: counts[stratum] * sample_size - sizes[stratum] * population for stratum in room}
         additions = {stratum: min(room[stratum], max(0, shortfall[stratum] // population)) for stratum in room}
+        # A small stratum keeps its `least` even if that is more than its share. The others' shortfalls can then add up
+        # to more than is left.
         additions = _cap_stratum_sample_sizes(additions, unallocated)
         if not any(additions.values()):  # only fractions are left, so the largest remainder gets one
             neediest = max(room, key=lambda stratum: (shortfall[stratum], counts[stratum], stratum))
