@@ -1,4 +1,13 @@
-"""Repairing a pairing plan when people leave, join or change, breaking a pair only if it saves enough."""
+"""Repairing a pairing plan when people leave, join or change, breaking a pair only if it saves enough.
+
+An edge is a possible pair: edge `e` joins household `problem.rows[e]` to helper `problem.cols[e]`. A plan lists the
+edges that are pairs. An augmenting path is a chain of moves, such as "A takes B's helper, and B takes a free one".
+
+A plan also holds a dual price for everybody: what it would cost to find a household one more helper, or to give a
+helper one more household. The search for the cheapest path relies on one rule: no open option is cheaper than the
+price says. For example, a household's price is at most the cost of an unused edge plus that helper's price. A repair
+starts from the old plan's prices, so it must first correct those that a change has made break this rule.
+"""
 
 from __future__ import annotations
 
@@ -15,13 +24,16 @@ def _get_helper_id_by_index(problem: Problem, helper: int | None) -> str | None:
     return None if helper is None else problem.helpers[helper]
 
 
-def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int], orphans: dict[int, int]) -> Chain:
-    """Convert an augmenting path into the households' changes of helper.
+def _convert_path_to_helper_changes(
+    problem: Problem, cost: Ints, path: list[int], former_helper_of: dict[int, int]
+) -> Chain:
+    """Convert an augmenting path, a list of edges, into the households' changes of helper.
 
-    `orphans` maps a household whose pair was dissolved beforehand to its former helper.
+    If the path replaces a pair that was dissolved beforehand, `former_helper_of` maps its household to its helper.
+    The chain's cost is that of the path alone: the dissolved pair is lost whichever path is taken.
     """
     new_helper_of: dict[int, int] = {}
-    old_helper_of: dict[int, int] = dict(orphans)
+    old_helper_of: dict[int, int] = dict(former_helper_of)
     total = 0
     for position, edge in enumerate(path):
         household = int(problem.rows[edge])
@@ -33,8 +45,8 @@ def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int
             new_helper_of[household] = helper
             total += int(cost[edge])
 
-    # An empty path leaves the orphan without a helper, which is a move too.
-    households = list(dict.fromkeys(int(problem.rows[edge]) for edge in path)) or list(orphans)
+    # An empty path leaves the dissolved pair's household without a helper, which is a move too.
+    households = list(dict.fromkeys(int(problem.rows[edge]) for edge in path)) or list(former_helper_of)
     moves = tuple(
         Move(
             problem.households[household],
@@ -79,8 +91,9 @@ def repair(
     change : collection of str
         Households whose edges or risk changed; they are paired anew.
     price : int
-        Seconds that breaking a pair must save. 0 is exact: as good as solving anew. Above 0 the parts are repaired
-        one after another, so several at once are not jointly best; `verify` tells the gap.
+        A toll, not a dual price: the seconds that breaking a pair must save. 0 is exact: as good as solving anew.
+        Above 0 the parts are repaired one after another, so several at once are not jointly best; `verify` tells
+        the gap.
 
     Returns
     -------
@@ -92,6 +105,7 @@ def repair(
     departed_ids = tuple(sorted({*plan.left, *leave} - {*join}))
     problem = problem.without(departed_ids)
     cost = discount_costs_of_current_pairs(problem, plan.stability)
+    # A helper without capacity gets a price so high that every household would rather do without.
     is_unavailable = problem.capacity == 0  # by helper
     helper_price = np.where(is_unavailable, compute_prohibitive_helper_price(problem, cost), plan.helper_price)
     network = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=price)
@@ -100,6 +114,8 @@ def repair(
     if change:
         changed_households = {index for index, name in enumerate(problem.households) if name in change}
 
+    # `unmet` counts the helpers that a household has been settled to do without, so it is taken from the old plan.
+    # A dissolved pair does not count yet: `assign_helper_to` adds it if it finds no replacement.
     served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))  # helpers, by household
     network.unmet = np.maximum(0, problem.demand - served)
 
@@ -108,33 +124,23 @@ def repair(
     if changed_households:
         is_dissolved |= np.isin(problem.rows[plan.edges], list(changed_households))
 
-    # The (household, helper) of each dissolved pair.
-    orphans = [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges[is_dissolved].tolist()]
+    dissolved_edges = plan.edges[is_dissolved].tolist()
+    dissolved_pairs = [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in dissolved_edges]
     network.set_initial_pairs(plan.edges[~is_dissolved])
-    freed_helpers = {helper for household, helper in orphans if household in changed_households}
-    waiting_households = _reset_changed_households(network, changed_households)
+    freed_helpers = {helper for household, helper in dissolved_pairs if household in changed_households}
     joined_helpers = [index for index, name in enumerate(problem.helpers) if name in join] if join else []
 
-    # Find a helper for each dissolved pair's household, and then for what the changed households still want.
-    chains = []
-    for household, helper in _sort_highest_risk_first(problem, orphans):
-        path = network.assign_helper_to(household)
-        chain = _convert_path_to_helper_changes(problem, cost, path, orphans={household: helper})
-        if chain.moves:
-            chains.append(chain)
+    _reset_changed_households(network, changed_households)
+    waiting_households = _reopen_unmet_needs(network, changed_households)
 
-    for household in waiting_households:
-        path = network.assign_helper_to(household)
-        if path:
-            chains.append(_convert_path_to_helper_changes(problem, cost, path, orphans={}))
+    chains = _replace_dissolved_pairs(network, dissolved_pairs)
+    chains += _assign_helpers_to_waiting(network, waiting_households)
 
-    # Fill the slots that are new or have become free, for as long as that saves anything.
+    # A helper who has joined may be a better offer than some household's price allows for. Raising the helper's
+    # price to the most that a household would pay restores the rule, and shows `fill_free_slot` what can be gained.
     for helper in joined_helpers:
         network.raise_helper_price(helper)
-
-    for helper in dict.fromkeys((*joined_helpers, *sorted(freed_helpers))):
-        while (saving_path := network.fill_free_slot(helper)) is not None:
-            chains.append(_convert_path_to_helper_changes(problem, cost, saving_path, orphans={}))
+    chains += _fill_free_slots(network, list(dict.fromkeys((*joined_helpers, *sorted(freed_helpers)))))
 
     return Plan(
         edges=network.list_paired_edges(),
@@ -147,20 +153,61 @@ def repair(
     )
 
 
-def _reset_changed_households(network: ResidualNetwork, changed_households: set[int]) -> list[int]:
-    """Reset changed households' dual prices and shortfalls; return one entry per helper still to assign."""
-    waiting_households: list[int] = []
+def _reset_changed_households(network: ResidualNetwork, changed_households: set[int]) -> None:
+    """Set each changed household's dual price to the cost of its cheapest option, so that none is cheaper.
+
+    The old price was based on the old edges and risk. The options are to take a helper, which costs the edge plus
+    the helper's price, or to do without one and pay the penalty.
+    """
     problem = network.problem
-    cost = network.cost
     for household in sorted(changed_households):
-        # The new price is that of the cheapest among its edges (`begin` to `end`), or of being left out.
-        begin = int(problem.start[household])
-        end = int(problem.start[household + 1])
-        offers = cost[begin:end] + network.price[HELPER][problem.cols[begin:end]]
-        penalty = problem.unmet_cost(household, 0) if problem.demand[household] else 0
+        own_edges = slice(int(problem.start[household]), int(problem.start[household + 1]))
+        offers = network.cost[own_edges] + network.price[HELPER][problem.cols[own_edges]]
+        # The household starts afresh, so the penalty is that for its first missing helper (`unit` counts from 0).
+        penalty = problem.unmet_cost(household, unit=0) if problem.demand[household] else 0
         network.price[HOUSEHOLD][household] = min(penalty, int(offers.min())) if len(offers) else penalty
 
+
+def _reopen_unmet_needs(network: ResidualNetwork, changed_households: set[int]) -> list[int]:
+    """Clear the changed households' `network.unmet`, and return each household once for every helper it lacked.
+
+    After its change, a household may get a helper that the old plan could not give it. If it still cannot,
+    `assign_helper_to` counts that helper as unmet again.
+    """
+    waiting_households: list[int] = []
+    for household in sorted(changed_households):
         waiting_households += [household] * int(network.unmet[household])
         network.unmet[household] = 0
-
     return waiting_households
+
+
+def _replace_dissolved_pairs(network: ResidualNetwork, dissolved_pairs: list[tuple[int, int]]) -> list[Chain]:
+    """Find a helper for the household of each dissolved (household, helper) pair, and return the chains of moves."""
+    chains = []
+    for household, helper in _sort_highest_risk_first(network.problem, dissolved_pairs):
+        path = network.assign_helper_to(household)
+        chain = _convert_path_to_helper_changes(
+            network.problem, network.cost, path, former_helper_of={household: helper}
+        )
+        if chain.moves:
+            chains.append(chain)
+    return chains
+
+
+def _assign_helpers_to_waiting(network: ResidualNetwork, waiting_households: list[int]) -> list[Chain]:
+    """Try to give each listed household one more helper, and return the chains of moves."""
+    chains = []
+    for household in waiting_households:
+        path = network.assign_helper_to(household)
+        if path:
+            chains.append(_convert_path_to_helper_changes(network.problem, network.cost, path, former_helper_of={}))
+    return chains
+
+
+def _fill_free_slots(network: ResidualNetwork, helpers: list[int]) -> list[Chain]:
+    """Give each helper more households for as long as that saves anything, and return the chains of moves."""
+    chains = []
+    for helper in helpers:
+        while (path := network.fill_free_slot(helper)) is not None:
+            chains.append(_convert_path_to_helper_changes(network.problem, network.cost, path, former_helper_of={}))
+    return chains

@@ -1,12 +1,26 @@
 """Shortest augmenting paths in the residual network, in plain Python: the reference solver, also for repairs.
 
-Every arc a -> b has a reduced cost: its cost plus the price of b less the price of a, the sink's price being 0.
-Prices are kept such that none is negative, so that Dijkstra's search holds and may stop at its goal.
+An edge is a possible pair: edge `e` joins household `problem.rows[e]` to helper `problem.cols[e]`. Household `k` has
+the edges from `problem.start[k]` up to `problem.start[k + 1]`, and wants `problem.demand[k]` helpers.
+
+Each wanted helper is one unit of flow from the household to the sink. The residual network has an arc for every
+change that can still be made to the plan:
+
+    household -> helper   make a pair               costs `cost[edge]`
+    helper -> sink        take one more household   costs `problem.load_cost[n]` for a helper who has n already
+    household -> sink     do without a helper       costs `problem.unmet_cost(k, n)` if k lacks n already
+
+A change that has been made can be undone along the opposite arc, at the negative of its cost.
+
+Dijkstra's search cannot handle negative costs, so every node has a price: a lower bound on the cost of getting from
+it to the sink, whose own price is 0. The search uses the reduced cost of an arc a -> b, which is its cost plus the
+price of b less the price of a. For example, an edge of cost 60 from a household priced 100 to a helper priced 120 has
+the reduced cost 60 + 120 - 100 = 80. The prices are kept such that no reduced cost is negative.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from heapq import heappop, heappush
 
 import numpy as np
@@ -18,8 +32,8 @@ HOUSEHOLD = 1
 SINK = 2
 Node = tuple[int, int]  # its kind (one of the three above) and its index
 NO_EDGE = -1  # an arc to or from the sink
-Arc = tuple[Node, int, int]  # to (or from) where, reduced cost, edge or NO_EDGE
-GOAL: Node = (SINK, 0)
+Arc = tuple[Node, int, int]  # the node at the other end, the reduced cost, and the edge or NO_EDGE
+GOAL: Node = (SINK, 0)  # the sink, at which both the forward and the backward search end
 
 
 class ResidualNetwork:
@@ -108,6 +122,7 @@ class ResidualNetwork:
         return len(self.get_households_of(helper))
 
     def _get_extra_household_cost(self, helper: int) -> int | None:
+        """Return the cost of giving a helper one more household, or None if the helper is full."""
         load = self.count_households_of(helper)
         if load >= int(self.problem.capacity[helper]):
             return None
@@ -118,16 +133,17 @@ class ResidualNetwork:
         kind, index = node
         price = int(self.price[kind][index])
         if kind == HELPER:
-            # A helper takes one more household, or hands one of its households on.
+            # helper -> sink: the helper takes one more household.
             load_cost = self._get_extra_household_cost(index)
             if load_cost is not None:
                 yield GOAL, load_cost - price, NO_EDGE
+            # helper -> household: the pair is broken, which refunds its cost, and the household must look elsewhere.
             for household, edge in self.get_households_of(index).items():
-                reverse_cost = int(self.price[HOUSEHOLD][household]) - int(self.cost[edge]) - price
-                yield (HOUSEHOLD, household), reverse_cost + self.toll, edge
+                reduced_cost = -int(self.cost[edge]) + int(self.price[HOUSEHOLD][household]) - price
+                yield (HOUSEHOLD, household), reduced_cost + self.toll, edge
             return
 
-        # A household turns to a helper that it does not have yet, or does without one.
+        # household -> helper: the household turns to a helper that it does not have yet.
         begin = int(self.problem.start[index])
         end = int(self.problem.start[index + 1])
         cols = self.problem.cols[begin:end]
@@ -137,16 +153,20 @@ class ResidualNetwork:
             if helper not in own_helpers and self.problem.capacity[helper]:
                 yield (HELPER, helper), reduced_costs[offset], begin + offset
 
+        # household -> sink: the household does without one more helper.
         left_out = int(self.unmet[index])
         if left_out < int(self.problem.demand[index]):
             yield GOAL, self.problem.unmet_cost(index, left_out) - price, NO_EDGE
 
     def _iter_incoming_arcs(self, node: Node) -> Iterator[Arc]:
-        """Yield the residual arcs into a node; an arc from the sink unloads a helper or serves an unmet need."""
+        """Yield the residual arcs into a node, each with the node that it comes from and its reduced cost.
+
+        Every reduced cost is written as the arc's cost, plus this node's `price`, less the other node's price.
+        """
         kind, index = node
         price = int(self.price[kind][index])
         if kind == HELPER:
-            # A helper is joined by a household that it does not have yet, or has one household less.
+            # household -> helper: a household that the helper does not have yet makes a pair.
             if index not in self._edges_of:
                 self._edges_of[index] = np.flatnonzero(self.problem.cols == index)
 
@@ -157,25 +177,30 @@ class ResidualNetwork:
                     reduced_cost = int(self.cost[edge]) + price - int(self.price[HOUSEHOLD][household])
                     yield (HOUSEHOLD, household), reduced_cost, edge
 
+            # sink -> helper: the helper has one household less, which refunds the load cost of the last one.
             load = self.count_households_of(index)
             if load:
-                yield GOAL, price - self.problem.load_cost[load - 1], NO_EDGE
+                yield GOAL, -self.problem.load_cost[load - 1] + price, NO_EDGE
 
             return
 
-        # A household is given up by one of its helpers, or gets a helper that it was missing.
+        # helper -> household: one of the household's pairs is broken, which refunds its cost.
         for helper, edge in self.get_helpers_of(index).items():
-            reduced_cost = price - int(self.cost[edge]) - int(self.price[HELPER][helper])
+            reduced_cost = -int(self.cost[edge]) + price - int(self.price[HELPER][helper])
             yield (HELPER, helper), reduced_cost + self.toll, edge
 
+        # sink -> household: the household gets a helper that it lacked, which refunds the last penalty.
         left_out = int(self.unmet[index])
         if left_out:
-            yield GOAL, price - self.problem.unmet_cost(index, left_out - 1), NO_EDGE
+            yield GOAL, -self.problem.unmet_cost(index, left_out - 1) + price, NO_EDGE
 
-    def _run_dijkstra(
-        self, origin: Node, arcs: Callable[[Node], Iterator[Arc]]
-    ) -> tuple[dict[Node, int], dict[Node, tuple[Node, int]]]:
-        """Search as far as the sink; return the settled nodes' distances, and the node and edge before each node."""
+    def _run_dijkstra(self, origin: Node, *, backwards: bool) -> tuple[dict[Node, int], dict[Node, tuple[Node, int]]]:
+        """Search as far as the sink; return the settled nodes' distances, and the node and edge before each node.
+
+        A forward search starts at a household that needs a helper. A search `backwards` follows the arcs against
+        their direction, from a helper who has room for one more household.
+        """
+        arcs = self._iter_incoming_arcs if backwards else self._iter_outgoing_arcs
         tentative_distances = {origin: 0}
         distances: dict[Node, int] = {}
         predecessors: dict[Node, tuple[Node, int]] = {}
@@ -190,8 +215,8 @@ class ResidualNetwork:
                 break
 
             for target, reduced_cost, edge in arcs(node):
-                if node == origin and target == GOAL and arcs == self._iter_incoming_arcs:
-                    continue  # the direct arc between the free slot and the sink moves nobody
+                if backwards and node == origin and target == GOAL:
+                    continue  # the helper would give up one unit of load only to take it on again, moving nobody
                 if target in distances:
                     continue
 
@@ -239,7 +264,7 @@ class ResidualNetwork:
 
         """
         origin = (HOUSEHOLD, household)
-        distances, predecessors = self._run_dijkstra(origin, self._iter_outgoing_arcs)
+        distances, predecessors = self._run_dijkstra(origin, backwards=False)
         path_cost = distances[GOAL]
         # Raising each settled node's price by its lead over the sink keeps all reduced costs from going negative.
         for (kind, index), distance in distances.items():
@@ -263,16 +288,23 @@ class ResidualNetwork:
             Edges along the chain from the helper on, joined and parted in turn; None when nothing is saved.
 
         """
+        # Everywhere else no reduced cost is negative, so any saving must come from the arc helper -> sink of the
+        # free slot. Its reduced cost is `load_cost - price`, which is negative only if the price is the higher.
         load_cost = self._get_extra_household_cost(helper)
         price = int(self.price[HELPER][helper])
         if load_cost is None or load_cost >= price:
             return None
 
-        origin = (HELPER, helper)
-        distances, predecessors = self._run_dijkstra(origin, self._iter_incoming_arcs)
-        # The free slot is worth `surplus`. A chain pays only if it costs less than that.
+        # Using that arc gains `surplus`, and bringing a household to the helper costs the path from the sink.
+        # For example, with price 300 and load cost 120, a chain pays only if its path costs less than 180.
         surplus = price - load_cost
+        origin = (HELPER, helper)
+        distances, predecessors = self._run_dijkstra(origin, backwards=True)
         path_cost = min(distances.get(GOAL, surplus), surplus)
+
+        # The helper's price falls by `path_cost`, and that of each node nearer than this by the difference, which
+        # keeps the other reduced costs from going negative. If no chain pays, this still has to be done: it brings
+        # the helper's price down to `load_cost`, so that the free slot's arc is no longer negative either.
         for (kind, index), distance in distances.items():
             if kind != SINK:
                 self.price[kind][index] -= max(0, path_cost - distance)

@@ -158,11 +158,19 @@ def _schedule_helper_week(
 ) -> tuple[list[Duty], list[tuple[str, str, int]]]:
     """Schedule one helper's week; return the visits, and (helper, household, count) for those that found no time.
 
-    Each visit is one unit of a flow: source -> wish -> a day of that wish -> block of time -> sink.
+    Each visit is one unit of a flow from the source to the sink. The arcs' capacities enforce the rules:
+
+        source -> wish               as many units as the wish has visits
+        wish -> a day of that wish   one unit, so that the household is visited at most once a day
+        that day -> block of time    one arc for each suitable slot; a unit on it is a visit in that slot
+        block of time -> sink        one unit, so that the helper makes one visit at a time
+        wish -> sink                 a costly bypass for the visits that find no time
+
+    A block of time stands for all slots with the same day and hours. The wishes share the blocks, but not the days.
     """
     wish_days, blocks = _list_days_and_blocks(wishes, slots_by_id, block_of, free_slot_ids)
 
-    # The nodes are numbered: source, sink, the wishes, each wish's days, then the blocks of time.
+    # `MinCostFlow` knows nodes by number: source, sink, the wishes, each wish's days, then the blocks of time.
     source = 0
     sink = 1
     first_wish_node = 2
@@ -186,12 +194,14 @@ def _schedule_helper_week(
         suitable_slots = [slots_by_id[slot_id] for slot_id in wish.slots & free_slot_ids]
         for slot in sorted(suitable_slots, key=lambda slot: (slot.day, slot.begin, slot.id)):
             cost = 0 if slot.id in wish.usual else CHANGED_TIME
-            arc = net.add_arc(day_nodes[index, slot.day], block_nodes[block_of[slot.id]], capacity=1, cost=cost)
+            day_node = day_nodes[index, slot.day]
+            block_node = block_nodes[block_of[slot.id]]
+            arc = net.add_arc(day_node, block_node, capacity=1, cost=cost)
             arcs.append((arc, Duty(wish.helper, wish.household, slot.id)))
 
-        for (wish_index, _day), node in day_nodes.items():
-            if wish_index == index:
-                net.add_arc(wish_node, node, capacity=1, cost=0)  # one visit a day
+        own_day_nodes = [node for (wish_index, _day), node in day_nodes.items() if wish_index == index]
+        for day_node in own_day_nodes:
+            net.add_arc(wish_node, day_node, capacity=1, cost=0)  # one visit a day
 
     net.send(source, sink, sum(max(0, wish.visits) for wish in wishes))
     duties = [duty for arc, duty in arcs if net.get_arc_flow(arc)]

@@ -1,4 +1,13 @@
-"""The exact solver of the helper-household pairing problem."""
+"""The exact solver of the helper-household pairing problem.
+
+An edge is a possible pair: edge `e` joins household `problem.rows[e]` to helper `problem.cols[e]`. A helper's first,
+second ... household adds `problem.load_cost[0]`, `[1]` ... to the cost. Household `k` wants `problem.demand[k]`
+helpers (one, if `problem.wanted` is None), and `problem.units` is the sum of these. A missing helper costs a penalty:
+the household's risk times `problem.unmet`, which is larger than all other costs together.
+
+A dual price is what it would cost to find a household one more helper, or to give a helper one more household.
+The prices guide the search, and afterwards let `verify` prove that no cheaper plan exists.
+"""
 
 from __future__ import annotations
 
@@ -13,18 +22,24 @@ FLOAT64_EXACT_LIMIT = 2**53
 
 
 def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
-    """Assign helpers one at a time by shortest augmenting paths, the highest-risk households first."""
-    # To begin with, a helper costs her first load, and a household the least of its penalty and its edges.
+    """Assign helpers one at a time by shortest augmenting paths, the highest-risk households first.
+
+    Return the edges that are pairs, the households' dual prices and the helpers' dual prices.
+    """
+    # The search requires that no option is cheaper than the price says, so each price starts at the cheapest option.
+    # For a helper that is the first household. For a household it is its best edge, or else its penalty.
     helper_price = np.full(len(problem.helpers), problem.load_cost[0], np.int64)
     household_price = problem.risk * problem.unmet
-    edge_prices = cost + helper_price[problem.cols]
-    np.minimum.at(household_price, problem.rows, edge_prices)
+    offer_by_edge = cost + helper_price[problem.cols]
+    np.minimum.at(household_price, problem.rows, offer_by_edge)  # each household keeps the lowest of its offers
 
     network = ResidualNetwork(problem, cost, household_price, helper_price)
     for household in np.argsort(-problem.risk, kind="stable").tolist():
         for _ in range(int(problem.demand[household])):
             network.assign_helper_to(household)
 
+    # The search's own prices are only lower bounds. Those of the plan are computed from the finished pairs alone,
+    # which also checks the result: it fails if some cycle of moves would make the plan cheaper.
     edges = network.list_paired_edges()
     used = np.zeros(len(problem.rows), bool)
     used[edges] = True
@@ -69,8 +84,16 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
     --------
     >>> from mulin.engines.pairing import Problem, verify
     >>> ints = lambda *values: np.array(values, np.int64)
-    >>> two = Problem(["h1", "h2"], ["a", "b"], ints(0, 0, 1), ints(0, 1, 0), ints(60, 90, 70), ints(1, 1), ints(1, 4))
-    >>> plan = solve(two)
+    >>> two = Problem(
+    ...     helpers=["h1", "h2"],
+    ...     households=["a", "b"],
+    ...     rows=ints(0, 0, 1),  # edge 0 joins a to h1, edge 1 joins a to h2, and edge 2 joins b to h1
+    ...     cols=ints(0, 1, 0),
+    ...     cost=ints(60, 90, 70),
+    ...     capacity=ints(1, 1),
+    ...     risk=ints(1, 4),
+    ... )
+    >>> plan = solve(two)  # b can only have h1, so a gets h2
     >>> plan.edges.tolist(), verify(two, plan).optimal
     ([1, 2], True)
 
@@ -81,7 +104,8 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
     # SciPy's matching assigns exactly one column per row, so any other demand needs the Python solver.
     has_other_demand = problem.wanted is not None and bool((problem.demand != 1).any())
     cost = discount_costs_of_current_pairs(problem, stability)
-    highest_penalty = 2 * RISK_CLASSES * problem.unmet  # the most that `Problem.unmet_cost` returns
+    # A risk is at most `RISK_CLASSES`, and that much again is added to it for the loss of a household's last helper.
+    highest_penalty = 2 * RISK_CLASSES * problem.unmet
     exceeds_float64 = highest_penalty * max(1, problem.units) >= FLOAT64_EXACT_LIMIT  # SciPy computes in float64
     is_beyond_csgraph = has_other_demand or exceeds_float64
     if backend == "csgraph" and is_beyond_csgraph:

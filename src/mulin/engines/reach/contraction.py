@@ -72,32 +72,48 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
 
 
 def _link_half_edges(tail: Ints, keep: Bools) -> Ints:
-    """Return the half-edge on which the walk goes on after each one; the last of a chain is its own successor."""
+    """Return the half-edge on which the walk goes on after each one; the last of a chain is its own successor.
+
+    For example, take the segments 0-1 and 2-1. Their half-edges are number 0 (from point 0 to 1), 1 (1 to 0),
+    2 (2 to 1) and 3 (1 to 2), so `tail` is [0, 1, 2, 1]. At point 1, half-edge 0 goes on as 3, and 2 goes on as 1.
+    The result is [3, 1, 1, 3].
+    """
     half_edges = np.arange(len(tail))
     segments_at_point = np.bincount(tail, minlength=len(keep))
     through_points = np.flatnonzero((segments_at_point == 2) & ~keep)
 
-    # Two half-edges leave a through point. The assignment keeps one of them, and their sum gives the other.
+    # Two half-edges leave a through point; in the example, 1 and 3. Both are assigned to the point's one cell, so
+    # only one of them stays there, say 3. Their sum is 4, which gives the other: 4 - 3 = 1.
     one_half_at_point = np.zeros(len(keep), np.int64)
     one_half_at_point[tail] = half_edges
     sum_at_point = np.bincount(tail, weights=half_edges, minlength=len(keep))
     one_half = one_half_at_point[through_points]
     other_half = sum_at_point[through_points].astype(np.int64) - one_half
 
-    # Whoever arrives along one of the two segments leaves along the other.
+    # The reverse of a half-edge that leaves a point arrives there. Whoever arrives along one of the two segments
+    # leaves along the other.
+    arriving_along_one = one_half ^ 1
+    arriving_along_other = other_half ^ 1
     successor = half_edges.copy()
-    successor[one_half ^ 1] = other_half
-    successor[other_half ^ 1] = one_half
+    successor[arriving_along_one] = other_half
+    successor[arriving_along_other] = one_half
     return successor
 
 
 def _build_chains(tail: Ints, chain_end: Ints, steps_to_end: Ints) -> Chains:
-    """Put the segments in the order of their chains; the three arrays are by half-edge."""
+    """Put the segments in the order of their chains; the three arrays are by half-edge.
+
+    A chain is identified by its last half-edge, `chain_end`. For the segments 0-1 and 2-1, `chain_end` is
+    [3, 1, 1, 3]. The chain that ends in half-edge 1 is kept. It walks half-edge 2 (segment 1, forwards) and then
+    half-edge 1 (segment 0, backwards), so `order` is [1, 0] and the one edge runs from point 2 to point 0.
+    """
     segment_count = len(tail) // 2
+    forward_halves = 2 * np.arange(segment_count)
+    backward_halves = forward_halves + 1
 
     # Every chain is found in both directions: keep the one whose last half-edge has the lower number.
-    forward = chain_end[0::2] < chain_end[1::2]  # (S,)
-    chosen_halves = 2 * np.arange(segment_count) + ~forward  # 2 i if forward, else 2 i + 1
+    forward = chain_end[0::2] < chain_end[1::2]  # by segment: the even half-edge's end against the odd one's
+    chosen_halves = np.where(forward, forward_halves, backward_halves)
 
     # Sort by chain, and within a chain by falling distance to its end; the last key sorts first.
     chain_of_segment = chain_end[chosen_halves]
@@ -105,6 +121,7 @@ def _build_chains(tail: Ints, chain_end: Ints, steps_to_end: Ints) -> Chains:
     starts_chain = np.diff(chain_of_segment[order], prepend=-1) != 0  # -1 is no chain, so the first segment starts one
     start = np.concatenate([np.flatnonzero(starts_chain), [segment_count]])
 
+    # `start` holds positions in `order`: where each chain begins, and lastly where the final one ends.
     ordered_halves = chosen_halves[order]
     first_halves = ordered_halves[start[:-1]]
     last_halves = ordered_halves[start[1:] - 1]

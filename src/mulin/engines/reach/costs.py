@@ -2,6 +2,14 @@
 
 Because every cost is an integer, SciPy and an update after a change give the same answer
 to the bit, and a shortest path is a set of equations anybody can check.
+
+A segment is a straight piece of a way, from point a to point b. An edge is a run of segments from junction u to
+junction v, and an arc is an edge walked in one direction. Array shapes count S segments, E edges and N junctions.
+Edge e consists of the segments from `net.seg_start[e]` up to `net.seg_start[e + 1]`, each pointing from u towards v.
+
+The searches run on a sparse N by N matrix. A slot is one stored cell of it, shared by all arcs between the same two
+junctions in the same direction. `net.topology` puts the arc u -> v in row v and column u, so a search that goes from
+row to column moves against the direction of walking.
 """
 
 from __future__ import annotations
@@ -21,8 +29,10 @@ from mulin.engines.reach.ways import NO_HEIGHT, Spot, Way
 
 Ints = NDArray[np.int64]
 Times = NDArray[np.int32]
-UNREACHED = 2**31 - 1
-BLOCKED = 1 << 42  # a sum of segments that holds it is blocked; two million of them still fit into 64 bits
+UNREACHED = 2**31 - 1  # "impassable" or "not reached" in the 32-bit times of arcs and junctions
+# "Impassable" in the 64-bit times of segments. These are added up, and a sum that includes it is at least as large.
+# Two million of them still fit into 64 bits.
+BLOCKED = 1 << 42
 WEEK = 7 * 24 * 60
 
 
@@ -71,12 +81,18 @@ class Costs:
 
     @cached_property
     def to_goal(self) -> Times:
-        """Return the arc weights for searching backwards from a destination, shape (slots,)."""
+        """Return the slots' weights for searching backwards from a destination.
+
+        The matrix already leads against the direction of walking, so each slot takes the time of its own arc.
+        """
         return self._min_over_parallel_arcs(self.arc_ms)
 
     @cached_property
     def from_start(self) -> Times:
-        """Return the arc weights for searching forwards from a starting point, shape (slots,)."""
+        """Return the slots' weights for searching forwards from a starting point.
+
+        The step from row v to column u must now cost the walk v -> u, so each slot takes the time of the opposite arc.
+        """
         edge_count = len(self.net.u)
         reversed_arc_ms = np.concatenate([self.arc_ms[edge_count:], self.arc_ms[:edge_count]])
         return self._min_over_parallel_arcs(reversed_arc_ms)
@@ -106,15 +122,20 @@ class Costs:
         return scipy.sparse.csr_array((float_weights, topology.indices, topology.indptr), shape=(size, size))
 
     def part(self, segment: Ints, along_mm: Ints) -> tuple[Ints, Ints]:
-        """Return the milliseconds from a segment's start to a point on it, and from that point back."""
+        """Return the milliseconds from each segment's point a to a spot `along_mm` into it, and from there back to a.
+
+        The time is in proportion to the distance: 2 m into a segment of 10 m and 8000 ms take 1600 ms. A blocked
+        segment shares out `BLOCKED` in the same way, so that 0 mm of it are free and all of it is `BLOCKED`. That
+        number is so large that even 1 mm of a blocked segment of 50 m takes more than a day.
+        """
         length = np.maximum(self.net.length_mm[segment], 1)
 
         def compute_partial_ms(whole_ms: Ints) -> Ints:
-            # Any millimetre of a blocked segment costs more than a day, so that entering it gives no way through.
-            blocked_ms = np.where(along_mm >= length, BLOCKED, BLOCKED // length * along_mm)
+            # `BLOCKED * along_mm` could overflow, so a blocked segment is divided first and kept out of `open_ms`.
             is_blocked = whole_ms >= BLOCKED
-            passable_ms = np.minimum(whole_ms, BLOCKED) % BLOCKED  # 0 if blocked, so that the product cannot overflow
-            open_ms = passable_ms * along_mm // length
+            blocked_ms_per_mm = BLOCKED // length
+            blocked_ms = np.where(along_mm >= length, BLOCKED, blocked_ms_per_mm * along_mm)
+            open_ms = np.where(is_blocked, 0, whole_ms) * along_mm // length
             return np.where(is_blocked, blocked_ms, open_ms)
 
         return compute_partial_ms(self.ahead[segment]), compute_partial_ms(self.back[segment])

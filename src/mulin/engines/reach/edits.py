@@ -1,4 +1,13 @@
-"""Manual edits to the surveyed map: gates, paths, ramps and closures that only local people know."""
+"""Manual edits to the surveyed map: gates, paths, ramps and closures that only local people know.
+
+The map, `RawWays`, is a set of parallel arrays. A point is an index into `lon7`, `lat7`, `height_cm`, `spot` and
+`point_id`. A way is an index into `flags`, `way_id` and `name`. `refs` lists the points of all ways one after another,
+and way `w` is `refs[start[w]:start[w + 1]]`. For example, `refs` [7, 8, 9, 8, 5] with `start` [0, 3, 5] holds the
+ways 7-8-9 and 8-5.
+
+A position is an index into `refs`. A segment, or step, is known by the position of its first point, and `length_mm`
+gives its length at that position; 0 means the straight-line distance.
+"""
 
 from __future__ import annotations
 
@@ -156,7 +165,10 @@ def _find_junction_points(raw: RawWays) -> NDArray[np.bool_]:
 def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
     """Make the stretch between the junctions around a segment a way of its own, and return its index."""
     way = _find_way_of_segment(raw, step)
-    inner_positions = np.arange(raw.start[way] + 1, raw.start[way + 1] - 1)
+    # The way's own two ends need no cut.
+    first_position = raw.start[way]
+    last_position = raw.start[way + 1] - 1
+    inner_positions = np.arange(first_position + 1, last_position)
     is_junction = _find_junction_points(raw)
     inner_points = raw.refs[inner_positions]
     junction_positions = inner_positions[is_junction[inner_points]]
@@ -173,19 +185,29 @@ def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
 
 
 def _cut_way(raw: RawWays, way: int, position: int) -> RawWays:
-    """Cut a way in two at a position in `refs`; the second part gets the index `way + 1`."""
-    # The point at the cut is listed twice: it ends the first part and begins the second.
+    """Cut a way in two at a position in `refs`; the second part gets the index `way + 1`.
+
+    The point at the cut is listed twice: it ends the first part and begins the second. For example, cutting the way
+    7-8-9 at position 1 turns `refs` [7, 8, 9] into [7, 8, 8, 9], and `start` [0, 3] into [0, 2, 4].
+    """
     refs = np.insert(raw.refs, position, raw.refs[position])
-    second_part_start = position + 1
+    length_mm = np.insert(raw.length_mm, position, 0)  # no segment starts at the last point of the first part
+
+    # The later ways now start one position further on, and the second part starts at the repeated point.
     shifted_starts = np.where(raw.start > position, raw.start + 1, raw.start)
+    start = np.insert(shifted_starts, way + 1, position + 1)
+
+    def repeat_for_second_part(values_by_way: Ints) -> Ints:
+        return np.insert(values_by_way, way, values_by_way[way])
+
     return replace(
         raw,
         refs=refs,
-        length_mm=np.insert(raw.length_mm, position, 0),
-        start=np.insert(shifted_starts, way + 1, second_part_start),
-        flags=np.insert(raw.flags, way, raw.flags[way]),
-        way_id=np.insert(raw.way_id, way, raw.way_id[way]),
-        name=np.insert(raw.name, way, raw.name[way]),
+        length_mm=length_mm,
+        start=start,
+        flags=repeat_for_second_part(raw.flags),
+        way_id=repeat_for_second_part(raw.way_id),
+        name=repeat_for_second_part(raw.name),
     )
 
 

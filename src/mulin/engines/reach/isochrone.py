@@ -1,10 +1,21 @@
-"""Isochrones: the areas one can walk to from a point within given times."""
+"""Isochrones: the areas one can walk to from a point within given times.
+
+An edge of the network runs from junction u to junction v, and consists of straight segments with consecutive numbers.
+Each segment runs from its point a to its point b, in the direction of the edge:
+
+    u = a--b a--b a--b = v
+
+`cost.ahead` is each segment's time from a to b, and `cost.back` its time from b to a. `cost.sum_ahead[s]` and
+`cost.sum_back[s]` are the totals of all segments before segment s. A position on a segment is measured in millimetres
+from a. The origin is snapped to such a position, `origin.along_mm` on `origin.segment`.
+"""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 import shapely
@@ -21,6 +32,14 @@ from mulin.engines.reach.ways import metres_per_degree
 
 Ints = NDArray[np.int64]
 Floats = NDArray[np.float64]
+
+
+class _SegmentParts(NamedTuple):
+    """Stretches of segments as parallel arrays: stretch i covers `segment[i]` from `from_mm[i]` to `to_mm[i]`."""
+
+    segment: Ints
+    from_mm: Ints
+    to_mm: Ints
 
 
 @dataclass(frozen=True)
@@ -118,35 +137,41 @@ def _build_reachable_area(
 
 def _find_reachable_segment_parts(
     cost: Costs, origin: Snap, junction_ms: NDArray[np.int32], limit_ms: int
-) -> tuple[Ints, Ints, Ints]:
-    """Return the reached parts of segments as (segment, from mm, to mm), without overlap."""
+) -> _SegmentParts:
+    """Return the reached parts of segments, without overlap; `junction_ms` is when each junction is reached."""
     net = cost.net
     edge = net.seg_edge
     size = len(net.seg_a)
     arrival_ms = np.where(junction_ms < UNREACHED, junction_ms.astype(np.int64), BLOCKED)
 
-    # When each segment's end a is reached from its edge's junction u, and its end b from junction v.
-    # The difference of two running sums is the time of the segments between them.
+    # A walker reaches a segment's point a from junction u, over the edge's earlier segments, and its point b from
+    # junction v, over the later ones. The difference of two running sums is the time of the segments between them.
     first_of_edge = net.seg_start[edge]
     past_last_of_edge = net.seg_start[edge + 1]
     segments = np.arange(size)
-    arrival_at_a_ms = arrival_ms[net.u[edge]] + cost.sum_ahead[segments] - cost.sum_ahead[first_of_edge]
-    arrival_at_b_ms = arrival_ms[net.v[edge]] + cost.sum_back[past_last_of_edge] - cost.sum_back[segments + 1]
+    u_to_a_ms = cost.sum_ahead[segments] - cost.sum_ahead[first_of_edge]
+    v_to_b_ms = cost.sum_back[past_last_of_edge] - cost.sum_back[segments + 1]
+    arrival_at_a_ms = arrival_ms[net.u[edge]] + u_to_a_ms
+    arrival_at_b_ms = arrival_ms[net.v[edge]] + v_to_b_ms
 
     # Each segment is walked from a and from b. Where the two meet, the part from a covers it and the other is empty.
     length = net.length_mm
     walked_from_a_mm = _compute_distance_walked(limit_ms - arrival_at_a_ms, cost.ahead, length)
     walked_from_b_mm = _compute_distance_walked(limit_ms - arrival_at_b_ms, cost.back, length)
     is_fully_reached = walked_from_a_mm + walked_from_b_mm >= length
-    parts_from_a = (segments, np.zeros(size, np.int64), np.where(is_fully_reached, length, walked_from_a_mm))
-    parts_from_b = (segments, np.where(is_fully_reached, length, length - walked_from_b_mm), length)
+    parts_from_a = _SegmentParts(
+        segments, from_mm=np.zeros(size, np.int64), to_mm=np.where(is_fully_reached, length, walked_from_a_mm)
+    )
+    parts_from_b = _SegmentParts(
+        segments, from_mm=np.where(is_fully_reached, length, length - walked_from_b_mm), to_mm=length
+    )
     pieces = [parts_from_a, parts_from_b]
     if origin.edge[0] >= 0:
         pieces = _add_reachable_parts_of_start_edge(cost, origin, limit_ms, pieces)
 
-    segment, low, high = (np.concatenate(column) for column in zip(*pieces, strict=True))
-    is_non_empty = high > low
-    return segment[is_non_empty], low[is_non_empty], high[is_non_empty]
+    segment, from_mm, to_mm = (np.concatenate(column) for column in zip(*pieces, strict=True))
+    is_non_empty = to_mm > from_mm
+    return _SegmentParts(segment[is_non_empty], from_mm[is_non_empty], to_mm[is_non_empty])
 
 
 def _compute_distance_walked(remaining_ms: Ints, segment_ms: Ints, length: Ints) -> Ints:
@@ -170,27 +195,28 @@ def _walk_along_start_edge(cost: Costs, origin: Snap, limit_ms: int) -> list[tup
     edge = int(origin.edge[0])
     origin_segment = int(origin.segment[0])
     edge_segments = range(int(net.seg_start[edge]), int(net.seg_start[edge + 1]))
-    offset_ms = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])
+    offset_ms = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])  # from the origin onto its way
 
-    # Forwards from the origin to the end of its edge.
+    # `cost.part` times the stretch between a segment's point a and a position on it, in both directions.
+    # Forwards the walker covers the rest of the segment, from that position to b, and so on to the end of the edge.
     own_parts: list[tuple[int, int, int]] = []
     spent_ms = offset_ms
     begin_mm = int(origin.along_mm[0])
     for seg in range(origin_segment, edge_segments.stop):
-        ahead_ms, _back_ms = cost.part(np.array([seg]), np.array([begin_mm]))
-        rest_ms = int(cost.ahead[seg]) - int(ahead_ms[0])
+        a_to_begin_ms, _begin_to_a_ms = cost.part(np.array([seg]), np.array([begin_mm]))
+        rest_ms = int(cost.ahead[seg]) - int(a_to_begin_ms[0])
         rest_mm = int(net.length_mm[seg]) - begin_mm
         walked_mm = _compute_distance_walked_on_part(limit_ms - spent_ms, rest_ms, rest_mm)
         own_parts.append((seg, begin_mm, begin_mm + walked_mm))
         spent_ms += rest_ms
         begin_mm = 0
 
-    # Backwards from the origin to the start of its edge.
+    # Backwards the walker covers that very stretch, from the position to a, and so on to the start of the edge.
     spent_ms = offset_ms
     for seg in range(origin_segment, edge_segments.start - 1, -1):
         end_mm = int(origin.along_mm[0]) if seg == origin_segment else int(net.length_mm[seg])
-        _ahead_ms, back_ms = cost.part(np.array([seg]), np.array([end_mm]))
-        rest_ms = int(back_ms[0])
+        _a_to_end_ms, end_to_a_ms = cost.part(np.array([seg]), np.array([end_mm]))
+        rest_ms = int(end_to_a_ms[0])
         walked_mm = _compute_distance_walked_on_part(limit_ms - spent_ms, rest_ms, end_mm)
         own_parts.append((seg, end_mm - walked_mm, end_mm))
         spent_ms += rest_ms
@@ -199,8 +225,8 @@ def _walk_along_start_edge(cost: Costs, origin: Snap, limit_ms: int) -> list[tup
 
 
 def _add_reachable_parts_of_start_edge(
-    cost: Costs, origin: Snap, limit_ms: int, pieces: list[tuple[Ints, Ints, Ints]]
-) -> list[tuple[Ints, Ints, Ints]]:
+    cost: Costs, origin: Snap, limit_ms: int, pieces: list[_SegmentParts]
+) -> list[_SegmentParts]:
     """Add the stretches walked outwards from the origin along its own edge, merging those that overlap."""
     net = cost.net
     edge = int(origin.edge[0])
@@ -210,7 +236,7 @@ def _add_reachable_parts_of_start_edge(
     other_pieces = []
     for segments, lows, highs in pieces:
         on_edge = net.seg_edge[segments] == edge
-        other_pieces.append((segments[~on_edge], lows[~on_edge], highs[~on_edge]))
+        other_pieces.append(_SegmentParts(segments[~on_edge], lows[~on_edge], highs[~on_edge]))
         own_parts.extend(zip(segments[on_edge].tolist(), lows[on_edge].tolist(), highs[on_edge].tolist(), strict=True))
 
     merged_parts: list[tuple[int, int, int]] = []
@@ -219,7 +245,7 @@ def _add_reachable_parts_of_start_edge(
         merged_parts.extend((seg, low, high) for low, high in _merge_intervals(stretches))
 
     segments, lows, highs = np.array(merged_parts, np.int64).reshape(-1, 3).T
-    return [*other_pieces, (segments, lows, highs)]
+    return [*other_pieces, _SegmentParts(segments, lows, highs)]
 
 
 def _merge_intervals(stretches: list[tuple[int, int]]) -> list[tuple[int, int]]:
