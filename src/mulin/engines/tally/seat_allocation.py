@@ -148,13 +148,16 @@ class _ElectedBody:
     def fill_seats(self, running: list[Outcome], seats: int) -> tuple[dict[str, Outcome], int]:
         """Fill seats in order of votes; return each candidate's outcome and the number of seats left to ties.
 
-        `running` is sorted, most votes first. Candidates with equal votes are decided together.
+        `running` is sorted, most votes first. Candidates with equal votes are decided together. Near relatives may not
+        serve together, so such a group needs only as many seats as it has members who could all serve. For example, if
+        A, B and C are level and A and B are relatives, they need two seats. With two seats free, C is elected and the
+        other seat waits for a vote between A and B. With one seat free, all three are tied for it.
         """
         outcomes: dict[str, Outcome] = {}
         names_ahead: list[str] = []  # who has more votes and is elected or tied
         free_seats = seats
         tied_seats = 0
-        last_seat_votes = 0
+        last_seat_votes = 0  # the votes of the last group that got seats, which an outvoted candidate fell short of
         for votes, candidates in groupby(running, key=lambda outcome: outcome.votes):
             contenders = []
             for outcome in candidates:
@@ -166,25 +169,25 @@ class _ElectedBody:
                 else:
                     contenders.append(outcome)
 
-            names = [outcome.name for outcome in contenders]
-            seats_claimed = self.count_max_unrelated(names)
+            contender_names = [outcome.name for outcome in contenders]
+            seats_needed = self.count_max_unrelated(contender_names)
             for outcome in contenders:
-                if seats_claimed > free_seats:
+                if seats_needed > free_seats:
                     reason = Reason.TIED
-                elif self.find_relative_among(outcome.name, names):
+                elif self.find_relative_among(outcome.name, contender_names):
                     reason = Reason.TIED_RELATIVES
                 else:
                     reason = Reason.ELECTED
                 outcomes[outcome.name] = replace(outcome, reason=reason)
 
             # The contenders use up their seats even if tied; those that nobody won wait for another vote.
-            seats_taken = min(seats_claimed, free_seats)
-            seats_won = sum(outcomes[name].elected for name in names)
-            tied_seats += seats_taken - seats_won
-            free_seats -= seats_taken
+            seats_used = min(seats_needed, free_seats)
+            elected_count = sum(outcomes[name].elected for name in contender_names)
+            tied_seats += seats_used - elected_count
+            free_seats -= seats_used
             if contenders:
                 last_seat_votes = votes
-            names_ahead += names
+            names_ahead += contender_names
 
         return outcomes, tied_seats
 
@@ -213,23 +216,30 @@ class _ElectedBody:
             for outcome in running
             if outcome.name not in elected_women and not self.find_relative_among(outcome.name, elected_women)
         ]
-        outcomes, tied_other_seats = self.fill_seats(other_candidates, seats - reserved_seats)
+        other_outcomes, tied_other_seats = self.fill_seats(other_candidates, seats - reserved_seats)
 
-        # Merge the two contests, and say where the quota made the difference.
+        # Each candidate's outcome is that of the second contest, except where the quota made a difference.
+        outcomes = dict(other_outcomes)
         for outcome in running:
             name = outcome.name
             if name in elected_women:
                 reason = Reason.ELECTED if without_quota[name].elected else Reason.WOMANS_SEAT
                 outcomes[name] = replace(outcome, reason=reason)
-            elif name not in outcomes:  # left out of the second contest, as a relative of an elected woman
+                continue
+            if name not in other_outcomes:  # left out of the second contest, as a relative of an elected woman
                 relative = self.find_relative_among(name, elected_women)
                 outcomes[name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
-            elif outcomes[name].reason == Reason.OUTVOTED:
-                if name in womens_outcomes and womens_outcomes[name].tied:  # she may still win a reserved seat
-                    outcomes[name] = womens_outcomes[name]
-                elif without_quota[name].elected or without_quota[name].tied:  # lost only because of the quota
-                    outcomes[name] = replace(outcome, reason=Reason.SEAT_KEPT)
+                continue
 
+            is_outvoted = other_outcomes[name].reason == Reason.OUTVOTED
+            is_tied_for_reserved_seat = name in womens_outcomes and womens_outcomes[name].tied
+            had_chance_without_quota = without_quota[name].elected or without_quota[name].tied
+            if is_outvoted and is_tied_for_reserved_seat:
+                outcomes[name] = womens_outcomes[name]
+            elif is_outvoted and had_chance_without_quota:
+                outcomes[name] = replace(outcome, reason=Reason.SEAT_KEPT)
+
+        # The two counts describe the open seats and may overlap: a reserved seat for which women are tied is in both.
         return _Allocation(
             outcomes, tied_other_seats + tied_womens_seats, kept_for_women=reserved_seats - len(elected_women)
         )
@@ -368,12 +378,16 @@ def decide(
 
         body.post_by_member.update({outcome.name: post.key for outcome in post_outcomes if outcome.elected})
         if rules.carry_down:  # the votes for those not elected also count under the lower posts
-            not_elected = [outcome for outcome in post_outcomes if not outcome.elected]
-            carried_votes.update({outcome.name: outcome.votes - outcome.carried for outcome in not_elected})
+            for outcome in post_outcomes:
+                if not outcome.elected:
+                    votes_for_this_post = outcome.votes - outcome.carried
+                    carried_votes[outcome.name] += votes_for_this_post
 
         outcomes += post_outcomes
         seated[post.key] = tuple(name for name, key in body.post_by_member.items() if key == post.key)
-        open_seats[post.key] = post.seats + len(post.held) - len(seated[post.key])
+        # `post.seats` are only those that this vote is to fill, and `post.held` names the winners of earlier votes.
+        total_seats = post.seats + len(post.held)
+        open_seats[post.key] = total_seats - len(seated[post.key])
 
     return Result(
         faults=vote_faults,

@@ -7,10 +7,12 @@ measured in training on examples the model had not seen.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 
 from mulin.engines.text.evidence import Term, extract_influential_terms
+from mulin.engines.text.linear import TextFeatures
 from mulin.engines.text.model import MAX_MESSAGE_LENGTH, Model
 from mulin.engines.text.ngrams import normalize_without_spaces
 
@@ -33,6 +35,13 @@ class Ranking:
     suggestions: tuple[Suggestion, ...]
     margin: float
     sure: bool
+
+
+class _Part(NamedTuple):
+    """A message's title or detail, with the features that its classifier found in it."""
+
+    text: str
+    features: TextFeatures
 
 
 def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reasons: int = 5) -> Ranking:
@@ -65,29 +74,37 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
 
     # The title and the detail each have their own classifier, and the two scores of a category are added.
     classifiers_and_parts = [(model.title, title), (model.detail, detail)]
-    readings = [(part, classifier.extract_features(part)) for classifier, part in classifiers_and_parts if part]
-    if readings:
-        scores = np.sum([reading.values() for _, reading in readings], axis=0)
+    parts = [_Part(part, classifier.extract_features(part)) for classifier, part in classifiers_and_parts if part]
+    if parts:
+        scores_of_parts = [part.features.values() for part in parts]  # each is an array with a score for every label
+        scores = np.sum(scores_of_parts, axis=0)
     else:
         scores = model.title.weights[-1] + model.detail.weights[-1]  # the last row of the weights is the bias
     best_first = np.argsort(-scores, kind="stable")  # indexes into `model.labels`
     margin = float(scores[best_first[0]] - scores[best_first[1]]) if len(best_first) > 1 else 0.0
 
-    top_indexes = best_first[:most].tolist()
-    # Each part's influence has a row for each of these categories and a column for each character.
-    influences = [(part, reading.compute_character_influence(len(part), top_indexes)) for part, reading in readings]
-    suggestions = []
-    for rank, index in enumerate(top_indexes):
-        terms: list[Term] = []
-        for part, influence in influences:
-            terms += extract_influential_terms(part, influence[rank], reasons)
-        evidence = _merge_terms(terms)[:reasons]
-        suggestions.append(Suggestion(model.labels[index], float(scores[index]), evidence))
+    top_label_indexes = best_first[:most].tolist()
+    evidence_by_rank = _collect_evidence(parts, top_label_indexes, max_terms=reasons)
+    suggestions = [
+        Suggestion(model.labels[label_index], float(scores[label_index]), evidence)
+        for label_index, evidence in zip(top_label_indexes, evidence_by_rank, strict=True)
+    ]
 
     quality = model.qualities.get(classify_message_by_parts(title, detail))
     has_evidence = bool(suggestions and suggestions[0].evidence)
     sure = quality is not None and margin >= quality.margin and has_evidence
     return Ranking(tuple(suggestions), margin, sure)
+
+
+def _collect_evidence(parts: list[_Part], label_indexes: list[int], *, max_terms: int) -> list[tuple[Term, ...]]:
+    """Return, for each of the labels in turn, the words of the message that support it most."""
+    terms_by_label: list[list[Term]] = [[] for _label_index in label_indexes]
+    for part in parts:
+        # The influence has a row for each of the labels and a column for each character of the text.
+        influence = part.features.compute_character_influence(len(part.text), label_indexes)
+        for terms, label_influence in zip(terms_by_label, influence, strict=True):
+            terms.extend(extract_influential_terms(part.text, label_influence, max_terms))
+    return [_merge_terms(terms)[:max_terms] for terms in terms_by_label]
 
 
 def _merge_terms(terms: list[Term]) -> tuple[Term, ...]:

@@ -82,20 +82,23 @@ class TextFeatures:
         ndarray of float64, shape (chosen, length of the text)
         """
         influence = np.zeros((len(chosen), length))
-        if not len(self.held):
+        known_columns = self.held  # the text's m distinct n-grams that the classifier knows, ascending
+        if not len(known_columns):
             return influence
 
         # Shape (m, chosen): how much each distinct n-gram favours a class over the mean of all classes.
         class_advantage = self.weights[:, list(chosen)] - self.weights.mean(axis=1, keepdims=True)
-        part_per_occurrence = self.parts / self.counts
-        per_occurrence = (part_per_occurrence[:, None] * class_advantage).T  # (chosen, m)
+        vector_entry_per_occurrence = self.parts / self.counts  # (m,)
+        per_occurrence = (vector_entry_per_occurrence[:, None] * class_advantage).T  # (chosen, m)
 
         for columns in self.columns:  # the n-grams of one size, in reading order
             ngram_count = len(columns)
-            ngram_size = length - ngram_count + 1
+            ngram_size = length - ngram_count + 1  # a text of 5 characters has 4 n-grams of size 2
             is_known = columns >= 0
-            # An unknown n-gram (-1) looks up the first feature, and np.where then discards what it found.
-            feature_indices = np.searchsorted(self.held, columns.clip(min=self.held[0]))
+            # Find which of the m each n-gram is. An unknown one (-1) gets the first, and np.where then discards it.
+            columns_or_first = columns.clip(min=known_columns[0])
+            feature_indices = np.searchsorted(known_columns, columns_or_first)
+            # Shape (chosen, ngram_count): what each n-gram gives to every one of its characters.
             per_character = np.where(is_known, per_occurrence[:, feature_indices], 0) / ngram_size
             # The n-gram at position i covers the characters i to i + ngram_size - 1.
             for offset in range(ngram_size):

@@ -1,7 +1,7 @@
 """The message categoriser: its trained classifiers, their measured quality, and its serialised form.
 
-A title view and a detail view are linear support vector machines over character n-grams; their decision values are
-added. It is trained on the workers' own decisions, and starts from the words of the categories.
+A message's title and its detail each have a classifier, a linear support vector machine over character n-grams. Their
+decision values are added. The model is trained on the workers' own decisions, and starts from the categories' words.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ class Model:
     labels
         The categories, sorted.
     title, detail
-        The two views.
+        The two classifiers.
     examples
         How many examples it was trained on.
     qualities
@@ -85,11 +85,11 @@ class Model:
         """
         values = np.zeros((len(titles), len(self.labels)), np.float32)
         is_empty = np.array([not title and not detail for title, detail in zip(titles, details, strict=True)], bool)
-        for view, texts in ((self.title, titles), (self.detail, details)):
-            # A view scores the messages that have its text; a message with neither text is scored by both views.
+        for classifier, texts in ((self.title, titles), (self.detail, details)):
+            # A classifier scores the messages that have its text; a message with neither text is scored by both.
             has_text = np.array([bool(text) for text in texts], bool)
             rows = np.flatnonzero(has_text | is_empty)
-            values[rows] += view.values([texts[row] for row in rows.tolist()])
+            values[rows] += classifier.values([texts[row] for row in rows.tolist()])
         return values
 
     def to_bytes(self) -> bytes:
@@ -141,7 +141,10 @@ class Model:
 def train(
     examples: Iterable[Example], words: Mapping[str, Iterable[str]] | None = None, *, measure: bool = True
 ) -> Model:
-    """Train a categoriser on examples, and measure the score leads above which it may file messages unaided.
+    """Train a categoriser on examples, and measure how far its suggestions can be trusted.
+
+    A message may be put in a category without a worker's decision only if that category's score exceeds the second
+    best by a certain margin. Cross-validation finds that margin, which is stored in the model's `qualities`.
 
     Parameters
     ----------
@@ -188,7 +191,7 @@ def train(
     training_set = TrainingSet(titles, details, classes, keyword_examples, len(labels))
 
     all_rows = np.ones(len(messages), bool)
-    title_view, detail_view = training_set.train_classifiers(all_rows)
+    title_classifier, detail_classifier = training_set.train_classifiers(all_rows)
     should_measure = measure and len(messages) >= MIN_EXAMPLES_TO_MEASURE
     qualities = training_set.cross_validate() if should_measure else {}
-    return Model(labels, title_view, detail_view, len(messages), qualities)
+    return Model(labels, title_classifier, detail_classifier, len(messages), qualities)

@@ -47,15 +47,25 @@ def build_neighbour_graph(vectors: scipy.sparse.csr_matrix, most: int, least: fl
 
 
 def _drop_unused_matrix_columns(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
-    """Return the matrix with only its used columns, the most frequent first."""
+    """Return the matrix with only its used columns, the most frequent first.
+
+    A cosine does not depend on the order of the columns, apart from the rounding of its sum.
+    """
+    # A CSR matrix lists the column of each stored entry in `indices`, so renumbering the columns only rewrites that
+    # array. For example, the indices [9, 40, 40, 7] become [2, 0, 0, 1].
+    #
+    # First the used columns are numbered without gaps: 7, 9 and 40 become 0, 1 and 2.
     _used, used_column_of_entry, frequency = np.unique(vectors.indices, return_inverse=True, return_counts=True)
+
+    # Then each gets its place in the order of frequency: that order is [2, 0, 1], so the places are [1, 2, 0].
     most_frequent_first = np.argsort(-frequency, kind="stable")
-    new_column = np.empty(len(frequency), np.int32)  # of each used column
-    new_column[most_frequent_first] = np.arange(len(frequency))
-    shape = (vectors.shape[0], len(frequency))
+    place_of_used_column = np.empty(len(frequency), np.int32)
+    place_of_used_column[most_frequent_first] = np.arange(len(frequency))
+    new_indices = place_of_used_column[used_column_of_entry]
 
     # The data is copied because sorting the indices moves it.
-    narrow = scipy.sparse.csr_matrix((vectors.data.copy(), new_column[used_column_of_entry], vectors.indptr), shape)
+    shape = (vectors.shape[0], len(frequency))
+    narrow = scipy.sparse.csr_matrix((vectors.data.copy(), new_indices, vectors.indptr), shape)
     narrow.sort_indices()
     return narrow
 
@@ -67,28 +77,30 @@ def _find_nearest_rows_by_cosine(
     transposed = narrow.T.tocsr()
 
     # The empty first parts let a matrix without rows be concatenated too.
-    rows = [np.zeros(0, np.int64)]
-    columns = [np.zeros(0, np.int64)]
-    values = [np.zeros(0, np.float32)]
+    row_parts = [np.zeros(0, np.int64)]
+    column_parts = [np.zeros(0, np.int64)]
+    cosine_parts = [np.zeros(0, np.float32)]
 
     for start in range(0, narrow.shape[0], _ROWS_PER_CHUNK):
         products = (narrow[start : start + _ROWS_PER_CHUNK] @ transposed).tocoo()
         is_other_row = products.row + start != products.col  # within a chunk, rows count from its start
         is_candidate = (products.data >= min_cosine) & is_other_row
-        row = products.row[is_candidate]
-        column = products.col[is_candidate]
-        value = products.data[is_candidate]
+        rows = products.row[is_candidate]
+        columns = products.col[is_candidate]
+        cosines = products.data[is_candidate]
 
-        order = np.lexsort((column, -value, row))  # by row, then highest cosine, then column
-        row = row[order].astype(np.int64)
-        column = column[order].astype(np.int64)
-        value = value[order]
+        order = np.lexsort((columns, -cosines, rows))  # by row, then highest cosine, then column
+        sorted_rows = rows[order].astype(np.int64)
+        sorted_columns = columns[order].astype(np.int64)
+        sorted_cosines = cosines[order]
 
-        row_starts = np.searchsorted(row, np.arange(_ROWS_PER_CHUNK))
-        rank_in_row = np.arange(len(row)) - row_starts[row]
+        # A row's candidates now stand together, best first, so a candidate's rank is its distance from the first of
+        # them. For example, the sorted rows [0, 0, 0, 1, 1] start at 0 and 3, which gives the ranks [0, 1, 2, 0, 1].
+        row_starts = np.searchsorted(sorted_rows, np.arange(_ROWS_PER_CHUNK))
+        rank_in_row = np.arange(len(sorted_rows)) - row_starts[sorted_rows]
         is_nearest = rank_in_row < max_neighbours
-        rows.append(row[is_nearest] + start)
-        columns.append(column[is_nearest])
-        values.append(value[is_nearest])
+        row_parts.append(sorted_rows[is_nearest] + start)
+        column_parts.append(sorted_columns[is_nearest])
+        cosine_parts.append(sorted_cosines[is_nearest])
 
-    return np.concatenate(rows), np.concatenate(columns), np.concatenate(values)
+    return np.concatenate(row_parts), np.concatenate(column_parts), np.concatenate(cosine_parts)

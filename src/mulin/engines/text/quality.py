@@ -1,4 +1,8 @@
-"""A categoriser's quality on held-out examples, and the margin above which its suggestion can be trusted."""
+"""A categoriser's quality on held-out examples, and the margin above which its suggestion can be trusted.
+
+A message's lead is how far the score of its best category lies above the second best. The margin is the least lead
+that is trusted. A message that reaches it is "filed by itself": it may get its category without a worker's decision.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +59,10 @@ class _Cutoff(NamedTuple):
 
 
 def _find_precise_cutoff(lead: Floats, is_right: npt.NDArray[np.bool_]) -> _Cutoff:
-    """Take the examples by falling lead, and file as many as stay precise enough together."""
+    """Return the lowest margin at which enough examples are filed, and at least 98 % of them are surely right.
+
+    Each example's lead is tried as the margin, from the highest down; that files it and all the examples before it.
+    """
     by_lead = np.argsort(-lead, kind="stable")
     case_counts = np.arange(1, len(lead) + 1)
     correct_counts = np.cumsum(is_right[by_lead], dtype=np.int64)
@@ -81,7 +88,6 @@ def measure_categoriser_quality(values: Floats, classes: npt.NDArray[np.int64]) 
     is_right = predicted == classes
     is_in_top3 = (best_first[:, :3] == classes[:, None]).any(axis=1)
 
-    # An example's lead is how far its best value lies above the second best.
     ascending = np.sort(values, axis=1)
     lead = ascending[:, -1] - ascending[:, -2] if class_count > 1 else np.zeros(len(values), np.float32)
     cutoff = _find_precise_cutoff(lead, is_right)

@@ -83,6 +83,8 @@ def _strip_punctuation_and_question_words(typed: str) -> str:
     """Return a question without its punctuation and question words, keeping them if nothing else would be left."""
     without_punctuation = _PUNCTUATION.sub(" ", typed)
     without_question_words, question_word_count = _QUESTION_WORDS.subn(" ", without_punctuation)
+    # In a question such as 办居住证要什么材料 the verb is part of the asking, so it goes too. Input without a
+    # question word is taken as keywords, in which the same characters may begin a word: 办公室.
     if question_word_count:
         without_question_words = " ".join(_LEADING_VERB.sub("", word) for word in without_question_words.split())
 

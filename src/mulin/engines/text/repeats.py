@@ -41,7 +41,7 @@ _LEAST_COSINE = 0.55  # texts this much alike are a repeat, however common their
 _SAME_BUILDING = 1.3
 _OTHER_BUILDING = 0.4
 _OTHER_ESTATE = 0.5
-_LONE_TEXT = 1.5  # one text that agrees counts this much when no second one does
+_REPEAT_SUM_OF_TWO_TEXTS = 1.5  # one text makes a repeat with a score of 1, and two with scores that add up to this
 _MAX_UNSORTED_TERMS = 200_000
 
 _STOCK_PHRASE = re.compile("|".join(sorted(STOCK_PHRASES, key=lambda phrase: (-len(phrase), phrase))))
@@ -75,13 +75,16 @@ class Likeness:
 def combine_scores(first: float, second: float) -> float:
     """Return an item's score from those of two texts that describe it independently.
 
+    The item scores at least as high as its better text. Two texts that both agree count for more, so that two scores
+    of 0.75 reach the 1 that makes a repeat.
+
     Examples
     --------
     >>> combine_scores(1.2, 0), combine_scores(0.75, 0.75)
     (1.2, 1.0)
 
     """
-    return max(first, second, (first + second) / _LONE_TEXT)
+    return max(first, second, (first + second) / _REPEAT_SUM_OF_TWO_TEXTS)
 
 
 def _parse_building_number(written: str) -> int:
@@ -102,10 +105,11 @@ class _Places(NamedTuple):
 
 
 def _find_places(texts: Sequence[str]) -> _Places:
-    text = " ".join(normal(text[:_MAX_CHARACTERS]) for text in texts)
-    buildings = frozenset(_parse_building_number(number) for number in _BUILDING.findall(text))
-    estates = frozenset(_ESTATE.findall(text))
-    return _Places(buildings, estates, text if estates else "")
+    joined_text = " ".join(normal(text[:_MAX_CHARACTERS]) for text in texts)
+    buildings = frozenset(_parse_building_number(number) for number in _BUILDING.findall(joined_text))
+    estates = frozenset(_ESTATE.findall(joined_text))
+    # `_compare_places` searches the text only if both sides name an estate, so without one it need not be kept.
+    return _Places(buildings, estates, text=joined_text if estates else "")
 
 
 def _compare_places(message: _Places, item: _Places) -> float:
@@ -220,11 +224,14 @@ class RepeatIndex:
         self._item_of_row: list[_Item | None] = []  # a "row" is one text; None once its item is removed
         self._distinct_items = 0
         self._frequency = np.zeros(_COLUMNS, np.int32)  # by column: how many distinct items have the term
-        # The terms of all texts, one text after the other; `_starts` says where each begins.
+        # The terms of all texts, one text after the other. A term's "position" is its index in these two arrays, and
+        # `_starts[row]` is the position of a text's first term. For example, two texts with the columns [5, 9] and
+        # [2, 5, 7] give `_columns` = [5, 9, 2, 5, 7] and `_starts` = [0, 2, 5].
         self._columns = array("i")
         self._weights = array("f")
         self._starts = array("q", [0])
-        # The terms up to some text in the order of their columns, and where each stands in `_columns`.
+        # A sorted copy of `_columns` as it was at the last `sort_terms`, here [2, 5, 5, 7, 9], and the position of each
+        # of its entries, here [2, 0, 3, 4, 1]. Terms that were added since then are only at the end of `_columns`.
         self._sorted_columns = np.zeros(0, np.int32)
         self._sorted_positions = np.zeros(0, np.int32)
 
@@ -322,32 +329,47 @@ class RepeatIndex:
         return rarity
 
     def _find_term_positions(self, columns: npt.NDArray[np.int32]) -> npt.NDArray[np.integer]:
-        """Return where these terms stand in `_columns`: by bisection in the sorted part, by a scan in the rest."""
+        """Return the positions of all stored terms that have one of these columns."""
+        # The terms that were there at the last sorting: those of one column stand together in the sorted copy.
         firsts = np.searchsorted(self._sorted_columns, columns, "left")
         ends = np.searchsorted(self._sorted_columns, columns, "right")
         sorted_hits = [self._sorted_positions[first:end] for first, end in zip(firsts, ends, strict=True)]
 
+        # The terms that were added since then are scanned.
         sorted_count = len(self._sorted_columns)
         unsorted_columns = np.frombuffer(self._columns, np.int32)[sorted_count:]
         unsorted_hits = sorted_count + np.flatnonzero(np.isin(unsorted_columns, columns))
         return np.concatenate([*sorted_hits, unsorted_hits])
 
     def _sum_shared_weights(self, terms: _Terms) -> npt.NDArray[np.floating]:
-        """Return, for each text, the weight of its terms that are among these."""
+        """Return, for each stored text (row), the summed weight of the terms that it shares with a message."""
         if len(self._columns) - len(self._sorted_columns) > _MAX_UNSORTED_TERMS:
             self.sort_terms()
 
-        # Each of these arrays has one entry for each hit: a stored term that the message has too.
-        positions = self._find_term_positions(terms.columns)
-        hit_columns = np.frombuffer(self._columns, np.int32)[positions]
-        stored_weights = np.frombuffer(self._weights, np.float32)[positions]
-        message_emphasis = terms.emphasis[np.searchsorted(terms.columns, hit_columns)]
-        hit_weights = stored_weights * self._compute_rarity(hit_columns) * message_emphasis
-
-        # A position belongs to the last text that starts at or before it.
-        hit_rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
-        weight_by_row = np.bincount(hit_rows, hit_weights, minlength=len(self._item_of_row))
+        hit_positions = self._find_term_positions(terms.columns)  # a hit is a stored term that the message has too
+        hit_weights = self._weigh_hits(hit_positions, terms)
+        hit_rows = self._find_rows_of_positions(hit_positions)
+        weight_by_row = np.bincount(hit_rows, weights=hit_weights, minlength=len(self._item_of_row))
         return weight_by_row.astype(np.float64)
+
+    def _weigh_hits(self, positions: npt.NDArray[np.integer], message_terms: _Terms) -> npt.NDArray[np.float64]:
+        """Return what each of the stored terms at these positions adds to its text's likeness to a message.
+
+        A shared term's own weight counts once, and is lowered for each of the two texts that lacks it in its opening.
+        The stored weight already holds the term's weight and the stored text's emphasis, so the message adds only its
+        `emphasis`. Its `weights` would count the term's weight a second time.
+        """
+        columns = np.frombuffer(self._columns, np.int32)[positions]
+        stored_weights = np.frombuffer(self._weights, np.float32)[positions]
+        indexes_in_message = np.searchsorted(message_terms.columns, columns)  # they are sorted, and hold each of these
+        message_emphasis = message_terms.emphasis[indexes_in_message]
+        weights: npt.NDArray[np.float64] = stored_weights * self._compute_rarity(columns) * message_emphasis
+        return weights
+
+    def _find_rows_of_positions(self, positions: npt.NDArray[np.integer]) -> npt.NDArray[np.intp]:
+        """Return the text to which each position belongs, which is the last one that starts at or before it."""
+        started_text_counts = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right")
+        return started_text_counts - 1
 
     def _choose_candidates(self, shared: npt.NDArray[np.floating], most: int) -> list[tuple[int, _Item]]:
         """Return the texts that share the most weight, up to `most` of distinct items and as many of the others."""
@@ -366,13 +388,20 @@ class RepeatIndex:
         return candidates
 
     def _score_text(self, row: int, item: _Item, shared: float, query_weight: float) -> float:
-        """Return the better of a text's evidence and its cosine, each as a multiple of what a repeat needs."""
+        """Return the better of a text's evidence and its cosine, each as a multiple of what a repeat needs.
+
+        Both divide the weight that the message and the text share by their total weights. The cosine divides by the
+        square roots, and finds texts that are alike as a whole. The evidence divides by smaller powers, and finds long
+        texts that share only a name and a subject.
+        """
         span = slice(self._starts[row], self._starts[row + 1])
         rarity = self._compute_rarity(np.array(self._columns[span], np.int32))
         text_weight = float(np.array(self._weights[span]) @ rarity)
         evidence = shared / (query_weight**_MESSAGE_LENGTH_POWER * text_weight**_TEXT_LENGTH_POWER)
         cosine = shared / (query_weight * text_weight) ** 0.5
 
+        # The more items there are, the likelier it is that one is alike by chance, so more evidence is required. The
+        # two kinds are counted apart, so that a flood of unsorted reports does not hide a known issue.
         rival_count = self._distinct_items if item.distinct else len(self._items) - self._distinct_items
         required_evidence = _LEAST_EVIDENCE * (1 + rival_count / _FEW_ITEMS) ** _CROWD_POWER
         return float(max(evidence / required_evidence, cosine / _LEAST_COSINE))
