@@ -69,7 +69,8 @@ def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] 
         return Share(permille=0, low=0, high=1000, points=100, sure=False)
 
     chosen_weight = sum(weight for weight, is_chosen in zip(weights, chosen, strict=True) if is_chosen)
-    permille = (1000 * chosen_weight + total // 2) // total  # adding half the divisor rounds half up
+    # This is 1000 * chosen_weight / total + 1/2, rounded down. Top and bottom are doubled to stay in integers.
+    permille = (2000 * chosen_weight + total) // (2 * total)
 
     squared_weights: float
     if unseen:
