@@ -2,6 +2,21 @@
 
 A page admits whoever holds its verb anywhere, and the policy lets more people read a row than work on it. The view's
 own check stops somebody who works elsewhere and may read the row, so each table has such a viewer.
+
+The test functions hold no assertions: each creates rows and returns them by name. `access_table` then runs every check
+on every row as each role of `town`. It fails unless exactly the roles that the table lists for that row pass:
+
+    check: page keys            the checks, which are given as keyword arguments
+        here    STAFF unit      the name of a row, and the roles that pass; "any" stands for every row
+
+`town.here` is the community of `town.resident`, and `town.there` is another one. STAFF are the worker and the secretary
+here, and the sub-district's office. STEWARDS are the administrators: `steward` of the whole sub-district, and
+`local_steward` here. `other_worker` and `other_secretary` work there. `town.make` stores a row here and fills in its
+required fields.
+
+`passes_checks("people:edit", "uuid")` opens the URL of that name, with the row's `uuid` as its argument. A role passes
+unless it gets 404 or is sent to sign in. `last=` adds a fixed last argument to the URL, `query=` adds a query string,
+and `post={}` posts an empty form instead of a GET.
 """
 
 from types import SimpleNamespace
@@ -27,7 +42,7 @@ from tests.world import build_jpeg
 
 
 def pages_table(model, roles, **checks):
-    """A table in which the same roles pass every check. The test gives one row, under the name `here`."""
+    """An `access_table` for one row, named "here", in which the same `roles` pass every one of the `checks`."""
     return access_table(model, f"check: {' '.join(checks)}\nhere  {roles}", **checks)
 
 

@@ -86,8 +86,10 @@ def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(table_questio
 
 
 def test_a_table_names_who_is_wrongly_let_in_or_kept_out(db):
+    """The policy admits worker, secretary and office. The table wrongly lists `unit` in place of `office`."""
     town = Town()
     rows = {"card": town.make(Card, person=town.resident)}
+    # The heading asks who sees the row for the purpose "read" and who may "read" it; the line names the row and roles.
     expected = parse_table("visible: read | may: read\n card  worker secretary unit")
     wrong_table = Table(models=(Card,), expected=expected, functions={})
 
@@ -96,6 +98,7 @@ def test_a_table_names_who_is_wrongly_let_in_or_kept_out(db):
         "may read, card: let in ['office'], kept out ['unit']",
     ]
 
+    # A table must have a line for every row.
     rows["second card"] = town.make(Card)
     with pytest.raises(AssertionError, match="no line for"):
         list(wrong_table.find_faults(town.viewers, rows))

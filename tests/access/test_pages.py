@@ -1,4 +1,13 @@
-"""Who may open each address, written out in `pages.ini`, and that its view turns everybody else away."""
+"""Who may open each address, written out in `pages.ini`, and that its view turns everybody else away.
+
+`pages.ini` gives each URL name an audience. Most audiences are a permission, and `AUDIENCES` lists the roles of the
+test town that belong to each. `parse_roles` splits such a list into words and expands those in capitals:
+
+    STAFF          worker, secretary and office
+    OTHER_STAFF    other_worker and other_secretary, who work in another community
+    STEWARDS       steward and local_steward, the administrators
+    EVERYBODY      all of `ROLES`, including passer_by and slip_holder, who are not signed in
+"""
 
 from __future__ import annotations
 

@@ -31,7 +31,11 @@ def passes_checks(
 ) -> Callable[[Viewer, Model], bool]:
     """A check of whether the view gets past its permission checks, whatever it then answers. Nothing stays written.
 
-    `last` is a fixed last argument of the address. With `post`, that form is sent.
+    A view refuses a visitor who is not signed in with a redirect to the sign-in page, for which the check returns
+    False. It refuses others by raising `Http404`, which is not caught here: `access_table` counts it as a no.
+
+    `name` is the URL name, and the row's `attributes` are its arguments. `last` is a fixed last argument of the
+    address. With `post`, that form is sent.
     """
 
     def passes(viewer: Viewer, row: Model) -> bool:

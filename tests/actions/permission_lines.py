@@ -107,8 +107,11 @@ class Line:
     def near_misses(self, name: str, viewer: Viewer) -> dict[str, tuple[Grant, ...]]:
         """Return the widest grants with which the viewer must still be refused, keyed by what they lack.
 
-        They hold every other verb in the whole street, so a check of the wrong verb passes. They hold the lacking
-        verbs in the wrong place, so a check that ignores the place passes too.
+        The viewer holds every other verb in the whole street, and each lacking verb only where that is not enough. An
+        action that checks the wrong verb, or ignores the place, therefore accepts the viewer, and the test fails.
+
+        For example, "care.work and people.edit or things.lend" has two ways and gives two near misses. One lacks
+        care.work and things.lend, and the other people.edit and things.lend. Each holds those two only `ELSEWHERE`.
         """
         open_ways = [way for way in self.ways if way.is_open_to(name, viewer)]
         misses = {}

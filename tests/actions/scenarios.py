@@ -2,6 +2,14 @@
 
 The strangers' calls have the very arguments with which the rightful call then succeeds, so only the caller can be the
 cause of a refusal. They run in savepoints that are rolled back.
+
+A table gives each action a line, which says who may call it, such as "care.work or helper but not household":
+
+- A word with a dot is a verb, that is, a permission. A grant gives a viewer one verb at one place.
+- Any other word is a party: somebody whom the scenario has added under that name with `Scene.party`.
+- `Line.parties` are all the parties that a line names. `Line.barred` are those after "but not", who must be refused
+  whatever verbs they hold.
+- A near miss is a set of grants that falls just short of the line, such as every verb but care.work.
 """
 
 from __future__ import annotations
@@ -57,7 +65,7 @@ class Scene:
         self.clerk = town.clerk
         self.secretary = _create_viewer("gh-secretary", "secretary", town.gh, group=None)
         self.steward = _create_viewer("steward", "steward", town.street, group=None)
-        self._staff = town.stranger
+        self._staff = town.stranger  # a worker of another community, and no party; tries the near misses
         other_units = {str(town.water.uuid), str(Group.objects.get(key="YX:committee").uuid)}
         neighbour = build_resident_viewer(self.person("邻居老孙"))
         self._parties = {
@@ -65,7 +73,7 @@ class Scene:
             "neighbour": replace(neighbour, home=town.gh.path),
             "other unit": replace(town.water_unit, groups=frozenset(other_units)),
         }
-        self.faults: list[str] = []
+        self.faults: list[str] = []  # every disagreement between an action and its line
 
         # Each action has to be called at all, and also while each party of its line is there.
         self._unplayed: set[tuple[Action, str]] = set()
@@ -109,18 +117,16 @@ class Scene:
     ) -> Any:
         """Call the action as everybody else, then for real as `by`.
 
-        `now` and a required `key` are filled in. `allowed` replaces the table's line for arguments that take another
-        check. `succeeded` reads the result of an action that reports what it refused instead of raising.
+        `now` and a required `key` are filled in. Who may call some actions depends on their arguments, such as which
+        side of a pair answers; `allowed` then gives the line for this call in place of the table's. `succeeded` reads
+        the result of an action that reports what it refused instead of raising.
         """
         line = Line(allowed or self.table[action])
-        parameters = inspect.signature(action).parameters
-        if "now" in parameters:
-            kwargs.setdefault("now", self.now)
-        if "key" in parameters and parameters["key"].default is inspect.Parameter.empty:
-            kwargs.setdefault("key", uuid4().hex)
+        self._fill_in_arguments(action, kwargs)
         if allowed:
             assert line.parties <= set(self._parties), f"{allowed}: no such party"
         else:
+            # Only a call without `allowed` tests the table's own line, so only such a call counts as playing it.
             self._unplayed -= {(action, party) for party in (NO_PARTY, *self._parties)}
 
         for label, viewer, is_allowed in self._callers(line):
@@ -142,16 +148,32 @@ class Scene:
                     f'{get_action_name(action)} {outcome} {label}{reason}, but its line is "{line.text}"'
                 )
 
-        names_of_caller = [name for name, party in self._parties.items() if party == by]
-        if not any(line.allows(name, by) for name in (NO_PARTY, *names_of_caller)):
+        if not self._is_allowed_by_line(by, line):
             self.faults.append(f'{get_action_name(action)} is played by {by.name}, but its line is "{line.text}"')
 
         result = action(*args, by=by, **kwargs)
         assert succeeded(result), f"{get_action_name(action)} refused the rightful call: {result}"
         return result
 
+    def _fill_in_arguments(self, action: Action, kwargs: dict[str, Any]) -> None:
+        """Add the scene's time and a random `key` to `kwargs`, where the action needs them and they are missing."""
+        parameters = inspect.signature(action).parameters
+        if "now" in parameters:
+            kwargs.setdefault("now", self.now)
+        if "key" in parameters and parameters["key"].default is inspect.Parameter.empty:
+            kwargs.setdefault("key", uuid4().hex)
+
+    def _is_allowed_by_line(self, viewer: Viewer, line: Line) -> bool:
+        """Return whether the line allows the viewer, by their verbs alone or as one of the parties."""
+        party_names = [name for name, party in self._parties.items() if party == viewer]
+        return any(line.allows(name, viewer) for name in (NO_PARTY, *party_names))
+
     def _callers(self, line: Line) -> Iterator[tuple[str, Viewer, bool]]:
-        """Who tries the call, and whether the line allows it."""
+        """Yield everybody who tries the call, as a label for messages, a viewer, and whether the line allows them.
+
+        Each party tries as they are, and one whom the line allows tries with each near miss too. A barred party tries
+        only with every verb. Last, a member of staff who is no party tries with each near miss.
+        """
         for name, viewer in self._parties.items():
             if name in line.barred:
                 yield f"{name} with every verb", replace(viewer, grants=EVERY_VERB), False

@@ -1,4 +1,17 @@
-"""Who may call each action of care."""
+"""Who may call each action of care.
+
+`@who_may` gives each action a line that says who may call it. `s.do(action, by=...)` first tries the call as several
+other people, rolling each try back, and then makes it as `by`. The test fails if the action accepts somebody whom its
+line does not allow or refuses somebody whom it does, or if an action of the table is never called.
+
+In a line, a word with a dot is a permission, and any other word is a person whom `s.party` has given that name.
+"a or b but not c or d" allows a and b, and refuses both c and d whatever permissions they hold. A permission is needed
+in the community of the row, unless "at street", "elsewhere" or "anywhere" follows it. Where the rule depends on the
+arguments, `allowed=` gives the line for that one call.
+
+`s.worker` works in the community `s.world.gh`, and not in `s.world.yx`; `s.clerk` works for the whole street.
+`UNCHECKED` lists the actions that check nobody, each with an action that checks and then calls it.
+"""
 
 from __future__ import annotations
 
@@ -139,6 +152,8 @@ def test_who_may_pair_and_part(s: Scene) -> None:
     proposed_pairs = do(pairing.adopt_pairing_run, run=adopted_run)
     do(pair_ending.withdraw_proposed_pair, pair=proposed_pairs[0])
 
+    # A pair has two sides, "helper" and "home". Each acts only for its own, so the line changes with the side: the
+    # table has the line for the first side that is used below, and `allowed` has that for the other.
     pair = propose_one_pair(s)
     do(pairing.answer_proposed_pair, pair=pair, side="helper", yes=True)
     do(pairing.answer_proposed_pair, pair=pair, side="home", yes=True, allowed="care.work or household but not helper")
@@ -155,9 +170,11 @@ def test_who_may_pair_and_part(s: Scene) -> None:
 
 @who_may({})
 def test_pairing_job_checks_its_requester_again_when_it_runs(s: Scene) -> None:
+    """The job reads its requester's roles from the database. `s.worker` has none there until `grant_role` adds one."""
     list_household_and_helper(s)
     login = Login.objects.get(username=s.worker.name)
-    for place, proposals in ((s.world.yx, 0), (s.world.gh, 1)):  # where the worker works by the time the job runs
+    # With a role only in the other community, the job proposes nothing. With one here as well, it makes a proposal.
+    for place, proposals in ((s.world.yx, 0), (s.world.gh, 1)):
         pairing_job.enqueue_pairing_job(path=s.world.gh.path, by=s.worker, now=s.now)
         grant_role(login, role="worker", place=place, **s.system)
         while run_next_job(lambda: s.now):
@@ -190,6 +207,7 @@ def test_who_may_plan_record_and_confirm_visits(s: Scene) -> None:
     do(visits.end_visit, visit=visit, outcome="well")
     s.party("recorder", s.worker)
     do(visits.confirm_or_deny_visit, visit=visit, happened=True, by=s.world.callback)
+    # Whoever recorded a visit may not confirm it, but may write down that it did not happen.
     do(visits.confirm_or_deny_visit, visit=visit, happened=False, allowed="care.confirm or household but not helper")
     do(visits.undo_visit_denial, visit=visit, by=s.colleague)
 
@@ -197,7 +215,10 @@ def test_who_may_plan_record_and_confirm_visits(s: Scene) -> None:
     do(visits.end_visit_retroactively, visit=visit, left_at=s.wait(hours=1), outcome="thing")
     visit.refresh_from_db()
     do(visits.mark_visit_followed_up, visit=visit)
-    do(visits.mark_visit_followed_up, visit=visit, allowed=WORKER)  # its follow-up, which checks too, is done by now
+    # The first call closed the visit's follow-up, which neither side of the pair may do. With no follow-up left to
+    # close, a second call needs only the permission.
+    do(visits.mark_visit_followed_up, visit=visit, allowed=WORKER)
+    # A helper records their own arrival only by scanning the door's code; a paper slip is entered by somebody else.
     do(visits.begin_visit, visit=arrange_visit(s, pair), how=Visit.How.SLIP, allowed="care.work but not helper")
 
 

@@ -1,6 +1,12 @@
-"""The limits of visits, due days and absences, from both sides. The pair began on 2 March 2026, with weekly visits."""
+"""The limits of visits, due days and absences, from both sides.
+
+`NOON` is 12:00 on 2 March 2026. In `pair`, `world.li` has helped `world.wang` since then. Visits are weekly, so the
+first is due on 9 March. `refusal_of` returns the message with which a call is refused, or "" if it succeeds.
+"""
 
 from __future__ import annotations
+
+from datetime import timedelta
 
 import pytest
 from time_machine import TimeMachineFixture
@@ -44,7 +50,7 @@ def is_listed(world: World, tab: str, on: str) -> bool:
 
 
 def test_a_visit_is_planned_up_to_92_days_ahead_for_ten_minutes_to_eight_hours(world: World, pair: Pair) -> None:
-    # It is noon on 2 March. `refusal_of` gives "" for a call that succeeds.
+    # 2 March + 92 days = 2 June.
     assert "今后三个月内" in refusal_of(plan_visit_at, world, pair, "2026-03-02 12:00")
     assert refusal_of(plan_visit_at, world, pair, "2026-03-02 12:01") == ""
     assert "今后三个月内" in refusal_of(plan_visit_at, world, pair, "2026-06-02 12:01")
@@ -70,9 +76,11 @@ def test_a_visit_begins_on_its_day_ends_within_twelve_hours_and_sets_the_next_du
     assert get_next_due_day() == "2026-03-09"
 
     end_visit_at(world, visit, "2026-03-05 07:00")
-    assert get_next_due_day() == "2026-03-12"
+    assert get_next_due_day() == "2026-03-12"  # a week after the visit ended
+    # Somebody has to confirm the visit within three days of its end.
     assert list_task_due_days(world, "care.confirm", now="2026-03-05 08:00") == ["2026-03-08"]
 
+    # If it turns out that the visit did not happen, the next one is due on that very day.
     visits.confirm_or_deny_visit(visit=visit, happened=False, by=world.colleague, now=moment("2026-03-06 07:00"))
     assert get_next_due_day() == "2026-03-06"
 
@@ -198,9 +206,13 @@ def test_a_helpers_new_first_day_keeps_the_last_day_that_a_worker_entered(
 
 def test_an_absence_reaches_183_days_each_way(world: World, pair: Pair) -> None:
     assert "结束日期不能早于开始日期" in try_recording_absence(world, "2026-03-05", "2026-03-04")
+
+    # The last day must lie between today, 2 March, and 183 days later, 1 September. One message covers both ends.
     assert "半年以内" in try_recording_absence(world, "2026-03-01", "2026-03-01")
     assert "半年以内" in try_recording_absence(world, "2026-03-02", "2026-09-02")
+    # The earliest first day is 183 days ago, 31 August 2025.
     assert "开始日期过早" in try_recording_absence(world, "2025-08-30", "2026-03-02")
+
     assert try_recording_absence(world, "2026-03-02", "2026-03-02") == ""
     assert try_recording_absence(world, "2025-08-31", "2026-09-01") == ""
 
@@ -223,7 +235,7 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
         ended_at = moment(ended)
         times = {
             "planned_at": NOON,
-            "starts_at": NOON.replace(hour=5),
+            "starts_at": NOON + timedelta(hours=1),  # a constraint requires a visit to start after it was planned
             "ends_at": ended_at,
             "began_at": NOON,
             "ended_at": ended_at,
@@ -247,6 +259,7 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
 
     visit_figure = figures.find_quotable_figure("visits")
     assert visit_figure.ask("BG/GH/", day("2026-04-01"), day("2026-04-29")) is None  # only nine households
+    # 2 visits of the first pair + 9 of the neighbours + 1 of the former pair = 12
     assert visit_figure.ask("BG/GH/", day("2026-04-01"), day("2026-04-30")) == 12
 
 
@@ -260,9 +273,15 @@ def test_records_of_care_expire_when_their_retention_period_ends(world: World, p
     Pair.objects.update(state="ended", ended_at=NOON)
     Assessment.objects.update(ended_at=NOON)
 
-    assert Run.objects.count() == 1
+    assert Run.objects.count() == 1  # the pairing proposal from which the fixture made `pair`
 
-    last_days = {"emergencies": "2027-03-03", "runs": "2028-03-02", "pairs": "2056-03-02", "assessments": "2056-03-02"}
+    # Each period starts on 2 March 2026 and is counted in days, with room for leap days.
+    last_days = {
+        "emergencies": "2027-03-03",  # 366 days, which is a day more than this year has
+        "runs": "2028-03-02",  # 731 days: two years
+        "pairs": "2056-03-02",  # 10,958 days: thirty years
+        "assessments": "2056-03-02",
+    }
     for name, last_day in last_days.items():
         category = retention.find_retention_category(f"care.{name}")
         expired_at_noon = retention.list_expired_rows(category, now=moment(f"{last_day} 12:00"))
