@@ -33,15 +33,19 @@ class Match:
 class Index:
     """An in-memory similarity index of messages, stored by key.
 
-    Each message has `NGRAMS_PER_MESSAGE` consecutive slots in `_weights`, and each n-gram, hashed to a "column", lists
-    the slots that hold its weights. Frequencies are those of the moment a message comes in: build the index anew at
-    night, so that early messages are weighed like late ones.
+    Each n-gram is hashed to a number, its "column". A message has a "position" in the order of adding, and keeps the
+    weights of its n-grams in `NGRAMS_PER_MESSAGE` (48) consecutive "slots" of `_weights`: position 0 has slots 0 to 47,
+    position 1 has slots 48 to 95. `_slots` lists, for each column, the slots that hold a weight of that n-gram.
+
+    Frequencies are those of the moment a message comes in: build the index anew at night, so that early messages are
+    weighed like late ones.
 
     Parameters
     ----------
     others
-        How many messages about other things to think of beside those that are there: while there are few, what they
-        all say is still no everyday word.
+        A number of imaginary messages about other things, which is added to the count of messages. An n-gram weighs
+        less the larger the share of messages that have it. In a small index, such as five reports of one street lamp,
+        the words for that issue would otherwise look like everyday words.
 
     Examples
     --------
@@ -136,10 +140,13 @@ class Index:
             return []
 
         # A message's score is the sum, over the n-grams it shares with the query, of the two weights' product.
+        # For example, two n-grams with the query weights 0.8 and 0.6 may be stored in the slots [3, 50] and [7]. Then
+        # `slots` is [3, 50, 7], `query_weights` is [0.8, 0.8, 0.6], and `message_of_slot` is [0, 1, 0].
         slots = np.concatenate(slot_arrays)
-        query_weights = np.repeat(known_weights, [len(ngram_slots) for ngram_slots in slot_arrays])  # one for each slot
+        query_weights = np.repeat(known_weights, [len(ngram_slots) for ngram_slots in slot_arrays])
         stored_weights = np.frombuffer(self._weights, np.float32)[slots]
         message_of_slot = slots // NGRAMS_PER_MESSAGE
+        # `bincount` adds up the products of each message, so `scores` is by position.
         scores = np.bincount(message_of_slot, weights=query_weights * stored_weights, minlength=len(self._keys))
 
         candidates = np.flatnonzero(scores >= least)

@@ -67,6 +67,8 @@ def fit_linear_svm(
     values = np.zeros((example_count, count), np.float32)  # the decision values, kept equal to rows @ weights
     initial_gradient_length: npt.NDArray[np.float64] | None = None
     for _ in range(_MAX_NEWTON_STEPS):
+        # In the module's formula, `weights` is w, `cost` is c, `values` is <w, x_i> and `slack` is 1 - y_i <w, x_i>.
+        # Only the examples inside the margin add to f, so its gradient is w - 2 sum_i c_i y_i slack_i x_i over those.
         slack = 1 - signs * values
         is_inside_margin = slack > 0
         weighted_errors = cost * signs * np.where(is_inside_margin, slack, 0)
@@ -77,6 +79,8 @@ def fit_linear_svm(
         if (gradient_length <= tolerance * initial_gradient_length).all():
             break
 
+        # The second derivative of an example's loss by its decision value is 2 c_i inside the margin, and 0 outside.
+        # This is the 2 C of the module's Newton equation; the zeros leave only the rows A.
         curvature = np.where(is_inside_margin, 2 * cost, np.float32(0))
         step = _solve_newton_step(rows, transposed, gradient, curvature)
         value_step = rows @ step

@@ -28,7 +28,10 @@ _BATCH = 4096
 _COMMON_SHARE = 0.5  # an n-gram in a larger share of many messages tells nothing
 _NEVER_COMMON_COUNT = 200  # an n-gram in no more messages than this is never too common
 
-# A sort key packs a row (12 bits), a weight (30 bits) and a column (22 bits).
+# A sort key packs a row, a weight and a column into one 64-bit number, because sorting plain numbers is many times
+# faster than `np.lexsort` on three arrays. From the highest bit to the lowest:
+#
+#     | row: 12 bits | lightness: 30 bits | column: 22 bits |
 _ROW_SHIFT = np.uint64(52)
 _WEIGHT_SHIFT = np.uint64(22)
 _WEIGHT_MASK = np.uint64((1 << 30) - 1)
@@ -91,6 +94,8 @@ def keep_top_weighted_ngrams(rows: Columns, columns: Columns, weights: Floats, c
     sorted_keys = np.sort(_pack_sort_keys(rows, columns, weights))
     sorted_rows = (sorted_keys >> _ROW_SHIFT).astype(np.int64)
 
+    # An entry's rank is its distance from the first entry of its row. For example, `sorted_rows` of [0, 0, 0, 1, 1]
+    # give `row_starts` of [0, 3, 5] and the ranks [0, 1, 2, 0, 1].
     row_starts = np.searchsorted(sorted_rows, np.arange(count + 1))
     rank_in_row = np.arange(len(sorted_rows)) - row_starts[sorted_rows]
     is_top = rank_in_row < NGRAMS_PER_MESSAGE
@@ -112,15 +117,20 @@ def _build_unit_rows(rows: Columns, columns: Columns, weights: Floats, count: in
 
 
 def _pack_sort_keys(rows: Columns, columns: Columns, weights: Floats) -> npt.NDArray[np.uint64]:
-    # The bits of a positive float sort as the float does. Without the sign and the last bit, 30 of them are left.
+    """Return one number for each entry, such that the numbers sort by row, then heaviest first, then by column."""
+    # A weight is never negative, so its 32 bits, read as an integer, sort in the same order as the float. Only 30 bits
+    # are free in the key. The highest bit is the sign, which is always 0. The shift drops the lowest bit, which changes
+    # the weight by about one part in ten million at most.
     weight_bits = weights.astype(np.float32).view(np.uint32).astype(np.uint64) >> np.uint64(1)
-    lightness = _WEIGHT_MASK - weight_bits  # so that the heaviest sorts first
+    # `_WEIGHT_MASK` is the largest 30-bit number. Subtracting from it reverses the order, so the heaviest sorts first.
+    lightness = _WEIGHT_MASK - weight_bits
     row_bits = rows.astype(np.uint64) << _ROW_SHIFT
     keys: npt.NDArray[Any] = row_bits | (lightness << _WEIGHT_SHIFT) | columns.astype(np.uint64)
     return keys
 
 
 def _unpack_columns_and_weights(keys: npt.NDArray[np.uint64]) -> tuple[Columns, Floats]:
+    """Undo `_pack_sort_keys` for the columns and the weights; the dropped bit of a weight comes back as 0."""
     lightness = (keys >> _WEIGHT_SHIFT) & _WEIGHT_MASK
     weight_bits = (_WEIGHT_MASK - lightness) << np.uint64(1)
     columns = (keys & np.uint64(COLUMNS - 1)).astype(np.int64)

@@ -1,7 +1,7 @@
 """Labels for a group of messages: the phrases that its messages share and other messages lack.
 
 A phrase counts as a word if the characters before and after it vary (accessor variety). It is distinctive if its
-characters have a high weight in the group's centre.
+characters have a high weight in the group's centre, which is the sum of the TF-IDF vectors of the group's messages.
 
 Source: Feng, Chen, Deng and Zheng, "Accessor variety criteria for Chinese word extraction", Computational
 Linguistics 30 (2004).
@@ -72,12 +72,17 @@ def _measure_shared_phrases(
 ) -> tuple[dict[str, float], dict[str, int]]:
     """Return each phrase's weight summed over the texts, and the variety of those that enough texts share.
 
-    The variety is the number of different characters before the phrase, or after it if that is smaller.
+    The variety is the number of different characters before the phrase, or after it if that is smaller. A whole word
+    such as 路灯 stands between many different characters, but the fragment 桂花 of 桂花里 is always followed by 里.
+
+    In `texts`, the phrases that were already chosen are masked with newline characters.
     """
+    # All four are by phrase. The weight and the count take a phrase once for each text that has it; the neighbours are
+    # collected from every occurrence.
     phrase_weights: dict[str, float] = {}
+    text_counts: Counter[str] = Counter()
     left_neighbours: dict[str, set[str]] = {}
     right_neighbours: dict[str, set[str]] = {}
-    text_counts: Counter[str] = Counter()
     for text_index, (text, weights) in enumerate(zip(texts, character_weights, strict=True)):
         phrases_in_text: set[str] = set()
         for start, end in _iter_phrase_candidates(text, weights):
@@ -86,7 +91,8 @@ def _measure_shared_phrases(
                 phrases_in_text.add(phrase)
                 phrase_weights[phrase] = phrase_weights.get(phrase, 0.0) + float(weights[start:end].sum())
 
-            # The edge of a text, or of a masked phrase, counts as a neighbour unique to that text.
+            # The edge of a text, or of a masked phrase, is a sure boundary of a word. It therefore counts as another
+            # neighbour in each text, so that a word which begins every text still has variety.
             edge_marker = f"^{text_index}\n"
             char_before = edge_marker if start == 0 or text[start - 1] == "\n" else text[start - 1]
             char_after = edge_marker if end == len(text) or text[end] == "\n" else text[end]
@@ -123,11 +129,12 @@ def _pick_best_topic_phrase(
 
 def _iter_phrase_candidates(text: str, weights: npt.NDArray[np.float64]) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each piece of two or more characters that could be a word of the topic."""
-    is_weak = weights <= _WEAK_WEIGHT_SHARE * weights.max()
+    is_weak = weights <= _WEAK_WEIGHT_SHARE * weights.max()  # such a character has little to do with the topic
     for start in range(len(text)):
+        # 市, 区 or 县 usually ends the name before it (西湖区), so it starts no phrase, except in words such as 市场.
         if text[start] in _FUNCTION_WORDS or _DISTRICT_SUFFIX.match(text, start):
             continue
-        is_inside_ascii_run = start > 0 and text[start - 1 : start + 1].isascii()
+        is_inside_ascii_run = start > 0 and text[start - 1 : start + 1].isascii()  # such as the 2 of "A12"
         if is_inside_ascii_run:
             continue
 
@@ -135,6 +142,7 @@ def _iter_phrase_candidates(text: str, weights: npt.NDArray[np.float64]) -> Iter
             last_character = text[end - 1]
             if is_weak[end - 1] or not last_character.isalnum():
                 break
+            # 一 (one) can begin a name, as in 一号楼. At the end it is usually the start of the next word, as in 一直.
             may_end_phrase = last_character not in _FUNCTION_WORDS and last_character != "一"
             if end - start > 1 and may_end_phrase:
                 yield start, end
@@ -155,6 +163,10 @@ def guess_place_name(piece: str) -> str:
 def _weigh_characters_by_topic_relevance(
     text: str, columns: npt.NDArray[np.int64], centre: npt.NDArray[np.float64]
 ) -> npt.NDArray[np.float64]:
+    """Return each character's weight: the sum of the centre's weights for the n-grams that contain the character.
+
+    `columns` and `centre` are the keys and values of a mapping from a hashed n-gram to its weight in the group.
+    """
     weights: npt.NDArray[np.float64] = np.zeros(max(len(text), 1), np.float64)
     if not len(columns):
         return weights
@@ -162,9 +174,12 @@ def _weigh_characters_by_topic_relevance(
     for ngram_size in (2, 3):
         ngrams, _rows = extract_ngrams([text], [ngram_size])
         hashes = hash_ngrams(ngrams)
-        # Each n-gram's weight in the centre, or 0 if it is not there, is added to each of its characters.
+        # Look up all n-grams at once. `searchsorted` gives the position at which a hash would stand in the sorted
+        # `columns`; if another value stands there, the n-gram is not in the centre and weighs 0.
         positions = np.searchsorted(columns, hashes).clip(max=len(columns) - 1)
         ngram_weights = np.where(columns[positions] == hashes, centre[positions], 0.0)
+
+        # N-gram i begins at character i. Offset 0 adds each weight to its first character, offset 1 to its second ...
         for offset in range(ngram_size):
             weights[offset : offset + len(ngram_weights)] += ngram_weights
 

@@ -24,10 +24,12 @@ from mulin.engines.text.places import Gazetteer, places
 from mulin.engines.text.tfidf import build_message_vectors
 from mulin.engines.text.topic_labels import find_shared_phrases, guess_place_name
 
-NEIGHBOURS = 15
-LEAST_COSINE = 0.1
+NEIGHBOURS = 15  # a message is linked to so many of its nearest ones
+LEAST_COSINE = 0.1  # but only to those that are at least this similar
+# The density that a group needs in order to hold together: the weight of its links, averaged over all pairs of its
+# messages. A higher value gives smaller and tighter topics.
 GAMMA = 0.02
-SAME_CENTRE = 0.4
+SAME_CENTRE = 0.4  # two groups are merged if the cosine of their centres reaches this
 MAX_TOPIC_SIZE = 2000
 _MESSAGES_READ = 20  # messages of a topic that are read for its words
 _CHARACTERS_READ = 60  # characters of each
@@ -238,14 +240,20 @@ def _summarise_message_cluster(
     people: int,
     gazetteer: Gazetteer | None,
 ) -> Topic:
-    # The centre is the sum of the members' vectors, kept only for the columns that occur in them.
+    # `rows` is a sparse matrix with one row for each member. An "entry" is one of its stored values: `rows.data` has
+    # the entries row by row, `rows.indices` their columns, and `rows.indptr` where each row's entries begin.
     rows = vectors[members]
+    entries_per_row = np.diff(rows.indptr)
+    row_of_entry = np.repeat(np.arange(len(members)), entries_per_row)
     columns, column_of_entry = np.unique(rows.indices.astype(np.int64), return_inverse=True)
-    centre = np.bincount(column_of_entry, weights=rows.data, minlength=len(columns)).astype(np.float64)
 
-    # Each member's dot product with the centre, summed over the stored entries of its row.
-    row_of_entry = np.repeat(np.arange(len(members)), np.diff(rows.indptr))
+    # `np.bincount(keys, weights=values)` sums the values of each key. Summed by column, the entries give the centre:
+    # the sum of the members' vectors, kept only for the `columns` that occur in them.
+    centre = np.bincount(column_of_entry, weights=rows.data, minlength=len(columns)).astype(np.float64)
+    # Multiplied by the centre and summed by row, they give each member's dot product with the centre.
     similarities = np.bincount(row_of_entry, weights=rows.data * centre[column_of_entry], minlength=len(members))
+
+    # Rounding makes ties of values that differ only by floating-point error, and ties keep the members' order.
     nearest_members = [members[index] for index in np.argsort(-similarities.round(9), kind="stable").tolist()]
 
     nearest_messages = [messages[index] for index in nearest_members[:_MESSAGES_READ]]

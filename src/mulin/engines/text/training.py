@@ -14,6 +14,8 @@ import numpy.typing as npt
 from mulin.engines.text.linear import ClassifierSettings, NgramClassifier
 from mulin.engines.text.quality import Quality, measure_categoriser_quality
 
+# `sizes` are the lengths of the n-grams, `cost` is the SVM's penalty for an error, and `reach` is the length to which a
+# text's vector is scaled. `say` multiplies the classifier's scores, so a title counts less when the two are added.
 TITLE = ClassifierSettings(sizes=(1, 2), cost=1.0, reach=1.0, say=0.6)
 DETAIL = ClassifierSettings(sizes=(1, 2, 3), cost=0.5, reach=1.4)
 MIN_EXAMPLES_TO_MEASURE = 50  # fewer examples of a kind give no quality figure
@@ -80,7 +82,12 @@ class TrainingSet:
         return title_classifier, detail_classifier
 
     def cross_validate(self) -> dict[str, Quality]:
-        """Cross-validate, scoring each example with a model that saw neither it nor a duplicate of it."""
+        """Cross-validate, scoring each example with a model that saw neither it nor a duplicate of it.
+
+        A message may be filed under its best category without a worker only if that category's score leads the second
+        by `Quality.margin`. `filed` is the share of examples with such a lead, and `filed_right` the share of those
+        whose category was right.
+        """
         # The fold comes from a hash of the text, so that duplicates always fall into the same fold.
         texts = [title or detail for title, detail in zip(self.titles, self.details, strict=True)]
         folds = np.array([zlib.crc32(text.encode()) % _FOLDS for text in texts])
@@ -108,6 +115,7 @@ class TrainingSet:
 
             quality = measure_categoriser_quality(scores[has_text], self.classes[has_text])
             if example_count < MIN_EXAMPLES_FOR_MARGIN:
+                # Too few examples to trust a margin. No lead reaches infinity, so nothing is filed automatically.
                 quality = replace(quality, margin=math.inf, filed=0.0, filed_right=0.0)
             qualities[kind] = quality
 

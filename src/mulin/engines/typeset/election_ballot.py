@@ -45,6 +45,7 @@ class ElectionBallot:
     """
 
     template: ClassVar[str] = "election_ballot"
+    # The longest run without a break that fits a line, in full-width characters. The renderer lets longer ones wrap.
     room: ClassVar[int] = 24
 
     election: str

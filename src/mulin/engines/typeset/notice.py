@@ -43,6 +43,7 @@ class Notice:
     """
 
     template: ClassVar[str] = "notice"
+    # The longest run without a break that fits a line, in full-width characters. The renderer lets longer ones wrap.
     room: ClassVar[int] = 26
 
     community: str

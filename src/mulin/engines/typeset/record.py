@@ -46,6 +46,7 @@ class Record:
     """
 
     template: ClassVar[str] = "record"
+    # The longest run without a break that fits a line, in full-width characters. The renderer lets longer ones wrap.
     room: ClassVar[int] = 34
 
     community: str

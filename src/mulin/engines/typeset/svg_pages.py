@@ -28,6 +28,8 @@ class Drawn:
     """
 
     template: ClassVar[str] = "drawn"
+    # The renderer lets any run of text that is longer than `room` characters wrap. This page has no lines of text, so
+    # the limit is set out of reach.
     room: ClassVar[int] = 10**6
 
     svg: str
@@ -49,5 +51,7 @@ class Drawn:
 
     def content(self) -> TemplateData:
         """Return the drawing's data for the typst template."""
+        # `SvgImage` also carries QR codes and barcodes, whose templates need their width in modules (squares or bars).
+        # This template does not read it, so 1 is only a placeholder.
         drawing = SvgImage(self.svg, modules=1)
         return {"drawing": drawing, "wide": self.wide_mm, "high": self.high_mm, "title": self.title}

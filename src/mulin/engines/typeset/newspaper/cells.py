@@ -37,8 +37,12 @@ FILLER_BOX_COST: Final = 60
 FILLER_LINE_COST: Final = 4
 APPEARANCE_COST: Final = 6
 TIGHT_HEADING_COST: Final = 15  # a heading without air above it
+# A story's priority runs from 1 to 10.
 LEAD_PRIORITY: Final = 10
+_FRONT_PAGE_PRIORITY: Final = 9  # from this priority on, a story belongs on the first page
+_MAJOR_PRIORITY: Final = 8  # from this priority on, a story may have the largest headline and a photo of any width
 MAX_PHOTO_ROWS: Final = 16  # rows of a photo that does not lead the paper
+_EXCESS_PHOTO_ROW_COST: Final = 3 * APPEARANCE_COST  # for each row beyond those
 _CAPTION_PADDING: Final = 9  # points
 _MAX_EMPTY_LINES_PER_COLUMN: Final = 3
 _LONG_COLUMN_ROWS: Final = 34  # every row beyond these is penalised
@@ -121,7 +125,7 @@ def get_preferred_story_width(priority: int) -> int:
 def _count_headline_sizes_to_skip(story_part: StoryPart, columns: int) -> int:
     """Return how many of the largest headline sizes are denied to a story, or to its continuation."""
     priority = story_part.story.priority
-    if priority >= 8:
+    if priority >= _MAJOR_PRIORITY:
         sizes_to_skip = 0
     elif priority >= 5:
         sizes_to_skip = 1
@@ -198,7 +202,9 @@ class CellLayouts:
     def get_costs_by_height(self, index: int, columns: int) -> CostsByHeight:
         """Return a story's layout penalty at every height, for the given width."""
         if (index, columns) not in self._costs:
-            # Heights run from 0 to rows + GAP, and one more entry stays impossible.
+            # A cell's height includes the GAP below it. The last cell of a page needs no gap, so heights run from 0 to
+            # rows + GAP. One more entry stays impossible: when `pages.py` stacks two cells, it looks that entry up in
+            # place of a negative height.
             costs = np.full(self.rows + GAP + 2, IMPOSSIBLE_COST, dtype=np.int64)
             for height, plan in self._get_plans_by_height(index, columns).items():
                 costs[height] = plan.cost
@@ -231,7 +237,7 @@ class CellLayouts:
         sketches = []
         # `air` is an optional extra row for the headline.
         for air, photo_size in product((0, 1), photo_sizes):
-            sketch = self._allocate_rows_below_headline(story_part, columns, body_rows - air, air, photo_size)
+            sketch = self._allocate_rows_below_headline(story_part, columns, body_rows, air, photo_size)
             if sketch:
                 sketches.append(sketch)
 
@@ -255,7 +261,7 @@ class CellLayouts:
         priority = self.items[index].story.priority
         # The lead's photo should be visible from across the street.
         min_span = 2 if priority == LEAD_PRIORITY and columns > 2 else 1
-        widest_photo = 2 if priority < 8 else COLUMNS
+        widest_photo = 2 if priority < _MAJOR_PRIORITY else COLUMNS
         max_span = min(columns, widest_photo)
 
         pixel_width, pixel_height = photo
@@ -274,31 +280,37 @@ class CellLayouts:
     def _allocate_rows_below_headline(
         self, story_part: StoryPart, columns: int, body_rows: int, air: int, photo_size: _PhotoSize
     ) -> CellSketch | None:
-        """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler."""
+        """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler.
+
+        For example, 3 columns of 20 rows hold 60 lines. A text of 40 lines without headings leaves 20 of them, which a
+        photo across 2 columns fills at a height of 10 rows. What a photo cannot take goes to a filler, a short text in
+        a box across all columns. Any lines that are still spare go above the headings or stay empty.
+        """
         photo_columns, min_photo_rows, max_photo_rows = photo_size
-        # A table may stand beside its text.
+        usable_rows = body_rows - air
+        # A photo needs some text below it, but a table may stand beside its text.
         min_text_rows = 0 if story_part.table and photo_columns < columns else LEAST_TEXT
         lines_above_headings = story_part.headings  # each heading should have one empty line above it
-        spare_lines = columns * body_rows - story_part.lines
+        lines_left_by_text = columns * usable_rows - story_part.lines
 
         photo_rows = 0
         if photo_columns:
-            free_rows = (spare_lines - lines_above_headings) // photo_columns
+            free_rows = (lines_left_by_text - lines_above_headings) // photo_columns
             wanted_rows = max(min_photo_rows, free_rows)
-            photo_rows = min(wanted_rows, max_photo_rows, body_rows - min_text_rows)
-        spare_lines -= photo_columns * photo_rows
-        if spare_lines < 0 or photo_rows < min_photo_rows:
+            photo_rows = min(wanted_rows, max_photo_rows, usable_rows - min_text_rows)
+        lines_left_by_photo = lines_left_by_text - photo_columns * photo_rows
+        if lines_left_by_photo < 0 or photo_rows < min_photo_rows:  # the text and the smallest photo do not both fit
             return None
 
         min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
-        empty_rows = (spare_lines - lines_above_headings) // columns
+        empty_rows = (lines_left_by_photo - lines_above_headings) // columns
         has_filler = self._fillers and empty_rows >= min_filler_rows
         filler_rows = empty_rows if has_filler else 0
-        spare_lines -= filler_rows * columns
+        spare_lines = lines_left_by_photo - filler_rows * columns
 
         max_spare_lines = _MAX_EMPTY_LINES_PER_COLUMN * columns + lines_above_headings
         is_too_empty = filler_rows > max_filler_rows or spare_lines > max_spare_lines
-        leaves_too_little_text = body_rows - filler_rows - photo_rows < min_text_rows
+        leaves_too_little_text = usable_rows - filler_rows - photo_rows < min_text_rows
         if is_too_empty or leaves_too_little_text:
             return None
 
@@ -308,11 +320,13 @@ class CellLayouts:
             EMPTY_LINE_COST * empty_lines
             + TIGHT_HEADING_COST * tight_headings
             + APPEARANCE_COST * air
-            + self._compute_story_shape_penalty(story_part, columns, body_rows - filler_rows, photo_columns)
+            + self._compute_story_shape_penalty(story_part, columns, usable_rows - filler_rows, photo_columns)
         )
-        is_wide_photo_of_lesser_story = photo_columns > 1 and story_part.story.priority < 9 and not story_part.table
-        if is_wide_photo_of_lesser_story:
-            cost += 3 * APPEARANCE_COST * max(0, photo_rows - MAX_PHOTO_ROWS)
+
+        # Only a front-page story should have a photo that is both wide and tall.
+        is_lesser_story = story_part.story.priority < _FRONT_PAGE_PRIORITY
+        if photo_columns > 1 and is_lesser_story and not story_part.table:
+            cost += _EXCESS_PHOTO_ROW_COST * max(0, photo_rows - MAX_PHOTO_ROWS)
         if filler_rows:
             cost += FILLER_BOX_COST + FILLER_LINE_COST * filler_rows * columns
         return CellSketch(cost, air, photo_columns, photo_rows, filler_rows, spare_lines)
@@ -323,6 +337,7 @@ class CellLayouts:
         """Flow the text into balanced columns; spare lines go above headings first, then to the last columns."""
         cost, air, photo_columns, photo_rows, filler_rows, spare_lines = sketch
         text_rows = body_rows - air - filler_rows
+        # The photo stands in the last columns, and leaves that many fewer rows of them for the text.
         first_photo_column = columns - photo_columns
         column_heights = [text_rows - (photo_rows if column >= first_photo_column else 0) for column in range(columns)]
 
@@ -334,11 +349,16 @@ class CellLayouts:
                 column = columns - 1 - spare_line % columns
                 balanced_heights[column] -= 1
 
+            # The balanced heights have no line to spare, so the text overflows if a column has to end early, as it does
+            # before a heading with no room for text below it. The full heights are then tried instead.
             for heights in (balanced_heights, column_heights):
                 placed_blocks = flow_into_columns(story_part.runs, heights, spaced_headings)
                 if placed_blocks is not None:
+                    # The lines that balancing cut off are empty on the page too, so the full heights count here.
                     empty_lines = self._count_empty_lines(placed_blocks, column_heights)
-                    estimated_empty_lines = max(0, spare_lines - story_part.headings)  # as the sketch's cost has it
+                    # The sketch's cost assumed that each heading takes one spare line and the rest stay empty. That
+                    # estimate is now replaced by the real number.
+                    estimated_empty_lines = max(0, spare_lines - story_part.headings)
                     cost += EMPTY_LINE_COST * (empty_lines - estimated_empty_lines)
                     return CellPlan(
                         cost, air, photo_columns, photo_rows, filler_rows, empty_lines, tuple(placed_blocks)
@@ -356,30 +376,36 @@ class CellLayouts:
     def _compute_story_shape_penalty(
         self, story_part: StoryPart, columns: int, body_rows: int, photo_columns: int
     ) -> int:
-        """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths."""
+        """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths.
+
+        The points are judgements of appearance, which only have a meaning in comparison with each other.
+        """
         priority = story_part.story.priority
         preferred_columns = get_preferred_story_width(priority)
         if columns > preferred_columns:
             points = 2 * (columns - preferred_columns)
         else:
-            points_per_missing_column = 30 if priority >= 8 else 5
+            points_per_missing_column = 30 if priority >= _MAJOR_PRIORITY else 5
             points = points_per_missing_column * (preferred_columns - columns)
 
+        # The wider a story is, the deeper it must be to avoid a flat strip: 4 rows for 1 column, 12 rows for 5.
+        least_rows = 2 + 2 * columns
         rows_too_many = max(0, body_rows - _LONG_COLUMN_ROWS)
-        rows_too_few = max(0, 2 + 2 * columns - body_rows)
+        rows_too_few = max(0, least_rows - body_rows)
         points += rows_too_many + rows_too_few
 
         if photo_columns and not story_part.table:
-            if photo_columns > 2 and priority < 9:  # the lead should have the largest photo
+            if photo_columns > 2 and priority < _FRONT_PAGE_PRIORITY:  # the widest photos are for front-page stories
                 points += 8
             if photo_columns == 1 and columns > 1:  # a narrow photo in a wide story
-                if priority >= 9:
+                if priority >= _FRONT_PAGE_PRIORITY:
                     points += 60
-                elif priority == 8:
+                elif priority == _MAJOR_PRIORITY:
                     points += 20
                 else:
                     points += 2
-            if photo_columns == columns == COLUMNS:
+            is_photo_as_wide_as_page = photo_columns == columns == COLUMNS
+            if is_photo_as_wide_as_page:  # a photo with text beside it is slightly preferred
                 points += 2
 
         return APPEARANCE_COST * points
