@@ -163,12 +163,17 @@ def _compute_first_line_indent(text: str, indent: int) -> int:
 
 
 def _measure_text_advance_width(group: str, before: str, widths: CharWidths) -> int:
-    """Return the advance width of a group of characters after the character `before`, as typst sets it."""
+    """Return the advance width of a group of characters after the character `before`, as typst sets it.
+
+    A Chinese mark is one em wide but half blank: on the right for a closing mark such as ）, on the left for
+    an opening mark such as （. Where two marks meet with a blank half between them, half an em is taken out. That is so
+    for ）。 and ）（ and （《, but not for （）, whose inked halves face each other.
+    """
     total = 0
     for char in group:
         total += widths[char]
         if before in MARKS and char in MARKS:
-            if before in CLOSING or char in OPENING:  # their empty halves overlap
+            if before in CLOSING or char in OPENING:  # a blank half lies between the two
                 total -= HALF
         elif before:
             # A quarter em is set between Chinese and a letter or digit.
@@ -250,15 +255,16 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
     Parameters
     ----------
     runs
-        The text.
+        The blocks of the text, in order.
     rooms
-        Rows of each column.
+        The height of each column, in rows.
     loose
-        How many headings get an empty row above them.
+        How many headings get an empty row above them, counted from the first that is not at the top of a column.
 
     Returns
     -------
-    list of (column, row, Run), or None
+    list of (column, row, LineBlock), or None
+        A block that is split between columns appears once for each part.
 
     Examples
     --------
@@ -290,13 +296,14 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
             if block.kind == "code" and lines_left > free_rows:  # a QR code cannot be split
                 break
 
-            if lines_left <= free_rows:
+            if lines_left <= free_rows:  # the block, or what earlier columns left of it, ends in this column
                 part = replace(block, lines=block.lines[lines_placed:], opens=False) if lines_placed else block
                 block_index += 1
                 lines_placed = 0
-            else:
+            else:  # this column takes what fits, and the next one goes on with the same block
+                is_first_part = not lines_placed
                 fitting_lines = block.lines[lines_placed : lines_placed + free_rows]
-                part = replace(block, lines=fitting_lines, opens=not lines_placed, closes=False)
+                part = replace(block, lines=fitting_lines, opens=is_first_part, closes=False)
                 lines_placed += free_rows
 
             placed_blocks.append((column, row, part))

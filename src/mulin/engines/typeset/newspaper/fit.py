@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Mapping, Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from mulin.engines.typeset.document import BadSheet
 from mulin.engines.typeset.fonts import FontBook
@@ -21,12 +21,23 @@ from mulin.engines.typeset.newspaper.frames import (
 from mulin.engines.typeset.newspaper.grid import A3, COLUMNS, Grid
 from mulin.engines.typeset.newspaper.headlines import HeadlineBreakCosts
 from mulin.engines.typeset.newspaper.layout import Box, DroppedStory, Frame, Layout
-from mulin.engines.typeset.newspaper.pages import PageSolver
+from mulin.engines.typeset.newspaper.pages import PageSolver, SolvedPage
 from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE, PageAssignmentSearch
 from mulin.engines.typeset.newspaper.story import Filler, Story
 
 MOST_PAGES: Final = 16
 MOST_PIECES: Final = 200
+
+
+class _FitAttempt(NamedTuple):
+    """The result of one attempt to place a set of stories on the pages."""
+
+    solved_pages: list[SolvedPage]
+    frames_by_page: list[list[Frame]]  # a frame is a story, or one part of it, at its position
+    unplaced_parts: dict[int, StoryPart]  # those that found no room, by the index under which `search` knows them
+    refused_stories: list[DroppedStory]  # those that were ruled out before the search
+    search: PageAssignmentSearch
+    solver: PageSolver
 
 
 def fit_stories_to_pages(
@@ -42,20 +53,22 @@ def fit_stories_to_pages(
 ) -> Layout:
     """Lay out stories on the pages of a newspaper issue.
 
-    Equal pieces, grid, pins, seed and budget give the same frames on every machine with the same fonts.
+    The same stories, grid, pins, seed and budget give the same layout on every machine with the same fonts.
 
     Parameters
     ----------
     items
-        The pieces; their order decides between equals.
+        The stories; their order decides between equals.
     pages
         How many pages the issue has.
     grid
         The grid of a page.
     pins
-        Key of a piece to the page it has to stand on, from 1.
-    seed, node_budget
-        Of the search among pages; every page is solved at least once, whatever the budget.
+        The page, counted from 1, on which a story has to stand, by the story's key.
+    seed
+        The seed of the random search that moves stories between pages.
+    node_budget
+        How many steps of work ("nodes") that search may take; every page is solved at least once, whatever the budget.
     fillers
         Small texts for the feet of columns, used in turn; without them such places stay white.
     book
@@ -68,7 +81,7 @@ def fit_stories_to_pages(
     Raises
     ------
     BadSheet
-        Two pieces with one key, a pin to no piece or no page, or too much of anything.
+        Two stories have one key, a pin names no story or no page, or there are too many stories or pages.
 
     """
     pins = pins or {}
@@ -87,12 +100,11 @@ def fit_stories_to_pages(
         for story in stories
     ]
     rows_by_page = [grid.rows - MASTHEAD_ROWS] + [grid.rows - FOLIO_ROWS] * (pages - 1)
-
-    # A long story whose continuation finds no place is dropped whole, and the issue is fitted again without it.
-    dropped: list[DroppedStory] = []
     has_fillers = bool(printable_fillers)
-    while True:
-        story_parts, pinned_pages, refused_stories = _split_stories_and_pin_pages(stories_with_lines, grid, pins, pages)
+
+    def attempt_fit(candidates: Sequence[tuple[Story, tuple[LineBlock, ...]]]) -> _FitAttempt:
+        story_parts, pinned_pages, refused_stories = _split_stories_and_pin_pages(candidates, grid, pins, pages)
+        # `cells` lays out one story at a given size, `solver` arranges one page, and `search` assigns stories to pages.
         cells = CellLayouts(
             grid, story_parts, break_costs, headline_widths, fillers=has_fillers, rows=max(rows_by_page)
         )
@@ -103,13 +115,13 @@ def fit_stories_to_pages(
         frames_by_page = [
             position_stories_on_page(cells, solver, number, page) for number, page in enumerate(solved_pages)
         ]
-        all_frames = [frame for frames in frames_by_page for frame in frames]
+        unplaced_parts = _find_unplaced_parts(story_parts, [frame for frames in frames_by_page for frame in frames])
+        return _FitAttempt(solved_pages, frames_by_page, unplaced_parts, refused_stories, search, solver)
 
-        unplaced_parts = _find_unplaced_parts(story_parts, all_frames)
-        incomplete_keys = {story_part.story.key for story_part in unplaced_parts.values() if story_part.part > 0}
-        if not incomplete_keys:
-            break
-
+    # A long story whose continuation finds no place is dropped whole, and the issue is fitted again without it.
+    dropped: list[DroppedStory] = []
+    attempt = attempt_fit(stories_with_lines)
+    while incomplete_keys := {part.story.key for part in attempt.unplaced_parts.values() if part.part > 0}:
         dropped += [
             DroppedStory(key, "它长到要接排几版，而后面的版放不下。请删短、加版，或分几期登。")
             for key in sorted(incomplete_keys)
@@ -117,27 +129,32 @@ def fit_stories_to_pages(
         stories_with_lines = [
             (story, blocks) for story, blocks in stories_with_lines if story.key not in incomplete_keys
         ]
+        attempt = attempt_fit(stories_with_lines)
 
-    # The last fitting stands; add the stories that it left out.
-    dropped += refused_stories
-    for index, story_part in unplaced_parts.items():
-        reason = _explain_why_story_was_dropped(story_part.story, search.estimate_story_area(index))
+    # The last attempt stands; add the stories that it left out.
+    dropped += attempt.refused_stories
+    for index, story_part in attempt.unplaced_parts.items():
+        reason = _explain_why_story_was_dropped(story_part.story, attempt.search.estimate_story_area(index))
         dropped.append(DroppedStory(story_part.story.key, reason))
 
-    strips = [find_empty_rows_at_page_bottom(page, grid) for page in solved_pages]
+    # A strip is the empty space at the foot of a page. A line is one row of one column, and a frame's `white` is the
+    # number of lines that stay empty inside it.
+    strips = [find_empty_rows_at_page_bottom(page, grid) for page in attempt.solved_pages]
     empty_rows_by_page = [_count_unfilled_rows(strip, printable_fillers) for strip in strips]
+    all_frames = [frame for frames in attempt.frames_by_page for frame in frames]
     empty_lines = sum(empty_rows_by_page) * COLUMNS + sum(frame.white for frame in all_frames)
+    total_lines = sum(rows_by_page) * COLUMNS
     return Layout(
         grid=grid,
-        pages=tuple(map(tuple, frames_by_page)),
+        pages=tuple(map(tuple, attempt.frames_by_page)),
         strips=tuple(strips),
         fillers=printable_fillers,
         dropped=tuple(dropped),
         remarks=tuple(_list_editor_warnings(all_frames, empty_rows_by_page)),
         missing=sanitizer.missing,
         white=empty_lines,
-        room=sum(rows_by_page) * COLUMNS,
-        nodes=solver.nodes,
+        room=total_lines,
+        nodes=attempt.solver.nodes,
     )
 
 
@@ -195,6 +212,7 @@ def _validate_newspaper_issue_input(stories: Sequence[Story], pages: int, pins: 
 
 
 def _can_filler_text_fill_gap(strip: Box, fillers: Sequence[Filler]) -> bool:
+    # The heights in `FILLER_ROW_RANGE` include the gap between two blocks, and `strip.rows` does not.
     min_rows, max_rows = FILLER_ROW_RANGE
     return bool(fillers) and min_rows <= strip.rows + GAP <= max_rows
 

@@ -140,7 +140,8 @@ def split_long_story(
 ) -> list[StoryPart] | DroppedStory:
     """Split a story that is too long for one page over consecutive pages, or return why it must be dropped.
 
-    `runs` is its text. It starts on `page`, counted from 0, of an issue of `pages` pages.
+    `runs` is its text. It starts on `page`, counted from 0, of an issue of `pages` pages. Part 0 stands on that page,
+    and each continuation on the next: with `page=1` and two continuations, the printed page numbers are 2, 3 and 4.
     """
     photo = story.photo.size() if story.photo else None
     total_lines = sum(len(block.lines) for block in runs)
@@ -151,7 +152,8 @@ def split_long_story(
 
     first_part_lines = int(page_lines * FIRST_PART_SHARE)
     continuations = math.ceil((total_lines - first_part_lines) / max_part_lines)
-    if not story.must or page + continuations >= pages:  # only a story that must appear is continued
+    last_page = page + continuations  # counted from 0
+    if not story.must or last_page >= pages:  # only a story that must appear is continued
         reason = f"从第 {page + 1} 版起接排也放不下" if story.must else "又不是必登稿"
         return DroppedStory(
             story.key, f"正文有 {total_lines} 行，一版里一篇最多排 {max_part_lines} 行，{reason}。请删短，或分几期登。"
@@ -159,22 +161,27 @@ def split_long_story(
 
     story_parts = []
     rest = runs
-    line_limit = first_part_lines
-    for part in range(continuations + 1):
-        page_number = page + part + 1  # `page` counts from 0
-        is_last_part = part == continuations
-        part_blocks, rest = split_text_at_line_limit(rest, total_lines if is_last_part else line_limit)
+    part_count = 1 + continuations
+    for part in range(part_count):
+        is_first_part = part == 0
+        is_last_part = part == part_count - 1
+        if is_last_part:
+            line_limit = total_lines  # takes all that is left
+        elif is_first_part:
+            line_limit = first_part_lines
+        else:  # share the remaining lines evenly among the remaining parts
+            lines_left = sum(len(block.lines) for block in rest)
+            line_limit = math.ceil(lines_left / (part_count - part))
+        part_blocks, rest = split_text_at_line_limit(rest, line_limit)
+
+        printed_page = page + part + 1
         if not is_last_part:
-            part_blocks += (LineBlock("jump", (f"（下转第{page_number + 1}版）",)),)
+            part_blocks += (LineBlock("jump", (f"（下转第{printed_page + 1}版）",)),)  # "continued on page …"
 
-        if part:
-            follows = f"（上接第{page_number - 1}版）"
-            story_parts.append(StoryPart(story, part, part_blocks, photo=None, follows=follows))
-        else:
+        if is_first_part:
             story_parts.append(StoryPart(story, part, part_blocks, photo, table=story.table))
-
-        # Share the remaining lines evenly among the remaining parts, rounding up.
-        lines_left = sum(len(block.lines) for block in rest)
-        line_limit = math.ceil(lines_left / max(1, continuations - part))
+        else:
+            follows = f"（上接第{printed_page - 1}版）"  # "continued from page …"
+            story_parts.append(StoryPart(story, part, part_blocks, photo=None, follows=follows))
 
     return story_parts

@@ -15,7 +15,7 @@ from mulin.engines.typeset.newspaper.story import Filler, Story
 LARGER_PRINT_MEASURES: Final = (13, 12, 11, 10)  # characters to a line
 DROP_ONE_IN: Final = 10  # one piece in so many may wait for the next issue before there are more pages
 FULL_PAGE_WHITE_PERCENT: Final = 2  # percent of white at which a page looks full
-TRIAL_NODE_BUDGET: Final = 300  # nodes for each try; the way that is taken is then searched with the whole budget
+TRIAL_NODE_BUDGET: Final = 300  # search steps for each try; the layout that is chosen then gets the whole budget
 
 
 def fit_to_fewest_pages(
@@ -28,14 +28,24 @@ def fit_to_fewest_pages(
     fillers: Sequence[Filler] = (),
     book: FontBook | None = None,
 ) -> Layout:
-    """Lay out stories on the fewest pages that hold them, in the largest print that still fits.
+    """Lay out stories on the fewest pages that hold them, in the largest print that fits and adds no empty space.
 
     Parameters
     ----------
-    items, pins, seed, node_budget, fillers, book
-        As for `fit_stories_to_pages`.
+    items
+        The stories.
     choices
         How many pages the issue may have, the fewest first.
+    pins
+        The page, counted from 1, on which a story has to stand, by the story's key.
+    seed
+        The seed of the random search that moves stories between pages.
+    node_budget
+        How many steps of work ("nodes") that search may take for the final layout.
+    fillers
+        Short texts, such as a number to ring, that are printed in space which no story fills.
+    book
+        The fonts to measure with; this machine's own when not given.
 
     Returns
     -------
@@ -44,7 +54,7 @@ def fit_to_fewest_pages(
     Raises
     ------
     BadSheet
-        As `fit_stories_to_pages` does.
+        Two stories have one key, a pin names no story or no page, or there are too many stories or pages.
 
     """
     book = book or FontBook.of_machine()
@@ -72,6 +82,8 @@ def fit_to_fewest_pages(
         larger_print = try_newspaper_layout(len(best.pages), measure)
         if len(larger_print.dropped) > len(best.dropped):
             break
+        # Larger print is meant to use up empty space. It is passed over if it leaves more of the pages empty than the
+        # best layout so far, unless they look full all the same.
         if larger_print.white_percent <= max(FULL_PAGE_WHITE_PERCENT, best.white_percent):
             best = larger_print
 

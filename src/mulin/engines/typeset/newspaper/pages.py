@@ -5,7 +5,10 @@ important remaining story always leads the next band, so importance falls from t
 dynamic programming tries every arrangement of every set of stories and keeps the cheapest for each number of rows.
 
 A piece is the index of a story, or of one part of it, in `CellLayouts.items`. `CostsByHeight` is an array whose entry h
-is the least cost at a height of h rows.
+is the least cost at a height of h rows, or `IMPOSSIBLE_COST` if there is no layout of that height.
+
+The height of a story includes `GAP`, the empty row that parts it from the story below. The lowest story of a page needs
+no such row, so a page of 60 rows holds stories with a total height of 60 + `GAP`.
 """
 
 from __future__ import annotations
@@ -33,7 +36,11 @@ Column = tuple[int, tuple[int, ...]]
 """Width, and the pieces in it from top to bottom."""
 
 SINGLE_STORY_BAND_COST: Final = 30
+# The costs of leaving a story out of the issue.
 REQUIRED_STORY_COST: Final = 100_000
+_SPLIT_STORY_PART_COST: Final = 10 * REQUIRED_STORY_COST
+_OPTIONAL_STORY_COST: Final = 300
+_COST_PER_PRIORITY_POINT: Final = 120  # a priority runs from 1 to 10, the most important
 
 
 def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
@@ -128,18 +135,26 @@ class PageSolver:
             piece for piece, story_part in enumerate(cells.items) if story_part.story.key in split_story_keys
         }
 
-        size = cells.rows + GAP + 2  # the last entry always holds IMPOSSIBLE_COST
-        height_differences = np.arange(size)[:, None] - np.arange(size)[None, :]
-        # `_shift[total, lower]` is the height left for the upper block, or the last entry if there is none.
-        self._shift = np.where(height_differences < 0, size - 1, height_differences)
-        self._shift[-1] = size - 1
+        # Every `CostsByHeight` has an entry for each height from 0 to `max_height`, and one more that always holds
+        # `IMPOSSIBLE_COST`. An index that points to this last entry stands for "no such layout".
+        max_height = cells.rows + GAP
+        impossible_index = max_height + 1
+        array_length = impossible_index + 1
+
+        # `_upper_heights[total, lower]` is the height left for the upper of two stacked blocks: [10, 4] is 6. Where the
+        # lower block alone is higher than the total, as in [4, 10], it is `impossible_index`.
+        heights = np.arange(array_length)
+        total_minus_lower = heights[:, None] - heights[None, :]
+        self._upper_heights = np.where(total_minus_lower < 0, impossible_index, total_minus_lower)
+        # The last entry of a stack's costs must stay impossible too, whatever the lower block's height.
+        self._upper_heights[impossible_index] = impossible_index
 
         # Caches: by band, its least costs and those of each arrangement; by (width, pieces), the costs of a stack.
         self._bands: dict[tuple[int, ...], tuple[CostsByHeight, tuple[CostsByHeight, ...]]] = {}
         self._stacks: dict[tuple[int, tuple[int, ...]], CostsByHeight] = {}
         self._solved: dict[tuple[int, tuple[int, ...]], SolvedPage] = {}  # by (rows, pieces)
         # The cost of the strip at the foot of a page, by its height: empty lines, or a filler box where one fits.
-        self._strip = COLUMNS * EMPTY_LINE_COST * np.arange(size, dtype=np.int64)
+        self._strip = COLUMNS * EMPTY_LINE_COST * np.arange(array_length, dtype=np.int64)
         if fillers:
             min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
             filler_heights = np.arange(min_filler_rows, max_filler_rows + 1)
@@ -153,10 +168,11 @@ class PageSolver:
         self.nodes += 1
         lower_heights = np.flatnonzero(below < IMPOSSIBLE_COST)
         if not len(lower_heights):
-            return below
+            return below  # it is impossible at every height, and so is the stack
 
         # One row for each total height and one column for each possible lower height; each row keeps its cheapest.
-        upper_heights = self._shift[:, lower_heights]
+        # For example, the total 10 with the lower height 4 costs above[6] + below[4].
+        upper_heights = self._upper_heights[:, lower_heights]
         costs_by_split = above[upper_heights] + below[lower_heights]
         stacked_costs: CostsByHeight = np.minimum(costs_by_split.min(axis=1), IMPOSSIBLE_COST)
         return stacked_costs
@@ -182,27 +198,50 @@ class PageSolver:
         return self._bands[band]
 
     def get_omission_cost(self, piece: int) -> int:
-        """Return the cost of leaving a story out of the issue."""
+        """Return the cost of leaving a story out of the issue.
+
+        Only a required story is ever split over pages, and without one part all the others are useless. So a part costs
+        more to leave out than a whole required story.
+        """
         story = self._cells.items[piece].story
         if piece in self._split_pieces:
-            return 10 * REQUIRED_STORY_COST
-        return REQUIRED_STORY_COST if story.must else 300 + 120 * story.priority
+            return _SPLIT_STORY_PART_COST
+        return REQUIRED_STORY_COST if story.must else _OPTIONAL_STORY_COST + _COST_PER_PRIORITY_POINT * story.priority
 
     def solve(self, rows: int, pieces: tuple[int, ...]) -> SolvedPage:
         """Return the cheapest layout of a page with the given rows and stories (most important first)."""
         if (rows, pieces) not in self._solved:
-            self._solved[rows, pieces] = self._solve_page_by_dynamic_programming(rows + GAP, pieces)
+            page_height = rows + GAP  # the gap below the lowest story may lie outside the page
+            self._solved[rows, pieces] = self._solve_page_by_dynamic_programming(page_height, pieces)
         return self._solved[rows, pieces]
 
-    def _solve_page_by_dynamic_programming(self, size: int, pieces: tuple[int, ...]) -> SolvedPage:
-        # `placed` is a bitmask of the pieces dealt with so far; `costs[placed]` is their least cost for each height.
+    def _solve_page_by_dynamic_programming(self, page_height: int, pieces: tuple[int, ...]) -> SolvedPage:
+        costs, predecessors = self._compute_costs_of_piece_sets(pieces)
+        all_placed = (1 << len(pieces)) - 1
+
+        # The bands may end above the foot of the page, and the rows that stay empty have a cost too. Entry e of the
+        # reversed slice is the cost of bands that are `page_height - e` high, and so leave e rows empty.
+        costs_by_empty_rows = costs[all_placed][page_height::-1] + self._strip[: page_height + 1]
+        empty_rows = int(costs_by_empty_rows.argmin())
+        bands, left_out = self._reconstruct_cheapest_page_layout(costs, predecessors, pieces, page_height - empty_rows)
+        return SolvedPage(cost=int(costs_by_empty_rows[empty_rows]), bands=bands, left_out=left_out, strip=empty_rows)
+
+    def _compute_costs_of_piece_sets(
+        self, pieces: tuple[int, ...]
+    ) -> tuple[dict[int, CostsByHeight], dict[int, list[tuple[int, tuple[int, ...]]]]]:
+        """Fill a page from the top in every way; return the `costs` and `predecessors` of each set of pieces reached.
+
+        A set is a bitmask of the positions in `pieces` that have been put in a band or left out. For example, with the
+        pieces (7, 4, 9), the set 0b101 stands for 7 and 9. `costs[set]` is its least cost for each height.
+        `predecessors[set]` lists the steps that lead to it, each as (set before, band); an empty band omits a story.
+        """
         all_placed = (1 << len(pieces)) - 1
         start_costs = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
         start_costs[0] = 0
         costs: dict[int, CostsByHeight] = {0: start_costs}
-        # For each bitmask, the steps that lead to it: (bitmask before, band), with an empty band for an omitted story.
         predecessors: dict[int, list[tuple[int, tuple[int, ...]]]] = {}
 
+        # A step only adds bits, so in rising order each set has its final costs before it is extended.
         for placed in range(all_placed):
             if placed not in costs:
                 continue
@@ -227,11 +266,7 @@ class PageSolver:
             costs[next_placed] = np.minimum(costs[next_placed], new_costs) if next_placed in costs else new_costs
             predecessors.setdefault(next_placed, []).append((placed, ()))
 
-        # Read backwards from `size`, the costs are indexed by the rows that stay empty.
-        costs_by_empty_rows = costs[all_placed][size::-1] + self._strip[: size + 1]
-        empty_rows = int(costs_by_empty_rows.argmin())
-        bands, left_out = self._reconstruct_cheapest_page_layout(costs, predecessors, pieces, size - empty_rows)
-        return SolvedPage(cost=int(costs_by_empty_rows[empty_rows]), bands=bands, left_out=left_out, strip=empty_rows)
+        return costs, predecessors
 
     def _reconstruct_cheapest_page_layout(
         self,
@@ -267,7 +302,11 @@ class PageSolver:
         placed: int,
         row: int,
     ) -> tuple[int, tuple[int, ...], int]:
-        """Return the earlier bitmask, band and height of a step that led here; an empty band is an omitted story."""
+        """Return the earlier bitmask, band and height of a step that led here; an empty band is an omitted story.
+
+        Only the least cost `costs[placed][row]` was kept, and not the step that gave it. So each possible step is
+        computed again, and the first that comes to exactly this cost is taken.
+        """
         for previous_placed, band in predecessors[placed]:
             if not band:
                 omitted_piece = _get_piece_added_by_step(pieces, previous_placed, placed)
@@ -276,7 +315,7 @@ class PageSolver:
                 continue
 
             band_costs, _costs_by_arrangement = self._get_story_row_layout_costs(band)
-            # Read backwards from `row`, the earlier costs line up with the band's height that completes them.
+            # Entry h is the cost of a band of height h below earlier bands of height `row - h`.
             costs_by_band_height = costs[previous_placed][row::-1] + band_costs[: row + 1]
             height = int(costs_by_band_height.argmin())
             if costs_by_band_height[height] == costs[placed][row]:

@@ -1,7 +1,8 @@
 """Rendering a laid-out issue: every line, rule and photo gets a position in points, and typst draws it there.
 
 `grid.pitch` is the height of a row. The whole page is printed `grid.times` as large as it is measured, so a size that
-is divided by it stays the same on paper. Pages are numbered from 0.
+is divided by it stays the same on paper. Pages are numbered from 0. Character widths are in thousandths of an em, so
+`EM` (1000) is the width of one Chinese character, which in points is the font size.
 """
 
 from __future__ import annotations
@@ -49,6 +50,8 @@ _TEASER_SIZE: Final = 10.5  # points
 _FILLER_TITLE_HEIGHT: Final = 19  # points
 _FILLER_LINE_SPACING: Final = 1.5  # times the font size
 _FILLER_SIDE_PADDING: Final = 10  # points
+_FACTS_SIZE: Final = 10.5  # points; the largest font size of the masthead's facts
+_DATE_LINE_EMS: Final = 14  # room for the longest date with its weekday, such as "2026年12月31日　星期四"
 
 
 def render_issue_pdf(paper: Newspaper, layout: Layout, *, book: FontBook | None = None) -> Sheet:
@@ -121,20 +124,24 @@ def _draw_page_foot(paper: Newspaper, layout: Layout, number: int, sanitizer: Te
 def _build_typst_compiler(
     paper: Newspaper, layout: Layout, book: FontBook, watched: str = ""
 ) -> tuple[typst.Compiler, tuple[str, ...]]:
+    """Return a compiler that is loaded with an issue, and the characters that no font can draw.
+
+    Only tests pass `watched`: any non-empty value makes the template record where each block of text ends.
+    """
     sanitizer = TextSanitizer(book, ANY_LENGTH)
     grid = layout.grid
     title = f"{paper.name} 第{paper.issue}期" if paper.numbered else paper.name
     content = {
-        "fonts": book.chains,
+        "fonts": book.chains,  # by style, the font families in the order in which they are tried
         "title": sanitizer.make_printable(title),
-        "pieces": [],
+        "pieces": [],  # unused here, but the shared template `paper.typ` reads this key
         "grid": {name: getattr(grid, name) for name in ("width", "height", "size", "pitch", "times")},
         "pages": build_page_elements(paper, layout, sanitizer),
     }
     compiler = typst.Compiler(
         str(TEMPLATES / "newspaper.typ"),
         root=str(TEMPLATES),
-        font_paths=book.handle,
+        font_paths=book.handle,  # the fonts, already loaded by typst
         sys_inputs={"content": json.dumps(content, ensure_ascii=False), "watched": watched},
         package_path=str(TEMPLATES),  # holds no package, and nothing is fetched
         package_cache_path=str(TEMPLATES),
@@ -216,7 +223,7 @@ def _draw_masthead_facts(paper: Newspaper, layout: Layout, sanitizer: TextSaniti
     qr_inset = QR_SIDE + 8 if paper.link else 0
     text_width = info_width - qr_inset
     day = f"{format_chinese_date(paper.day)}　{format_chinese_weekday(paper.day)}"
-    day_size = min(13, text_width / 14)
+    day_size = min(13, text_width / _DATE_LINE_EMS)
     yield _build_text_element(info_left, top + 0.35 * pitch, text_width, [day], day_size, bold=True)
 
     page_count_prefix = f"第 {paper.issue} 期　本期" if paper.numbered else "共"
@@ -226,10 +233,12 @@ def _draw_masthead_facts(paper: Newspaper, layout: Layout, sanitizer: TextSaniti
         sanitizer.make_printable(paper.publisher),
         f"{phone_label} {paper.phone}",
     ]
+    # The font shrinks until the widest fact fits. For example, 15 characters in 120 points get the size 120 / 15 = 8.
     widest_fact = max(sum(DEFAULT_WIDTHS[char] for char in fact) for fact in facts)
-    facts_size = min(10.5, text_width * EM / widest_fact)
+    facts_size = min(_FACTS_SIZE, text_width * EM / widest_fact)
+    line_gap = 0.5 * _FACTS_SIZE  # in points, so that it does not shrink with the font; `leading` is in em
     yield _build_text_element(
-        info_left, top + 1.6 * pitch, text_width, facts, facts_size, colour=SOFT, leading=0.5 * 10.5 / facts_size
+        info_left, top + 1.6 * pitch, text_width, facts, facts_size, colour=SOFT, leading=line_gap / facts_size
     )
     if paper.motto:
         motto = sanitizer.make_printable(paper.motto)
@@ -416,20 +425,27 @@ def _draw_table(
 
 
 def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, link: str) -> Iterator[PageElement]:
-    """Draw a small QR code at the end of a story, with its register number beside it."""
+    """Draw a small QR code at the end of a story, with its register number beside it.
+
+    `block.lines` holds the caption, padded with empty lines to the number of rows that are reserved for the code.
+    """
+    margin_above = 8  # points, like the next two
+    margin_below = 6
+    caption_gap = 8
     x = grid.get_column_left(column)
-    y = grid.get_row_top(row) + 8
-    side = len(block.lines) * grid.pitch - 14
+    y = grid.get_row_top(row) + margin_above
+    reserved_height = len(block.lines) * grid.pitch
+    side = reserved_height - (margin_above + margin_below)
     qr_box = {"x": x, "y": y, "w": side, "h": side}
     yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | qr_box
 
-    text_width = grid.get_span_width(1) - side - 8
+    text_width = grid.get_span_width(1) - side - caption_gap
     lines = []
     for line in filter(None, block.lines):
         lines += _split_register_number_into_lines(line, text_width)
-    yield _build_text_element(
-        x + side + 8, y + side / 2 - 5.5 * len(lines), text_width, lines, SMALL, colour=SOFT, leading=0.5
-    )
+    half_line_height = 5.5  # roughly
+    text_top = y + side / 2 - half_line_height * len(lines)  # centres the caption beside the code
+    yield _build_text_element(x + side + caption_gap, text_top, text_width, lines, SMALL, colour=SOFT, leading=0.5)
 
 
 def _split_register_number_into_lines(number: str, room: float) -> list[str]:
@@ -466,12 +482,17 @@ def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[Page
 
 
 def _fit_filler_text(grid: Grid, box: Box, text: str) -> tuple[int, tuple[str, ...]] | None:
-    """Return the largest font size at which a filler text fits its panel, with its lines; None if none does."""
+    """Return the largest font size at which a filler text fits its panel, with its lines; None if none does.
+
+    The text is short and centred, so it is broken like a headline: into even lines, and between words where possible.
+    `HeadlineBreakCosts(())` has no texts to learn further words from, and uses only its built-in rules.
+    """
     text_width = grid.get_span_width(box.columns) - 2 * _FILLER_SIDE_PADDING
     max_height = _compute_filler_panel_height(grid, box) - 8
 
     for size, max_lines in product((12, 11, 10, 9, 8), range(1, 7)):
-        line_width = int(text_width * EM / size) - EM  # typst sets figures apart from the text
+        # In thousandths of an em. The widths of digits and letters are only estimated here, so one em is kept spare.
+        line_width = int(text_width * EM / size) - EM
         breaks = break_headline_into_lines(text, line_width, max_lines, HeadlineBreakCosts(()), CharWidths())
         height = _FILLER_TITLE_HEIGHT + max_lines * size * _FILLER_LINE_SPACING
         if breaks and height <= max_height:
