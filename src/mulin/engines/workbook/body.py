@@ -166,7 +166,11 @@ class _RowClassifier:
         return count_known_headings(self.grid, row, None) >= max(3, len(labels) / 2)
 
     def classify_rows_from(self, row: int) -> int:
-        """Classify the rows from the given one downwards, and return the first that is not part of the table."""
+        """Classify the rows from the given one downwards, and return the first that is not part of the table.
+
+        The rows are sorted into the lists of `body`. A grand total at the foot is the table's last row, whereas a
+        note or the header of another table is the first row outside it.
+        """
         grid = self.grid
         body = self.body
         while row <= grid.last:
@@ -183,6 +187,7 @@ class _RowClassifier:
                 body.totals.append(row)
                 # A grand total below the rows ends the table; one above them, or a subtotal, does not.
                 is_subtotal = any("小计" in remove_spaces_nfkc(str(value)) for value in content.values())
+                # Empty rows without borders count too; they are in `body.free`, but do not set `has_started`.
                 has_rows_above = self.has_started or body.free
                 if has_rows_above and not is_subtotal and not self.table_continues_below(row):
                     return row + 1
@@ -196,7 +201,7 @@ class _RowClassifier:
         return row
 
     def classify_filled_row(self, row: int, content: dict[int, Value]) -> bool:
-        """Classify a row that has content, and return whether it belongs to the table."""
+        """Add a row that has content to `body` if it belongs to the table, and return whether it does."""
         if not self.is_footer_row(row, content):
             follows_gap = self.has_started and not self.read_content(row - 1)
             if follows_gap and self.is_new_table(row):
@@ -217,7 +222,7 @@ class _RowClassifier:
         return self.table_continues_below(row) or _is_instruction_row(self.grid, row, text)
 
     def classify_empty_row(self, row: int) -> bool:
-        """Classify an empty row, and return whether the table continues."""
+        """Add an empty row to `body.free` if it can take an entry, and return whether the table continues."""
         if not self.is_ruled_table:
             self.body.free.append(row)
             return True
@@ -245,7 +250,12 @@ class _RowClassifier:
         return not self.is_ruled_table or self.grid.is_ruled(next_row, self.columns)
 
     def mark_example_rows(self, notes: str) -> None:
-        """Mark the leading example rows; an unmarked row among real entries is never taken for an example."""
+        """Find the examples among the first few entries; `notes` are the texts above and below the table.
+
+        A row is an example if it or the notes say so, or if it has two of three hints: red print, a made-up value such
+        as 张三, and notes that mention an example. A row with only red print or only a made-up value is a suspect. It
+        is taken for an example only if the table has no real entry, and either way `unsure_example` reports the doubt.
+        """
         entries = self.body.entries
         suspect_rows = []
         notes_mention_example = bool(re.search("[示样范]例", notes))
@@ -268,36 +278,49 @@ class _RowClassifier:
         if has_no_real_entry:
             self.body.examples += suspect_rows
 
+        # The notes speak of an example but none was found. In a nearly empty table, it may well be one of the entries.
         may_have_missed_example = notes_mention_example and not self.body.examples and 0 < len(entries) <= 2
         self.body.unsure_example = bool(suspect_rows) or may_have_missed_example
 
     def mark_prefilled_rows(self) -> None:
-        """Treat rows as free to fill if they only repeat the same few values, such as the sub-district's name."""
-        body = self.body
-        content_counts = Counter(tuple(self.read_content(row).items()) for row in body.entries)
-        common_content: tuple[tuple[int, Value], ...] = ()
-        count = 0
-        if content_counts:
-            [(common_content, count)] = content_counts.most_common(1)
-        common_values = dict(common_content)
+        """Treat rows as free to fill if they only hold what the form's author filled in ahead.
 
+        For example, under the headings 街道, 社区, 姓名, 电话, 住址, twenty rows may have just the sub-district's name.
+        They were classified as entries, but are waiting for one.
+        """
+        body = self.body
+        if not body.entries:
+            return
+
+        content_by_row = {row: tuple(self.read_content(row).items()) for row in body.entries}
+        [(commonest_content, _count)] = Counter(content_by_row.values()).most_common(1)
+        matching_rows = [row for row in body.entries if content_by_row[row] == commonest_content]
+        values_by_column = dict(commonest_content)
+
+        no_real_entry_follows = matching_rows[-1] == body.entries[-1]
+        if no_real_entry_follows and self._looks_prefilled(values_by_column, row_count=len(matching_rows)):
+            body.free = sorted([*body.free, *matching_rows])
+            body.printed = values_by_column
+            body.entries = sorted({*body.entries} - {*matching_rows})
+
+    def _looks_prefilled(self, values_by_column: dict[int, Value], *, row_count: int) -> bool:
+        """Return whether `row_count` rows that all hold just these values were prepared rather than entered."""
         headings = {
             column: remove_spaces_nfkc(self.grid.read_text(self.heads.rows[-1], column)) for column in self.columns
         }
+        # A row that gives a name or a number is about somebody, so it is a real entry.
         identity_columns = {column for column, heading in headings.items() if re.search("姓名|身份证|编号", heading)}
-        matching_rows = [row for row in body.entries if tuple(self.read_content(row).items()) == common_content]
+        if not identity_columns.isdisjoint(values_by_column):
+            return False
 
-        is_repeated = count > 1 and 2 * len(common_content) < len(self.columns)
-        only_names_place = (
-            identity_columns
-            and len(body.entries) == 1
-            and all(_PLACE_HEADING.search(headings.get(column, "")) for column in common_values)
-        )
-        looks_prefilled = (is_repeated or only_names_place) and identity_columns.isdisjoint(common_values)
-        if looks_prefilled and matching_rows[-1] == body.entries[-1]:  # no real entry comes after them
-            body.free = sorted([*body.free, *matching_rows])
-            body.printed = common_values
-            body.entries = sorted({*body.entries} - {*matching_rows})
+        fills_under_half = 2 * len(values_by_column) < len(self.columns)
+        if row_count > 1 and fills_under_half:
+            return True
+
+        # A single row shows no repetition. It counts only if the form asks for a name or number, but the row has
+        # nothing except places.
+        only_names_places = all(_PLACE_HEADING.search(headings.get(column, "")) for column in values_by_column)
+        return len(self.body.entries) == 1 and bool(identity_columns) and only_names_places
 
     def record_printed_placeholders(self) -> None:
         """Add the placeholders of the first free row, such as boxes to tick, to what the free rows already contain."""
@@ -318,7 +341,12 @@ def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
 
 
 def _classify_all_parts(classifier: _RowClassifier) -> list[int]:
-    """Classify a table's rows, going on wherever its header is repeated; return the filled rows left below it."""
+    """Classify a table's rows, going on wherever its header is repeated; return the filled rows left below it.
+
+    A repeated header without a title of its own continues the table, as on the next printed page. With one, it begins
+    another table. The exception is one list in sections, each titled with an age band (80-89岁) or a neighbourhood
+    grid (第一网格, an area of homes, not the sheet's `grid`).
+    """
     grid = classifier.grid
     heads = classifier.heads
     end = classifier.classify_rows_from(heads.bottom + 1)
@@ -329,10 +357,11 @@ def _classify_all_parts(classifier: _RowClassifier) -> list[int]:
             row for row in rows_below if row < next_header_row and _is_title_of_second_table(grid, row, heads)
         ]
         if title_rows:
-            # With a title of its own it is another table, unless both titles name an age band or a grid.
-            first_title_row = heads.top - 1
-            section_headings = {row: _read_section_heading(grid, row) for row in (first_title_row, title_rows[-1])}
-            if not all(section_headings.values()):
+            first_title_row = heads.top - 1  # directly above the table's first header
+            next_title_row = title_rows[-1]  # the nearest above the repeated header
+            section_headings = {row: _read_section_heading(grid, row) for row in (first_title_row, next_title_row)}
+            are_both_sections = all(section_headings.values())
+            if not are_both_sections:
                 break
             classifier.body.sections |= section_headings
 

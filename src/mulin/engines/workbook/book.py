@@ -130,21 +130,26 @@ class Workbook:
         ]
 
     def _resolve_defined_name(self, sheet: Sheet, name: str) -> str:
-        """Return what a name stands for on a sheet: the sheet's own name rules, then the workbook's."""
+        """Return the range that a defined name stands for, or `name` itself if there is no such name.
+
+        A drop-down's source may be a range (Sheet2!$A$1:$A$9), a name (Sexes), or a name on a sheet (Sheet2!Sexes).
+        A name is defined for one sheet or for the whole workbook. If both exist, the sheet's definition is used.
+        """
         sheet_names = [element.get("name") for element in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet")]
-        owner, _mark, bare_name = name.rpartition("!")
-        owner_name = unquote_sheet_name(owner)
-        scope = owner_name if owner_name in sheet_names else sheet.name
+        sheet_prefix, _mark, bare_name = name.rpartition("!")
+        named_sheet = unquote_sheet_name(sheet_prefix)
+        scope_sheet = named_sheet if named_sheet in sheet_names else sheet.name
 
         # `localSheetId` is the position of the sheet that a name belongs to; the workbook's names have none.
-        definitions = {
+        definitions_by_position = {
             element.get("localSheetId"): element.text or ""
             for element in self._root.iter(f"{MAIN}definedName")
             if element.get("name", "").casefold() == bare_name.casefold()
         }
-        workbook_definition = definitions.get(None, name)
-        sheet_id = str(sheet_names.index(scope))
-        return str(definitions.get(sheet_id, workbook_definition))
+        scope_position = str(sheet_names.index(scope_sheet))
+        if scope_position in definitions_by_position:
+            return str(definitions_by_position[scope_position])
+        return str(definitions_by_position.get(None, name))
 
     def insert_rows(self, sheet: Sheet, *, after: int, count: int) -> None:
         """Insert empty copies of a row below it, moving later rows down and growing ranges that end in that row.

@@ -1,4 +1,9 @@
-"""Computing the formulas of a workbook and storing their results."""
+"""Computing the formulas of a workbook and storing their results.
+
+Rows that were added to a sheet are copies of one template row. They are not in the XML or in `sheet.cells`, but in
+`sheet.copies`: `values` maps each added row's number to its values, `styles` and `formulas` hold the template row's
+cells by column, and `after` is the template row's number.
+"""
 
 from __future__ import annotations
 
@@ -19,9 +24,11 @@ Result = str | Decimal | bool
 
 def iter_existing_cells_in_range(sheet: Sheet, area: Area) -> Iterator[tuple[int, int]]:
     """Yield the cells of an area that exist in the file, without walking a whole empty column."""
-    # The added rows (`sheet.copies`) are not among `sheet.cells`; they all have the same columns.
     copied_rows = sheet.copies.values if sheet.copies else {}
-    copied_columns = sheet.copies.styles if sheet.copies else {}
+    copied_columns = sheet.copies.styles if sheet.copies else {}  # every added row has the template row's columns
+
+    # Walk the area's rows or the sheet's, whichever are fewer; the same goes for a single column. Either may include
+    # cells that are missing or outside the area, so both are checked below.
     is_small_area = area.bottom - area.top < len(sheet.cells) + len(copied_rows)
     rows = range(area.top, area.bottom + 1) if is_small_area else sorted([*sheet.cells, *copied_rows])
 
@@ -55,14 +62,16 @@ class _Calculation:
         # of their own, and use those of the row that they copy.
         self.formulas: dict[tuple[int, int], tuple[Element, int]] = {}
         if copies := sheet.copies:
+            template_row = copies.after
             for row in copies.values:
                 for column, formula in copies.formulas.items():
-                    self.formulas[row, column] = (formula, copies.after)
+                    self.formulas[row, column] = (formula, template_row)
 
         for (row, column), formula in self.formulas_in_xml.items():
             self.formulas[row, column] = (formula, row)
 
-        # A compiled formula takes how many rows below its element it is computed.
+        # Each element is compiled once, into a function of a row offset. For a formula in row 4, offset 0 computes
+        # row 4 itself, and offset 3 its copy in row 7. None stands for a formula that is left to the spreadsheet.
         self.compiled: dict[Element, Callable[[int], Result] | None] = {}
         self.results: dict[tuple[int, int], RawValue] = {}
 

@@ -31,7 +31,11 @@ SAMPLED_ROWS = 50  # entries that are looked at
 
 
 def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int) -> str:
-    """Return a column's header text; a header centred over several unmerged columns is read from the first."""
+    """Return the text that one row of the header has for a column.
+
+    A group heading such as 紧急联系人 may stand over 姓名 and 电话 without being merged across them. It is then stored
+    only above 姓名, and the empty cell above 电话 takes it from the left.
+    """
     text = grid.read_text(row, column)
     if text or row == heads.rows[-1]:
         return text
@@ -39,11 +43,14 @@ def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int
     lowest_row = heads.rows[-1]
     # Look leftwards for the text, but only across columns that have a heading of their own below this row.
     for left in range(column, heads.left - 1, -1):
+        # A heading that is merged downwards from this row fills the header's height, and so belongs to no group.
         has_lower_heading = grid.read_text(lowest_row, left) and grid.find_area(lowest_row, left).top > row
         if not has_lower_heading:
             break
         if text := grid.read_text(row, left):
-            return "" if grid.sheet.find_merge(row, left) else text
+            # A merged heading shows exactly which columns it covers, and this column is not among them.
+            is_merged = grid.sheet.find_merge(row, left)
+            return "" if is_merged else text
 
     return ""
 
@@ -117,7 +124,13 @@ def _read_allowed_value_lists(book: Workbook, grid: SheetView) -> dict[str, tupl
 
 
 def _find_notes_about_column(column: Column, all_columns: Sequence[Column], sentences: Sequence[str]) -> list[str]:
-    """Return the passages of a form's notes from a column's heading up to the next clause on another column."""
+    """Return the passages of a form's notes from a column's heading up to the next clause on another column.
+
+    For example, in 性别填男或女,电话填手机号 the passage for 性别 is 填男或女. `column.heads` are all of a column's
+    headings from the top, such as 紧急联系人 and 电话, and `column.heading` is the lowest of them.
+    """
+    # A one-character heading would be found inside too many other words. A heading that is part of this column's own,
+    # as 电话 is of 家属电话, may refer to this very column, so it does not end a passage.
     other_headings = [
         re.escape(other.heading)
         for other in all_columns
@@ -158,10 +171,12 @@ class _ColumnDescriber:
         self.code_lists = _read_allowed_value_lists(book, grid)
         self.sentences = hints.split_sentences(notes)
 
-        # The rows whose formats and data validations stand for those of the whole column.
+        # The sample rows, whose formats and data validations stand for those of the whole column.
         if body.entries or body.free:  # rows that are filled in, and rows that are prepared but empty
             self.rows = [*body.entries[:SAMPLED_ROWS], *body.free[:1]]
         elif body.examples and not body.open_ended:
+            # An open-ended list has no borders and nothing below it, so entries simply go under the examples. In any
+            # other table, the row under the examples is outside it, so the last example is the sample.
             self.rows = body.examples[-1:]
         else:
             first_row_below = max([heads.bottom, *body.examples]) + 1
@@ -196,9 +211,11 @@ class _ColumnDescriber:
         clues = [column.hint, *self._list_date_instructions(column_notes), *self._list_date_samples(column)]
         patterns = map(hints.infer_date_pattern, clues)
         pattern = next(filter(None, patterns), "")
-        if column.date_format:  # its cells are formatted as dates
-            has_no_separators = pattern.isalpha()  # such as YYYYMMDD
-            return pattern if has_no_separators else ""
+        if column.date_format:
+            # A pattern makes dates be written as text. Cells that are formatted as dates get real dates instead,
+            # unless the form asks for a spelling without the punctuation of an ordinary date, such as YYYYMMDD.
+            has_no_punctuation = pattern.isalpha()
+            return pattern if has_no_punctuation else ""
         if not pattern and column.heading.endswith("年月"):
             return "YYYY年MM月"
         return pattern
@@ -221,13 +238,27 @@ class _ColumnDescriber:
         last_row_choices = self.book.list_choices(self.grid.sheet, self.rows[-1], number)
         return last_row_choices or self.book.list_choices(self.grid.sheet, self.rows[0], number)
 
+    def _has_formula(self, number: int) -> bool:
+        """Return whether a column is computed; the row that the next entry would fill decides, if there is one."""
+        rows = self.body.free[:1] or self.rows
+        return all(self.grid.sheet.has_formula(row, number) for row in rows)
+
+    def _is_locked(self, number: int) -> bool:
+        """Return whether nothing can be written in a column; one unlocked sample row shows that something can."""
+        return all(self.grid.is_locked(row, number) for row in self.rows)
+
+    def _has_date_format(self, number: int, rules: Sequence[Element]) -> bool:
+        """Return whether a column is formatted or validated as dates; the last sample row is nearest to new entries."""
+        has_date_rule = any(rule.get("type") == "date" for rule in rules)
+        return self.grid.sheet.read_style(self.rows[-1], number).date or has_date_rule
+
     def describe_column(self, column: Column, all_columns: Sequence[Column]) -> Column:
-        grid = self.grid
+        """Return a column completed with what the form's notes, validations and sample rows say about it."""
         number = column.number
         rules = self._list_validation_rules(number)
         hint = self._build_hint(column, rules)
         column_notes = _find_notes_about_column(column, all_columns, self.sentences)
-        example = grid.read_row(self.body.examples[0]).get(number) if self.body.examples else None
+        example = self.grid.read_row(self.body.examples[0]).get(number) if self.body.examples else None
         printed = self.body.printed.get(number)  # what the empty rows already say, such as □是 □否
 
         # The choices are the printed tick boxes, else the drop-down, else a lookup sheet's list, else the hints'.
@@ -236,25 +267,20 @@ class _ColumnDescriber:
         listed_choices = tuple(boxes or dropdown or self.code_lists.get(column.heading, ()))
         choices, codes = _apply_hinted_choices(listed_choices, hint, column_notes)
 
-        limits = [hints.parse_length_limit(text) for text in (hint, *column_notes)]
-        limits += [_read_text_length_limit(rule) for rule in rules]
-
+        # A tick column takes a lone √. Where boxes are printed, an instruction to tick refers to those boxes instead.
         asks_for_tick = any(map(hints.TICK.search, (column.label, hint, *column_notes))) and not boxes
         shows_tick = bool({str(example).strip(), *choices} & {"√", "✓", "✔"})
-        is_required = column.required or bool(_REQUIRED.search(hint)) or any(map(_hint_says_required, column_notes))
-        formula_rows = self.body.free[:1] or self.rows
-        has_date_rule = any(rule.get("type") == "date" for rule in rules)
         column = replace(
             column,
             hint=hint,
-            required=is_required,
+            required=column.required or _is_said_to_be_required(hint, column_notes),
             choices=choices,
             codes=codes,
-            formula=all(grid.sheet.has_formula(sample_row, number) for sample_row in formula_rows),
-            locked=all(grid.is_locked(sample_row, number) for sample_row in self.rows),
+            formula=self._has_formula(number),
+            locked=self._is_locked(number),
             tick=asks_for_tick or shows_tick,
-            longest=min(filter(None, limits), default=None),
-            date_format=grid.sheet.read_style(self.rows[-1], number).date or has_date_rule,
+            longest=_find_length_limit(hint, column_notes, rules),
+            date_format=self._has_date_format(number, rules),
             example=example,
             printed=printed,
             has_dropdown=bool(dropdown),
@@ -279,6 +305,21 @@ def _apply_hinted_choices(
             choices = words
             codes = codes_by_word
     return choices, codes
+
+
+def _find_length_limit(hint: str, column_notes: Sequence[str], rules: Sequence[Element]) -> int | None:
+    """Return the strictest limit on a column's length that its hint, notes or validations give, or None."""
+    limits = [hints.parse_length_limit(text) for text in (hint, *column_notes)]
+    limits += [_read_text_length_limit(rule) for rule in rules]
+    return min(filter(None, limits), default=None)
+
+
+def _is_said_to_be_required(hint: str, column_notes: Sequence[str]) -> bool:
+    """Return whether a column's hint or notes say that it must be filled in.
+
+    The hint is all about this column. A note may go on to other subjects, so only its first clause counts.
+    """
+    return bool(_REQUIRED.search(hint)) or any(map(_hint_says_required, column_notes))
 
 
 def _hint_says_required(note: str) -> bool:

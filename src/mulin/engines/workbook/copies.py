@@ -88,11 +88,11 @@ class CopiedRows:
                 if column in copiers:
                     formula_text = copiers[column](row - self.after)
                     formula = self._serialize_formula(row, column, formula_text)
-                    yield f'<c r="{letter}{number}" {style}{_serialize_formula_result_xml(value, formula)}</c>'
+                    yield _serialize_formula_result_xml(letter, number, style, value, formula)
                 elif value is None:
                     yield f'<c r="{letter}{number}" {style}/>'
-                elif not isinstance(value, str):
-                    yield f'<c r="{letter}{number}" {style}{_serialize_formula_result_xml(value, formula="")}</c>'
+                elif not isinstance(value, str):  # a number or a boolean
+                    yield _serialize_formula_result_xml(letter, number, style, value, formula="")
                 elif is_special(value):
                     text = f'<t xml:space="preserve">{escape(escape_cell_text(value))}</t>'
                     yield f'<c r="{letter}{number}" {style} t="inlineStr"><is>{text}</is></c>'
@@ -112,11 +112,14 @@ def _prepare_columns(styles: dict[int, int]) -> list[tuple[int, str, str]]:
     return [(column, format_column_letters(column), f's="{style}"') for column, style in sorted(styles.items())]
 
 
-def _serialize_formula_result_xml(value: RawValue, formula: str) -> str:
-    """Return the end of a cell's opening tag, with its type, followed by its formula (if any) and value."""
+def _serialize_formula_result_xml(letter: str, number: str, style: str, value: RawValue, formula: str) -> str:
+    """Return a whole `<c>` element with a formula's XML and its result, if it has one.
+
+    A plain number or boolean is stored like a result, so it is written here too, with "" as the formula.
+    """
     if value is None:
-        return f">{formula}"
+        return f'<c r="{letter}{number}" {style}>{formula}</c>'
     kind, text = serialize_cell_value(value)
     if kind:
-        return f' t="{kind}">{formula}<v>{escape(text)}</v>'
-    return f">{formula}<v>{text}</v>"
+        return f'<c r="{letter}{number}" {style} t="{kind}">{formula}<v>{escape(text)}</v></c>'
+    return f'<c r="{letter}{number}" {style}>{formula}<v>{text}</v></c>'
