@@ -1,4 +1,13 @@
-"""Detecting a form's layout: which sheet holds its table, and what kind of table that is."""
+"""Detecting a form's layout: which sheet holds its table, and what kind of table that is.
+
+A form is a `Document` for one person, with labelled blanks, or a table with a `Layout`. A table is either a list, with
+a row for each person or case, or a statistics table, whose rows have labels and hold figures. It may be subdivided:
+
+- *Panels* repeat a list's columns to the right to save paper, as in 序号 | 姓名 | 序号 | 姓名.
+- *Parts* are for different kinds of entry, such as 80-89岁 and 90岁以上. They are sections under banner rows, or
+  *side-by-side lists*, which are panels with a heading each.
+- *Halves* are to a statistics table what panels are to a list: its rows continue to the right, with their own labels.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +33,7 @@ from mulin.engines.workbook.headers import (
 from mulin.engines.workbook.labels import BlankLocation, FormCell, find_fillable_form_fields, list_labelled_texts
 from mulin.engines.workbook.layout import Column, Document, Layout, LayoutDoubt, Part, Row, TableKind
 from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
+from mulin.engines.workbook.references import Area
 from mulin.engines.workbook.sheet import Sheet
 from mulin.engines.workbook.word import WordFile
 from mulin.engines.workbook.word_detection import asks_for_one_name, is_table_of_rows
@@ -91,32 +101,39 @@ def _read_single_person_sheet(book: Workbook, grid: SheetView) -> Document:
 
 
 def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
-    """Return whether a sheet is a form for one person: labels such as 姓名, each beside an empty cell."""
+    """Return whether a sheet is a form for one person: labels such as 姓名, each beside an empty cell.
+
+    `heads` is what was taken for a table's header, if anything. A row of labels is easily mistaken for one.
+    """
     locations = find_fillable_form_fields(grid.list_fields(range(1, min(grid.last, MAX_HEADER_ROW) + 1)))
     if heads is None:
         return len(locations) > 1
 
-    # Cells with a border and one label of their own, outside any small table such as that of the family.
-    framed_blanks = [
-        location
-        for location in locations
-        if not location.blank.line and location.fields[0].framed and len(location.blank.heads) == 1
-    ]
-    areas = [location.fields[0].area for location in framed_blanks]
-    count_in_header_row = sum(area.top == heads.top for area in areas)
-    has_blank_for_each_heading = count_in_header_row == len(grid.list_texts(heads.top))
-    has_blanks_in_several_rows = len({area.top for area in areas}) > 1
-    if has_blank_for_each_heading and count_in_header_row > 1 and has_blanks_in_several_rows:
-        return True  # what looks like a header is a row of labels, each with its own cell
+    # The label and the position of each bordered cell that is the answer to a single label.
+    answer_cells: list[tuple[str, Area]] = []
+    for location in locations:
+        blank = location.blank
+        cell = location.fields[0]  # a blank may be spread over several cells
+        is_in_inner_table = bool(blank.line)  # it has a row number in a small table, such as that of the family
+        has_single_label = len(blank.heads) == 1  # unlike 姓名 under 代办人
+        if not is_in_inner_table and cell.framed and has_single_label:
+            answer_cells.append((blank.heading, cell.area))
 
-    # Otherwise it takes personal details with a label on their left, in several rows, starting by the header.
-    personal_areas = [
-        location.fields[0].area
-        for location in framed_blanks
-        if _PERSONAL_DETAIL_LABEL.fullmatch(location.blank.heading)
+    # The supposed header reads 姓名 | __ | 性别 | __, with an answer cell for each text, and more follow in other rows.
+    answer_rows = [area.top for _label, area in answer_cells]
+    count_in_header_row = answer_rows.count(heads.top)
+    has_blank_for_each_heading = count_in_header_row == len(grid.list_texts(heads.top))
+    if has_blank_for_each_heading and count_in_header_row > 1 and len(set(answer_rows)) > 1:
+        return True
+
+    # Or personal details are asked for one below the other, as in 姓名 | __ above 住址 | __, each label on the left of
+    # its cell. The first must come no later than the row below the supposed header.
+    detail_rows = [
+        area.top
+        for label, area in answer_cells
+        if _PERSONAL_DETAIL_LABEL.fullmatch(label) and area.left > 1 and grid.read_text(area.top, area.left - 1)
     ]
-    labelled_areas = [area for area in personal_areas if area.left > 1 and grid.read_text(area.top, area.left - 1)]
-    return len({area.top for area in labelled_areas}) > 1 and labelled_areas[0].top <= heads.bottom + 1
+    return len(set(detail_rows)) > 1 and detail_rows[0] <= heads.bottom + 1
 
 
 def list_fillable_fields_outside_table(grid: SheetView, layout: Layout) -> list[BlankLocation]:
@@ -263,7 +280,11 @@ def _spell_out_numbered_rows(rows: list[Row], columns: Sequence[Column], first_l
 def _read_statistics_table(
     grid: SheetView, body: TableBody, columns: Sequence[Column], label_columns: Sequence[int], unit_column: int
 ) -> tuple[list[Row], list[Row], list[Column]]:
-    """Return a statistics table's labelled rows, totals and columns; side-by-side halves get separate rows."""
+    """Return a statistics table's labelled rows, totals and columns; side-by-side halves get separate rows.
+
+    For example, 指标 | 数量 | 指标 | 数量 in columns 1 to 4 has two halves, with `offsets` [0, 2] and `ends` [3, 5].
+    Each row of the sheet then gives two rows, one with the figure in column 2 and one with that in column 4.
+    """
     last_text_column = max([*label_columns, unit_column])
     # Each half lies `offset` columns to the right of the first, and ends where the next begins. Most tables have one.
     offsets = parts.find_statistics_table_repeat_offsets(grid, body, columns, label_columns, last_text_column)
@@ -283,10 +304,13 @@ def _read_statistics_table(
         half_unit_column = unit_column + offset if unit_column else 0
         start = max(half_label_columns) + 1 if offset else 1  # only the first half keeps its labels among its values
 
-        whole_rows = [_read_table_row_values(grid, number, columns) for number in entry_numbers]
-        cut_rows = [parts.copy_row_with_selected_columns(row, range(start, end)) for row in whole_rows]
-        unlabelled_rows = _treat_all_zero_table_as_empty(grid, cut_rows, max(label_columns))
-        half_rows = _label_statistics_table_rows(grid, body, unlabelled_rows, half_label_columns, half_unit_column)
+        # A later half is cut to its figures, so only the first half's label columns can remain to be passed over.
+        half_rows = [
+            parts.copy_row_with_selected_columns(_read_table_row_values(grid, number, columns), range(start, end))
+            for number in entry_numbers
+        ]
+        half_rows = _treat_all_zero_table_as_empty(grid, half_rows, last_label_column=max(label_columns))
+        half_rows = _label_statistics_table_rows(grid, body, half_rows, half_label_columns, half_unit_column)
         if has_halves:  # one half may be shorter than the other
             half_rows = [row for row in half_rows if grid.read_text(row.number, half_label_columns[0])]
         rows += half_rows
@@ -320,36 +344,36 @@ def _read_table_layout(
     if not header_columns:
         raise BadWorkbookError("no-table")
 
+    # For side-by-side lists, `list_columns` are the columns without the heading above each list.
     list_columns, side_by_side_lists = parts.split_side_by_side_lists(header_columns)
     column_numbers = [column.number for column in list_columns]
     serial_columns = {column.number for column in list_columns if column.serial}
     body = classify_table_body_rows(grid, heads, column_numbers, serial_columns, examples)
-    # Only a table without entries is read as several lists side by side.
-    if body.entries:
-        columns = header_columns
-        side_by_side_lists = ()
-    else:
-        columns = list_columns
 
+    # Side-by-side lists and panels only say where new entries go in an empty list. A table that has entries is read
+    # one row of the sheet at a time, across all of its columns.
+    columns = header_columns if body.entries else list_columns
     rows = [_read_table_row_values(grid, number, columns) for number in body.entries]
     totals = [_read_table_row_values(grid, number, columns) for number in body.totals]
     label_columns, unit_column = _find_row_label_columns(grid, heads, body, columns)
     wanted_kind = chosen_kind or _guess_table_kind(columns)
 
     kind: TableKind
+    table_parts: tuple[Part, ...]
     if not rows:
         kind = "blank"
+        table_parts = side_by_side_lists or parts.find_table_sections(body)
     elif not label_columns or wanted_kind != "counts":
         kind = "rows"
+        table_parts = parts.find_table_sections(body)
     else:
         kind = "counts"
+        table_parts = ()
+        # A statistics table is read anew, with labels and by halves.
         rows, totals, columns = _read_statistics_table(grid, body, columns, label_columns, unit_column)
 
-    # Panels are the same columns again to the right, given by their distance from the first.
+    # A panel is given by its distance in columns from the first, so (0,) is a table with a single panel.
     panels = (0,) if rows else parts.find_repeated_column_group_offsets(columns)
-    table_parts: tuple[Part, ...] = ()
-    if kind != "counts":
-        table_parts = side_by_side_lists or parts.find_table_sections(body)
 
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
@@ -471,17 +495,20 @@ def _detect_word_tables(
 ) -> dict[str, Layout]:
     """Return the layouts of a document's lists and count tables, each of which counts as a sheet.
 
-    `answers` are the keyword arguments of `read_form`. They hold for `sheet`, or else for the first table found.
+    `answers` are the keyword arguments of `read_form`, with which a user corrects the detection. They hold for `sheet`,
+    or else for the first table found. Each table is first detected without them, to decide whether it counts at all.
     """
     sheets = list_word_sheets(package)
     if not sheets:
         return {}
 
     book = Workbook(build_workbook_of_tables(sheets))
+    # If the document asks for one person's name, its tables are mostly part of that person's form and not lists.
     has_own_name = asks_for_one_name(document, sheets.values())
     layouts: dict[str, Layout] = {}
     for name, word_sheet in sheets.items():
-        answers_apply = name == sheet if sheet else not layouts
+        is_first_found = not layouts
+        answers_apply = (name == sheet) if sheet else is_first_found
         with suppress(BadWorkbookError):
             layout = detect_sheet_layout(book, name, knows=answers["knows"])
             if not isinstance(layout, Layout):

@@ -117,8 +117,11 @@ def fill_sheet(
 def _write_new_rows(writer: TableWriter, rows: Sequence[Values], parts: Sequence[int], start: int) -> int:
     """Write as many of the rows from index `start` as this copy of the form has room for, and return how many."""
     if rows:
-        writer.split_merges()
+        writer.split_merges()  # each new row needs cells of its own
+
     if parts:
+        # The table has several sections, such as age bands, and `parts` names each row's. Such a form is never spread
+        # over copies: `write_parts` writes all rows or raises, so `start` is always 0 here.
         writer.write_parts(rows, parts)
         return len(rows)
 
@@ -150,12 +153,13 @@ def _prepare_table(writer: TableWriter, update: ListUpdate, *, clear: bool) -> N
 
 def empty_form(data: bytes, layout: Layout) -> bytes | None:
     """Return a form without the data it came with, or None if copies of that data may remain in the file."""
+    came_with_rows = bool(layout.rows)
     if layout.extension == "docx":  # tracked changes and comments may hold the rows too
-        may_hold_data = layout.rows or len(layout.tables) > 1
-        return None if may_hold_data else data
+        has_other_tables = len(layout.tables) > 1
+        return None if came_with_rows or has_other_tables else data
 
     writer = TableWriter(data, layout)
-    if not layout.rows:
+    if not came_with_rows:
         return None if _has_other_filled_tables(writer.book, layout) else data
     # Pivot caches, charts and embedded files can hold their own copies of the rows, which clearing cells misses.
     if any(word in name for name in writer.book.package.parts for word in _PARTS_WITH_DATA_COPIES):
@@ -163,8 +167,9 @@ def empty_form(data: bytes, layout: Layout) -> bytes | None:
     if _has_other_filled_tables(writer.book, layout):
         return None
 
-    erase_links_and_comments(writer.book.package, writer.sheet, set(writer.kept))
-    writer.clear_existing_rows(forced=True)
+    filled_row_numbers = set(writer.kept)  # a new writer's `kept` are all the rows that the form came with
+    erase_links_and_comments(writer.book.package, writer.sheet, filled_row_numbers)
+    writer.clear_existing_rows(forced=True)  # `forced` clears locked cells too
     return writer.save().data
 
 

@@ -28,25 +28,28 @@ class SheetView:
 
     def read_row(self, row: int) -> dict[int, Value]:
         """Return a worksheet row's entered values by column, with whole numbers as int and merges only once."""
-        if row not in self._values:
-            values: dict[int, Value] = {}
-            self._values[row] = values
-            for column, element in self.sheet.cells.get(row, {}).items():
-                if not len(element) or column > MAX_COLUMNS_READ:
-                    continue
-                area = self.find_area(row, column)
-                if area.top != row or area.left != column:
-                    continue
+        if row in self._values:
+            return self._values[row]
 
-                cell = self.sheet.read_cell(row, column)
-                value = cell.value
-                if isinstance(value, Decimal) and abs(value) < _WHOLE_NUMBER_LIMIT and value == int(value):
-                    value = int(value)
-                is_empty = value is None or (isinstance(value, str) and not value.strip())
-                if not cell.formula and not is_empty:
-                    values[column] = value
+        values: dict[int, Value] = {}
+        for column, xml_element in self.sheet.cells.get(row, {}).items():
+            has_content = len(xml_element) > 0  # a cell that is only formatted has no child elements
+            if not has_content or column > MAX_COLUMNS_READ:
+                continue
+            area = self.find_area(row, column)
+            if area.top != row or area.left != column:
+                continue
 
-        return self._values[row]
+            cell = self.sheet.read_cell(row, column)
+            value = cell.value
+            if isinstance(value, Decimal) and abs(value) < _WHOLE_NUMBER_LIMIT and value == int(value):
+                value = int(value)
+            is_empty = value is None or (isinstance(value, str) and not value.strip())
+            if not cell.formula and not is_empty:
+                values[column] = value
+
+        self._values[row] = values
+        return values
 
     def find_area(self, row: int, column: int) -> Area:
         """Return the merged area that contains a cell, or the cell alone."""
@@ -101,6 +104,8 @@ class SheetView:
                 text = self.read_text(row, column)
                 starts_here = area.top == row and area.left == column
                 if starts_here and column <= MAX_COLUMNS_READ and (text or framed):
+                    # A formula's cell reads as empty, and would be taken for a blank to fill in. Nothing looks for the
+                    # "="; it only gives the cell a text.
                     if self.sheet.has_formula(row, column):
                         text = "="
                     visible_area = area._replace(bottom=min(area.bottom, self.last))

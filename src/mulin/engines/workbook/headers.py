@@ -84,12 +84,20 @@ def count_known_headings(grid: SheetView, row: int, knows: HeadingPredicate | No
 def _is_column_number_row(grid: SheetView, row: int) -> bool:
     """Return whether a row numbers the columns: 甲 1 2 3, or (1) (2) (3)."""
     texts = [remove_spaces_nfkc(text) for area, text in grid.list_texts(row).items() if area.top == row]
-    matches = [_COLUMN_NUMBER.fullmatch(text) for text in texts if not _NUMBER_ROW_STUB.fullmatch(text)]
-    numbers = [int(match["number"]) for match in matches if match]
-    if texts and texts[0] == "甲" and all(matches):  # after 甲, any numbers will do
+    numbers = []
+    for text in texts:
+        if _NUMBER_ROW_STUB.fullmatch(text):
+            continue
+        match = _COLUMN_NUMBER.fullmatch(text)
+        if match is None:
+            return False
+        numbers.append(int(match["number"]))
+
+    if texts and texts[0] == "甲":  # after 甲, any numbers will do
         return True
 
-    counts_from_one = numbers == list(range(1, len(matches) + 1))  # also fails if one of the texts is no number
+    # The shortest rows that count are "1 2 3" and "栏次 1 2". A bare "1 2" may as well be data.
+    counts_from_one = numbers == list(range(1, len(numbers) + 1))
     return counts_from_one and len(numbers) >= 2 and len(texts) >= 3
 
 
@@ -142,16 +150,26 @@ def _is_title_above(upper_texts: dict[Area, str], lower_texts: dict[Area, str]) 
 
 
 def _header_continues_below(grid: SheetView, row: int) -> bool:
-    """Return whether a row and the next are both headers: a cell spans both, or the lower divides an upper cell."""
+    """Return whether a row and the next are both headers: a cell spans both, or the lower divides an upper cell.
+
+    In this header, 姓名 spans both rows, and 电话 and 住址 divide 联系方式:
+
+        | 姓名 |   联系方式   |
+        |      | 电话 | 住址 |
+    """
     upper_texts = grid.list_texts(row)
     lower_texts = grid.list_texts(row + 1)
     new_texts = {area: text for area, text in lower_texts.items() if area.top > row}  # not merged down from above
-    labels = list_heading_candidates(grid, row)
-    label_spans_both_rows = any(area.bottom > row for area in labels)
-    if label_spans_both_rows and (new_texts or len(labels) > 1):
+    upper_headings = list_heading_candidates(grid, row)
+
+    # A tall cell with no other heading beside it and no text beginning below may be just a title two rows high.
+    heading_spans_both_rows = any(area.bottom > row for area in upper_headings)
+    has_other_texts = bool(new_texts) or len(upper_headings) > 1
+    if heading_spans_both_rows and has_other_texts:
         return True
 
-    upper_is_all_headings = labels and len(labels) == len(upper_texts)
+    # Otherwise the upper row must hold nothing but headings, and it takes at least two texts to divide one of them.
+    upper_is_all_headings = upper_headings and len(upper_headings) == len(upper_texts)
     if not upper_is_all_headings or len(new_texts) < 2:
         return False
     if any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(text)) for text in upper_texts.values()):
@@ -168,17 +186,26 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
 
 def _divides_upper_row(grid: SheetView, row: int, upper_texts: dict[Area, str], new_texts: dict[Area, str]) -> bool:
     """Return whether the texts that begin in the next row are sub-headings of those in `row`."""
+    # In a table of figures, the first heading may span two columns of row labels. While the figures are still empty,
+    # the first row of the body looks like two sub-headings. This is assumed only with at least two further headings:
+    #
+    #     |    项目     | 人数 | 户数 |
+    #     | 低保 | 城镇 |      |      |
     first_upper_area = min(upper_texts)
     are_all_under_first_head = max(area.right for area in new_texts) <= first_upper_area.right
     if len(upper_texts) > 2 and are_all_under_first_head:
-        return False  # the two labels of a count table's first row, under one head
+        return False
 
+    # A merged heading with several texts below it is divided by them.
     for upper_area in upper_texts:
         areas_below = [area for area in new_texts if upper_area.left <= area.left <= upper_area.right]
         if len(areas_below) > 1:
             return True
 
-    # Without merged cells, a sub-heading has an empty cell above it, and the first heading an empty one below it.
+    # The same header without merged cells has an empty cell above a sub-heading, and one below the first heading:
+    #
+    #     | 姓名 | 联系方式 |      |
+    #     |      | 电话     | 住址 |
     has_cell_without_head = any(not grid.read_text(row, area.left) for area in new_texts)
     first_upper_column = min(area.left for area in upper_texts)
     return has_cell_without_head and not grid.read_text(row + 1, first_upper_column)
@@ -192,25 +219,31 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
             _is_column_number_row(grid, row) or _is_machine_field_name_row(grid, row) or _is_column_hint_row(grid, row)
         )
 
-    rows = tuple(row for row in range(top, bottom + 1) if not is_explanatory_row(row)) or (top,)
-    while is_explanatory_row(bottom + 1):
-        bottom += 1
+    heading_rows = tuple(row for row in range(top, bottom + 1) if not is_explanatory_row(row)) or (top,)
+    last_row = bottom  # of the whole header, with its explanatory rows
+    while is_explanatory_row(last_row + 1):
+        last_row += 1
 
     # A row of hints may also stand directly above the headings.
     hint_rows = tuple(
-        row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_column_hint_row(grid, row)
+        row
+        for row in range(max(1, top - 1), last_row + 1)
+        if row not in heading_rows and _is_column_hint_row(grid, row)
     )
+    first_row = min([top, *hint_rows])
 
-    areas = [area for row in rows for area in grid.list_texts(row)]
+    areas = [area for row in heading_rows for area in grid.list_texts(row)]
     left = min((area.left for area in areas), default=1)
     right = max((area.right for area in areas), default=0)
-    while left > 1 and grid.sheet.read_style(top, left - 1).ruled and grid.read_text(bottom + 1, left - 1):
-        left -= 1  # the empty corner of a count table
+    # In a table of figures, the column of row labels often has no heading. It is recognised by an empty header cell
+    # with borders, and a label in the first row of the body.
+    while left > 1 and grid.sheet.read_style(top, left - 1).ruled and grid.read_text(last_row + 1, left - 1):
+        left -= 1
     return TableHeader(
-        rows=rows,
+        rows=heading_rows,
         hint_rows=hint_rows,
-        top=min([top, *hint_rows]),
-        bottom=bottom,
+        top=first_row,
+        bottom=last_row,
         left=left,
         right=min(right, MAX_COLUMNS_READ),
         sure=sure,

@@ -27,9 +27,12 @@ _WORD_THEN_CODE = re.compile(
 )
 # "YYYY-MM-DD", "XXXX年XX月"
 _DATE_PATTERN = re.compile(r"Y{4}([-/.年]?)M{1,2}(?:[-/.月]?D{1,2}日?|月)?|X{4}([-/.年])X{1,2}(?:[-/.月]X{1,2}日?|月)?")
-# "1950年7月1日", "1940.03", or packed: "19500701". `infer_date_pattern` names the groups.
 _SAMPLE_DATE = re.compile(
-    r"(?<!\d)(?:19|20)\d\d(?:([-/.年])(\d\d?)(?:([-/.月])(\d\d?)(日?)|(月))?|([01]\d)([0-3]\d)?)(?!\d)"
+    r"(?<!\d)(?:19|20)\d\d(?:"
+    r"(?P<after_year>[-/.年])(?P<month>\d\d?)"
+    r"(?:(?P<before_day>[-/.月])(?P<day>\d\d?)(?P<day_suffix>日?)|(?P<month_suffix>月))?"  # "1950年7月1日", "1940.03"
+    r"|(?P<packed_month>[01]\d)(?P<packed_day>[0-3]\d)?"  # "19500701"
+    r")(?!\d)"
 )
 # "2026年9月30日" or "2026年9月底" in groups 1 to 3, or "2026年底" in group 4.
 _DAY = r"(20\d\d)[-/.年](\d\d?)(?:[-/.月](\d\d?)|月[底末]|月)|(20\d\d)年[底末]"
@@ -62,6 +65,32 @@ def measure_text_width(text: str) -> int:
     return (len(text) + len(text.encode(errors="replace"))) // 2
 
 
+def _split_off_bracketed_notes(text: str, *, keep_brackets: bool) -> tuple[str, list[str]]:
+    """Return a heading without the notes that it has in brackets, and those notes."""
+    heading = ""
+    notes = []
+    position = 0
+    for match in _BRACKETS.finditer(text):
+        heading += text[position : match.start()]
+        position = match.end()
+
+        bracketed = remove_spaces_nfkc(match[1])
+        if _QUALIFIER.fullmatch(bracketed):
+            heading += bracketed
+        elif keep_brackets or _PLACE_WORD.fullmatch(bracketed) or _AGE_BAND_BOUND.fullmatch(bracketed):
+            heading += f"({bracketed})"
+        else:
+            notes.append(" ".join(match[1].split()))
+    return heading + text[position:], notes
+
+
+def _is_starred(text: str) -> bool:
+    """Return whether a heading has a star near either end, or directly before a bracket."""
+    both_ends = text[:2] + text[-2:]
+    compact_text = remove_spaces_nfkc(text)
+    return any(star in both_ends or f"{star}(" in compact_text for star in _STARS)
+
+
 def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
     """Split a column heading into its bare text, its bracketed notes and whether it is starred.
 
@@ -73,20 +102,8 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
     (('出生日期', 'YYYYMMDD', True), ('人数80岁以上', '', False))
 
     """
-    notes: list[str] = []
-
-    def extract_bracketed_note(match: re.Match[str]) -> str:
-        """Return what stays in the heading of a bracketed text; if nothing does, add the text to `notes`."""
-        bracketed = remove_spaces_nfkc(match[1])
-        if _QUALIFIER.fullmatch(bracketed):
-            return bracketed
-        if asides or _PLACE_WORD.fullmatch(bracketed) or _AGE_BAND_BOUND.fullmatch(bracketed):
-            return f"({bracketed})"
-        notes.append(" ".join(match[1].split()))
-        return ""
-
-    normalized = unicodedata.normalize("NFKC", text).strip()
-    heading = _BRACKETS.sub(extract_bracketed_note, normalized)
+    whole_text = unicodedata.normalize("NFKC", text).strip()
+    heading, notes = _split_off_bracketed_notes(whole_text, keep_brackets=asides)
 
     # A list of choices after the heading is a note too: "性别 1.男 2.女".
     first_code = _CODE_THEN_WORD.search(heading)
@@ -96,15 +113,10 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
             notes.append(" ".join(choice_list.split()))
             heading = heading[: first_code.start()]
 
-    compact_text = remove_spaces_nfkc(normalized)
-    bare_heading = _NUMBERING.sub("", remove_spaces_nfkc(heading).strip(f"{_STARS}:"))
-    if not bare_heading:  # nothing was left, so the whole text is the heading
-        bare_heading = compact_text.strip(_STARS)
-
-    # A star counts near either end, or directly before a bracket.
-    both_ends = normalized[:2] + normalized[-2:]
-    starred = any(star in both_ends or f"{star}(" in compact_text for star in _STARS)
-    return bare_heading, " ".join(notes), starred
+    heading = _NUMBERING.sub("", remove_spaces_nfkc(heading).strip(f"{_STARS}:"))
+    if not heading:  # nothing was left, so the whole text is the heading
+        heading = remove_spaces_nfkc(whole_text).strip(_STARS)
+    return heading, " ".join(notes), _is_starred(whole_text)
 
 
 def parse_numbered_choice_list(text: str) -> list[tuple[str, str, str]]:
@@ -176,17 +188,21 @@ def infer_date_pattern(text: str) -> str:
             return "YYYYMMDD"
         return "YYYYMM" if re.search("[6六]位", text) else ""
 
-    year_separator, month, month_separator, day, day_suffix, month_suffix, packed_month, packed_day = match.groups("")
-    if packed_month:
-        return "YYYYMMDD" if packed_day else "YYYYMM"
+    sample = match.groupdict(default="")
+    if sample["packed_month"]:
+        return "YYYYMMDD" if sample["packed_day"] else "YYYYMM"
 
+    # A sample such as 12月25日 does not show whether small numbers are padded. A date with 年 is usually written
+    # without zeros, and one such as 2020-12-25 with them.
+    month = sample["month"]
+    day = sample["day"]
     has_single_digit = len(month) == 1 or len(day) == 1
     has_leading_zero = month.startswith("0") or day.startswith("0")
-    is_unpadded = has_single_digit or (year_separator == "年" and not has_leading_zero)
+    is_unpadded = has_single_digit or (sample["after_year"] == "年" and not has_leading_zero)
     width = 1 if is_unpadded else 2
-    pattern = f"YYYY{year_separator}{'M' * width}{month_suffix}"
+    pattern = "YYYY" + sample["after_year"] + "M" * width + sample["month_suffix"]
     if day:
-        pattern += f"{month_separator}{'D' * width}{day_suffix}"
+        pattern += sample["before_day"] + "D" * width + sample["day_suffix"]
     return pattern
 
 

@@ -26,7 +26,13 @@ _ANCHOR_BOTTOM_ROW = 6
 def apply_row_insertion(
     package: OfficePackage, book: Element, sheets: Sequence[Sheet], sheet: Sheet, insertion: RowInsertion
 ) -> None:
-    """Insert rows into one sheet, and shift the references, merges and drawings that they affect."""
+    """Insert rows into one sheet, and shift the references, merges and drawings that they affect.
+
+    The new rows are `insertion.count` copies of row `insertion.after`, directly below it. They have its formats and
+    formulas, but not its values.
+    """
+    # A formula on any sheet may refer to the rows that move. The rows of an earlier insertion are held outside the XML
+    # tree, so they are first made ordinary elements, or their formulas would be missed.
     for any_sheet in sheets:
         any_sheet.materialize_copied_rows()
         _shift_formula_references(package, any_sheet, insertion)
@@ -52,6 +58,7 @@ def apply_row_insertion(
     for part in package.list_related(sheet.part, "vmlDrawing").values():
         package.parts[part] = move_comment_boxes(package.parts[part], insertion.move_row)
 
+    # The rows below have moved down, and the copies now fill the gap.
     sheet.index_cells()
     sheet.add_copies(insertion.after, insertion.count)
     sheet.index_merges()
