@@ -111,7 +111,11 @@ def parse_database_url(url: str) -> DatabaseAddress:
 
 
 def _read_database_address(url: str) -> DatabaseAddress | None:
-    """Split a PostgreSQL URL into its parts; a malformed one gives None or raises ValueError."""
+    """Split a PostgreSQL URL into its parts.
+
+    A malformed URL gives None, or a ValueError from `urlsplit`, and the caller reports both alike. Only a well-formed
+    URL with unsupported options raises ImproperlyConfigured here, with their names.
+    """
     parts = urlsplit(url)
     query = dict(parse_qsl(parts.query, keep_blank_values=True))
     schema = query.pop("schema", "")
@@ -126,7 +130,9 @@ def _read_database_address(url: str) -> DatabaseAddress | None:
     # An @ after the host means that an unescaped #, / or ? in the password ended the host part early.
     if "@" in parts.path or "@" in parts.fragment:
         return None
-    is_proper_query = bool(parts.path) and not bad_options  # only then can an @ be part of an option's value
+    # In the query an @ may also belong to an option's value. But the password 12?ab gives user:12?ab@host/name, which
+    # has no path and the "option" ab@host/name. That must be caught here, or the error below would print it.
+    is_proper_query = bool(parts.path) and not bad_options
     if "@" in parts.query and not is_proper_query:
         return None
 

@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 
 from mulin.engines.workbook import removal
 from mulin.engines.workbook.body import is_ellipsis_cell, is_placeholder_value
-from mulin.engines.workbook.layout import Column, Layout
+from mulin.engines.workbook.layout import Column, Layout, Part
 from mulin.engines.workbook.references import LAST_ROW, Area, format_cell_reference, parse_cell_range
 from mulin.engines.workbook.sheet import CellRefusedError, Value
 from mulin.engines.workbook.slots import replace_words
@@ -38,6 +38,9 @@ class TableWriter(FormWriter):
 
     def clear_existing_rows(self, *, forced: bool = False) -> None:
         """Clear the rows that the form came with; in a statistics table, clear only the figures.
+
+        A list's entries are cleared whole, except for placeholders such as □是 □否. The other rows, those of a
+        statistics table and the total rows of either kind, keep their labels and lose only their figures.
 
         `forced` clears locked cells too, except serial numbers and codes.
         """
@@ -72,12 +75,16 @@ class TableWriter(FormWriter):
         self.renumbered = True
 
     def remove_rows(self, removed: Collection[int]) -> None:
-        """Take entries out of the list; the others close up within their part, and the last rows become free."""
+        """Take entries out of the list; the others close up within their part, and the last rows become free.
+
+        For example, if row 3 is removed from the rows 3, 4 and 5, then 4 moves to 3 and 5 to 4. Row 3 is emptied and
+        moves to 5, where it is free for a new entry.
+        """
         groups = [self.kept]
         if self.layout.parts:
             groups = [[row for row in self.kept if part.top <= row <= part.bottom] for part in self.layout.parts]
 
-        moves = removal.plan_row_moves(groups, removed)
+        moves = removal.plan_row_moves(groups, removed)  # from old row number to new, for the removed rows too
         staying_rows_by_merge = removal.find_surviving_merges(self.sheet, moves, removed)
         removal.require_movable_rows(self.book.package, self.sheet, moves)
 
@@ -100,6 +107,8 @@ class TableWriter(FormWriter):
         for row, column, value in inherited_values:
             self.write(moves[row], column, value)
 
+        # The rows have only changed places among themselves. So the entries now fill the same row numbers as before,
+        # less those at which the emptied rows have arrived.
         freed_rows = sorted(moves[row] for row in removed)
         self.kept = [row for row in self.kept if row not in freed_rows]
         for row in freed_rows:
@@ -252,9 +261,7 @@ class TableWriter(FormWriter):
         self.free = [
             row for row in self.free if not all(self.grid.is_locked(row, column) for column in writable_columns)
         ]
-        for row in self.free[:count]:  # a row of dots stands for further rows like the prepared ones
-            if any(map(is_ellipsis_cell, self.shown.get(row, {}).values())):
-                self.write_prefilled_values(row)
+        self._prefill_ellipsis_rows(self.free[:count])
 
         missing_rows = math.ceil(count / len(layout.panels)) - len(self.free)
         _first_head_row, last_head_row = layout.head_rows
@@ -266,11 +273,19 @@ class TableWriter(FormWriter):
             self.extend_open_ended_list(max(last_row, self.grid.last), missing_rows, writable_columns)
             return
 
+        # An inserted row is a copy of the last row. If that is only part of a cell merged over several rows, it is no
+        # model for a whole entry.
         ends_in_tall_merge = any(
             area.bottom > area.top and area.top in self.free for area in sheet.list_merges(last_row)
         )
         if not sheet.protected and not ends_in_tall_merge:
             self.insert_rows(last_row, missing_rows)
+
+    def _prefill_ellipsis_rows(self, rows: Sequence[int]) -> None:
+        """Give the preprinted text of the prepared rows to those of these rows that say "……" for "and so on"."""
+        for row in rows:
+            if any(map(is_ellipsis_cell, self.shown.get(row, {}).values())):
+                self.write_prefilled_values(row)
 
     def insert_rows(self, after: int, count: int) -> None:
         self.book.insert_rows(self.sheet, after=after, count=count)
@@ -290,16 +305,21 @@ class TableWriter(FormWriter):
         if all(self.grid.is_locked(last + 1, column) for column in writable):
             return
 
-        range_end = self._find_end_of_ranges(last, writable)
-        if range_end < last + count and not self.sheet.protected:
-            # Use the rows up to the end of the range, and insert the others there, which makes the range grow.
-            self.add_free_rows(first=last + 1, count=range_end - last)
-            self.insert_rows(after=range_end, count=last + count - range_end)
+        # A drop-down or an Excel table grows only if rows are inserted at its end. For example, if `last` is 8, a
+        # drop-down ends in row 10 and 5 rows are needed, then rows 9 and 10 are used and 3 rows are inserted after 10.
+        range_end = self._find_end_of_ranges(last, writable)  # the sheet's very last row if there is no such range
+        rows_left_in_range = range_end - last
+        if rows_left_in_range < count and not self.sheet.protected:
+            self.add_free_rows(first=last + 1, count=rows_left_in_range)
+            self.insert_rows(after=range_end, count=count - rows_left_in_range)
             return
 
+        # Otherwise the new rows are copies of the last one. But a list without any rows ends with its headings, which
+        # are no model for an entry; then the empty row below them is taken as it is, and the others are copies of it.
         model_row = last
         copy_count = count
-        if last not in {*self.kept, *self.free}:  # the heads are no model for a row, so the next row is taken as it is
+        is_last_row_in_list = last in {*self.kept, *self.free}
+        if not is_last_row_in_list:
             model_row = last + 1
             copy_count = count - 1
             self.add_free_rows(first=model_row, count=1)
@@ -323,34 +343,46 @@ class TableWriter(FormWriter):
         """Write each row into its section or panel of the table, numbering each of those from 1.
 
         `parts` gives, for each of `rows`, the index of its part in the layout.
+
+        `ensure_free_rows` and `write_rows` work on the writer's own state, so that is narrowed to one part at a time.
+        `free` and `kept` are not restored afterwards, because no further rows are written into this file.
         """
         full_layout = self.layout
         free_rows = self.free
         kept_rows = self.kept
         rows_added = 0
         is_side_by_side = any(part.panel for part in full_layout.parts)
-        # `ensure_free_rows` and `write_rows` work on the writer's own state, so it is narrowed to one part at a time.
         for number, part in enumerate(full_layout.parts):
             part_rows = [values for values, index in zip(rows, parts, strict=True) if index == number]
             self.layout = dataclasses.replace(full_layout, panels=(part.panel,), example_rows=())
-            if is_side_by_side:  # the panels share the same free rows
+            if is_side_by_side:
+                # The panels share the same free rows. New serial numbers continue from the `kept` rows, so those are
+                # dropped to number each panel from 1.
                 self.kept = []
             else:  # the rows inserted into earlier parts have moved this one down
                 self.free = [row + rows_added for row in free_rows if part.top <= row <= part.bottom]
                 self.kept = [row + rows_added for row in kept_rows if part.top <= row <= part.bottom]
-            self.added = 0
-            self.renumbered = True
-            if self.free or self.kept or is_side_by_side:
-                self.ensure_free_rows(len(part_rows))
 
-            rows_added += self.added
-            written_count = self.write_rows(part_rows, start=0)
-            if written_count < len(part_rows):  # a further copy of the form would repeat the other parts
-                first_column = full_layout.columns[0].number + part.panel
-                raise CellRefusedError("locked", format_cell_reference(part.top, first_column))
+            can_add_rows = bool(self.free or self.kept or is_side_by_side)  # a section without rows has none to copy
+            rows_added += self._write_part(part, part_rows, can_add_rows=can_add_rows)
 
         self.layout = full_layout
         self.added = rows_added
+
+    def _write_part(self, part: Part, rows: Sequence[Values], *, can_add_rows: bool) -> int:
+        """Write rows into the part to which the writer has been narrowed, and return how many rows were inserted."""
+        self.added = 0
+        self.renumbered = True
+        if can_add_rows:
+            self.ensure_free_rows(len(rows))
+
+        # Rows are left over only if the sheet could not be extended, which is reported as "locked". A plain list would
+        # go on in a further copy of the form, but here that would repeat the other parts.
+        written_count = self.write_rows(rows, start=0)
+        if written_count < len(rows):
+            first_column = self.layout.columns[0].number + part.panel
+            raise CellRefusedError("locked", format_cell_reference(part.top, first_column))
+        return self.added
 
     def _find_last_serial(self) -> int:
         """Return the highest serial number of the entries that stay or, if they have none, their count."""
@@ -368,20 +400,23 @@ class TableWriter(FormWriter):
         places = [(row, panel) for panel in self.layout.panels for row in self.free]  # down one panel, then the next
         last_serial = self._find_last_serial()
         count = min(len(places), len(rows) - start)
-        is_further_copy = start > 0
-        must_renumber = self.renumbered or bool(self.added) or (is_further_copy and not self.sheet.protected)
+        # A further copy continues the numbering of the earlier ones. A protected sheet keeps its printed numbers
+        # instead, as their cells may be locked.
+        continues_numbering = start > 0 and not self.sheet.protected
+        must_renumber = self.renumbered or bool(self.added) or continues_numbering
 
         # The places that stay empty are visited too, because their printed serial numbers may have to change.
         for position, (row, panel) in enumerate(places):
-            index = start + position  # in `rows`
+            index = start + position  # in `rows`; `write` uses it only to say which row a problem is about
             has_entry = position < count
             values = rows[index] if has_entry else {}
             for column in self.serials:
                 has_printed_number = self.shown.get(row, {}).get(column + panel) is not None
-                needs_number = must_renumber if has_printed_number else has_entry
-                if values.get(column) is not None:
-                    self.write(row, column + panel, values[column], index)
-                elif needs_number:
+                has_outdated_number = has_printed_number and must_renumber
+                is_unnumbered_entry = has_entry and not has_printed_number
+                if values.get(column) is not None:  # the caller gives a serial number of its own
+                    self.write(row, column + panel, values[column], index=index)
+                elif has_outdated_number or is_unnumbered_entry:
                     self.write(row, column + panel, last_serial + index + 1)
 
             for column, value in values.items():

@@ -101,18 +101,21 @@ class WordPassage:
             ]
             if text == TICKED and overlapping_nodes:
                 _node_start, box_node = overlapping_nodes[0]
-                if _tick_checkbox(box_node):  # a symbol is done; a box that is text is replaced below
+                _check_content_control(box_node)
+                if box_node.tag == f"{W}sym":  # a box that is ordinary text is replaced below, like any other text
+                    _tick_symbol(box_node)
                     continue
 
             text_nodes = [(node_start, node) for node_start, node in overlapping_nodes if node.tag == f"{W}t"]
             if not text_nodes:
                 text_nodes = [self._find_text_node_at(start)]
 
+            # Word may have split the span over several nodes. Each loses its share of it, and the first gets the new
+            # text. For example, replacing "bc" by "X" in the nodes "ab" and "cd" leaves "aX" and "d".
             for number, (node_start, node) in enumerate(text_nodes):
                 _clear_docx_placeholder_text(node)
                 old_text = node.text or ""
-                # The new text goes into the first node; the others only lose their share of the span.
-                inserted_text = "" if number else text
+                inserted_text = text if number == 0 else ""
                 text_before = old_text[: max(0, start - node_start)]
                 text_after = old_text[max(0, end - node_start) :]
                 node.text = text_before + inserted_text + text_after
@@ -172,19 +175,18 @@ def _copy_run_properties(properties: Element | None, run: Element) -> None:
         etree.strip_elements(run, f"{W}ins", f"{W}del")
 
 
-def _tick_checkbox(node: Element) -> bool:
-    """Tick a box's content control; return whether the box is a symbol character, which is then ticked too."""
+def _check_content_control(node: Element) -> None:
+    """Mark the checkbox control around a node as checked, if there is one; the box that it shows is not changed."""
     control = next(node.iterancestors(f"{W}sdt"), None)
     if control is not None:
         for checked in control.iterfind(f"{W}sdtPr/{W14}checkbox/{W14}checked"):
             checked.set(f"{W14}val", "1")
 
-    if node.tag != f"{W}sym":
-        return False
 
+def _tick_symbol(node: Element) -> None:
+    """Change a `sym` element from an empty box to the ticked box of the same font."""
     code_prefix = node.get(f"{W}char")[:-2]
     node.set(f"{W}char", code_prefix + SYMBOL_BOXES[_get_symbol_font_and_code(node)])
-    return True
 
 
 def _clear_docx_placeholder_text(node: Element) -> None:
@@ -253,6 +255,7 @@ class WordFile:
             for cell in iter_word_children(row, "tc"):
                 span = int(read_word_value(cell, "tcPr/gridSpan", default="1") or 1)
                 paragraphs = [*iter_word_children(cell, "p")]
+                # An unmerged cell has no `vMerge` and gives None. A `vMerge` without a value means "continue".
                 continues_merge = read_word_value(cell, "tcPr/vMerge", default="continue") == "continue"
                 if continues_merge and left in field_index_by_column:
                     index = field_index_by_column[left]

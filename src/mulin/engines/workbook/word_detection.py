@@ -39,6 +39,10 @@ def is_table_of_rows(layout: Layout, sheet: WordSheet, *, has_own_name: bool) ->
 
     `has_own_name` says that the document asks for one person's name. A layout's kind is "counts" for a count table and
     "blank" for a list with no entries yet.
+
+    Rows are numbered as in the sheet, which begins with the paragraphs above the table; `sheet.table_top` is the
+    table's first row. Below the headings come rows that are empty (`free_rows`), show a sample entry (`example_rows`)
+    or are filled in (`rows`), and perhaps `total_rows`.
     """
     is_titled_list = _LIST_TITLE.search(layout.title) is not None
     is_numbered = any(column.serial for column in layout.columns)
@@ -54,11 +58,15 @@ def is_table_of_rows(layout: Layout, sheet: WordSheet, *, has_own_name: bool) ->
     if layout.kind == "counts":
         return not has_own_name and _holds_figures(layout)
 
+    # Headings over one empty row may just as well be labels over one person's answers. So this case has a test of its
+    # own, in place of `has_own_name`: the row must end the table, apart from totals, and a column of serial numbers or
+    # a title such as 名单 must show that it is a list.
     has_single_blank_row = layout.kind == "blank" and len(row_numbers) == 1
     if has_single_blank_row:
         table_bottom = sheet.table_top + len(sheet.table.rows) - 1
-        is_whole_table = row_numbers[0] + len(layout.total_rows) == table_bottom
-        return is_whole_table and (is_numbered or is_titled_list)
+        rows_below_blank_row = table_bottom - row_numbers[0]
+        ends_table = rows_below_blank_row == len(layout.total_rows)
+        return ends_table and (is_numbered or is_titled_list)
 
     if has_own_name:
         return False
@@ -66,11 +74,15 @@ def is_table_of_rows(layout: Layout, sheet: WordSheet, *, has_own_name: bool) ->
 
 
 def _holds_figures(layout: Layout) -> bool:
-    """Return whether a table with labelled rows asks for figures, rather than one person's details or answers."""
+    """Return whether a table with labelled rows asks for figures, rather than one person's details or answers.
+
+    A column's `heads` are its headings from the top, and `heading` is the lowest of them. A row's `heads` are its
+    labels, outermost first.
+    """
     figure_headings = [column.heading for column in layout.columns if column.number not in layout.label_columns]
-    labels = [row.heads[-1] for row in layout.rows if row.heads]
-    detail_labels = [label for label in labels if _DETAIL_LABEL.fullmatch(label)]
-    asks_for_details = len(detail_labels) > 1
+    innermost_labels = [row.heads[-1] for row in layout.rows if row.heads]
+    detail_labels = [label for label in innermost_labels if _DETAIL_LABEL.fullmatch(label)]
+    asks_for_details = len(detail_labels) > 1  # one match may be chance: 出生人数 and 服务时间 are figures
     asks_only_for_answers = all(_ANSWER_HEADING.fullmatch(heading) for heading in figure_headings)
 
     # The first column holds the rows' labels and may have no heading.

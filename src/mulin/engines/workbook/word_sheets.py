@@ -161,14 +161,17 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
     if is_word_file_protected(package):
         raise CellRefusedError("locked", name)
 
+    # These lines hold the document's own XML elements, so editing them changes what `package` saves.
     lines = list_word_sheets(package)[name].lines
     sheet = next(sheet for sheet in Workbook(workbook).sheets if sheet.name == name)
     expected_rows = []
     previous_line: Line | None = None
     previous_origin = 0
     for number, row in sheet.rows.items():
+        # A row's origin is the number of its line in the document, and an inserted row has that of the row above. For
+        # example, the origins 1, 2, 3, 3, 3, 4 mean that two rows were inserted after line 3.
         origin = int(row.get(ORIGIN, previous_origin))
-        is_inserted_row = origin == previous_origin  # it has inherited the origin of the row above
+        is_inserted_row = origin == previous_origin
         line = _append_row_copy(previous_line) if is_inserted_row else lines[origin - 1]
         previous_line = line
         previous_origin = origin
@@ -178,7 +181,11 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
         elif read_bool_attribute(row, "hidden"):  # an example row, which filling has hidden
             line.element.getparent().remove(line.element)
         else:
-            expected_rows.append([_copy_cell(sheet, number, cell) for cell in line.cells])
+            texts = [_read_sheet_text(sheet, number, cell.left) for cell in line.cells]
+            for cell, text in zip(line.cells, texts, strict=True):
+                _copy_vertical_merge(sheet, number, cell)
+                _write_cell_text(cell, text)
+            expected_rows.append(texts)
 
     saved_data = package.save()
     _check_saved_table(saved_data, name, expected_rows)
@@ -186,6 +193,9 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
 
 
 def _append_row_copy(model: Line | None) -> WordRow:
+    """Insert a copy of a table row after it in the document, and return the copy."""
+    # A row that the sheet has gained below a paragraph has no place in the table, so the document could not show what
+    # the sheet does. That is the error of a failed read-back; it takes a cell, for which "A1" stands in.
     if not isinstance(model, WordRow):
         raise ReadBackError("A1")
 
@@ -204,21 +214,26 @@ def _read_sheet_text(sheet: Sheet, row: int, column: int) -> str:
     return f"{value:f}" if isinstance(value, Decimal) else str(value)
 
 
-def _copy_cell(sheet: Sheet, row: int, cell: WordCell) -> str:
-    """Give a Word cell the text and the vertical merge of its cell in the sheet; return that text."""
+def _copy_vertical_merge(sheet: Sheet, row: int, cell: WordCell) -> None:
+    """Give a Word cell the vertical merge of its cell in the sheet."""
     merge = sheet.find_merge(row, cell.left)
     merge_state = ""
     if merge is not None and merge.bottom > merge.top:
         merge_state = "continue" if merge.top < row else "restart"
     _set_vertical_merge(cell.element, merge_state)
 
-    text = _read_sheet_text(sheet, row, cell.left)
+
+def _write_cell_text(cell: WordCell, text: str) -> None:
+    """Make a Word cell show a text.
+
+    A placeholder such as □是 □否 or 年 月 日 is filled in, so its boxes and words stay and keep their formats. Any
+    other text is an old value, of which nothing needs to stay.
+    """
     passage = cell.passage
     if is_placeholder_text(passage.text) and text:
         _edit_passage(passage, text)
     elif passage.text.strip() != text.strip():
         passage.replace_text(text)
-    return text
 
 
 def _set_vertical_merge(cell: Element, state: str) -> None:
@@ -251,6 +266,7 @@ def _edit_passage(passage: WordPassage, text: str) -> None:
             if kind != "equal":
                 edits.append(TextEdit(start, end, text[new_start:new_end]))
 
+    # Line breaks and tabs are elements of their own in Word, and `edit` changes only text, so it cannot remove them.
     touches_break_or_tab = any(re.search("[\n\t]", old_text[edit.start : edit.end]) for edit in edits)
     if touches_break_or_tab:
         passage.replace_text(text)

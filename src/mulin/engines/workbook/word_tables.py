@@ -91,34 +91,39 @@ def _list_blocks(parent: Element) -> list[WordPassage | WordTable]:
 
 def _read_row(element: Element) -> WordRow:
     cells = []
-    skipped_columns = int(read_word_value(element, "trPr/gridBefore", "0") or 0)
+    skipped_columns = int(read_word_value(element, "trPr/gridBefore", default="0") or 0)
     left = 1 + skipped_columns
     for cell in iter_word_children(element, "tc"):
-        span = max(1, int(read_word_value(cell, "tcPr/gridSpan", "1") or 1))
-        # A `vMerge` element without a value means "continue".
-        continues = read_word_value(cell, "tcPr/vMerge", "continue") == "continue"
+        span = max(1, int(read_word_value(cell, "tcPr/gridSpan", default="1") or 1))
+        # An unmerged cell has no `vMerge` and gives None. The default is for a `vMerge` without a value.
+        continues = read_word_value(cell, "tcPr/vMerge", default="continue") == "continue"
         cells.append(WordCell(cell, left=left, right=left + span - 1, continues=continues))
         left += span
     return WordRow(element, cells)
 
 
 def _align_columns(rows: Sequence[WordRow]) -> list[WordRow]:
-    """Number the columns by the row with most cells; Word's own grid gains a column for every misaligned border."""
+    """Renumber the cells' columns by the row with most cells, whose cells become the columns 1, 2, 3.
+
+    The cells come numbered by Word's own grid, which gains a column for every misaligned border. For example, if the
+    longest row's cells end in the grid columns 1, 4 and 5, and another row's in 3 and 5, then that row's first cell
+    covers the columns 1 and 2, because 4 is the border nearest to 3, and its second cell is column 3.
+    """
     reference_cells = max(rows, key=lambda row: len(row.cells)).cells
+    grid_border_by_column = {column: cell.right for column, cell in enumerate(reference_cells, 1)}
     aligned_rows = []
     for row in rows:
         cells = []
-        left = 1
+        first_column = 1
         for index, cell in enumerate(row.cells):
             # Each later cell needs a column too. Of the columns left, the cell ends in the one whose border is nearest.
             later_cell_count = len(row.cells) - index - 1
-            last_possible = len(reference_cells) - later_cell_count
-            distances = {
-                column: abs(reference_cells[column - 1].right - cell.right) for column in range(left, last_possible + 1)
-            }
-            right = min(distances, key=distances.__getitem__)
-            cells.append(cell._replace(left=left, right=right))
-            left = right + 1
+            possible_last_columns = range(first_column, len(reference_cells) - later_cell_count + 1)
+            grid_border = cell.right
+            distances = {column: abs(grid_border_by_column[column] - grid_border) for column in possible_last_columns}
+            last_column = min(distances, key=distances.__getitem__)
+            cells.append(cell._replace(left=first_column, right=last_column))
+            first_column = last_column + 1
 
         aligned_rows.append(WordRow(row.element, cells))
 

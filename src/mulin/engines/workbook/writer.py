@@ -153,33 +153,48 @@ class FormWriter:
             self.write(row, column, apply_text_edits(preprinted_text, edits), index)
 
     def fit_value(self, row: int, number: int, column: Column, value: Value) -> None:
-        """Adjust a cell's format so that a value wider than its column stays readable."""
+        """Adjust a cell's format so that a value wider than its column stays readable.
+
+        As in `fill_table_cell`, `number` is the cell's column in the sheet, and `column` describes the table's column.
+        """
         width = self._widths.get(number, DEFAULT_WIDTH)
         if isinstance(value, str):
             if 2 * len(value) > width:  # a quick test before measuring; a Chinese character is two digits wide
                 self.fit_text(row, number, value)
-        elif isinstance(value, date) and width < DAY_WIDTHS[column.date_format]:
-            self.sheet.restyle(row, number, "shrink")  # a day that does not fit is shown as ####
+        elif isinstance(value, date):
+            has_own_date_format = column.date_format
+            if width < DAY_WIDTHS[has_own_date_format]:
+                self.sheet.restyle(row, number, "shrink")  # a day that does not fit is shown as ####
 
     def fit_text(self, row: int, column: int, text: str) -> None:
-        """Make a long text readable on paper: a ruled cell wraps it, and a row of fixed height grows."""
-        width = self._widths.get(column, DEFAULT_WIDTH)
+        """Make a long text readable on paper: a ruled cell wraps it, and a row of fixed height grows.
+
+        Widths are counted in digits. They are estimates, so a little of each cell is left as a margin.
+        """
+        column_width = self._widths.get(column, DEFAULT_WIDTH)
         length = measure_text_width(text)
-        if length < width - 1 and "\n" not in text:
+        clearly_fits = length < column_width - 1 and "\n" not in text
+        if clearly_fits:
             return
 
         style = self.sheet.read_style(row, column)
         merge = self.sheet.find_merge(row, column)
+        cell_width = column_width
         if merge:
-            width = sum(
+            cell_width = sum(
                 self._widths.get(merged_column, DEFAULT_WIDTH) for merged_column in range(column, merge.right + 1)
             )
 
-        # How many digits fit on one line in the cell's own font size.
-        line_capacity = max(2.0, width * _DEFAULT_FONT_SIZE / style.size - 0.5)
+        # How many digits fit on one line in the cell's own font size, less half a digit of margin.
+        line_capacity = max(2.0, cell_width * _DEFAULT_FONT_SIZE / style.size - 0.5)
         line_count = sum(max(1, math.ceil(measure_text_width(line) / line_capacity)) for line in text.split("\n"))
+        if line_count == 1:
+            return
+
+        # Three kinds of cell are left alone. Without borders, the text may run on over empty neighbours. A shrinking
+        # cell fits it by itself. And the height of a cell merged over several rows is not that of this one row.
         spans_rows = merge is not None and merge.bottom > merge.top
-        if line_count == 1 or not style.ruled or style.shrink or spans_rows:
+        if not style.ruled or style.shrink or spans_rows:
             return
 
         is_slightly_long = length < 1.5 * line_capacity
@@ -197,16 +212,21 @@ class FormWriter:
             self.sheet.set_height(row, needed_height)
 
     def fill_blanks(self, places: Sequence[BlankLocation], values: Mapping[str, Answer]) -> None:
-        """Write values into a spreadsheet form's fill-in lines and labelled cells."""
-        edits, problems = plan_edits_to_fill_form(places, values)
+        """Write values into a spreadsheet form's fill-in lines and labelled cells.
+
+        `values` is keyed by blank, that is, by thing to fill in. A blank usually lies in one cell, but may take a row
+        of cells with one character each. One cell may also hold several blanks, as in 填报人：____ 电话：____.
+        """
+        edits_by_cell, problems = plan_edits_to_fill_form(places, values)
         self.problems += problems
         for location in places:
-            for field in location.fields:
-                if field.key in edits:
-                    text = apply_text_edits(field.text, edits.pop(field.key))  # popped, as blanks may share a cell
-                    fills_whole_cell = len(location.fields) == 1 and not field.text.strip()
+            for cell in location.fields:
+                if cell.key in edits_by_cell:
+                    edits = edits_by_cell.pop(cell.key)  # those of all its blanks, so that it is written only once
+                    text = apply_text_edits(cell.text, edits)
+                    fills_whole_cell = len(location.fields) == 1 and not cell.text.strip()
                     value = values.get(location.blank.key)
-                    self._write_blank(field.area.top, field.area.left, text, value, fills_whole_cell=fills_whole_cell)
+                    self._write_blank(cell.area.top, cell.area.left, text, value, fills_whole_cell=fills_whole_cell)
 
     def _write_blank(self, row: int, column: int, text: str, value: Answer, *, fills_whole_cell: bool) -> None:
         """Write a cell's filled-in text; a date or a figure that has the cell to itself is written as such instead."""
