@@ -73,10 +73,14 @@ def _is_keys_file_recent_enough(keys: KeysFile, manifest: Manifest) -> bool:
 def newest_keys(backup: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile:
     """Return the newest keys file that fits a backup set, judged by content; `plain` is a scratch file.
 
+    Personal texts are backed up encrypted, and their keys are kept in a keys file beside the sets. An erased text has
+    no key in later files, so restoring with the newest file keeps it erased. To show how recent it is, each file has
+    its backup's `sequence` number and the `heads` (the length and last hash) of the register's hash chains.
+
     Raises
     ------
     Unusable
-        One that may be newer cannot be read: older keys would bring back what was erased since.
+        No file can be read, or an unreadable one may be newer than the best readable one.
     """
     manifest = backup.manifest
     readable_files = dict[Path, KeysFile]()
@@ -99,7 +103,8 @@ def newest_keys(backup: OpenedBackup, paths: list[Path], plain: Path) -> KeysFil
 
     ranked_paths = sorted(readable_files, key=rank_keys_file)  # the best comes last
     if errors_by_path:
-        latest_unreadable_path = max(errors_by_path)  # the names are timestamps
+        # An unreadable file cannot be ranked by content, so the names are compared instead; they are timestamps.
+        latest_unreadable_path = max(errors_by_path)
         if not ranked_paths or latest_unreadable_path > ranked_paths[-1]:
             raise errors_by_path[latest_unreadable_path]
     return readable_files[ranked_paths[-1]]
@@ -261,6 +266,7 @@ def _run_pg_restore(archive: Path, section: str, target_schema: str) -> None:
     ]
     env = {
         **build_pgpassword_environment(database_settings),
+        # The name only labels the connection, so that a later restore into this schema can find a leftover pg_restore.
         "PGAPPNAME": restore_marker.format_postgres_application_name(target_schema),
     }
     process = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
@@ -280,8 +286,12 @@ def _restore_postgres(backup: OpenedBackup, keys: KeysFile) -> None:
                 f"恢复所需的 schema {source} 已被占用，请更换数据库。 "
                 f"Schema {source} is in use in this database: restore into another database."
             )
+        # The marker shows that a restore into `target` is unfinished, so that Mulin does not start on half the data. It
+        # notes `source`, where that data lies until it is moved.
         restore_marker.create_restore_marker(cursor, source)
-        for name in {source, target}:  # empty ones; the archive makes its own, `public` too
+        # Both are empty. The archive creates `source` again, even if that is `public`, and `move_schema_contents`
+        # creates `target`.
+        for name in {source, target}:
             cursor.execute(f'DROP SCHEMA IF EXISTS "{name}"')
 
     with open_scratch_folder(settings.HOME) as scratch_folder:

@@ -184,7 +184,9 @@ def build_postgres_connection_args(entry: dict[str, Any]) -> list[str]:
     from psycopg.conninfo import make_conninfo  # an installation on SQLite need not load it
 
     parameters = {"dbname": entry["NAME"], "host": entry["HOST"], "port": entry["PORT"], "user": entry["USER"]}
-    parameters |= entry["OPTIONS"] | {"application_name": ""}  # a restore finds its own tool by PGAPPNAME
+    parameters |= entry["OPTIONS"]
+    # A restore labels its pg_restore with the environment variable PGAPPNAME, which this option would override.
+    parameters.pop("application_name", None)
     conninfo = make_conninfo(**{key: value for key, value in parameters.items() if value})
     return [f"--dbname={conninfo}", "--no-password"]
 

@@ -91,7 +91,8 @@ class Launcher:
     def start_server(self) -> str:
         """Start the installation's server, and return the address to open."""
         address = self._start("server", ["start", "--server-of", str(os.getpid())], self.environment)
-        # Somebody will have used the first administrator's link before a second double-click finds data.
+        # Until an administrator exists, `address` is a one-time link under /in/ that creates the first one. That link
+        # will be used up by the time of a second double-click, so the staff's sign-in page is published instead.
         origin, _separator, _page = address.partition("/in/")
         self.publish_address("server", f"{origin}/in/staff/")
         return address

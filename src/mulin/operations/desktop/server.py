@@ -30,12 +30,15 @@ def _upgrade_database() -> None:
 
     from mulin.operations.serving import preflight
 
+    # Unknown migrations mean data of a newer version, which `startup.wait_until_ready` then refuses with a message.
     if preflight.check_unknown_migrations() or not preflight.count_pending_migrations():
         return
     connections.close_all()
 
     print_line("检测到新版本，正在备份…… A new version: backing up first.")
-    if _run_command("backup") == REFUSED:  # a USB disk that is not plugged in is no reason to wait
+    # `REFUSED` means that no backup was made. The command exits with another status if the backup was made but could
+    # not be copied, for example to a USB disk that is not plugged in; the upgrade then goes ahead.
+    if _run_command("backup") == REFUSED:
         raise NotReady(NO_BACKUP)
 
     print_line("正在升级数据，可能要几分钟，请勿关闭窗口…… Upgrading; this may take minutes.")

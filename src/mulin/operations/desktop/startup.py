@@ -1,4 +1,8 @@
-"""What a double-click does: open the running installation, or start the launcher and open its first address."""
+"""What a double-click does: open the running installation, or start the launcher and open its first address.
+
+If the installation already holds data (`Launcher.is_in_use`), that address is its server's. Otherwise it is that of the
+"first page", which offers to set up a new installation, restore a backup or look at the demo.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +60,8 @@ def run_launcher() -> int:
         launcher.stop_servers()  # a closed window leaves its addresses behind
         cleanup.callback(launcher.stop_servers)
         try:
-            address = launcher.start_server() if launcher.is_in_use() else _serve_first_page(launcher, cleanup)
+            has_data = launcher.is_in_use()
+            address = launcher.start_server() if has_data else _serve_first_page(launcher, cleanup)
             _open_browser(address)
             launcher.run_tasks_forever()
         except CommandFailedError as error:

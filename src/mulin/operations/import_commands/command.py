@@ -6,7 +6,6 @@ import argparse
 import sys
 from collections.abc import Callable, Iterable
 from datetime import datetime
-from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from uuid import UUID
@@ -175,10 +174,13 @@ def _resolve_columns_and_answers(
     from mulin.core.imports.plan import list_unmapped_required_fields
     from mulin.operations.import_commands import console
 
-    remembered = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
-    if args.afresh:
-        remembered = remembered_choices.RememberedChoices(remembered.headings)
-    remembered = remembered.with_returned_columns(sheet)
+    # The columns and answers of the last import with these headings apply again, unless `--afresh` is given.
+    last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
+    if args.afresh:  # keep only the key under which this import's choices will be stored
+        last_choices = remembered_choices.RememberedChoices(headings=last_choices.headings)
+    # A file of rejected rows, corrected and imported again, names the columns that were chosen for its original list.
+    # They are part of the file and not of the last import, so they apply with `--afresh` too.
+    remembered = last_choices.with_returned_columns(sheet)
 
     columns = _resolve_column_mapping(args, kind.fields, sheet.head, remembered)
     answers = console.parse_answer_options(args.answer)
@@ -295,12 +297,20 @@ def _import_list_file(args: argparse.Namespace) -> int:
         )
 
     _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
-    choices = rejected_rows.collect_choices_for_rejects_file(original_sheet.head, draft, coordinates)
-    quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
-    build_rejects_file = partial(
-        rejected_rows.build_rejected_rows_file, data, original_sheet, choices=choices, quantities=quantities
-    )
-    write_errors = partial(_write_errors_file, args, plan, build_rejects_file)
+
+    # These choices are written into the file of rejected rows, so that it is read in the same way once corrected.
+    choices_for_rejects = rejected_rows.collect_choices_for_rejects_file(original_sheet.head, draft, coordinates)
+    # Rows that share a merged amount in one of these columns are rejected together.
+    quantity_columns = [column for _code, column, _measure in list_quantity_columns(draft)]
+
+    def build_rejects_file(problems: list[RowProblem]) -> RejectedRowsFile:
+        return rejected_rows.build_rejected_rows_file(
+            data, original_sheet, problems, choices=choices_for_rejects, quantities=quantity_columns
+        )
+
+    def write_errors() -> None:
+        _write_errors_file(args, plan, build_rejects_file)
+
     return _print_import_result(args, plan, import_record, write_errors)
 
 

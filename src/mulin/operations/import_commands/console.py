@@ -42,11 +42,16 @@ def parse_measurement_unit_options(units: Sequence[str]) -> dict[str, str]:
 
 
 def _needs_explicit_answer(asked_question: AskedQuestion) -> bool:
-    """Return whether a question needs `--answer`; with no preview, a remembered answer cannot override a default."""
+    """Return whether a question must be answered with `--answer` before the import can go on.
+
+    In the browser, the user sees a remembered answer in a preview before anything is stored. The command stores the
+    rows at once, so a remembered answer that differs from the question's default has to be given again.
+    """
     if not asked_question.answer:
         return True
 
-    overrides_default = asked_question.question.default not in {"", asked_question.answer}
+    default = asked_question.question.default  # "" if the question has none
+    overrides_default = default not in {"", asked_question.answer}
     return asked_question.origin is AnswerOrigin.REMEMBERED and overrides_default
 
 

@@ -95,6 +95,19 @@ def _read_messages_table(data: bytes, sheet: str, limit: int) -> Sheet:
     return rejected_rows.strip_error_column_and_example_rows(table) if is_file_of_rejects else table
 
 
+def _load_earlier_choices(
+    kind_code: str, table: Sheet, by: Viewer, *, afresh: bool
+) -> remembered_choices.RememberedChoices:
+    """Return the columns and answers of the last import with this table's headings, or none of them with `afresh`.
+
+    A corrected file of rejects may itself name the columns of its original list, and these apply in either case.
+    """
+    last_choices = remembered_choices.load_remembered_choices(kind_code, table.head, by)
+    if afresh:  # keep only the key under which this import's choices will be stored
+        last_choices = remembered_choices.RememberedChoices(headings=last_choices.headings)
+    return last_choices.with_returned_columns(table)
+
+
 def import_messages_file(
     path: Path,
     *,
@@ -111,8 +124,9 @@ def import_messages_file(
 ) -> MessageImportResult:
     """Import a file of messages as voices, one transaction per batch.
 
-    `place` is where rows belong that name none. `answers` are the values of `--answer`, of which some may be for
-    `other_sheets`.
+    `place` is where rows belong that name none. `chosen` holds the `--map` options, as a heading by field code.
+    `answers` are the values of `--answer`, of which some may be for `other_sheets`. With `afresh`, the columns and
+    answers of the last import with the same headings are not reused.
 
     Raises
     ------
@@ -128,11 +142,8 @@ def import_messages_file(
     # Settle the columns and the answers, from the options and from the last file with these headings.
     kind = IMPORT_TYPES["voices"]
     head = original_table.head
-    remembered = remembered_choices.load_remembered_choices(kind.code, head, by)
+    remembered = _load_earlier_choices(kind.code, original_table, by, afresh=afresh)
     given_answers = console.parse_answer_options(answers)
-    if afresh:
-        remembered = remembered_choices.RememberedChoices(remembered.headings)
-    remembered = remembered.with_returned_columns(original_table)
     columns = resolve_message_columns(head, chosen, remembered)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(remembered, head))
 
@@ -143,6 +154,8 @@ def import_messages_file(
     sys.stdout.writelines(f"{line}\n" for line in console.describe_import_questions(draft))
     console.require_all_answered(draft)
 
+    # This import's choices are kept twice: in its record for the next file with these headings, and in the file of
+    # rejects so that its rows are read in the same way once corrected.
     choices_to_remember = remembered.with_latest_choices(head, columns, draft)
     choices_for_rejects = rejected_rows.collect_choices_for_rejects_file(head, draft) if draft.answers else {}
 
