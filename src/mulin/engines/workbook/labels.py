@@ -1,4 +1,11 @@
-"""Finding the blanks of a form for one person, and the label that each empty cell, line or box belongs to."""
+"""Finding the blanks of a form for one person, and the label that each empty cell, line or box belongs to.
+
+A form is read as `FormCell`s, which the code also calls fields. A slot is a span of a cell's text that can be written
+in, such as the space after "姓名：". A blank is a slot together with its labels, from the outermost to the nearest:
+
+    | 二、家庭情况                  |    the section's title
+    | 监护人 | 姓名 |  (empty)      |    a group's label, the label on the left, and the blank
+"""
 
 from __future__ import annotations
 
@@ -62,6 +69,11 @@ class BlankLocation(NamedTuple):
 
 
 def _is_form_field_label(field: FormCell) -> bool:
+    """Return whether a cell is a label: a short text without a slot of its own, such as "姓名".
+
+    `find_fillable_text_spans` finds a slot after a colon, even at the end of the text. "姓名：" still counts as a
+    label, because its answer may belong in the next cell.
+    """
     text = remove_spaces_nfkc(field.text)
     slots = find_fillable_text_spans(field.text)
     if not 0 < len(text) <= _MAX_LABEL_LENGTH or _UNIT_OR_HINT_ONLY.fullmatch(text):
@@ -72,17 +84,26 @@ def _is_form_field_label(field: FormCell) -> bool:
 
 
 def _is_reserved_for_signing(text: str, slot: TextSlot, labels: Sequence[str], own_head: str) -> bool:
-    """Return whether a blank is left for a signature, seal, photo or approval, or is the date that goes with one."""
+    """Return whether a blank is left for a signature, seal, photo or approval, or is the date that goes with one.
+
+    `text` is the whole cell's text, and `own_head` is the nearest of the blank's `labels`, without its bracketed notes.
+    """
     all_labels = "".join(labels)
-    if RESERVED.search(remove_spaces_nfkc(all_labels)) or _SEAL.fullmatch(own_head.removeprefix("单位")):
+    has_reserved_label = RESERVED.search(remove_spaces_nfkc(all_labels))
+    # A label that merely mentions a seal may still ask for a value: "填报单位（盖章）：" asks for the unit's name.
+    asks_only_for_seal = _SEAL.fullmatch(own_head.removeprefix("单位"))
+    if has_reserved_label or asks_only_for_seal:
         return True
     if slot.kind != "date":
         return False
 
+    # Whoever signs or stamps also writes the date beside it. After a seal, though, a date with a label of its own
+    # is an ordinary blank, as in "填报单位（盖章）：    填报日期：  年  月  日".
     text_before_date = text[: slot.start]
     follows_signature = RESERVED.search(text_before_date)
-    follows_seal = not slot.label and _SEAL.search(text_before_date)
-    return bool(follows_signature or follows_seal or _SEAL.search(all_labels))
+    is_unlabelled_after_seal = not slot.label and _SEAL.search(text_before_date)
+    has_seal_in_label = _SEAL.search(all_labels)
+    return bool(follows_signature or is_unlabelled_after_seal or has_seal_in_label)
 
 
 def _build_fillable_field_location(
@@ -157,32 +178,42 @@ class _BlankFinder:
         )
 
     def find_blanks_in_row(self, row: int) -> Iterator[BlankLocation]:
-        """Yield a row's blanks; a row that is a section's title or a nested table's header is remembered instead."""
-        fields = self.rows[row]
-        row_cells = [cell for cell in fields if cell.area.top == row]
+        """Yield a row's blanks; a row that is a section's title or a nested table's header is remembered instead.
+
+        A nested table is a row of labels with empty rows below it, such as 姓名 | 关系 | 电话 for the family.
+        """
+        cells = self.rows[row]  # including merged cells that began in an earlier row
+        cells_starting_here = [cell for cell in cells if cell.area.top == row]
         self.person = ""
         if self.subtable_heads and self.is_empty_table_row(row):
-            yield from self.find_blanks_in_subtable_row(row, row_cells)
+            yield from self.find_blanks_in_subtable_row(row, cells_starting_here)
             return
 
+        # Any other row ends the nested table.
         self.subtable_heads = {}
         self.subtable_line = 0
-        if len(fields) == 1 and fields[0].key in self.label_keys:
-            lone_label = fields[0]
+
+        # A label that is alone in its row ends the current section, and begins a new one if it reads like a title.
+        # A paragraph such as "姓名：" does neither: it is simply the next thing to fill in.
+        if len(cells) == 1 and cells[0].key in self.label_keys:
+            lone_label = cells[0]
             has_colon = ":" in remove_spaces_nfkc(lone_label.text)
-            if lone_label.framed or not has_colon:  # a paragraph with a colon leaves the section as it is
+            is_paragraph_to_fill_in = has_colon and not lone_label.framed
+            if not is_paragraph_to_fill_in:
                 self.section = _read_section_title(lone_label)
             if not has_colon:  # without a colon there is nothing to fill in after it
                 return
 
-        is_row_of_labels = len(row_cells) > 1 and all(cell.key in self.label_keys and cell.framed for cell in row_cells)
+        is_row_of_labels = len(cells_starting_here) > 1 and all(
+            cell.key in self.label_keys and cell.framed for cell in cells_starting_here
+        )
         if is_row_of_labels and self.is_empty_table_row(row + 1):
-            self.subtable_heads = {(cell.area.left, cell.area.right): cell.text for cell in row_cells}
+            self.subtable_heads = {(cell.area.left, cell.area.right): cell.text for cell in cells_starting_here}
             return
 
-        for position, field in enumerate(fields):
-            if field.area.top == row:
-                yield from self.find_blanks_in_cell(fields, position)
+        for position, cell in enumerate(cells):
+            if cell.area.top == row:
+                yield from self.find_blanks_in_cell(cells, position)
 
     def find_blanks_in_subtable_row(self, row: int, row_cells: list[FormCell]) -> Iterator[BlankLocation]:
         """Yield the fields to fill in a nested table's row; several such rows are taken to describe other people."""
@@ -202,51 +233,84 @@ class _BlankFinder:
                 slot = TextSlot(start=0, end=len(field.text), label="", kind="text")
                 yield _build_fillable_field_location((field,), slot, [group, head], line)
 
-    def read_group_label(self, fields: list[FormCell], position: int) -> str:
-        """Return the first of two labels that begin a row if it names a group of fields, or else an empty string."""
-        starts_with_two_labels = position > 1 and all(cell.key in self.label_keys for cell in fields[:2])
-        if not starts_with_two_labels:
+    def read_group_label(self, row_cells: list[FormCell], position: int) -> str:
+        """Return the label of the group to which the cell at `position` belongs, or an empty string.
+
+        In the row 监护人 | 姓名 | (empty), the first label names a group and the second a blank in it. Three labels
+        in a row prove no group, because in 姓名 | 王桂芳 | 性别 a filled-in answer looks like a label too. There the
+        first one counts only if it is merged over several rows.
+        """
+        is_after_first_two = position > 1
+        if not (is_after_first_two and all(cell.key in self.label_keys for cell in row_cells[:2])):
             return ""
 
-        first_cell, _second_cell, third_cell, *_rest = fields
+        first_cell, _second_cell, third_cell, *_rest = row_cells
         first_spans_rows = first_cell.area.bottom > first_cell.area.top
-        return first_cell.text if first_spans_rows or third_cell.key not in self.label_keys else ""
+        third_takes_answer = third_cell.key not in self.label_keys
+        return first_cell.text if first_spans_rows or third_takes_answer else ""
 
-    def find_blanks_in_cell(self, fields: list[FormCell], position: int) -> Iterator[BlankLocation]:
-        """Yield the blanks in one cell of a row, and remember any other person whom they name."""
-        field = fields[position]
-        following_cells = fields[position + 1 :]
+    def _get_section_title_for(self, cell: FormCell) -> str:
+        """Return the title of the current section if it labels a cell's blanks, or else an empty string.
+
+        A paragraph outside the table does not take the title, unless that names another person, as 监护人情况 does.
+        Without it, that person's "姓名：" could not be told from the name of the form's own person.
+        """
+        section_applies = cell.framed or _OTHER_PERSON.search(self.section)
+        return self.section if section_applies else ""
+
+    def find_blanks_in_cell(self, row_cells: list[FormCell], position: int) -> Iterator[BlankLocation]:
+        """Yield the blanks in one cell of a row: the slots in its text, or the whole cell if a label precedes it."""
+        cell = row_cells[position]
+        following_cells = row_cells[position + 1 :]
         next_cell_takes_answer = (
             following_cells and following_cells[0].framed and following_cells[0].key not in self.label_keys
         )
-        if field.key in self.label_keys and next_cell_takes_answer:
+        if cell.key in self.label_keys and next_cell_takes_answer:
             return
 
-        has_label_on_left = field.framed and position > 0 and fields[position - 1].key in self.label_keys
-        label = fields[position - 1].text if has_label_on_left else ""
-        group_label = self.read_group_label(fields, position)
-        section_applies = field.framed or _OTHER_PERSON.search(self.section)
-        section = self.section if section_applies else ""
+        has_label_on_left = cell.framed and position > 0 and row_cells[position - 1].key in self.label_keys
+        left_label = row_cells[position - 1].text if has_label_on_left else ""
+        outer_labels = [self._get_section_title_for(cell), self.read_group_label(row_cells, position)]
 
-        slots = find_fillable_text_spans(field.text)
-        cells: tuple[FormCell, ...] = (field,)
-        is_empty = not field.text.strip()
-        # A cell beside a label takes the answer whole if it is empty or holds only a unit or hint.
-        if label and not slots and (is_empty or _UNIT_OR_HINT_ONLY.fullmatch(remove_spaces_nfkc(field.text))):
-            end = len(field.text) if is_empty else 0  # the answer replaces spaces, but goes before a unit or hint
-            slots = [TextSlot(start=0, end=end, label="", kind="text")]
-            cells = _list_cells_for_answer(field, following_cells)
-            if re.search(f"{RESERVED.pattern}|{_SEAL.pattern}", field.text):
-                label += "（签字）"  # so that `RESERVED` matches the label
-
+        slots = find_fillable_text_spans(cell.text)
         for slot in slots:
-            heading, _notes, _starred = split_column_heading_and_notes(slot.label or label)
-            person = self.person if _PERSON_DETAIL_LABEL.fullmatch(heading) else ""
-            if person_match := _OTHER_PERSON.search(heading):
-                self.person = person_match[0]
-            location = _build_fillable_field_location(cells, slot, [section, group_label, person, label, slot.label])
-            if location.blank.heading or slot.kind == "boxes":
-                yield location
+            yield from self._label_slot((cell,), slot, outer_labels, left_label)
+        if left_label and not slots:
+            yield from self._find_whole_cell_blank(cell, following_cells, outer_labels, left_label)
+
+    def _find_whole_cell_blank(
+        self, cell: FormCell, following_cells: list[FormCell], outer_labels: list[str], left_label: str
+    ) -> Iterator[BlankLocation]:
+        """Yield a cell beside a label as one blank, if it is empty or holds only a unit or hint, such as "元"."""
+        is_empty = not cell.text.strip()
+        if not is_empty and not _UNIT_OR_HINT_ONLY.fullmatch(remove_spaces_nfkc(cell.text)):
+            return
+
+        end = len(cell.text) if is_empty else 0  # the answer replaces spaces, but goes before a unit or hint
+        slot = TextSlot(start=0, end=end, label="", kind="text")
+        # A hint such as "（盖章）" reserves the cell. Only labels are checked for that, so the label gets a marker.
+        has_reserving_hint = re.search(f"{RESERVED.pattern}|{_SEAL.pattern}", cell.text)
+        marker = "（签字）" if has_reserving_hint else ""
+        answer_cells = _list_cells_for_answer(cell, following_cells)
+        yield from self._label_slot(answer_cells, slot, outer_labels, left_label + marker)
+
+    def _label_slot(
+        self, cells: tuple[FormCell, ...], slot: TextSlot, outer_labels: list[str], left_label: str
+    ) -> Iterator[BlankLocation]:
+        """Yield a slot as a blank with all its labels; a slot without any is dropped, unless it is tick boxes.
+
+        A detail such as a telephone belongs to the other person last named in the row. For example, in
+        监护人 | (empty) | 电话 | (empty), the first blank sets `self.person`, and the second is labelled 监护人, 电话.
+        """
+        nearest_heading, _notes, _starred = split_column_heading_and_notes(slot.label or left_label)
+        detail_owner = self.person if _PERSON_DETAIL_LABEL.fullmatch(nearest_heading) else ""
+        if person_match := _OTHER_PERSON.search(nearest_heading):
+            self.person = person_match[0]  # for the blanks further along the row
+
+        labels = [*outer_labels, detail_owner, left_label, slot.label]
+        location = _build_fillable_field_location(cells, slot, labels)
+        if location.blank.heading or slot.kind == "boxes":
+            yield location
 
 
 def find_fillable_form_fields(fields: Sequence[FormCell]) -> list[BlankLocation]:

@@ -1,4 +1,9 @@
-"""Detection of tables in several parts: columns repeated to the right, and sections under banner rows."""
+"""Detection of tables in several parts: columns repeated to the right, and sections under banner rows.
+
+A column's `heads` are its headings from the top down, such as ("紧急联系人", "姓名"). A `serial` column numbers the
+rows (序号). A `TableBody` sorts a table's row numbers by role: `entries` are filled in, `free` rows can take an
+entry, `examples` show how, and `sections` maps each banner row to its text.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +31,16 @@ def find_repeated_column_group_offsets(columns: Sequence[Column]) -> tuple[int, 
 
 
 def split_side_by_side_lists(columns: Sequence[Column]) -> tuple[list[Column], tuple[Part, ...]]:
-    """Split lists that stand side by side under their own headings into shared columns and one part each."""
+    """Recognise separate lists that stand side by side, each under a top heading of its own.
+
+    For example:
+
+        |   80-89岁    |  90岁以上    |
+        | 序号 | 姓名  | 序号 | 姓名  |
+
+    Return all the columns without their top headings, and one `Part` for each list. For any other table, return
+    the columns as they are and no parts.
+    """
     if not all(len(column.heads) > 1 for column in columns):
         return list(columns), ()
 
@@ -41,7 +55,9 @@ def split_side_by_side_lists(columns: Sequence[Column]) -> tuple[list[Column], t
     each_panel_has_label = top_headings == [label for label in labels for _ in range(width)]
     labels_differ = len(panels) > 1 and len(set(labels)) == len(panels)
 
-    # 老人 and 志愿者 over the same headings are one list of pairs.
+    # The same layout may be a single list: with 老人 and 志愿者 each over 姓名 and 电话, a row describes one pair.
+    # The panels are taken as separate lists only if each numbers its own rows, or if their headings sort people
+    # into age bands or grids (网格, the areas of a community).
     has_serial_numbers = any(column.serial for column in inner_columns)
     are_separate_lists = has_serial_numbers or all(map(AGE_OR_GRID_HEADING.search, labels))
     if not (each_panel_has_label and labels_differ and are_separate_lists):
@@ -52,12 +68,13 @@ def split_side_by_side_lists(columns: Sequence[Column]) -> tuple[list[Column], t
 
 
 def find_table_sections(body: TableBody) -> tuple[Part, ...]:
-    """Return a table's sections under banner rows; empty unless there are several."""
+    """Return a table's sections under banner rows, such as 90周岁以上; empty unless there are several."""
     banner_rows = sorted(body.sections)
-    rows = [*body.free, *body.entries, *body.examples]
+    data_rows = [*body.free, *body.entries, *body.examples]
     parts = []
     for banner_row, next_banner_row in pairwise([*banner_rows, LAST_ROW]):
-        if any(banner_row < row < next_banner_row for row in rows):
+        if any(banner_row < row < next_banner_row for row in data_rows):
+            # With `asides`, a remark in brackets stays part of the label.
             label, _notes, _starred = split_column_heading_and_notes(body.sections[banner_row], asides=True)
             parts.append(Part(label, top=banner_row + 1, bottom=next_banner_row - 1))
 
@@ -71,6 +88,8 @@ def find_statistics_table_repeat_offsets(
     """Return the column offsets at which a statistics table repeats sideways with other row labels.
 
     `labels` are the numbers of the columns with row labels, and the figures begin to the right of column `edge`.
+    For example, in 社区 | 人数 | 社区 | 人数, `labels` is [1] and `edge` is 1. 人数 comes again two columns later,
+    and column 1 + 2 holds row labels, so the result is [0, 2].
     """
     figure_columns = [column for column in columns if column.number > edge]
     distances = [
@@ -80,6 +99,8 @@ def find_statistics_table_repeat_offsets(
     ]
 
     def has_row_labels_at_column_offset(distance: int) -> bool:
+        # A repetition begins with its copy of the first label column. The first half needs at least one column of
+        # figures, `edge + 1`, so that copy must lie further to the right.
         label_column = labels[0] + distance
         if label_column <= edge + 1:
             return False

@@ -210,8 +210,11 @@ class RowInsertion:
     def move_formula(self, formula: str, *, sheet: str, row: int = 0) -> str:
         """Return a formula of the given sheet and row with its references updated for the insertion.
 
-        A range that ends in the copied row grows, as the total below a list must. In the copied row itself it grows
-        only if its end is fixed: SUM(C7:H7) and the running total SUM($I$4:I7) are about that row.
+        A range that ends in the copied row grows, as the total below a list must: with two copies of row 7,
+        SUM(I4:I7) becomes SUM(I4:I9). A formula in the copied row itself is different. There, SUM(C7:H7) and the
+        running total SUM($I$4:I7) are about that row, so a range grows only if its end is fixed, as in I$4:I$7.
+
+        `row` is 0 for a formula that stands in no cell, such as that of a defined name.
 
         Examples
         --------
@@ -229,14 +232,16 @@ class RowInsertion:
             if (named_sheet or sheet).casefold() != self.sheet.casefold():
                 return text
 
+            first_row_below = self.after + 1  # it and all later rows move down
             corners = _split_cell_range_corners(text)
-            start = shift_corner(corners[0], first_moving_row=self.after + 1)
+            start = shift_corner(corners[0], first_moving_row=first_row_below)
             if len(corners) == 1:
                 return start
 
+            # To make a range grow, its end moves down even if it lies in the copied row, which itself stays put.
             end_corner = corners[1]
             grows = end_corner["fixed_row"] or not in_copied_row
-            end = shift_corner(end_corner, first_moving_row=self.after if grows else self.after + 1)
+            end = shift_corner(end_corner, first_moving_row=self.after if grows else first_row_below)
             return f"{start}:{end}"
 
         return _rewrite_formula_cell_references(formula, shift_cell_reference)

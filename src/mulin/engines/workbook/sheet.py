@@ -235,13 +235,24 @@ class Sheet:
         cell = self.cells.get(row, {}).get(column)
         return cell is not None and len(cell) > 0 and cell[0].tag == FORMULA
 
+    def _add_column_to_copies(self, copies: CopiedRows, column: int) -> None:
+        """Give every copied row a cell in a column, formatted as in the row that was copied (`copies.after`).
+
+        `copies.styles` holds a style index for each column, and only those columns are saved with the copied rows.
+        """
+        copies.styles[column] = self._get_style_index(copies.after, column)
+
     def _get_style_index(self, row: int, column: int) -> int:
-        """Return the index of a cell's format; a cell missing from the file takes that of its row or column."""
+        """Return the index of a cell's format; a cell missing from the file takes that of its row or column.
+
+        For a copied row, this also adds the column to the copies if they lack it.
+        """
         if self.copies and row in self._copied:
+            # `restyled` holds, by row and column, the single cells whose format differs from the other copies'.
             if row in self.copies.restyled and column in self.copies.restyled[row]:
                 return self.copies.restyled[row][column]
             if column not in self.copies.styles:
-                self.copies.styles[column] = self._get_style_index(self.copies.after, column)
+                self._add_column_to_copies(self.copies, column)
             return self.copies.styles[column]
 
         if (cell := self.cells.get(row, {}).get(column)) is not None:
@@ -349,7 +360,7 @@ class Sheet:
 
         if self.copies and row in self._copied:
             if column not in self.copies.styles:
-                self._get_style_index(row, column)  # registers the column, so that the copied rows get a cell in it
+                self._add_column_to_copies(self.copies, column)
             self._copied[row][column] = raw_value
             return
 

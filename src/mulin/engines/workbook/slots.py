@@ -72,27 +72,54 @@ def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], 
 def _find_fillable_lines(
     text: str, label: str, start: int, end: int, dates: Sequence[re.Match[str]]
 ) -> Iterator[TextSlot]:
-    """Yield the lines to write on in a span, each named by the word after it, the word before it, or the label."""
-    previous_name_end = -1
+    """Yield the lines to write on in a span, each named by the word after it, the word before it, or the label.
+
+    The word after a line names it only if it is a kind of place or in brackets, as in "____社区" and "____（姓名）".
+    Otherwise the word before it does, as in "联系人____". A line that is part of one of the `dates` is skipped.
+    """
+    previous_name_end: int | None = None  # where the word after the previous line ends, if it named that line
     for line in _LINE_TO_WRITE_ON.finditer(text, start, end):
         if any(day.start() <= line.start() < day.end() for day in dates):
             continue
 
         word_after = _NAME_AFTER_LINE.match(text, line.end())
         word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
+        is_word_before_taken = line.start() == previous_name_end
         if word_after:
             name = word_after[0].strip("（()）")
         elif not word_before:
             name = label
-        elif line.start() == previous_name_end:  # that word names the previous line
+        elif is_word_before_taken:
+            # In "住址：____街道____", 街道 names the first line, and the second takes the rest of the label's answer.
+            # In "住址：____街道____号楼", the second line asks for some narrower part, so it gets no name.
             is_last_in_span = not text[line.end() : end].strip(" \u3000，。；,;")
             name = label if is_last_in_span else ""
         else:
             name = word_before[0]
-        previous_name_end = word_after.end() if word_after else -1
+        previous_name_end = word_after.end() if word_after else None
 
+        # The line in "出生____年" asks for only a part of a date, so it gets no name either.
         is_part_of_date = text.startswith(("年", "月", "日"), line.end())
         yield TextSlot(line.start(), line.end(), "" if is_part_of_date else name, "text")
+
+
+def _find_gap_after_label(text: str, label: str, start: int, end: int) -> int | None:
+    """Return where the gap for a label's answer ends, or None if no gap directly follows the colon at `start`.
+
+    The gap is an empty rest of the line, as in "姓名：____", or else a wide run of spaces before other text.
+    """
+    newline = text.find("\n", start, end)
+    line_end = end if newline < 0 else newline
+    gap = _EMPTY_REST_OF_LINE.fullmatch(text, start, line_end)
+    # In "日期：         年  月  日", the wide run of spaces is the room for the year, and no answer of its own.
+    asks_for_date = re.search("日期|时间|年月", label)
+    if not gap and not asks_for_date:
+        gap = _WIDE_GAP.match(text, start, line_end)
+
+    is_prose = _LABEL_OF_PROSE.search(re.sub("与.*", "", label))  # 与户主关系 ends in 关系, but asks for a value
+    if label and gap and not is_prose:
+        return gap.end(1)  # in both patterns, group 1 is the gap itself
+    return None
 
 
 def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int) -> Iterator[TextSlot]:
@@ -101,29 +128,23 @@ def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int
         yield TextSlot(start, end, label, "boxes", _find_tick_boxes(text, start, end))
         return
 
-    newline = text.find("\n", start, end)
-    line_end = end if newline < 0 else newline
     dates = list(_EMPTY_DATE.finditer(text, start, end))
-    gap = _EMPTY_REST_OF_LINE.fullmatch(text, start, line_end)
-    asks_for_date = re.search("日期|时间|年月", label)
-    if not gap and not asks_for_date:
-        gap = _WIDE_GAP.match(text, start, line_end)
+    rest_start = start
+    rest_label = label
+    gap_end = _find_gap_after_label(text, label, start, end)
+    if gap_end is not None:
+        yield TextSlot(start, gap_end, label, "text")
+        # The gap has used up the label. Only that of a signature or seal also names the date that follows it.
+        is_signature = re.search("签|章", label)
+        rest_start = gap_end
+        rest_label = label if is_signature else ""
 
-    is_prose = _LABEL_OF_PROSE.search(re.sub("与.*", "", label))  # 与户主关系 ends in 关系, but asks for a value
-    if label and gap and not is_prose:
-        yield TextSlot(start, gap.end(1), label, "text")
-        # The gap has used up the label, and the search goes on after it.
-        start = gap.end(1)
-        is_signature = re.search("签|章", label)  # its label also names the date that follows
-        if not is_signature:
-            label = ""
-
-    yield from _find_fillable_lines(text, label, start, end, dates)
+    yield from _find_fillable_lines(text, rest_label, rest_start, end, dates)
 
     for day in dates:
-        word_before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[start : day.start()])
-        date_label = label
-        if not label and word_before:
+        word_before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[rest_start : day.start()])
+        date_label = rest_label
+        if not rest_label and word_before:
             date_label = word_before[1]
         yield TextSlot(day.start(), day.end(), date_label, "date")
 
@@ -236,6 +257,8 @@ def replace_words(text: str, old: str, new: str) -> str:
     '附件2 2026 年 10 月 花名册'
 
     """
+    # The texts are compared without their spaces. `positions` leads back to the text as written: for "9 月" it is
+    # [0, 2], because the second character that is no space stands at index 2.
     positions = [position for position, char in enumerate(text) if not char.isspace()]
     old_chars = "".join(old.split())
     new_chars = "".join(new.split())
@@ -248,8 +271,10 @@ def replace_words(text: str, old: str, new: str) -> str:
         if kind == "equal":
             continue
 
-        # Map the span from the text without spaces back to the text as written.
-        edit_end = positions[offset + end - 1] + 1 if offset + end > 0 else 0
+        # The edit ends directly after the last character that it replaces, so that the spaces after it are kept.
+        # An insertion goes directly after the character before it, or to the very start if there is none.
+        last_char = offset + end - 1  # its index in the text without spaces
+        edit_end = positions[last_char] + 1 if last_char >= 0 else 0
         is_insertion = start == end
         edit_start = edit_end if is_insertion else positions[offset + start]
         edits.append(TextEdit(edit_start, edit_end, new_chars[new_start:new_end]))
