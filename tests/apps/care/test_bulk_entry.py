@@ -1,4 +1,8 @@
-"""Bulk entry at the counter: returned answers, a week's visits and a stack of slips."""
+"""Bulk entry at the counter: returned answers, a week's visits and a stack of slips (paper reports of visits).
+
+`NOON` is 12:00 on 2 March 2026, and `later` counts from it. Unless told otherwise, `record_need` assesses a household
+at risk 2, for a visit every 7 days, valid until 1 August 2026, and `enlist_as_helper` offers room for one household.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +19,7 @@ from mulin.apps.care.actions import pair_ending, pairing, pairing_job, visits, w
 from mulin.apps.care.actions.weekly_visits import AgreedVisit, VisitSlip
 from mulin.apps.care.models import Pair, Run, Visit
 from mulin.apps.care.queries import weekly_visits as weekly_visits_queries
-from mulin.apps.care.queries.proposals import build_pairing_run_context as told_of
+from mulin.apps.care.queries.proposals import build_pairing_run_context
 from mulin.apps.timebank.models import Help
 from mulin.core import event_bus
 from mulin.core.dates import to_local_date
@@ -241,12 +245,13 @@ def test_household_with_lapsed_assessment_keeps_its_helper_and_is_counted(world:
     pair_everybody(world)
     record_need(add_neighbour(world, "周阿婆"), world.worker, expires_on=later(days=300).date())
 
+    # Day 200 is 18 September: the assessment of `world.wang` has lapsed, and that of 周阿婆 is still valid.
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=200))
-    summary = told_of(run, pairing.load_pairing_proposal(run))
+    summary = build_pairing_run_context(run, pairing.load_pairing_proposal(run))
 
-    assert len(summary["new"]) == 1
-    assert summary["stays"] == 1
-    assert summary["lapsed"] == 1
+    assert len(summary["new"]) == 1  # 周阿婆 gets the helper
+    assert summary["stays"] == 1  # `world.wang` keeps the helper
+    assert summary["lapsed"] == 1  # `world.wang` again
 
 
 def test_a_helper_is_at_one_door_at_a_time(world: World) -> None:
@@ -287,15 +292,14 @@ def test_answers_visits_and_slips_are_entered_through_the_pages(world: World) ->
     client.post(reverse("care:week"), {"agreed": [suggested_visit, "nonsense", f"{pair_uuid} never company"]})
     visit = pair.visits.get()
 
-    # Once the visit lies in the past, its slip is awaited.
+    # Suggested visits lie one to seven days ahead. Eight days earlier the visit is past, so its slip is awaited.
+    shift = timedelta(days=8)
     Visit.objects.update(
-        planned_at=visit.planned_at - timedelta(days=9),
-        starts_at=visit.starts_at - timedelta(days=8),
-        ends_at=visit.ends_at - timedelta(days=8),
+        planned_at=visit.planned_at - shift, starts_at=visit.starts_at - shift, ends_at=visit.ends_at - shift
     )
     assert "未交回条" in client.get(reverse("care:slips")).content.decode()
 
-    # A slip that ends before it began is refused.
+    # A slip may give any time on the visit's day, but one that ends before it began is refused.
     slip_data = {f"outcome-{visit.uuid}": "well", f"began-{visit.uuid}": "14:05", f"ended-{visit.uuid}": "14:50"}
     refused_response = client.post(
         reverse("care:slips"), {**slip_data, f"ended-{visit.uuid}": "13:00", f"signed-{visit.uuid}": "on"}
@@ -340,10 +344,14 @@ def test_a_whole_street_is_paired_in_the_background(world: World, monkeypatch: p
     assert not Run.objects.exists()
     assert client.get(response.url).status_code == 200
 
+    # The job runs long after the assessment has lapsed, so it finds the household and gives it no helper.
     job = run_next_job(lambda: timezone.now() + timedelta(days=400))
     assert job is not None
 
     run = Run.objects.get()
     assert reverse("care:run", args=[run.uuid]) in client.get(response.url).content.decode()
-    # A row of `cover`: the risk, its households, and those covered as proposed, at present and nearest-first.
-    assert pairing.load_pairing_proposal(run).cover == ((2, 1, 0, 0, 0),), "her assessment has lapsed by then"
+    # `cover` has a row for each risk: how many households there are, and how many of them have a helper in the
+    # proposal, at present, and if each simply got the nearest free helper.
+    ((risk, households, helped_in_proposal, helped_now, helped_by_nearest),) = pairing.load_pairing_proposal(run).cover
+    assert (risk, households) == (2, 1)
+    assert (helped_in_proposal, helped_now, helped_by_nearest) == (0, 0, 0)

@@ -1,4 +1,8 @@
-"""Helpers get no more households than they accept, parted people stay apart, and absent helpers have stand-ins."""
+"""Helpers get no more households than they accept, parted people stay apart, and absent helpers have stand-ins.
+
+`NOON` is 12:00 on 2 March 2026, and `days=` counts from it. In `pair`, 李志强 (`world.li`) helps 王桂芳 (`world.wang`).
+She is visited every 7 days, and the first visit is due on 9 March. A helper has room for one household.
+"""
 
 from __future__ import annotations
 
@@ -45,12 +49,16 @@ def test_a_pair_with_a_lapsed_assessment_still_takes_up_room(world: World, pair:
     Assessment.objects.update(assessed_on=date(2025, 6, 1), expires_on=date(2026, 3, 1))
     record_need(add_neighbour(world, "周阿婆"), world.worker, risk=4)
 
-    assert pair_everybody(world) == [pair]
+    active_pairs = pair_everybody(world)
+
+    # The only helper is still taken, so even a household of higher risk gets nobody.
+    assert active_pairs == [pair]
     assert not Pair.objects.filter(state="proposed").exists()
 
 
 def test_a_helper_changes_households_only_when_the_old_one_is_taken_over(world: World, pair: Pair) -> None:
-    enlist_as_helper(world.li, world.worker, sex="m")
+    """赵阿公 accepts only a man, so the proposal moves 李志强 to him and gives 王桂芳 to 钱阿姨."""
+    enlist_as_helper(world.li, world.worker, sex="m")  # he is a helper already; this adds his sex
     enlist_as_helper(add_neighbour(world, "钱阿姨"), world.worker, sex="f")
     record_need(add_neighbour(world, "赵阿公"), world.worker, risk=4, only_sex="m")
     proposed_by_name = {proposed_pair.person.name: proposed_pair for proposed_pair in propose_pairs(world)}
@@ -58,6 +66,7 @@ def test_a_helper_changes_households_only_when_the_old_one_is_taken_over(world: 
     begun_before_takeover = record_agreement(world, proposed_by_name["赵阿公"])
     begun_with_takeover = record_agreement(world, proposed_by_name["王桂芳"])
 
+    # His new pair waits until 王桂芳's new pair is agreed too, and then both begin.
     assert begun_before_takeover == 0
     assert begun_with_takeover == 2
     assert pair.helper.pairs.get(state="active") == proposed_by_name["赵阿公"]
@@ -99,6 +108,7 @@ def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
     record_agreement(world, stand_in_pair)
     assert "钱阿姨替班" in read_pending_news(world.wang)
     assert not list_tasks_of_kind(world.worker, "care.stand_in")
+    # The stand-in inherits the visit that is due on 9 March, so by LAST it is the stand-in's pair that is overdue.
     assert filter_overdue_pairs(Pair.objects.all(), LAST).get() == stand_in_pair
 
     with pytest.raises(Refusal, match="不在替班"):
@@ -110,6 +120,7 @@ def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
     assert Pair.objects.filter(state="active").count() == 2
 
     absence.end_expired_absences(now=later(days=33))
+    # The regular pair goes on from the stand-in's visit: day 30 is 1 April, and 7 days later is 8 April.
     assert Pair.objects.values_list("pk", "next_due").get(state="active") == (pair.pk, date(2026, 4, 8))
     assert "会继续上门看望您" in read_pending_news(world.wang)
     assert not list(checks.run_integrity_checks())

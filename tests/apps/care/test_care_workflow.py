@@ -1,4 +1,9 @@
-"""Somebody needs help, a helper is found, both say yes, a visit is planned, happens, and a third person confirms it."""
+"""Somebody needs help, a helper is found, both say yes, a visit is planned, happens, and a third person confirms it.
+
+`later` counts from `NOON`. Unless told otherwise, `record_need` assesses a household at risk 2, for a visit every
+7 days, and `enlist_as_helper` offers room for one household. In a proposal, `lines` are the proposed pairs and `alone`
+the households without a helper.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +22,7 @@ from mulin.apps.care.queries.due import (
     filter_pairs_soon_overdue,
     filter_pairs_with_reported_problems,
 )
-from mulin.apps.care.queries.proposals import build_pairing_run_context as told_of
+from mulin.apps.care.queries.proposals import build_pairing_run_context
 from mulin.core import event_bus, gate
 from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven
@@ -54,8 +59,11 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, confir
     proposal = pairing.load_pairing_proposal(run)
     assert proposal.proven is True
     assert proposal.alone == ()
-    # A row of `cover`: the risk, its households, and those covered as proposed, at present and nearest-first.
-    assert proposal.cover == ((2, 1, 1, 0, 1),)
+    # `cover` has a row for each risk: how many households there are, and how many of them have a helper in the
+    # proposal, at present, and if each simply got the nearest free helper.
+    ((risk, households, helped_in_proposal, helped_now, helped_by_nearest),) = proposal.cover
+    assert (risk, households) == (2, 1)
+    assert (helped_in_proposal, helped_now, helped_by_nearest) == (1, 0, 1)
 
     # The pair begins only when both sides have agreed.
     (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
@@ -86,7 +94,7 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, confir
     visit = visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=3))
     assert visit.state == Visit.State.CONFIRMED
     pair.refresh_from_db()
-    assert pair.next_due == TODAY + timedelta(days=9)
+    assert pair.next_due == TODAY + timedelta(days=9)  # the visit on day 2 + 7 days
 
     (help_,) = confirmed_help
     assert (help_.helper, help_.served, help_.recorder) == (str(world.li.uuid), str(world.wang.uuid), li.person)
@@ -265,13 +273,14 @@ def test_a_lapsed_assessment_pairs_nobody_and_says_so(world: World) -> None:
 
 
 def test_helper_who_needs_help_is_not_paired_with_themselves(world: World) -> None:
-    Person.objects.update(household=None)
+    Person.objects.update(household=None)  # or the rule against pairing within a household would already apply
     record_need(world.li, world.worker)
     enlist_as_helper(world.li, world.worker)
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
     proposal = pairing.load_pairing_proposal(run)
 
     assert proposal.lines == ()
+    # `counts` says how many helpers each rule excluded. Being the same person or living together counts as "banned".
     assert [unpaired.counts for unpaired in proposal.alone] == [{"banned": 1}]
 
 
@@ -297,7 +306,7 @@ def test_every_proposed_pair_has_a_next_best_even_when_all_helpers_are_full(worl
     assert len(proposal.lines) == 12
     # `more` is the extra walk of the next-best helper, in seconds.
     assert all(line.more <= 3600 for line in proposal.lines), "no walk is that long"
-    assert all(new_pair.next_best for new_pair in told_of(run, proposal)["new"])
+    assert all(new_pair.next_best for new_pair in build_pairing_run_context(run, proposal)["new"])
 
 
 def test_only_care_staff_of_the_place_see_and_arrange_pairs(world: World) -> None:

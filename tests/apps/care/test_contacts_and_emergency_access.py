@@ -1,4 +1,8 @@
-"""The named contacts of a door, whether they get in touch, and emergency access to a resident's record."""
+"""The named contacts of a door, whether they get in touch, and emergency access to a resident's record.
+
+王桂芳 (`world.wang`) lives at door 3-201 and has the telephone 00000001001; 李志强 (`world.li`) is her neighbour.
+`world.clerk` is the login "office-1". Emergency access is also called "breaking the glass", hence the URL "care:glass".
+"""
 
 from __future__ import annotations
 
@@ -144,7 +148,7 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
     enlist_as_helper(world.li, world.worker)
     notices.record_pair_notified_in_person(pair_everybody(world)[0], world.worker, NOON)
     outside_worker = signed_in("yx-worker", "worker", world.yx)
-    signed_in("office-1", "office", world.street)
+    signed_in("office-1", "office", world.street)  # stores the clerk's role, by which the reviewers are found
     form_data = {"community": world.gh.pk, "door": "3-201", "name": "王桂芳", "reason": "silent"}
 
     # A worker of another community opens the record, but only with the exact name.

@@ -1,4 +1,8 @@
-"""Pairs that exist already, and visits and hours that were never booked."""
+"""Pairs that exist already, and visits and hours that were never booked.
+
+In `street` it is 28 December 2026. Two of its residents are named 王建国, at the doors 401 and 402.
+`page.choose(label)` gives the form value that ticks the box with that label and no other box of its field.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +64,7 @@ def test_existing_pair_is_entered_in_one_form_and_kept_by_later_proposals(street
     pair = Pair.objects.get()
     assert pair.state == "active"
     assert timezone.localdate(pair.began_at) == date(2019, 3, 1)
-    assert pair.next_due == date(2027, 1, 27)
+    assert pair.next_due == date(2027, 1, 27)  # today + the default interval of 30 days
 
     assessment = Assessment.objects.get(person=street.people["孙国平"])
     helper = Helper.objects.get(person=street.people["贺敏"])
@@ -120,6 +124,7 @@ def test_a_line_typed_twice_is_named_and_nothing_is_saved(street: NewStreet) -> 
 
 
 def test_workers_own_visit_goes_to_the_diary_after_choosing_among_namesakes(street: NewStreet) -> None:
+    # A line without a helper is the worker's own visit. The outcome "thing" means that the community has to act.
     question = enter_visits(street, {"person": "王建国", "day": "2026-12-02", "outcome": "thing"})
 
     question.submit(**question.choose("王建国 · 3幢402"))
@@ -128,7 +133,7 @@ def test_workers_own_visit_goes_to_the_diary_after_choosing_among_namesakes(stre
     assert (entry.text, entry.place, entry.follow_on) == (
         "走访王建国：有事要社区办。",
         street.people["王建国"].place,
-        date(2026, 12, 28),
+        date(2026, 12, 28),  # a visit that found a problem is followed up on the day on which it is entered
     )
 
 
@@ -150,10 +155,12 @@ def test_hours_of_many_helpers_are_one_form(street: NewStreet) -> None:
 
 
 def test_a_day_of_service_keeps_its_helpers_hours_in_step(street: NewStreet) -> None:
+    # `write_up` records the activity in the work log, which gives each person named a record of hours (`Help`).
     page = street.write_up(
         "worker", category="service", title="楼道清理", clock="09:00", minutes=120, names="贺敏 高立群"
     )
 
+    # The edit form has a box for each earlier participant. Only 贺敏 stays ticked, and 段建军 is added by name.
     form = page.follow("编辑")
     page = form.submit(names="段建军", **form.choose("贺敏"))
     assert sorted(Help.objects.filter(state="given").values_list("helper__name", flat=True)) == ["段建军", "贺敏"]

@@ -1,4 +1,8 @@
-"""What follows when somebody who was not met is not found, is in hospital, or has died."""
+"""What follows when somebody who was not met is not found, is in hospital, or has died.
+
+In `pair`, `world.li` is the helper who visits `world.wang`. `NOON` is 12:00 on 2 March 2026, and `days=` counts from
+it. The logins of `world.worker`, `world.colleague` and `world.clerk` are "gh-worker", "gh-colleague" and "office-1".
+"""
 
 from __future__ import annotations
 
@@ -54,7 +58,11 @@ def test_not_found_stays_urgent_and_goes_up_a_level_with_each_further_try(world:
         assert response["Location"] == get_urgent_task_url(world)  # that of the next try
         handovers.append(FollowUp.objects.values_list("kind", "owner__username").get(done_at=None))
 
-    assert handovers == [("nobody", "gh-worker"), ("missing", "gh-colleague"), ("missing", "office-1")]
+    assert handovers == [
+        ("nobody", "gh-worker"),  # after one failed try the same worker goes on, and the kind is still "nobody opened"
+        ("missing", "gh-colleague"),  # after the second the resident counts as missing, and the secretary takes over
+        ("missing", "office-1"),  # escalating once more hands the search to the sub-district's office
+    ]
     assert "社区已处理" not in read_pending_news(world.li)
 
     desk.post(get_urgent_task_url(world), {"do": "finish", "result": "went"})
@@ -67,6 +75,7 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
     response = desk.post(url, {"do": "finish", "result": "hospital"})
     assert response["Location"] == f"{url}?do=hospital"
 
+    # `until` is the day on which to ask whether she is home again. It must be after today, which is 3 March.
     response = desk.post(url, {"do": "hospital", "until": "2026-03-03"})
     assert response.status_code == 422
     assert get_urgent_task_url(world) == url
@@ -88,6 +97,7 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
     assert len(list_tasks_of_kind(world.worker, "care.paused", later(days=8))) == 1  # 10 March
 
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=later(days=8))
+    # Somebody who is home again is visited within three days: 10 March + 3 = 13 March.
     assert [task.due for task in list_tasks_of_kind(world.worker, "care.visit", later(days=8))] == [date(2026, 3, 13)]
     assert "请继续上门看望" in read_pending_news(world.li)
     assert "走访暂停" not in read_pending_news(world.li)

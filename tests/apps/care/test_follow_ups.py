@@ -1,4 +1,9 @@
-"""Dangers, denials and ended pairs reach a named worker the same day, and both sides hear what concerns them."""
+"""Dangers, denials and ended pairs reach a named worker the same day, and both sides hear what concerns them.
+
+In `pair`, 李志强 (`world.li`) is the helper who visits 王桂芳 (`world.wang`). `NOON` is 12:00 on 2 March 2026, and
+`days=` counts from it. Unless told otherwise, `plan_hour_visit` and `complete_visit` use 12:00 to 13:00 on 3 March.
+`record_departure` records that a resident has gone; moving away and dying end a pair in the same way.
+"""
 
 from __future__ import annotations
 
@@ -52,13 +57,14 @@ def test_danger_task_stays_open_until_somebody_finishes_it(world: World, pair: P
     complete_visit(pair, world.worker, "well", days=2)
     (task,) = list_tasks_of_kind(world.worker, "care.danger")
 
+    # The task is due on the day of the visit that raised it.
     assert (task.due, task.kind.urgent) == (date(2026, 3, 3), True)
     assert get_task_owner(task, world) == "gh-worker"
     assert not list_tasks_of_kind(world.stranger, "care.danger")
     assert signed_in("yx-worker", "worker", world.yx).get(task.url).status_code == 404
 
     desk = signed_in("gh-colleague", "worker", world.gh)
-    response = desk.post(task.url, {"do": "finish"})
+    response = desk.post(task.url, {"do": "finish"})  # without the required `result`
     assert response.status_code == 422
 
     desk.post(task.url, {"do": "take"})
@@ -93,6 +99,7 @@ def test_a_denied_visit_goes_to_somebody_who_did_not_record_it(world: World, pai
 def test_visit_that_is_never_ended_creates_an_urgent_task(world: World, pair: Pair) -> None:
     visit = plan_hour_visit(pair, world.worker)
     visits.begin_visit(visit=visit, how="code", by=build_card_viewer(world.li), now=visit.starts_at)
+    # The task is raised once the visit has overrun its planned hour by more than an hour, and is raised only once.
     for hours, task_count in ((2, 0), (3, 1), (20, 1)):
         visits.cancel_lapsed_visits(now=later(days=1, hours=hours))
         assert len(list_tasks_of_kind(world.worker, "care.danger")) == task_count
@@ -111,6 +118,11 @@ def test_visit_that_is_never_ended_creates_an_urgent_task(world: World, pair: Pa
 
 @pytest.mark.parametrize("passed_on", [False, True])
 def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pair: Pair, *, passed_on: bool) -> None:
+    """A departure gives a worker the follow-up of telling both sides that their pair has ended.
+
+    With `passed_on` the worker has done so (the result "spoke") before the departure is undone. The wrong news then has
+    to be corrected, which is a follow-up of the kind "resumed".
+    """
     cancelled_visit = plan_hour_visit(pair, world.worker, days=2)
     restored_visit = plan_hour_visit(pair, world.worker, days=3)
     visits.cancel_visit(visit=cancelled_visit, by=world.worker, now=NOON)

@@ -1,4 +1,8 @@
-"""A walk that nobody measured ranks the helpers, and is never shown as a time."""
+"""A walk that nobody measured ranks the helpers, and is never shown as a time.
+
+The household lives in building 3 and the helper in building 5. Unless both are on the map, the walk between two
+buildings of one estate is guessed to be 5 minutes.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,10 @@ def world() -> World:
 
 
 def put_on_the_map(world: World) -> None:
+    """Map both buildings along one lane, building 3 at 500 m and building 5 at 1,000 m.
+
+    At an adult's 1.3 m/s the 500 m between them take over six minutes, which is shown as 7.
+    """
     street_map.build_street_map(world.gh)
     street_map.add_building(world.gh, "5", east=1000)
     walking_network.invalidate_walking_map()
