@@ -81,7 +81,11 @@ def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
 def count_recent_matter_ratings(within: str, *, now: datetime) -> dict[str, int]:
     """Count the matters that residents rated solved or unsolved, or left unrated, in the last thirty days.
 
-    A "not solved" counts from the moment it is said, although the matter then goes on, and until it is solved.
+    A matter counts as unsolved, unless it ends up solved, in any of three cases:
+
+    - It was closed as `EXPLAINED`, which means that the unit only explained why it cannot be done.
+    - A resident rated it "not solved". That counts from the moment it is said, although the matter then goes on.
+    - It was reopened, unless that was undone because the resident took their rating back.
     """
     since = now - RECENT
     rated_unsolved = Exists(Evaluation.objects.filter(matter=OuterRef("pk"), solved=False, at__gte=since))

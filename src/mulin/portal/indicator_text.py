@@ -96,13 +96,17 @@ class IndicatorText:
             return str(self.definition.sentence) % {"n": self.cell.figure}
         return _("%(title)s：%(words)s") % {"title": self.definition.title, "words": self._explain_missing_figure()}
 
+    @property
+    def _is_from_survey(self) -> bool:
+        return self.definition.shape is Aggregation.ASKED
+
     def _explain_missing_figure(self) -> Text:
         if self.stored_figures:
             # `nobody` is the indicator's wording for a place with nothing to count.
             return explain_why_figure_is_withheld() if self.is_withheld else self.definition.nobody
         if self._latest_figures:
             return _("统计方法已调整，暂无新数据。")
-        return _("近一年未调查。") if self.definition.shape is Aggregation.ASKED else _("尚未统计。")
+        return _("近一年未调查。") if self._is_from_survey else _("尚未统计。")
 
     @property
     def sentence_html(self) -> SafeString:
@@ -119,6 +123,8 @@ class IndicatorText:
         """Return the figure's numerator and denominator in words."""
         if not self.cell:
             return ""
+        # `of` is the indicator's wording for "so many of so many", with placeholders for the cell's fields, such as
+        # `%(good)s` and `%(n)s`.
         counts_wording = str(self.definition.of)
         return counts_wording % self.cell._asdict()
 
@@ -150,7 +156,8 @@ class IndicatorText:
         if self.stored_figures is None:
             return ""
 
-        format_day = _format_full_date if self.definition.shape is Aggregation.ASKED else format_year_month
+        # A survey runs from one day to another, whereas the other indicators are counted by month.
+        format_day = _format_full_date if self._is_from_survey else format_year_month
         first = format_day(self.stored_figures.first)
         last = format_day(self.stored_figures.last)
         if first == last:

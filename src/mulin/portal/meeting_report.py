@@ -136,11 +136,13 @@ def _list_discussed_register_numbers(meetings: QuerySet[Meeting]) -> Iterable[Di
         decided = bool(disposition) and not postponed and kind not in CONSULTATIVE_KINDS
         yield DiscussedNumber(path, number, is_decided=decided)
 
-    # What was only said at a meeting is raised but not decided; a voice counts under the number that it continues in.
-    in_remarks = Q(number__in=Remark.objects.filter(meeting__in=meetings).values("number"))
-    in_reports = Q(number__in=list_report_numbers(meetings.values("thread")))
-    threads = Thread.objects.filter(in_remarks | in_reports)
+    # A resident's concern (a voice) is also recorded from a remark at a meeting, or from a worker's write-up of it.
+    # Such a voice was raised there, but not decided.
+    from_remarks = Q(number__in=Remark.objects.filter(meeting__in=meetings).values("number"))
+    from_write_ups = Q(number__in=list_report_numbers(meetings.values("thread")))
+    threads = Thread.objects.filter(from_remarks | from_write_ups)
     for path, number, continues_in in threads.values_list("place_path", "number", "continues_in"):
+        # If the voice was merged into another matter, `continues_in` is that matter's number.
         yield DiscussedNumber(get_community_path(path), continues_in or number, is_decided=False)
 
     resolved_matters = ResolvedMatter.objects.filter(resolution__meeting__in=meetings)

@@ -136,7 +136,11 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
 
 @declare_page_access(verb="places.edit", post=True)
 def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
-    """End a term of office early, or with `mistaken` delete one that was entered by mistake."""
+    """Serve one of three forms for a term of office.
+
+    By default the form ends the term early. With `mistaken` it deletes a term that was entered by mistake. With
+    `do=correct_day` it corrects the term's dates; a viewer who may not do that is served as if they had not asked.
+    """
     viewer = request.viewer
     now = timezone.now()
     term = gate.get_visible_or_404(Office.objects.select_related("group"), viewer, "read", uuid=office)
@@ -145,8 +149,10 @@ def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
     is_mistaken = "mistaken" in request.POST or "mistaken" in request.GET
 
     def build_context() -> dict[str, object]:
-        is_removable = term.starts_on >= to_local_date(now) and not is_mistaken
-        return {"office": term, "removable": is_removable}
+        # The side panel links to the form for deleting, except on that form's own page.
+        starts_today_or_later = term.starts_on >= to_local_date(now)
+        shows_delete_link = starts_today_or_later and not is_mistaken
+        return {"office": term, "removable": shows_delete_link}
 
     subject = ActionSubject(
         title=_("任职管理"),

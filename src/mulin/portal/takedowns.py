@@ -160,10 +160,17 @@ def edit_directory_texts(request: Request) -> HttpResponse:
         button=_("隐去"),
         success=_("已隐去。已发到群里或已打印的内容，请另行撤回。"),
     )
+
+    def build_context() -> dict[str, Any]:
+        # These rows have no thread, so their take-downs are filed under the thread on which each place logs its
+        # take-downs. Those threads are of kind `KIND`.
+        log_threads = list(Thread.objects.filter(kind=KIND))
+        return {"takedown_rows": _list_takedown_rows(log_threads, viewer)}
+
     subject = ActionSubject(
         title=_("便民信息"),
         url=reverse("desk"),
         facts="portal/takedown_side.html",
-        context=lambda: {"takedown_rows": _list_takedown_rows(list(Thread.objects.filter(kind=KIND)), viewer)},
+        context=build_context,
     )
     return serve_action(request, subject, action)

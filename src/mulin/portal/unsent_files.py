@@ -31,7 +31,7 @@ class PackedUploads:
 
     hidden: list[tuple[str, str]] = field(default_factory=list)
     kept: set[str] = field(default_factory=set)  # the fields whose files need not be chosen again
-    # Files too large to carry, and whether the field held several.
+    # The fields whose files are too large or can no longer be read, and whether each held several files.
     to_choose: dict[str, bool] = field(default_factory=dict)
 
 
@@ -52,17 +52,18 @@ def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
     for name in sorted(uploads, key=lambda name: _estimate_base64_upload_size(uploads[name])):
         files = uploads[name]
         size = _estimate_base64_upload_size(files)
-        values = []
+        encoded_files = None
         if size <= free_bytes:
-            with suppress(OSError, ValueError):  # the view has closed or moved it
-                values = [_encode_upload_as_base64(name, file) for file in files]
+            with suppress(OSError, ValueError):  # the view has closed or moved a file
+                encoded_files = [_encode_upload_as_base64(name, file) for file in files]
 
-        if values:
+        if encoded_files:
             free_bytes -= size
             packed.kept.add(name)
-            for value in values:
-                packed.hidden.append((f"{PREFIX}{len(packed.hidden)}", value))
-        else:
+            for encoded_file in encoded_files:
+                packed.hidden.append((f"{PREFIX}{len(packed.hidden)}", encoded_file))
+        else:  # too large or unreadable
+            # Only `RECORDING` can be in `kept` already: an older recording is carried, but this new one is not.
             packed.kept.discard(name)
             packed.to_choose[name] = len(files) > 1
 

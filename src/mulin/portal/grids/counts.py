@@ -87,7 +87,7 @@ class GridCounts:
 
     @cached_property
     def _grids_below(self) -> dict[str, set[Area]]:
-        """Map each place to the grids inside it, in any of which a resident registered only there may live."""
+        """Map each place's path to the grids that have been assigned a place inside it, such as some of its doors."""
         areas_by_path = defaultdict(set)
         for path, grid in self.map.by_path.items():
             ancestor_paths = list_path_prefixes(path)[:-1]
@@ -96,21 +96,26 @@ class GridCounts:
         return areas_by_path
 
     def _count_residents_by_grid(self, column: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
-        """Return by grid how many residents meet a column's conditions, and how many may but cannot be counted."""
+        """Return two counts by grid: the residents who meet a column's conditions, and those who might.
+
+        A resident might belong in a grid's count for two reasons. Either the data for the conditions is missing, such
+        as the year of birth, or the address is not exact enough to tell the grid.
+        """
         selected = Selection(column.conditions).run(self.viewer, self.now, among=self.among)
         matching_by_path = _count_residents_by_place_path(selected.people)
-        unknown_by_path = _count_residents_by_place_path(selected.uncounted)
+        lacking_data_by_path = _count_residents_by_place_path(selected.uncounted)
 
         counted = Counter[Area]()
         for path, resident_count in matching_by_path:
             counted[self._get_grid_key_for_place_path(path)] += resident_count
 
         uncounted = Counter[Area]()
-        for path, resident_count in unknown_by_path:
+        for path, resident_count in lacking_data_by_path:
             uncounted[self._get_grid_key_for_place_path(path)] += resident_count
 
-        # Somebody registered only at a building or community may live in any other grid inside it.
-        for path, resident_count in matching_by_path + unknown_by_path:
+        # Suppose that building 3 belongs to grid A, but some of its doors to grid B. A resident registered only at
+        # "building 3" is counted for A above. They may live behind one of those doors, so B notes them as unknown.
+        for path, resident_count in matching_by_path + lacking_data_by_path:
             own_area = self._get_grid_key_for_place_path(path)
             for area in self._grids_below.get(path, ()):
                 if area != own_area:

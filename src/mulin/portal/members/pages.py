@@ -57,9 +57,13 @@ class MemberRow:
 
     @property
     def lesson_bringer(self) -> str:
-        """Return the name of the member who brings the lessons, while both belong to the branch."""
+        """Return the name of the member who brings a Party branch's lessons (送学) to this one, or "".
+
+        Only a member who cannot come to meetings has one. A bringer whose own membership has ended is not shown.
+        """
         bringer = self.membership.lesson_bringer
-        if not self.status or bringer is None or bringer.ends_on:
+        can_come_today = not self.status
+        if can_come_today or bringer is None or bringer.ends_on:
             return ""
         return bringer.person.name
 
