@@ -45,7 +45,8 @@ MESSAGES_BY_CODE = {  # names of SQLite's errors, and PostgreSQL's SQLSTATE
     ("SQLITE_CANTOPEN", "SQLITE_READONLY"): CANNOT_OPEN,
     (NO_PRIVILEGE,): FORBIDDEN,
 }
-# A refused connection carries no SQLSTATE, only the server's words. Those not known here are waited for.
+# When PostgreSQL refuses a connection, the error has no SQLSTATE, only the server's message. These messages mean
+# that the settings are wrong. Any other is reported as UNREACHABLE, so the service waits and tries again.
 REJECTION = re.compile(
     r'authentication failed|no password supplied|pg_hba\.conf|(role|database) ".*" does not exist|'
     r"not permitted to log in|permission denied for database|认证失败|不存在"
@@ -83,7 +84,8 @@ def is_disk_full_error(error: BaseException) -> bool:
 
 def explain_known_error(fault: Exception) -> str:
     """Return an error's cause and remedy; return "" for a program bug and for most database errors."""
-    from mulin.core.refusals import Refusal  # most commands end well
+    # Imported here so that a command that succeeds does not spend start-up time on loading it.
+    from mulin.core.refusals import Refusal
 
     if isinstance(fault, NotReady | Unusable | Refusal | ImproperlyConfigured):
         return str(fault)

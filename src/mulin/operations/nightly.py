@@ -46,15 +46,17 @@ def list_nightly_job_schedule() -> list[tuple[time, str]]:
 def compute_nightly_delay() -> timedelta:
     """Return how long after the usual hours this installation's nightly jobs begin.
 
-    Installations on one PostgreSQL server are numbered in order of creation, so up to sixty get different
-    delays.
+    Several installations can share a PostgreSQL server, each in a schema or a database of its own. So that they do
+    not all start at once, each waits STAGGER_MINUTES for every installation created before it, modulo one hour.
+    For example, the tenth waits 9 * 7 % 60 = 3 minutes.
     """
     if settings.MULIN_NIGHT_MINUTE is not None:
         return timedelta(minutes=settings.MULIN_NIGHT_MINUTE)
-    if not servers.supports_multiple_servers():
+    is_postgresql = servers.supports_multiple_servers()
+    if not is_postgresql:
         return timedelta()
 
-    # Count the schemas with a register, and the databases, that were created before this one: they have lower oids.
+    # Every installation has a `records_chain` table. A schema or database that was created earlier has a lower oid.
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT (SELECT count(*) FROM pg_class WHERE relname = 'records_chain' AND relnamespace <"
@@ -65,6 +67,8 @@ def compute_nightly_delay() -> timedelta:
         earlier_schemas, earlier_databases = cursor.fetchone()
 
     earlier_installations = earlier_schemas
+    # The query cannot look into other databases. In production each is assumed to be an installation; elsewhere
+    # they are ignored, as a developer's server also holds test databases.
     if settings.PRODUCTION:
         earlier_installations += earlier_databases
     return timedelta(minutes=earlier_installations * STAGGER_MINUTES % 60)

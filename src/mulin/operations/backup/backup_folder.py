@@ -122,7 +122,12 @@ class BackupFolder:
         return self.root / "keys"
 
     def list_complete_sets(self) -> list[Path]:
-        """List finished backup sets, oldest state first; sets of an earlier installation come first."""
+        """List finished backup sets, oldest data first; sets of an earlier installation come before all others.
+
+        A set's rank compares how many entries its register (the audit log) has, and only then `sequence`, the order
+        in which the sets were made. The two differ after an old backup was restored: the next set is made last,
+        but holds older data.
+        """
         ranked_sets = self._rank_backup_sets()
         if not ranked_sets:
             return []
@@ -131,10 +136,11 @@ class BackupFolder:
         sequences = {path: rank.sequence for path, (_installation, rank) in ranked_sets.items()}
         last_made_set = max(sequences, key=lambda path: sequences[path])
         current_installation, _rank = ranked_sets[last_made_set]
+        is_current_installation_unknown = not current_installation  # that set's manifest is unreadable
 
         def get_sort_key(path: Path) -> tuple[bool, order.BackupRank, str]:
             installation, rank = ranked_sets[path]
-            is_current = installation == current_installation or not current_installation
+            is_current = installation == current_installation or is_current_installation_unknown
             return is_current, rank, path.name
 
         return sorted(ranked_sets, key=get_sort_key)
@@ -242,9 +248,10 @@ def _delete_expired_keys_files(
     """Delete the keys files that are neither kept by the rule nor made at a `protected` moment; return their names."""
     keys_files = {parse_backup_set_name(_get_keys_file_stem(path)): path for path in paths}
     retained = select_keys_files_to_keep(keys_files, rule, now)
+    # A keys file that a wrong clock dated in the future would keep erased texts readable until that day, so it is
+    # deleted too. That is safe only if a protected file remains; otherwise the folder could be left without any keys.
     has_protected_file = bool(protected & keys_files.keys())
     if has_protected_file:
-        # Keys dated ahead by a wrong clock would keep erased texts readable until that day.
         retained = {moment for moment in retained if moment - now < timedelta(days=1)}
 
     deleted_names = []

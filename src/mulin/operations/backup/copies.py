@@ -53,13 +53,20 @@ def copy_backup_to_mirrors(backup: BackupResult, plan: BackupSettings, *, now: d
 
 
 def copy_keys_file_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime) -> None:
-    """Copy a keys file made without a backup set to its secondary location, and prune both secondary locations."""
+    """Copy a keys file made without a backup set to its secondary location, and prune both secondary locations.
+
+    This runs on a server whose nightly backup was made by another server. No new set is copied from here, so the
+    old sets in the mirror would never expire unless they were pruned now.
+    """
     if plan.keys_copy and BackupFolder(plan.keys_copy).keys.is_dir():
         keys_mirror = BackupFolder(plan.keys_copy)
         with keys_mirror.lock_folder():
             copied_keys = _copy_keys_file(keys, keys_mirror)
+            # The keys file of the newest set is normally spared. The copied file opens that set too, so `newer_keys`
+            # spares the copy instead.
             keys_mirror.prune_expired(plan.rule, now, newer_keys=copied_keys)
 
+    # `prune_expired` deletes both sets and keys files, so a folder that mirrors both needs no second pass.
     if plan.sets_copy and plan.sets_copy != plan.keys_copy and BackupFolder(plan.sets_copy).sets.is_dir():
         sets_mirror = BackupFolder(plan.sets_copy)
         with sets_mirror.lock_folder():

@@ -1,4 +1,13 @@
-"""Creation of a consistent backup set while the server keeps running (`mulin backup`)."""
+"""Creation of a consistent backup set while the server keeps running (`mulin backup`).
+
+Three kinds of key occur here:
+
+- Text keys decrypt the personal ("sealed") texts in the database. They go into a keys file outside the set, which is
+  kept only a few days, so that a text that was erased soon becomes unreadable in old sets too.
+- Secret keys are Django's SECRET_KEY and its fallbacks. The set holds them encrypted with the recovery key, a code
+  that the administrator keeps on paper.
+- The public key is the operator's optional key for the `age` encryption tool. A file encrypted to it ends in `.age`.
+"""
 
 from __future__ import annotations
 
@@ -168,7 +177,9 @@ def _write_backup_set(
     start_time = time.monotonic()
     suffix = ".age" if public_key else ""
     tables = snapshot.tables()
-    if not {*EXCLUDED_TABLES, "records_chain", "django_migrations"} <= set(tables):
+    # Any migrated database has these. EXCLUDED_TABLES are the tables whose rows the database dump leaves out.
+    required_tables = {*EXCLUDED_TABLES, "records_chain", "django_migrations"}
+    if not required_tables <= set(tables):
         raise Unusable("数据库为空，请先运行 mulin migrate。 The database is empty: run mulin migrate first.")
 
     nonce = secrets.token_bytes(16)
@@ -181,7 +192,7 @@ def _write_backup_set(
     # The keys of the personal texts go into a file outside the set. It gets its real name at the end.
     keys_path = shelf.keys / f"{name}.keys{suffix}"
     partial_keys_path = shelf.keys / f".making-{name}.keys{suffix}"
-    sequence = shelf.next_sequence(now)
+    sequence = shelf.next_sequence(now)  # higher than that of every earlier set, even if the clock was set back
     header = {"made_at": now.isoformat(), "first": first_entry_hash, "heads": chain_heads, "sequence": sequence}
     write_backup_part(partial_keys_path, keys_file.stream_keys_file(snapshot, text_keys, header), public_key)
 
@@ -190,7 +201,8 @@ def _write_backup_set(
     # The parts: the personal texts, the database, the secret keys (under the recovery key) and the list of files.
     columns = snapshot.columns(SEALED)
     sealed_texts = gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, text_keys, nonce))
-    sources = [(f"sealed.jsonl.gz{suffix}", sealed_texts), (f"{snapshot.suffix}{suffix}", snapshot.data())]
+    dump_name = snapshot.suffix  # "data.sqlite3.gz" or "data.pgdump"
+    sources = [(f"sealed.jsonl.gz{suffix}", sealed_texts), (f"{dump_name}{suffix}", snapshot.data())]
     parts = [_write_part(partial_folder, part_name, chunks, public_key) for part_name, chunks in sources]
 
     secret_keys = recovery_key.encrypt_secret_keys([settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS)])
@@ -249,8 +261,10 @@ def _back_up_files(
         name = relative_path.as_posix()
         if name in previous_files:
             previous_path, size, sha256 = previous_files[name]
-            # The size of an encrypted copy cannot be compared with that of the file.
-            is_unchanged = bool(suffix) or size == file.size
+            # Stored files are named by a UUID or by a hash of their content, so the same name means the same content.
+            # The size is only an extra check, and is skipped for an encrypted copy, whose size differs from the file's.
+            is_encrypted = bool(suffix)
+            is_unchanged = is_encrypted or size == file.size
             if is_unchanged and manifest.try_link_intact_file(previous_path, target, size, sha256):
                 yield _StoredFile(name, size, sha256)
                 continue

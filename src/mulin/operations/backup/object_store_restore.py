@@ -52,9 +52,14 @@ def upload_restored_files(entry: dict[str, Any] | None, work: Path) -> None:
     """Move the restored files into the object store; the next restore resumes an interrupted upload.
 
     `entry` is the store's configuration from `pop_object_store_settings`, or None if there is no object store.
+    That function also blanked the store's variables, so Django's default storage is the local folder `work / "files"`,
+    into which the backup was unpacked.
     """
     if entry:
+        # This marker tells the next `mulin restore` that the data is verified and only has to be moved into place.
+        # It is deleted together with `work` when the restore is complete.
         (work / restore_marker.SETTLING).touch()
         names = [file.name for file in storage.list_files()]
-        copy_files(names, storage.get_storage_backend(), _open_object_store(entry), lambda *_progress: None)
+        local_storage = storage.get_storage_backend()
+        copy_files(names, local_storage, _open_object_store(entry), lambda *_progress: None)
         shutil.rmtree(work / "files", ignore_errors=True)

@@ -61,6 +61,8 @@ def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opene
 def check_backup_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]], list[str]]:
     """Check a backup set's files against its manifest; return intact attachments and a message per damaged one.
 
+    `closed` is the manifest, which was written last and so closed the set.
+
     Raises
     ------
     Unusable
@@ -93,12 +95,16 @@ def list_backup_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
 
 
 def get_newest_backup_set(sets: list[Path]) -> Path:
-    """Return the last of the ranked backup sets, unless a set with a later name is unreadable.
+    """Return the newest backup set; `sets` must be sorted by `order.BackupRank`, oldest first.
+
+    The rank is read from a set's manifest, and a set whose manifest is unreadable sorts first. A set's folder is
+    named after the time it was made, so an unreadable set with a later name than `sets[-1]` may really be the newest.
+    In that case the operator has to choose.
 
     Raises
     ------
     Unusable
-        One with a later name cannot be read, so it may hold more.
+        A set with a later name has an unreadable manifest.
     """
     newest_set = sets[-1]
     for folder in sets:
@@ -111,7 +117,10 @@ def get_newest_backup_set(sets: list[Path]) -> Path:
 
 
 def list_backup_folders(disk: Path) -> list[Path]:
-    """List the folders in which the checklist's second place has put finished backups on a disk."""
+    """List the backup folders at the top of a disk that hold at least one finished set.
+
+    When the administrator chooses a disk for copies of the backups, they go into a folder named `FOLDER_PREFIX-<code>`.
+    """
     folders = sorted(disk.glob(f"{choices.FOLDER_PREFIX}*"))
     return [folder for folder in folders if BackupFolder(folder).list_complete_sets()]
 

@@ -33,7 +33,11 @@ FACTORS_RESET = (
 
 def run_restore_command(args: argparse.Namespace) -> int:
     """Run `mulin restore`: restore a backup set into a new or unused home, or an empty database."""
+    # Both calls change the environment, so they come before Django loads its settings.
+    # The restore connects as the owner of the tables. The role that the application normally connects as is
+    # remembered ("" if there is no separate one), to be granted access to the restored tables.
     application_role = migrating.switch_to_owner_role()
+    # Files are unpacked on the local disk, and are uploaded to the object store only after they are verified.
     store = object_store_restore.pop_object_store_settings()
     # The home is chosen twice: now to find an interrupted restore, and again once the backup has been read.
     plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, backup=None)
@@ -45,6 +49,8 @@ def run_restore_command(args: argparse.Namespace) -> int:
     try:
         backup = restore_plan.read_backup_keys(args.source, typed_key)
         plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, backup)
+        # An operator who restored without the recovery key may find it later and run the command again. The data
+        # is then already in place, and only the backup's secret keys are added to the settings.
         if restore_plan.add_former_keys(plan, backup):
             print_line(KEYS_ADDED)
             return DONE
@@ -54,28 +60,35 @@ def run_restore_command(args: argparse.Namespace) -> int:
     return _restore_into_home(args, plan, application_role, store)
 
 
-def _has_existing_installation(home: Path) -> bool:
-    """Return whether a data folder holds an installation; an empty database left by `mulin check` is deleted."""
+def _delete_database_without_tables(home: Path) -> None:
+    """Delete the empty SQLite file that `mulin check` leaves in a new home; a file that cannot be read is kept."""
     database = home / empty_home.DATABASE
-    if database.exists():
-        try:
-            with closing(sqlite3.connect(f"{database.as_uri()}?mode=ro", uri=True)) as connection:
-                has_tables = connection.execute("SELECT 1 FROM sqlite_master").fetchone()
-                if has_tables:
-                    return True
-        except sqlite3.DatabaseError:
-            return True
+    if not database.exists():
+        return
+
+    try:
+        with closing(sqlite3.connect(f"{database.as_uri()}?mode=ro", uri=True)) as connection:
+            has_tables = connection.execute("SELECT 1 FROM sqlite_master").fetchone()
+    except sqlite3.DatabaseError:
+        return
+
+    if not has_tables:
         for suffix in ("-wal", "-shm", ""):
             Path(f"{database}{suffix}").unlink(missing_ok=True)
 
-    return (home / "files").exists()
+
+def _has_existing_installation(home: Path) -> bool:
+    return (home / empty_home.DATABASE).exists() or (home / "files").exists()
 
 
 def _prepare_home(plan: RestorePlan, backup: BackupKeys) -> None:
     """Refuse a home that holds data, complete the plan, and create the working folder."""
     home = plan.home
+    _delete_database_without_tables(home)
     if _has_existing_installation(home):
-        if os.environ.get("DATABASE_URL") or empty_home.holds_data(home):
+        # `holds_data` can only look into the home's SQLite file, so a database elsewhere is assumed to hold data.
+        has_external_database = bool(os.environ.get("DATABASE_URL"))
+        if has_external_database or empty_home.holds_data(home):
             raise Unusable(HOLDS_DATA.format(home=home))
         if operating_system.is_file_locked(home / empty_home.RUNNING_LOCK):
             raise Unusable(IN_USE)
@@ -100,7 +113,7 @@ def _restore_into_home(
     work_folder = plan.home / restore_marker.WORK_FOLDER
     os.environ.update(plan.new_settings | {"MULIN_HOME": str(work_folder)})
     if args.to_home and "DATABASE_URL" not in os.environ:
-        os.environ["DATABASE_URL"] = ""
+        os.environ["DATABASE_URL"] = ""  # selects the default database, a SQLite file in MULIN_HOME
 
     try:
         status = _unpack_and_verify(args, plan, application_role, store)

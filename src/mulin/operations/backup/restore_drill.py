@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
+from typing import NamedTuple
 from urllib.parse import urlsplit, urlunsplit
 
 from django.conf import settings
@@ -24,13 +25,21 @@ from mulin.operations.backup.manifest import read_manifest
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.status import DrillResult, save_restore_drill_result
 
-PARTS = "sha256"
+# The names of the checks, as they are listed in a drill's result.
+PARTS = "sha256"  # the set's files were compared with their checksums
 RESTORE = "restore"
 COUNTS = "counts and heads"
 VERIFY = "verify"
 SIGN_IN = "sign-in"
 _MAX_PROBLEMS_KEPT = 20
 _MAX_ERROR_LENGTH = 400
+
+
+class _DrillOutcome(NamedTuple):
+    """The checks that a drill made and the problems that it found; a drill without problems has passed."""
+
+    checks: list[str]
+    problems: list[str]
 
 
 def run_restore_drill(
@@ -60,17 +69,22 @@ def run_restore_drill(
     return drill
 
 
-def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple[list[str], list[str]]:
-    """Restore a backup set in a subprocess and smoke-test it; return the checks made and the problems found."""
+def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> _DrillOutcome:
+    """Restore a backup set in a subprocess and smoke-test it.
+
+    An encrypted set can be restored only with `identity`, the file with its private key. That key is kept off the
+    server, so the nightly drill has none, and it passes an encrypted set on its checksums alone.
+    """
     try:
         set_manifest = read_manifest(folder)
         _files, damaged = opening.check_backup_set_integrity(folder, set_manifest)
     except Unusable as error:
-        return [], [str(error)]
+        return _DrillOutcome(checks=[], problems=[str(error)])
 
-    cannot_decrypt = set_manifest.recipient and identity is None  # the server has no private key
+    is_encrypted = bool(set_manifest.recipient)  # the public key that the set was encrypted to, or ""
+    cannot_decrypt = is_encrypted and identity is None
     if damaged or cannot_decrypt:
-        return [PARTS], damaged[:_MAX_PROBLEMS_KEPT]
+        return _DrillOutcome(checks=[PARTS], problems=damaged[:_MAX_PROBLEMS_KEPT])
 
     with (
         open_scratch_folder(settings.HOME) as scratch_folder,
@@ -92,17 +106,18 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
         restore_process = _run_subprocess(command, env)
         if restore_process.returncode:
             error_lines = [line for line in restore_process.stderr.splitlines() if line.strip()]
-            return [PARTS], error_lines[-_MAX_PROBLEMS_KEPT:] or ["restore"]
+            return _DrillOutcome(checks=[PARTS], problems=error_lines[-_MAX_PROBLEMS_KEPT:] or ["restore"])
 
         # The restore command has also compared the counts and verified the data.
         restore_checks = [PARTS, RESTORE, COUNTS, VERIFY]
         smoke_test = _run_subprocess([sys.executable, "-m", "mulin.operations.backup.smoke_test"], env)
         if smoke_test.returncode:
-            return restore_checks, [smoke_test.stderr.strip()[-_MAX_ERROR_LENGTH:]]
+            return _DrillOutcome(checks=restore_checks, problems=[smoke_test.stderr.strip()[-_MAX_ERROR_LENGTH:]])
 
     report = json.loads(smoke_test.stdout)
     sign_in_checks = [SIGN_IN] if report["signed_in"] else []
-    return [*restore_checks, *sign_in_checks, *report["pages"].values()], report["wrong"]
+    opened_pages = report["pages"].values()  # one address for each app
+    return _DrillOutcome(checks=[*restore_checks, *sign_in_checks, *opened_pages], problems=report["wrong"])
 
 
 def _run_subprocess(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
@@ -122,7 +137,7 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
     try:
         with admin_connection.cursor() as cursor:
             try:
-                # The lock tells other drills that this database is in use; a pid says nothing to another machine.
+                # The lock tells other drills that this database is in use, even drills on another machine.
                 cursor.execute("SELECT pg_advisory_lock(0, %s)", [os.getpid()])
                 _drop_abandoned_scratch_databases(cursor, own_name=name)
                 cursor.execute(f'CREATE DATABASE "{name}" TEMPLATE template0')
@@ -144,7 +159,11 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
 
 
 def _drop_abandoned_scratch_databases(cursor: CursorWrapper, own_name: str) -> None:
-    """Drop the scratch databases that killed drills left behind; each is named after its drill's pid."""
+    """Drop the scratch databases that killed drills left behind; each is named after its drill's pid.
+
+    A database is dropped only if no other connection holds its lock. The lock is lost if a running drill's
+    connection breaks, so the database is also kept while a process with its pid lives on this machine.
+    """
     cursor.execute(  # other streets drill on the same server, under roles of their own
         "SELECT datname FROM pg_database WHERE datname ~ '^mulin_drill_[0-9]+$' "
         "AND pg_get_userbyid(datdba) = current_user"
@@ -153,6 +172,7 @@ def _drop_abandoned_scratch_databases(cursor: CursorWrapper, own_name: str) -> N
         pid = int(old_name.removeprefix("mulin_drill_"))
         cursor.execute("SELECT pg_try_advisory_xact_lock(0, %s)", [pid])
         (got_lock,) = cursor.fetchone()  # a running drill, on whatever machine, holds the lock of its pid
+        # This drill has not created `own_name` yet, so such a database is from an earlier process with the same pid.
         is_abandoned = old_name == own_name or not _is_process_alive(pid)
         if got_lock and is_abandoned:
             cursor.execute(f'DROP DATABASE IF EXISTS "{old_name}" WITH (FORCE)')

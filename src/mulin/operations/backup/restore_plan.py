@@ -1,4 +1,9 @@
-"""Deciding where a restore goes and which settings it leaves, so that a new computer works after that one step."""
+"""Deciding where a restore goes and which settings it leaves, so that a new computer works after that one step.
+
+A backup holds the installation's SECRET_KEY and its fallbacks, encrypted with a recovery key that the administrator
+keeps on paper. The manifest's `secret` is only a fingerprint of that SECRET_KEY. A restore without the recovery key
+still works, but staff have to set up their second factors again.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +50,7 @@ class BackupKeys:
 
     manifest: Manifest
     folder: Path
-    secret_keys: list[str]
+    secret_keys: list[str]  # the SECRET_KEY at the time of the backup, then its fallbacks; [] without a recovery key
 
 
 def _list_fallback_keys(stored_settings: Mapping[str, str]) -> list[str]:
@@ -92,7 +97,11 @@ def _has_demo_secret_key(backup: BackupKeys) -> bool:
 
 
 def choose_restore_target(to_home: Path | None, settings_path: Path, backup: BackupKeys | None) -> RestorePlan:
-    """Choose the folder and the settings file; a computer without settings gets those that `mulin init` would use."""
+    """Choose the folder and the settings file; a computer without settings gets those that `mulin init` would use.
+
+    `backup` is None when the caller has not read it yet and only looks for an interrupted restore. A new computer is
+    given production settings, which a backup of the demo does not need: the demo runs without any settings.
+    """
     path = settings_path.resolve()
     if backup and not is_configured() and not _has_demo_secret_key(backup):
         new_home = to_home or operating_system.get_data_folder()
@@ -107,7 +116,9 @@ def choose_restore_target(to_home: Path | None, settings_path: Path, backup: Bac
 
 def _plan_restored_secret_keys(plan: RestorePlan, backup: BackupKeys) -> None:
     """Put the secret keys that the recovery key opened into the plan, unless the environment already has them."""
-    plan.choices["kept_key"] = backup.manifest.secret  # the fingerprint of the key whose recovery key was put away
+    # The setup checklist asks the administrator to confirm that the recovery key is kept safe, and stores the secret
+    # key's fingerprint as `kept_key`. Whoever has just supplied the key need not be asked again.
+    plan.choices["kept_key"] = backup.manifest.secret
     present_key, *former_keys = backup.secret_keys
     environment_key = os.environ.get("MULIN_SECRET_KEY")
     if present_key == environment_key:
@@ -120,7 +131,7 @@ def _plan_restored_secret_keys(plan: RestorePlan, backup: BackupKeys) -> None:
 
 
 def _plan_further_backups(plan: RestorePlan, backup: BackupKeys) -> None:
-    """Keep the backup's encryption, and the folder that it came from if that is a chosen second place."""
+    """Go on encrypting backups to the same key, and copying them to this disk if the administrator had chosen it."""
     if backup.manifest.recipient:
         plan.new_settings["MULIN_BACKUP_RECIPIENT"] = backup.manifest.recipient
 
@@ -144,8 +155,11 @@ def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
     if backup.secret_keys:
         _plan_restored_secret_keys(plan, backup)
 
-    # Elsewhere an operator has written the settings, and may still put the former key into them.
-    if plan.is_new_computer or plan.replaces_empty or os.environ.get("MULIN_DESKTOP"):
+    # On a new computer, over an unused installation and on the desktop, Mulin wrote the settings itself, so the
+    # restore completes them. On any other server they are the operator's, who configures the backups and may still
+    # add the backup's secret key by hand. There the key does not count as lost.
+    has_generated_settings = plan.is_new_computer or plan.replaces_empty or os.environ.get("MULIN_DESKTOP")
+    if has_generated_settings:
         secret_key = plan.new_settings.get("MULIN_SECRET_KEY") or os.environ.get("MULIN_SECRET_KEY", "")
         plan.loses_key = fingerprint_secret_key(secret_key) != backup.manifest.secret
         _plan_further_backups(plan, backup)
@@ -171,8 +185,13 @@ def apply_restore_plan(plan: RestorePlan) -> None:
 
 
 def add_former_keys(plan: RestorePlan, backup: BackupKeys) -> bool:
-    """Give an installation that was restored without its key the former keys; False if it lacks none."""
-    if not backup.secret_keys or empty_home.read_installation_id(plan.home) != backup.manifest.first:
+    """Add a backup's secret keys as fallbacks to an installation that was restored earlier without them.
+
+    Return whether any were added. None are if no recovery key was given, if the home does not hold the backup's
+    installation, if the settings file has all the keys already, or if it is not where the secret key is set.
+    """
+    backup_installation_id = backup.manifest.first  # the hash of the first entry in the installation's audit log
+    if not backup.secret_keys or empty_home.read_installation_id(plan.home) != backup_installation_id:
         return False
 
     stored_settings = settings_file.read_settings_file(plan.settings_path)
