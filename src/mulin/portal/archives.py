@@ -1,4 +1,9 @@
-"""Staff pages for archives past their retention period: classes, disposal lists and approvals."""
+"""Staff pages for archives past their retention period: classes, disposal lists and approvals.
+
+An `Appraisal` (鉴定) is one disposal list. It lists records that had expired at the moment when it was proposed,
+so `Appraisal.until` is both the cut-off and the time of the proposal. An archive class is a `RetentionCategory`
+with `archive` set; attributes and arguments named `kept` hold such a category.
+"""
 
 from __future__ import annotations
 
@@ -62,7 +67,7 @@ class KeepArchivesForm(forms.Form):
 
 
 def _describe_archive_disposal_state(appraisal: Appraisal) -> str:
-    # An `Appraisal` (鉴定) is one disposal list; `agreed` is None until a colleague has decided on it.
+    # `agreed` is None until a colleague has decided on the list.
     if appraisal.agreed is None:
         return _("待审批")
     if not appraisal.agreed:

@@ -197,7 +197,12 @@ def list_latest_publications(now: datetime, *, within: str) -> list[Article | Is
 
 
 def _render_common_home_page_sections(place: CommunitySummary | None, now: datetime, *, own_page: bool) -> SafeString:
-    """Render the results, events and notices of a place's home page, which are the same for all visitors."""
+    """Render the results, events and notices of a place's home page, which are the same for all visitors.
+
+    `place` and `own_page` are as in `build_home_context`.
+    """
+    # The site's front page also lists the sub-district's own meetings when it is narrowed to a resident's community.
+    with_subdistrict_meetings = not own_page
     within = place.path if place else ""
     figures = count_matters_by_state(
         Q(place_path__below=within), "solved", "unsolved", "judging", "running", "late", now=now
@@ -209,7 +214,7 @@ def _render_common_home_page_sections(place: CommunitySummary | None, now: datet
         "figures": figures,
         "unjudged": count_closed_matters_by_outcome(Q(place_path__below=within)).get(Outcome.UNJUDGED, 0),
         "recent": count_recent_matter_ratings(within, now=now),
-        "happenings": list_upcoming_events(now, within=within, above=not own_page),
+        "happenings": list_upcoming_events(now, within=within, above=with_subdistrict_meetings),
         "latest": list_latest_publications(now, within=within)[:MAX_SECTION_ROWS],
         "running": build_matter_rows(_list_public_matters_in_progress(now, within=within), now=now),
         "now": now,
@@ -220,7 +225,12 @@ def _render_common_home_page_sections(place: CommunitySummary | None, now: datet
 
 
 def build_home_context(request: Request, place: CommunitySummary | None, *, own_page: bool) -> dict[str, Any]:
-    """Build the context shared by the sub-district's and a community's home page; `place` is the community."""
+    """Build the context shared by the site's front page and a community's home page.
+
+    `own_page` is True on a community's home page, where `place` is that community. It is False on the front page,
+    which belongs to the sub-district. There `place` is the signed-in resident's community, to which the content is
+    narrowed, or None for a visitor without one.
+    """
     now = timezone.now()
     subdistrict = find_subdistrict()
     home_place = place or subdistrict
@@ -228,8 +238,8 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
 
     photo = find_home_photo(path)
     photo_place = home_place
-    may_borrow_photo = place is not None and not own_page  # a resident's first page is still the sub-district's
-    if photo is None and may_borrow_photo and subdistrict:
+    is_residents_front_page = place is not None and not own_page
+    if photo is None and is_residents_front_page and subdistrict:
         photo = find_home_photo(subdistrict.path)
         photo_place = subdistrict
 

@@ -88,7 +88,12 @@ class ObservationRow(NamedTuple):
 def _load_stored_indicators_or_404(
     request: Request, key: str = "", *, series: bool = False
 ) -> tuple[IndicatorHistory, Place, list[IndicatorDefinition]]:
-    """Load the latest month's stored indicators, all or one, for the requested place; else raise 404."""
+    """Load the stored figures up to the latest counted month, and find the place in `?place=`; else raise 404.
+
+    Return the history, the place (by default the sub-district, `history.top`) and the indicators: the one that `key`
+    names, or all. With `series`, the history has every month of the last two years, for a table by month. Without
+    it, the history has only what the current figure and that of a year earlier need.
+    """
     month = compute.find_latest_indicator_month(timezone.localdate())
     if month is None:
         raise Http404
@@ -100,6 +105,9 @@ def _load_stored_indicators_or_404(
     if not indicators:
         raise Http404
 
+    # A caveat is an indicator that is shown beside another to reveal whether that one is being gamed, such as the
+    # reports left waiting beside the share solved. `IndicatorText` reads caveats from the history, so they are loaded
+    # too. Without a `key`, they are among `indicators` already.
     caveat_indicators = indicator_definitions.list_caveat_indicators(indicators[0], month) if key else []
     history = IndicatorHistory(month, [*indicators, *caveat_indicators], series=series)
 
@@ -120,19 +128,25 @@ def _has_failing_buildings(text: IndicatorText) -> bool:
 
 
 def _find_indicator_action_link(request: Request, text: IndicatorText, place: Place) -> tuple[str, str] | None:
-    """Return a link for acting on an indicator; residents get the list of buildings that fail it, if any."""
-    # A "door" is a page on which to act; the first that the viewer may open is offered.
-    for door in text.definition.doors:
-        if not get_feature_switches().is_enabled_for(door.name, request.viewer, place.path):
+    """Return the URL and label of the first of an indicator's links that the viewer may open, or None.
+
+    A link's `name` is a URL name, and its `verb` is the permission that it requires, or "" if it is for everybody.
+    If some buildings fail the indicator, a link for everybody is replaced by a link to the list of buildings.
+    """
+    action_links = text.definition.doors
+    for link in action_links:
+        if not get_feature_switches().is_enabled_for(link.name, request.viewer, place.path):
             continue
 
-        is_for_residents = not door.verb
-        if is_for_residents and _has_failing_buildings(text):
+        is_for_everybody = not link.verb
+        if is_for_everybody and _has_failing_buildings(text):
             return f"{reverse('distance-rows', args=[text.definition.key])}?place={place.path}", _("查看未覆盖的楼栋")
-        if is_for_residents or request.viewer.can(door.verb, place.path):
-            community_code = place.code if place.parent_id else ""
-            query = door.query.format(path=quote(place.path, safe=""), code=community_code)
-            return f"{reverse(door.name)}?{query}".rstrip("?"), str(door.title)
+        if is_for_everybody or request.viewer.can(link.verb, place.path):
+            is_community = place.parent_id is not None  # otherwise it is the sub-district, the root of the place tree
+            community_code = place.code if is_community else ""
+            # `link.query` is a format string, such as "community={code}" or "place={path}".
+            query = link.query.format(path=quote(place.path, safe=""), code=community_code)
+            return f"{reverse(link.name)}?{query}".rstrip("?"), str(link.title)
 
     return None
 
@@ -189,14 +203,20 @@ def _describe_recount(
 def _list_monthly_indicator_rows(
     history: IndicatorHistory, indicator: IndicatorDefinition, place: str
 ) -> Iterator[list[str]]:
-    """Yield an indicator's table rows by month, noting years without a survey and changes in how it is counted."""
-    year_without_row = history.month.year  # the latest such year; the counts come newest first
+    """Yield an indicator's table rows, newest first, noting years without a survey and changes in how it is counted.
+
+    For example, if the history ends in 2026 and surveys were held in 2025 and 2023, the rows are: 2026 (not surveyed),
+    the survey of 2025, 2024 (not surveyed), the survey of 2023.
+    """
+    is_from_yearly_survey = indicator.shape is Aggregation.ASKED
+    next_year_to_list = history.month.year  # counts down
     version = indicator.version
     for stored_figures, is_disclosed in history.list_monthly_counts(indicator, place):
-        if indicator.shape is Aggregation.ASKED:  # it comes from the yearly survey
-            for missed_year in range(year_without_row, stored_figures.month.year, -1):
+        if is_from_yearly_survey:
+            survey_year = stored_figures.month.year
+            for missed_year in range(next_year_to_list, survey_year, -1):
                 yield [str(missed_year), _("未调查"), ""]
-            year_without_row = stored_figures.month.year - 1
+            next_year_to_list = survey_year - 1
         if stored_figures.version != version:
             version = stored_figures.version
             yield [_("以下采用第 %(n)s 版统计方法") % {"n": version}, "", ""]
@@ -328,14 +348,17 @@ def list_indicator_observations(request: Request, key: str) -> HttpResponse:
     page_number = request.GET.get("page")
     if key == "contact":  # this indicator once had a list; a list by building would now reveal who asked
         return redirect(reverse("distance", args=[key], query={"place": place.path}))
-    if not indicator.rows or text.stored_figures is None or text.is_withheld:
+    row_kind = indicator.rows  # "threads", "buildings", or "" if the counted items may not be listed
+    if not row_kind or text.stored_figures is None or text.is_withheld:
         raise Http404
 
+    # Only totals are stored, so the items are fetched again by calling the indicator's counting function, `count`.
+    # It yields them singly or as a Counter; `elements` gives them singly either way.
     span = MonthRange(text.stored_figures.first, text.stored_figures.last, place.path)
-    # `indicator.count` yields the observations singly or as a Counter; `elements` gives them singly either way.
     all_observations = Counter(indicator.count(span)).elements()
+    # A counting function is free to ignore `span.path` and return the items of other places too.
     observations = [observation for observation in all_observations if observation.path.startswith(place.path)]
-    if indicator.rows == "threads":
+    if row_kind == "threads":
         observations_failing_first = sorted(observations, key=lambda observation: observation.good != _FAILS)
         thread_page = Paginator(observations_failing_first, PAGE_SIZE).get_page(page_number)
         context: dict[str, object] = {
@@ -350,7 +373,8 @@ def list_indicator_observations(request: Request, key: str) -> HttpResponse:
         "n": sum(observation.good is not None for observation in observations),
         "good": sum(observation.good or 0 for observation in observations),
     }
-    live_totals = str(indicator.of) % totals  # "how many of how many", in words
+    totals_format = str(indicator.of)  # a sentence that says "%(good)s out of %(n)s"
+    live_totals = totals_format % totals
     context |= {"told": text, "place": place, "now": live_totals}
     return render(request, "portal/distance_rows.html", context)
 

@@ -104,7 +104,10 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
         raise NotReady("mulin init 用于正式安装，请先取消设置 MULIN_MODE。 Unset MULIN_MODE first.")
 
     data_folder = operating_system.get_data_folder()
-    default_home = path.parent if path.parent.name == ".mulin" else data_folder
+    # An installation that is configured by environment variables keeps its settings file inside its data folder,
+    # which is ./.mulin by default. Others keep the settings and the data in the user's standard folders.
+    is_file_in_local_home = path.parent.name == ".mulin"
+    default_home = path.parent if is_file_in_local_home else data_folder
     home = Path(args.home or values.get("MULIN_HOME") or default_home)
     stored_home = stored_settings.get("MULIN_HOME")
     if stored_home and Path(stored_home).resolve() != home.resolve():
@@ -120,6 +123,7 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
         hosts = [address.origin, *address_parsing.split_setting_list(values.get("MULIN_HOSTS", ""))]
         values["MULIN_HOSTS"] = ",".join(dict.fromkeys(hosts))
         values["MULIN_HTTPS"] = "1" if address.https else "0"
+        # The address's own bind replaces a MULIN_BIND that came from the file, but not one from the environment.
         values["MULIN_BIND"] = os.environ.get("MULIN_BIND") or address.bind
 
     if args.bind:
@@ -190,7 +194,9 @@ def _create_tables() -> None:
         migrate_database()
         return
 
-    migration = subprocess.run([sys.executable, "-m", "mulin", "migrate"], check=False)  # as the tables' owner
+    # On PostgreSQL the tables may belong to another role than the application's, given in MULIN_MIGRATE_URL.
+    # `mulin migrate` switches to that role before it sets up Django, so it needs a process of its own.
+    migration = subprocess.run([sys.executable, "-m", "mulin", "migrate"], check=False)
     if migration.returncode:
         raise NotReady("建表失败，请排除问题后重新运行 mulin init。 The tables were not made; run `mulin init` again.")
 

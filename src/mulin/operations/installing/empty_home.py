@@ -32,7 +32,9 @@ SETUP_TABLES = {
     "voice_raterule",
     "voice_responseclass",
 }
-# Setting up makes one value in each of these columns; a second is data. A community alone has two places of one name.
+# Tables in which setting up leaves one distinct value of the given column, so that a second value is data.
+# Places are counted by name, because a community that runs Mulin without a sub-district is set up as two rows
+# with the same name: the root of the place tree, and the community below it.
 SINGLE_VALUES = {"access_login": "id", "groups_group": "id", "places_place": "name"}
 
 

@@ -21,12 +21,18 @@ class ClockJumpDetector:
 
     def __init__(self) -> None:
         self.last: tuple[datetime, float] | None = None  # the last trusted time, and the uptime then
-        self.jumped = False
-        self.uptime_at_jump = 0.0
+        self.jumped = False  # whether the latest call of `is_clock_trusted` distrusted the clock
+        self.uptime_at_jump = 0.0  # the uptime at which the latest jump was first seen
 
     def is_clock_trusted(self, now: datetime, *, uptime: float) -> bool:
-        """Return whether the time is plausible enough to act on; `uptime` is in seconds and includes sleep."""
-        if self.last is None:  # a machine with a flat battery starts in the past, and its correction is no jump
+        """Return whether the time is plausible enough to act on; the worker calls this once a minute.
+
+        `uptime` is in seconds and includes sleep. The clock should advance by as much as the uptime does.
+        If it gains more than JUMP_THRESHOLD, it is distrusted until it is corrected or TRUST_AGAIN_AFTER has passed.
+        """
+        if self.last is None:
+            # A machine with a flat clock battery starts in the past. The real time cannot be earlier than the
+            # register's last entry, so the comparison starts from there.
             last_entry_time = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
             starting_time = max(now, last_entry_time) if last_entry_time else now
             self.last = starting_time, uptime
@@ -34,11 +40,16 @@ class ClockJumpDetector:
         last_time, last_uptime = self.last
         expected_time = last_time + timedelta(seconds=uptime - last_uptime)
         is_ahead = now - expected_time > JUMP_THRESHOLD
-        if is_ahead and not self.jumped:
+        is_new_jump = is_ahead and not self.jumped
+        if is_new_jump:
             self.uptime_at_jump = uptime
 
         time_since_jump = timedelta(seconds=uptime - self.uptime_at_jump)
-        self.jumped = is_ahead and time_since_jump < TRUST_AGAIN_AFTER
-        if not self.jumped:
-            self.last = max(now, expected_time), uptime
-        return not self.jumped
+        if is_ahead and time_since_jump < TRUST_AGAIN_AFTER:
+            self.jumped = True
+            return False
+
+        self.jumped = False
+        # If the clock is behind, `expected_time` is kept, so that putting the clock right does not look like a jump.
+        self.last = max(now, expected_time), uptime
+        return True

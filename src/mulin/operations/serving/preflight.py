@@ -70,16 +70,20 @@ def diagnose_database() -> str:
 
 def diagnose_database_error(fault: Error) -> str:
     """Explain a database error from the error or the database's state; return "" if it is a program bug."""
-    # Django raises its own error while it handles the refusal to make the table of migrations
+    # If the database refuses to create the django_migrations table, Django raises MigrationSchemaMissing,
+    # and the database's own error is its `__context__`.
     for error in (fault, fault.__context__):
         if error:
             message = command_errors.explain_database_error(error)
-            if message != command_errors.UNREACHABLE:  # which it says when it recognises no cause
+            is_cause_recognised = message != command_errors.UNREACHABLE  # UNREACHABLE is that function's fallback
+            if is_cause_recognised:
                 return message
 
     if diagnosis := diagnose_database():
         return diagnosis
-    return command_errors.UNREACHABLE if isinstance(fault, OperationalError | InterfaceError) else ""
+
+    is_connection_error = isinstance(fault, OperationalError | InterfaceError)
+    return command_errors.UNREACHABLE if is_connection_error else ""
 
 
 def find_startup_obstacle() -> str:
@@ -90,7 +94,8 @@ def find_startup_obstacle() -> str:
         return NO_HOSTS
 
     try:
-        # This comes first, because any query to SQLite creates the database file.
+        # `diagnose_database` repeats the next two checks, but they must also precede the query for the demo marker.
+        # The restore check comes first of all, because any query to SQLite creates the database file.
         if restore_marker.has_unfinished_restore(settings.HOME):
             return RESTORING
         if message := check_unknown_migrations():

@@ -29,8 +29,8 @@ from mulin.operations.upkeep.alarms import list_operator_alarms
 from mulin.operations.upkeep.system_status import collect_system_status
 from mulin.operations.upkeep.tasks import list_failed_nightly_jobs
 
-CHECK_INTERVAL_MINUTES = 10  # minutes; the first ones also give a machine that was off the time to catch up
-SLEEP_GAP = timedelta(hours=1)  # a computer that slept so long gets that time again
+CHECK_INTERVAL_MINUTES = 10
+SLEEP_GAP = timedelta(hours=1)  # a longer gap between two calls of `send_due_alerts` means that the computer slept
 _ALERT_KEY_LENGTH = 32
 log = logging.getLogger(__name__)
 
@@ -102,6 +102,8 @@ class AlertSender:
 
     def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
         """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
+        # A computer that was off or asleep has overdue jobs and may have missed its backup, which would raise alarms.
+        # So the first check comes a full interval after it starts or wakes, when the worker has had time to catch up.
         has_slept = self.last_call is not None and now - self.last_call > SLEEP_GAP
         self.last_call = now
         self.minutes_awake = 1 if has_slept else self.minutes_awake + 1
@@ -113,6 +115,8 @@ class AlertSender:
         if is_night:
             return
 
+        # Several alarms compare `now` with the time of the last backup or job, so a wrong clock would set them off.
+        # After a clock jump, only the jump is therefore reported.
         problems = [_("服务器时间突然快了一天以上，请校准。")] if clock_jumped else list_grave_problems(now)
         today = to_local_date(now)
         for destination, problem in product(_list_destinations(), problems):

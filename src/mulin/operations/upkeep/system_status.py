@@ -1,4 +1,8 @@
-"""The installation's current status, as plain values."""
+"""The installation's current status, as plain values.
+
+The "store" is Django's default file storage: a folder or an S3-compatible object store. If several servers run
+one installation, each publishes a status report there for the others to read.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +69,7 @@ class SystemStatus:
     sealed_code: str
     chains: tuple[tuple[str, int, str], ...]
     copy_missing: bool = False
-    store_away: bool = False
+    store_away: bool = False  # the store does not answer
     servers_differ: bool = False
 
 
@@ -119,7 +123,8 @@ class _BackupStatus(NamedTuple):
 
 
 def _collect_backup_status(backup_settings: BackupSettings, *, store_away: bool) -> _BackupStatus:
-    # Without a folder, the other servers' reports are read too, and those lie in the store.
+    # Given None, `find_latest_backup` and `find_latest_restore_drill` also read the other servers' reports from the
+    # store. While the store is unreachable, they are limited to this server's backup folder.
     only_folder = backup_settings.root if store_away else None
     latest = status.find_latest_backup(only_folder)
     copy_missing = latest is not None and not status.is_backup_mirrored(backup_settings, latest)

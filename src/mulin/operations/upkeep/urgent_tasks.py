@@ -20,7 +20,11 @@ _TASK_HASH_LENGTH = 40
 
 
 def _list_urgent_tasks(top_path: str, now: datetime) -> list[tasks.Task]:
-    """List everybody's urgent tasks; a failed night is sent as an alarm, which waits for the morning."""
+    """List everybody's urgent tasks, except those of the type FAILED_NIGHT.
+
+    That task is to look into a failed nightly backup, restore drill or verification. `alerts.AlertSender` already
+    reports such a failure to the same chat group, and waits for the morning to do so.
+    """
     all_grants = tuple(Grant(verb, top_path) for verb in PERMISSIONS)
     all_seeing_viewer = Viewer(ref=SYSTEM.ref, name=SYSTEM.name, grants=all_grants)
     type_names = [kind.name for kind in tasks.list_task_types() if kind.urgent and kind.name != FAILED_NIGHT]
