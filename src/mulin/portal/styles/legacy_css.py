@@ -29,11 +29,13 @@ PREFIXED = {"appearance", "clip-path", "user-select"}
 
 @dataclass(frozen=True)
 class _Scope:
-    """The context of a block's CSS rules; `flex` collects the sheet's flex boxes and whether each wraps."""
+    """The context of a block's CSS rules."""
 
     weight: int = UNLAYERED  # how often `:not(#_)` is added to each selector
     size: str = ""  # a key of `REM`, if the rules apply only at that text size
-    flex: dict[str, bool] = field(default_factory=dict)
+    # Every selector that has been declared a flex box so far, and whether that box has several rows. All scopes of
+    # a style sheet share this one dict, because `replace` copies only the reference.
+    several_rows_by_flex_selector: dict[str, bool] = field(default_factory=dict)
 
 
 def transpile_css(css: str) -> str:
@@ -94,7 +96,11 @@ def _convert_to_screen_widths(condition: str, pixels_per_rem: float) -> str:
 
 
 def _convert_to_media_queries(condition: str, css: str, scope: _Scope) -> str:
-    """Turn container-width rules into screen-width rules, since on a phone a card fills the screen."""
+    """Transpile source CSS once for each text size, inside a media query that stands in for a width `condition`.
+
+    The condition is about the width of a card. On a phone a card fills the screen, so the screen's width can be tested
+    instead: at text size "m", "(max-width:20rem)" becomes "@media (max-width:400px)", which is 20 * 16 + MARGINS.
+    """
     chunks = []
     for size, pixels_per_rem in REM.items():
         media_query = f"@media {_convert_to_screen_widths(condition, pixels_per_rem)}"
@@ -189,18 +195,25 @@ def _build_css_fallback_rules(selectors: list[str], declarations: Declarations, 
 
 
 def _build_flex_gap_fallbacks(selectors: list[str], values_by_name: dict[str, str], scope: _Scope) -> Iterator[str]:
-    """Yield margins in place of a rule's flex gap, and note its flex boxes in `scope.flex` for later rules."""
+    """Yield margins in place of a rule's flex gap, and record the rule's flex boxes in `scope`.
+
+    One rule may declare a flex box and a later one set its gap, so flex boxes are remembered. A later rule may also
+    turn the box into a grid, whose gap needs no fallback.
+    """
     display = values_by_name.get("display", "")
     has_several_rows = values_by_name.get("flex-wrap") == "wrap" or values_by_name.get("flex-direction") == "column"
     for selector in selectors:
         if display.endswith("flex"):
-            scope.flex[selector] = has_several_rows
-        if "gap" in values_by_name and selector in scope.flex and not display.endswith("grid"):
+            scope.several_rows_by_flex_selector[selector] = has_several_rows
+
+        is_flex_box = selector in scope.several_rows_by_flex_selector and not display.endswith("grid")
+        if is_flex_box and "gap" in values_by_name:
             gap = split_css_top_level(values_by_name["gap"], " ")
             yield _wrap_in_braces(NO_FLEX_GAP, _replace_flex_gap_with_margins(selector, gap, scope))
 
 
 def _replace_css_min_max_with_length(value: str) -> str:
+    """Replace each `min()` or `max()` by its first argument that is no percentage: "min(100%, 20rem)" gives "20rem"."""
     while call := find_css_function(value, MIN_MAX):
         before, arguments, after = call
         lengths = [argument for argument in arguments if not argument.endswith("%")]
@@ -210,24 +223,42 @@ def _replace_css_min_max_with_length(value: str) -> str:
 
 
 def _build_css_min_max_fallback(selectors: list[str], name: str, value: str, scope: _Scope) -> str:
-    """Replace CSS `min()` or `max()` by its first length; `min(100%, length)` is 100% on narrower screens."""
-    css = _format_css_rule(selectors, [(name, _replace_css_min_max_with_length(value))], scope)
+    """Return the rules that imitate one declaration with `min()` or `max()` in a browser that has neither.
+
+    The function is replaced by a fixed length. For `min(100%, length)` that would overflow a narrow screen, so
+    such screens get 100% instead. For example, `.a{width:min(100%, 20rem)}` becomes:
+
+        .a{width:20rem}
+        @media (max-width:400px){[data-size="m"] .a{width:100%}}
+        @media (max-width:480px){[data-size="l"] .a{width:100%}}
+        @media (max-width:613px){[data-size="xl"] .a{width:100%}}
+    """
+    fixed_length_rule = _format_css_rule(selectors, [(name, _replace_css_min_max_with_length(value))], scope)
+
+    narrow_screen_rules = ""
     match find_css_function(value, r"\bmin"):
-        case (before, ["100%", length], after):  # such as "min(100%, 20rem)"
-            narrow_rule = _wrap_in_braces(",".join(selectors), f"{name}:{before}100%{after}")
-            narrow_condition = f"(max-width:{_replace_css_min_max_with_length(length)})"
-            css += _convert_to_media_queries(narrow_condition, narrow_rule, scope)
-    return css
+        case (before, ["100%", length], after):
+            # This rule stays plain source CSS, because `_convert_to_media_queries` formats it for each text size.
+            full_width_source = _wrap_in_braces(",".join(selectors), f"{name}:{before}100%{after}")
+            narrower_than_length = f"(max-width:{_replace_css_min_max_with_length(length)})"
+            narrow_screen_rules = _convert_to_media_queries(narrower_than_length, full_width_source, scope)
+
+    return fixed_length_rule + narrow_screen_rules
 
 
 def _replace_flex_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:
-    """Replace a CSS flex gap by margins, also on an icon or input that is followed only by bare text."""
+    """Replace a CSS flex gap by margins on the box's children."""
     row_gap = gap[0]
     column_gap = gap[-1]  # one value stands for both
+    # `:last-child` ignores bare text, so an icon or input that is followed only by text is named separately. A
+    # `::before` is laid out as a flex item too, but no child selector matches it.
     spaced_children = [selector + child for child in (">:not(:last-child)", ">svg:first-child", ">input", "::before")]
+
+    # Some browsers that match NO_FLEX_GAP do support the gap, and would otherwise add it to the margins.
     css = _format_css_rule([selector], [("gap", "0")], scope)
     css += _format_css_rule(spaced_children, [("margin-right", column_gap)], scope)
-    if scope.flex[selector] and row_gap != "0":
+    has_several_rows = scope.several_rows_by_flex_selector[selector]
+    if has_several_rows and row_gap != "0":
         vertical_margins = [(f"margin-{side}", f"calc({row_gap}/2)") for side in SIDES["block"]]
         css += _format_css_rule([f"{selector}>*"], vertical_margins, scope)
 

@@ -99,4 +99,7 @@ def takedown_notice(context: template.Context, content: SafeString) -> str:
 @register.inclusion_tag("portal/takedown_notice.html", takes_context=True)
 def takedown_link(context: template.Context, record: Record) -> dict[str, Any]:
     """Link a staff record to the page for taking down its public texts."""
-    return {"url": _find_takedown_url(context, str(record.group_post or record.number))}
+    # `group_post` is a register number too: that of the public thread which the page offers for sharing in a chat
+    # group. It is "" if the page offers none.
+    thread_number = record.group_post or record.number
+    return {"url": _find_takedown_url(context, str(thread_number))}

@@ -45,13 +45,16 @@ class RecurringMatter(NamedTuple):
 
 def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: datetime) -> list[Appointment]:
     """List today's meetings, sittings, lessons, activities and visits in the viewer's places, by time."""
-    # By time and title, so that a task and the calendar's event for the same meeting make one appointment.
+    # A meeting can be both a task and a calendar event. Keying by time and full title makes the two one appointment.
+    # `item.task.text` is that full title; `item.text` is the same title, translated and shortened for display.
     appointments = {
         (item.task.at, item.task.text): Appointment(item.task.at, item.text, item.task.url)
         for item in items
         if item.task.at and item.task.due == item.today
     }
     for path in {grant.path for grant in viewer.grants if grant.verb == "voice.read"}:
+        # With `within=""` the calendar covers all places, and names each meeting's community beside its room.
+        # With a path it leaves that name out, which suits only a viewer who works in that one place.
         is_whole_subdistrict = len(list_path_prefixes(path)) == 1
         within = "" if is_whole_subdistrict else path
         for event in list_events_on_day(viewer, to_local_date(now), within=within, now=now):

@@ -52,8 +52,16 @@ ICONS = {  # by the first part of a kind's name
 class TaskItem:
     """A task with its assignee; `add_place_and_resident_to_tasks` adds the resident, the place and the community.
 
-    `hand` is the assignee. It is `taken` if they claimed the task or were assigned it, `head` if they are only
-    responsible by default, `grid` if they work its grid, and `passed_on` if it came from a colleague who cannot do it.
+    `hand` is the assignee. Its flags tell on which of five grounds that person was chosen:
+
+    Ground                                            Flags             Set only if that person is the viewer
+    claimed the task, or was assigned it              taken             is_viewer
+    last worked on it                                 (none)            worked
+    looks after its grid, a part of a community       head, grid        is_viewer
+    heads its place; a colleague could not do it      head, passed_on   is_viewer
+    heads its place; there is no such colleague       head              (none)
+
+    So `head` means that the task fell to the assignee by default. Only on the last ground is it in nobody's name.
     """
 
     task: records_tasks.Task
@@ -123,7 +131,8 @@ class TaskItem:
     @property
     def has_handler(self) -> bool:
         """Return whether the task is in somebody's name, and not merely the responsibility of its place's head."""
-        return self.hand.grid or self.hand.passed_on or not self.hand.head
+        is_claimed_or_worked_on = not self.hand.head
+        return self.hand.grid or self.hand.passed_on or is_claimed_or_worked_on
 
     @property
     def handover_note(self) -> str:
@@ -290,13 +299,22 @@ class TaskRow:
 
     @property
     def is_begun(self) -> bool:
-        """Return whether somebody has claimed or worked on one of the row's tasks."""
+        """Return whether somebody has claimed or worked on one of the row's tasks.
+
+        `hand.head` is set on every task that nobody has claimed or worked on. `hand.worked` would not do here, as it
+        tells only of the viewer's own work.
+        """
         return not all(item.hand.head for item in self.items)
 
     @property
     def can_be_claimed(self) -> bool:
-        """Return whether one of the row's tasks has no assignee and may be claimed."""
-        return any(item.is_unclaimed and item.hand.head and not item.hand.is_viewer for item in self.items)
+        """Return whether the viewer may claim one of the row's tasks."""
+        for item in self.items:
+            fell_to_assignee_by_default = item.hand.head  # false if somebody has already worked on the task
+            is_already_viewers = item.hand.is_viewer  # it lies in the viewer's grid, or was passed on to them
+            if item.is_unclaimed and fell_to_assignee_by_default and not is_already_viewers:
+                return True
+        return False
 
     @property
     def can_be_released(self) -> bool:
