@@ -1,7 +1,10 @@
 """Answering a resident's question from the public directory, or else saying whom to ask.
 
-A `Listing` is one entry of the directory. A `Reading` is a question or a name reduced to the `subjects`, `steps` and
-`intents` that the word tables know, and the `unknown` words that they do not.
+A `Listing` is one entry of the directory. It has `names`, and may have a `category`, the kind of thing that it is.
+A `Reading` is a question or a name, reduced to what the tables of everyday words know of it. For example, 医保卡丢了
+has the `subjects` {社保卡} and the `steps` {补办}, that is, replacing the card. `intents` say what is wanted, such as a
+telephone, and `unknown` are the words that no table has. A listing's `readings` are those of its names and category,
+and its `subjects` are all of theirs together.
 """
 
 from __future__ import annotations
@@ -101,7 +104,9 @@ def _measure_fit(question: Reading, listing: Listing) -> float:
         return unknown_fit
 
     matched_subject_weight: float = len(question.subjects & listing.subjects)
-    if not matched_subject_weight:  # 开证明 is not a name of 居住证明, but comes close
+    if not matched_subject_weight:
+        # The listing may still have the subject's word inside a name: 开证明 has another subject than 居住证明, but
+        # its 证明 is part of that name. `keywords` holds the subjects' words as they were typed, and the unknown words.
         subject_words = [word for word in question.keywords if len(word) > 1 and word not in question.unknown]
         matched_subject_weight = PART_OF_NAME_WEIGHT if _has_words_in_name(listing, subject_words) else 0
 
@@ -113,16 +118,37 @@ def _measure_fit(question: Reading, listing: Listing) -> float:
 
 
 def _is_about_more(question: Reading, listing: Listing) -> bool:
-    """Return whether a listing is mainly about something else, as 菜场公厕 is to a question about the 菜场."""
-    if listing.category:
-        if not question.subjects:
-            return False
-        return question.subjects.isdisjoint(parse_listed_name(listing.category).subjects)
+    """Return whether a listing is mainly about something else than the question.
 
+    For example, the toilet called 菜场公厕 mentions the market (菜场), but does not answer a question about the market.
+    """
+    if listing.category:
+        return _is_of_other_category(question, listing)
+    return _do_all_names_add_a_subject(question, listing)
+
+
+def _is_of_other_category(question: Reading, listing: Listing) -> bool:
+    """Return whether a question has subjects, and the listing's category is none of them.
+
+    The category says what the listing is, whatever else its name mentions.
+    """
+    if not question.subjects:
+        return False
+    category_subjects = parse_listed_name(listing.category).subjects
+    return question.subjects.isdisjoint(category_subjects)
+
+
+def _do_all_names_add_a_subject(question: Reading, listing: Listing) -> bool:
+    """Return whether each of a listing's names has a subject that the question lacks; names without any are ignored.
+
+    Without a category, nothing says which of a name's subjects is the main one. The listing is therefore on topic
+    only if one of its names says no more than the question does.
+    """
     if not listing.subjects:
         return False
     subjects_of_each_name = (reading.subjects for reading in listing.readings if reading.subjects)
-    return not any(subjects <= question.subjects for subjects in subjects_of_each_name)
+    has_name_within_question = any(subjects <= question.subjects for subjects in subjects_of_each_name)
+    return not has_name_within_question
 
 
 def _prefer(listings: Sequence[Listing], is_preferred: Callable[[Listing], bool]) -> list[Listing]:
@@ -143,7 +169,10 @@ def _break_ties(question: Reading, listings: Sequence[Listing]) -> list[Listing]
     """Narrow equally fitting listings to the most helpful; those with a keyword in their title come first."""
     remaining = _prefer(listings, lambda listing: not _is_about_more(question, listing))
     if question.intents & {Intent.PHONE, Intent.HOURS}:
+        # An errand only repeats the telephone and hours of the facility that does it, so other listings come first.
         remaining = _prefer(remaining, lambda listing: listing.section != Section.ERRANDS)
+        # Listings with one heading, such as all committees, are shown together. They stay together if any of them
+        # has what was asked for, so that the visitor's own committee is not dropped for lacking it.
         helpful_headings = {listing.heading for listing in remaining if _has_what_was_asked(question, listing)}
         remaining = _prefer(remaining, lambda listing: listing.heading in helpful_headings)
     if question.steps:
@@ -158,6 +187,8 @@ def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple
 
     fits = [(_measure_fit(question, listing), listing) for listing in listings]
     best_fit = max((fit for fit, _listing in fits), default=0)
+    # A fit of exactly one half is enough if it comes from one of two subjects. For unknown words it is too little:
+    # a word of four characters reaches it by sharing a single pair with some name.
     fits_enough = best_fit >= LEAST_FIT if question.subjects else best_fit > LEAST_FIT
     if not fits_enough:
         return [], False
@@ -169,7 +200,7 @@ def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple
 
 
 def _serves(listing: Listing, path: str) -> bool:
-    """Return whether a listing's place contains the place at a path, or lies within it."""
+    """Return whether a listing's place contains the place at a path, or lies within it; "" means anywhere."""
     return path.startswith(listing.path) or listing.path.startswith(path)
 
 
@@ -313,7 +344,11 @@ def _find_answering_listings(question: Reading, listings: Sequence[Listing]) -> 
 
 
 def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> Answer:
-    """Answer a question from public data; `home` is the visitor's community, unless the question names a place."""
+    """Answer a question from public data.
+
+    `home` is the path of the visitor's community, or "" if that is unknown; all communities then count.
+    If the question names a place, that is used instead.
+    """
     place_names = PlaceNames()
     named_place, text = place_names.split_off_place(words)
     home = named_place or home
@@ -328,13 +363,15 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
     if home:
         listings = [listing for listing in listings if _serves(listing, home) or not listing.serves_own_place_only]
 
-    shown_listings, is_direct = _find_answering_listings(question, listings)
-    is_referral = not shown_listings
-    if not is_referral:
+    best_listings, is_direct = _find_answering_listings(question, listings)
+    if best_listings:
+        is_referral = False
+        shown_listings = best_listings
         cards = _build_cards(shown_listings, home)
-    elif question.intents or question.subjects:
+    elif question.intents or question.subjects:  # nothing answers the question, but somebody can be asked
+        is_referral = True
         paths = [home] if home else [place.path for place in place_names.communities]
-        home_listings = [listing for listing in listings if _serves(listing, home)]
+        home_listings = [listing for listing in listings if _serves(listing, home)]  # all of them without a `home`
         shown_listings = _list_whom_to_ask(question, text, paths, home_listings, now)
         cards = [_build_card(_("咨询方式"), detail="", listings=shown_listings, home=home)] if shown_listings else []
     else:

@@ -114,7 +114,11 @@ class PlaceNames:
         self._short_names = {place.path: _PLACE_SUFFIX.sub("", place.name) for place in self.communities}
 
     def _map_spellings_to_paths(self) -> dict[str, str]:
-        """Return the place of each spelling; where several share one, their community, or else none."""
+        """Return the path of the place that each spelling means.
+
+        If several places of one community share a spelling, it means the one with the shortest path: 桂花 means
+        桂花社区 rather than its estate 桂花小区. A spelling that is used in several communities is left out.
+        """
         paths_by_spelling: dict[str, set[str]] = {}
         for place in self.places:
             if place.kind == Kind.STREET:
@@ -133,7 +137,7 @@ class PlaceNames:
                 continue
             communities = {get_community_path(path) for path in paths}
             if len(communities) == 1:
-                path_by_spelling[spelling] = min(paths, key=len)  # the shortest path is the highest place
+                path_by_spelling[spelling] = min(paths, key=len)
         return path_by_spelling
 
     def split_off_place(self, question: str) -> tuple[str, str]:
@@ -269,6 +273,19 @@ def list_home_services(now: datetime) -> Iterator[Listing]:
         )
 
 
+def _build_contact_listing(contact: Contact) -> Listing:
+    return Listing(
+        section=Section.CONTACTS,
+        heading=str(contact.get_role_display()),
+        title=contact.name,
+        path=contact.place_path,
+        names=(contact.name,),
+        category=_SUBJECT_OF_ROLE[contact.role],
+        phone=contact.phone,
+        hours=contact.hours,
+    )
+
+
 def list_contacts(subjects: frozenset[str]) -> Sequence[Listing]:
     """Return the public contacts in the roles that a question names; there are too many to load them all each time."""
     roles = [role for role, subject in _SUBJECT_OF_ROLE.items() if subject in subjects]
@@ -280,18 +297,8 @@ def list_contacts(subjects: frozenset[str]) -> Sequence[Listing]:
     if Contact.Role.GRID in roles:
         contacts += list_grid_workers_as_contacts(Grid.objects.order_by("pk"))
 
-    # One listing for each name in a community: read backwards, so that the first contact of that name wins.
-    listings = {
-        (contact.name, get_community_path(contact.place_path)): Listing(
-            section=Section.CONTACTS,
-            heading=str(contact.get_role_display()),
-            title=contact.name,
-            path=contact.place_path,
-            names=(contact.name,),
-            category=_SUBJECT_OF_ROLE[contact.role],
-            phone=contact.phone,
-            hours=contact.hours,
-        )
-        for contact in reversed(contacts)  # a stored contact has hours, so it replaces the grid's entry
-    }
-    return sorted(listings.values(), key=lambda listing: listing.path)
+    # A name is listed once in each community, with its first entry in `contacts`. A grid worker who is also a stored
+    # contact thus gets the stored entry, which has hours. In a dict the last value wins, hence the reversal.
+    first_contacts = {(contact.name, get_community_path(contact.place_path)): contact for contact in reversed(contacts)}
+    listings = [_build_contact_listing(contact) for contact in first_contacts.values()]
+    return sorted(listings, key=lambda listing: listing.path)

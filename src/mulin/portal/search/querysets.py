@@ -34,7 +34,7 @@ from mulin.portal.public_pages import PAGES
 from mulin.portal.search.question import list_subject_words, parse_everyday_words
 
 NUMBER = "thread__number"
-NUMBERS = (NUMBER, "number")  # columns in which no Chinese word need be looked for
+NUMBERS = (NUMBER, "number")  # the columns of register numbers, which consist of Latin letters, digits and hyphens
 _LATIN_LETTER_OR_DIGIT = re.compile("[0-9A-Za-z]")
 SHORTEST_TELLING_WORD = 3  # a shorter word appears in many texts that are about something else
 MOST_UNITS = 3  # words that fit more units name a kind of unit, not a firm
@@ -51,16 +51,19 @@ KINDS_WITH_OWN_SOURCE = (
 )
 
 
-def _build_words_or_phone_filter(words: str, *columns: str, phone: str = "") -> Q:
+def _build_words_or_phone_filter(words: str, *columns: str, by_phone_digits: bool = False) -> Q:
     """Return a filter matching rows that have every word in some column, or the query as their telephone.
 
-    `phone` names the telephone column; the rows must then have its digits under the alias `bare`.
+    With `by_phone_digits`, a query that looks like a telephone is also compared with `bare`. The caller must add that
+    alias to its queryset: the digits of the stored telephone, without spaces or hyphens.
     """
+    # A query without Latin letters or digits cannot be a register number, so those columns are skipped,
+    # unless there are no others.
     may_be_number = _LATIN_LETTER_OR_DIGIT.search(normalize_input(words)) is not None
     useful_columns = [column for column in columns if may_be_number or column not in NUMBERS]
     has_words = index.build_column_search_filter(words, useful_columns or columns)
 
-    digits = phones.parse_phone_search(words) if phone else ""
+    digits = phones.parse_phone_search(words) if by_phone_digits else ""
     if not digits:
         return has_words
     return has_words | Q(bare__contains=digits)
@@ -69,7 +72,10 @@ def _build_words_or_phone_filter(words: str, *columns: str, phone: str = "") -> 
 def make_column_search_function(
     rows: Callable[[], QuerySet[Any]], *columns: str, phone: str = "", purpose: str = "search"
 ) -> Callable[[Viewer, str], QuerySet[Any]]:
-    """Return a search function that looks for the typed words in the given columns of `rows`."""
+    """Return a search function that looks for the typed words in the given columns of `rows`.
+
+    `phone` names the telephone column, if any. `purpose` tells the model's access policy why the rows are read.
+    """
 
     def search_columns(viewer: Viewer, words: str) -> QuerySet[Any]:
         candidates = rows()
@@ -77,7 +83,7 @@ def make_column_search_function(
             candidates = candidates.alias(bare=phones.build_phone_digits_expression(phone))
 
         searched_columns = (*columns, phone) if phone else columns
-        matches = candidates.filter(_build_words_or_phone_filter(words, *searched_columns, phone=phone))
+        matches = candidates.filter(_build_words_or_phone_filter(words, *searched_columns, by_phone_digits=bool(phone)))
         return gate.filter_visible(matches, viewer, purpose)
 
     return search_columns
@@ -95,7 +101,7 @@ def search_facilities(viewer: Viewer, words: str) -> QuerySet[Facility]:
     facilities = Facility.objects.filter(build_valid_today_filter()).alias(
         bare=phones.build_phone_digits_expression("phone")
     )
-    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "name_en", "phone", phone="phone")
+    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "name_en", "phone", by_phone_digits=True)
     return gate.filter_visible(facilities.filter(matches_name_or_phone | Q(need__in=need_codes)), viewer, "search")
 
 
@@ -126,7 +132,7 @@ def search_contacts(viewer: Viewer, words: str) -> QuerySet[Contact]:
     """Search public contacts by name, telephone or role, such as grid worker."""
     roles = [code for code, name in Contact.Role.choices if str(name).lower() == words.lower()]
     contacts = Contact.objects.filter(ends_on=None).alias(bare=phones.build_phone_digits_expression("phone"))
-    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "phone", phone="phone")
+    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "phone", by_phone_digits=True)
     return gate.filter_visible(contacts.filter(matches_name_or_phone | Q(role__in=roles)), viewer, "search")
 
 
@@ -155,7 +161,7 @@ def search_units(viewer: Viewer, words: str) -> QuerySet[Group]:
         .exclude(kind=GroupKind.ASSOCIATION)
         .alias(bare=phones.build_phone_digits_expression("phone"))
     )
-    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "name_en", "phone", phone="phone")
+    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "name_en", "phone", by_phone_digits=True)
     matches_broadened_name = _build_words_or_phone_filter(broaden_search_question(words), "name")
     return gate.filter_visible(units.filter(matches_name_or_phone | matches_broadened_name), viewer, "search")
 

@@ -35,8 +35,10 @@ class Subject:
 class Reading:
     """A question or a name, reduced to its meaning.
 
-    `subjects` and `steps` are first words of the tables' lines. `unknown` are the runs of characters that no table
-    has, and `keywords` are those together with the subjects' words, as they were written.
+    A subject is what it is about, and a step is what is to be done with that, such as paying, applying or replacing.
+    The tables in `everyday_words` have one line of synonyms for each, and the line's first word is its name: 医保卡
+    gives the subject 社保卡, and 丢了 the step 补办. `unknown` are the runs of characters that no table has, and
+    `keywords` are those together with the subjects' words, as they were written.
     """
 
     subjects: frozenset[str]
@@ -105,7 +107,8 @@ def _split_chinese_run(run: str) -> Iterator[str]:
     position = 0
     while position < len(run):
         word = _find_word_at(run, position)
-        # In 找谁修车 the subject 修车 counts for more than a lesser word that would take its first character.
+        # A word that is no subject gives way to a subject that begins with its last character. For example, 报修水管
+        # is split into 报 and the subject 修水管, not into 报修 and 水管.
         is_lesser_word = len(word) > 1 and word not in _SUBJECT_OF
         last_position = position + len(word) - 1
         overlaps_subject = is_lesser_word and _find_word_at(run, last_position) in _SUBJECT_OF
@@ -140,6 +143,15 @@ def _is_unknown(word: str) -> bool:
     return word not in _VOCABULARY and len(word) > 1 and not word.isdigit()
 
 
+def _is_used_up_by_pair(word: str, pair_parts: list[str]) -> bool:
+    """Return whether a word holds a part of a matched pair, and so has no meaning of its own.
+
+    In 坐公交的卡, the pair 公交+卡 means a travel card, so 公交 does not also mean a bus stop. A word for a step or an
+    intent keeps its meaning.
+    """
+    return not _is_step_or_intent(word) and any(part in word for part in pair_parts)
+
+
 def parse_everyday_words(text: str) -> Reading:
     """Reduce a question, or the name of an errand or place, to its meaning.
 
@@ -148,16 +160,18 @@ def parse_everyday_words(text: str) -> Reading:
     ({'社保卡'}, {'补办'}, ('医保卡',))
     """
     text = normal(text)
-    words = list(_split_into_words(text))
-    keywords = [word for word in words if word in _SUBJECT_OF or _is_unknown(word)]
+    all_words = list(_split_into_words(text))
+    # Keywords are for searching other texts, so they include the words that belong to a pair.
+    keywords = [word for word in all_words if word in _SUBJECT_OF or _is_unknown(word)]
 
     paired_subjects = set()
+    pair_parts: list[str] = []
     for parts, subject in _PAIRS:
         if all(part in text for part in parts):
             paired_subjects.add(subject)
-            # Together the parts mean something else than each alone: 公交卡 is not about bus stops.
-            words = [word for word in words if _is_step_or_intent(word) or not any(part in word for part in parts)]
+            pair_parts += parts
 
+    words = [word for word in all_words if not _is_used_up_by_pair(word, pair_parts)]
     single_word_subjects = {_SUBJECT_OF[word] for word in words if word in _SUBJECT_OF}
     return Reading(
         subjects=frozenset(paired_subjects | single_word_subjects),

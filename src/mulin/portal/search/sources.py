@@ -1,6 +1,12 @@
 """The sources of search, other than the desk's own matters, voices and residents.
 
-A new kind is one `SearchSource` in `FOR_ALL` or `FOR_STAFF`.
+A new kind is one `SearchSource` in `FOR_ALL` or `FOR_STAFF`. Sources with the same `code` share one section of the
+page; "staff" thus shows contacts, office holders and, to staff, their colleagues' logins. A source with a `verb` is
+searched only for holders of that permission.
+
+The positional arguments of `make_column_search_function` are the rows and the model fields to search. Its keyword
+`purpose` is unrelated to the field of that name in a survey: it tells the model's access policy why the rows are read,
+and so decides which of them the viewer may see. The default is "search".
 """
 
 from __future__ import annotations
@@ -71,6 +77,10 @@ def _build_thread_page_url(row: Cells) -> str:
 
 
 def _build_held_matter_url(row: Cells) -> str:
+    """Return the staff page of a matter in the viewer's own communities, and the public page of any other.
+
+    `search_matters_by_responsible_unit` annotates each row with `own` to tell them apart.
+    """
     url_name = "voice:matter_desk" if row["own"] else "voice:thread"
     return reverse(url_name, args=[row["key"]])
 
@@ -288,6 +298,7 @@ FOR_STAFF = (
     SearchSource(
         code="staff",
         title=_STAFF,
+        # The purpose "name" lets any staff member find the active staff logins.
         find=make_column_search_function(Login.objects.all, "display_name", purpose="name"),
         url=_build_community_url,
         columns={"head": "display_name", "path": "place__path"},
@@ -295,6 +306,7 @@ FOR_STAFF = (
     SearchSource(
         code="surveys",
         title=SURVEYS.title,
+        # The purpose "desk" is that of the staff pages, which also show unpublished rows.
         find=make_column_search_function(
             lambda: Survey.objects.filter(thread__public=False), "title", "purpose", NUMBER, purpose="desk"
         ),
@@ -321,6 +333,7 @@ FOR_STAFF = (
     SearchSource(
         code="mediations",
         title=_("调解"),
+        # The purpose "work" finds only the cases that the viewer handles, not those to which the viewer is a party.
         find=make_column_search_function(Case.objects.all, NUMBER, purpose="work"),
         url=_make_result_url_builder("mediation:case"),
         columns={"key": NUMBER, "head": NUMBER},

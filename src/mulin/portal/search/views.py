@@ -2,6 +2,12 @@
 
 Each kind of result has a section, and a page of its own (`kind=`). The desk's own three are `SECTIONS`;
 all others are in `sources`. Nothing is counted: a page knows only whether there are more results.
+
+Above the results, the page may answer the words as a question, from the public directory of organisations, places and
+errands. A `Reading` of the words has `subjects` (what they are about, such as 居住证) and `intents` (what is wanted,
+such as a telephone). It `is_question` if it has an intent, or a step such as applying; otherwise it is a plain look-up.
+An `Answer` shows directory entries as `cards`, and is empty without any. It `is_direct` if they are just what was asked
+for, and `is_referral` if they only say whom to ask.
 """
 
 from __future__ import annotations
@@ -266,6 +272,14 @@ def _is_same_search(words: str, other_words: str) -> bool:
     return parse_search_question(words) == parse_search_question(other_words)
 
 
+def _loosen_search_words(words: str, keywords: Sequence[str]) -> str:
+    """Return a question's keywords if they make another search than `words`, or else `words` cut into shorter ones."""
+    joined_keywords = " ".join(keywords)
+    if keywords and not _is_same_search(joined_keywords, words):
+        return joined_keywords
+    return broaden_search_question(words)
+
+
 def _search_with_retries(
     staff_sections: Sequence[StaffSearchSection],
     sources: Sequence[SearchSource],
@@ -278,14 +292,14 @@ def _search_with_retries(
         return results, words
 
     is_question = bool(question.keywords) and question.is_question
-    looser_words = " ".join(question.keywords) if is_question else broaden_search_question(words)
-    if _is_same_search(looser_words, words):  # the keywords may be all that was typed
-        looser_words = broaden_search_question(words)
+    looser_words = _loosen_search_words(words, keywords=question.keywords if is_question else ())
     if _is_same_search(looser_words, words):
         return [], words
 
+    # A question's bare keywords also occur in unrelated texts. Staff see every hit; other visitors only the likely.
     results = _search_all_sections(staff_sections, sources, request, looser_words)
-    if is_question and not staff_sections:
+    is_staff = bool(staff_sections)
+    if is_question and not is_staff:
         results = _keep_hits_about_the_words(results)
     return results, looser_words
 
@@ -293,23 +307,33 @@ def _search_with_retries(
 def _fit_results_to_answer(
     all_results: Sequence[SectionResults], answer: Answer, request: Request, words: str
 ) -> list[SectionResults]:
-    """Drop the sections that repeat a resident's answer or are irrelevant to it, and add notices on its subject."""
+    """Return the results to show to a resident below the directory's answer.
+
+    The more exactly the answer meets the question, the fewer sections remain. Notices on the question's subject are
+    added at the top, unless the section of articles is still there.
+    """
     question = answer.question
-    excluded_codes = answer.redundant_sections
-    if answer.cards and question.is_question:
-        all_results = _keep_hits_about_the_words(all_results)
-        excluded_codes |= RECORD_SECTIONS
+    has_answer = bool(answer.cards)
     asks_for_phone_or_hours = question.intents & {Intent.PHONE, Intent.HOURS}
     asks_whom_to_turn_to = question.intents & {Intent.WHO, Intent.TROUBLE}
-    if answer.cards and (asks_for_phone_or_hours or asks_whom_to_turn_to):
-        excluded_codes |= {"articles"}  # notices come back below; stories stay out
+
+    excluded_codes = answer.redundant_sections  # these would only list the answer's entries again
+    if has_answer and question.is_question:
+        all_results = _keep_hits_about_the_words(all_results)
+        excluded_codes |= RECORD_SECTIONS
+    # The section "articles" mixes notices with stories, letters and praise. Only a notice can help somebody who is
+    # looking for a contact, so the section is dropped here and the notices alone are searched again below.
+    if has_answer and (asks_for_phone_or_hours or asks_whom_to_turn_to):
+        excluded_codes |= {"articles"}
+    # Once the telephone or the hours are shown, nothing is gained from residents' matters, from the matters that the
+    # named unit handles ("held"), or from activities and lessons.
     if answer.is_direct and asks_for_phone_or_hours:
         excluded_codes |= {"matters", "held", "activities", "lessons"}
 
     all_results = [results for results in all_results if results.section.code not in excluded_codes]
 
-    has_notices = any(results.section.code == NOTICES_BY_SUBJECT.code for results in all_results)
-    if question.subjects and not has_notices:
+    has_articles = any(results.section.code == NOTICES_BY_SUBJECT.code for results in all_results)  # "articles" too
+    if question.subjects and not has_articles:
         (notices,) = _search_sources_into_result_sections(
             [NOTICES_BY_SUBJECT], request, words, start=0, count=RESULTS_PER_SECTION
         )
@@ -348,7 +372,9 @@ def _find_answer(
     answer = answer_question(words, viewer=viewer, home=home, now=timezone.now())
     asks_about_subject = question.subjects and question.is_question
     if answer.is_referral and has_results and not asks_about_subject:
-        return Answer(question)  # the visitor looked up a word or a name, and found it
+        # The visitor looked up a word or a name and found it, and needs nobody to ask. The answer is empty rather
+        # than None, so that the caller still adds the notices on the question's subject.
+        return Answer(question)
     return answer
 
 
