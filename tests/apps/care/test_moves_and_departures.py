@@ -46,7 +46,7 @@ def test_undoing_a_departure_restores_pair_visit_and_help(world: World, pair: Pa
     resident = pair.person if side == "home" else pair.helper.person
     start = later(days=3)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
-    planned_help = create_planned_help(world)
+    planned_help = create_planned_help(world)  # a time-bank visit to `world.wang`, who is not in `pair`
     help_request = helping.request_or_offer_help(
         person=resident, service="visit", words="", is_offer=False, by=world.worker, now=NOON
     )
@@ -112,6 +112,7 @@ def test_return_is_recorded_through_the_page(world: World) -> None:
 
     assert "撤销迁出或去世登记" in desk.get(url).content.decode()
 
+    # The form offers her former door by its stored name. The English title, "Building 3-201", names no door.
     Place.objects.filter(pk=world.wang.place_id).update(name="3幢201")
     desk.cookies["language"] = "en"
     english_page = desk.get(f"{url}back/").content.decode()

@@ -1,4 +1,7 @@
-"""The care pages without scripts: the whole workflow, and what a former helper no longer sees."""
+"""The care pages without scripts: the whole workflow, and what a former helper no longer sees.
+
+`world.wang` is 王桂芳, who lives at 3 幢 201 and has the telephone 00000001001. `world.li` is her neighbour 李志强.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +44,7 @@ def test_assessment_enlisting_and_pairing_work_through_the_pages(world: World) -
         "tips": ["ears"],
     }
 
+    # Two things are wrong: an assessment lasts at most a year, and her consent ("agreed") is missing.
     response = desk.post(f"{wang_url}assess/", assessment_data)
     assert response.status_code == 422
 

@@ -24,11 +24,13 @@ def world() -> World:
 
 @pytest.mark.parametrize("first", ["home", "helper"])
 def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: World, first: str) -> None:
+    """`first` says on whose page the ban is entered: the household's ("home") or the helper's."""
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     subject, other_person = (world.wang, world.li) if first == "home" else (world.li, world.wang)
     desk = signed_in("gh-worker", "worker", world.gh)
     url = reverse("care:apart_from", args=[subject.uuid])
+    # `side` says who asked for the ban, which is the household on either page.
     form_data = {"name": other_person.name, "side": "home", "reason": "两家为了晒台吵过。"}
 
     for wrong_values in ({"name": "没有人"}, {"name": subject.name}, {"reason": " "}, {"door": "99-1"}):
@@ -41,6 +43,7 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
 
     ban = Ban.objects.get()
     assert (ban.helper.person, ban.person) == (world.li, world.wang)
+    # The reason is confidential: the secretary and the office (`world.clerk`) read it, but no worker does.
     assert "晒台" not in desk.get(reverse("care:person", args=[world.wang.uuid])).content.decode()
     assert not gate.filter_visible(Ban.objects.all(), world.worker, "read").exists()
     assert gate.filter_visible(Ban.objects.all(), world.clerk, "read").get().reason.text == form_data["reason"]

@@ -1,4 +1,8 @@
-"""Undoing the end of a pair: its visits return, and only those who were told of the end hear of the mistake."""
+"""Undoing the end of a pair: its visits return, and only those who were told of the end hear of the mistake.
+
+In `pair`, 李志强 (`world.li`) helps `world.wang` and has room for that one household only. `side="home"` means that the
+household asked for the end. Such a pair is marked `parted`, so that the two are not proposed to each other again.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +81,6 @@ def test_undo_withdraws_the_proposal_to_a_successor(world: World, ended_pair: Pa
 
 def test_undo_is_refused_if_the_helper_is_full_by_now(world: World, ended_pair: Pair) -> None:
     record_need(add_neighbour(world, "孙老"), world.worker)
-    pair_everybody(world)
+    pair_everybody(world)  # gives the helper's only place to 孙老
     with pytest.raises(Refusal, match="户数已满"):
         pair_resuming.undo_pair_end(pair=ended_pair, by=world.worker, now=later(minutes=2))

@@ -1,4 +1,21 @@
-"""Who sees needs, helpers, pairs and visits."""
+"""Who sees needs, helpers, pairs and visits.
+
+The test functions hold no assertions: each creates rows and returns them by name. `access_table` then puts every
+question of its table about every row to each role of `town`. A heading asks questions; each line under it names a row
+and then exactly the roles that must get a yes. "any" and "any other" stand for the rows without a line of their own.
+
+    visible: list read    Does `gate.filter_visible` keep the row, for the purpose "list" and for "read"?
+    may: care.work        Does `gate.has_permission` grant this on the row?
+    query: alone          Does the function passed as `alone=` return the row to the viewer?
+    check: at_door        Is the function passed as `at_door=` true for the viewer and the row?
+
+A bar joins headings that have the same answers.
+
+`town.resident` lives with `housemate` and next to `neighbour`. `town.pairs` holds her three pairs by the helper's role:
+that with `helper` is active, and those with `former_helper` and `moved_away` have ended. STAFF are the `worker` and the
+`secretary` of her community, and the sub-district's `office`. OTHER_STAFF work only in the other community,
+`town.there`. `caller` makes the follow-up calls of the whole sub-district.
+"""
 
 from mulin.apps.care.models import (
     Ask,
@@ -35,6 +52,8 @@ from tests.access.town import HOUR, LONG_AGO, NOW, TODAY
     alone=pairs.select_unpaired_assessments,
 )
 def test_an_assessment_is_read_by_its_resident_the_active_helper_and_staff(town):
+    """`alone` lists the residents who still live here and have neither an active nor a proposed pair."""
+
     def assess(role, **more):
         return town.make(Assessment, person=town.people[role], assessed_on=LONG_AGO, **more)
 
@@ -166,6 +185,11 @@ def make_own_visits_query(part):
     agreed=lambda viewer: weekly_visits.select_upcoming_visits(viewer, NOW),
 )
 def test_a_visit_is_read_by_resident_and_active_helper_but_not_confirmed_by_its_recorder(town):
+    """The purpose "confirm" shows a visit that awaits confirmation to everybody whose job it is to confirm visits.
+
+    Nobody may confirm a visit that they recorded or began, so the list `to_confirm` then leaves the viewer's own out.
+    """
+
     def plan(pair, start=NOW + HOUR, **more):
         return town.make(Visit, pair=pair, planned_at=start - HOUR, starts_at=start, ends_at=start + HOUR, **more)
 

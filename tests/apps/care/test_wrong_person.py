@@ -1,4 +1,8 @@
-"""A visit and its hours stay in step when the visit is moved or denied."""
+"""A visit and its hours stay in step when the visit is moved or denied.
+
+In `pair`, `world.li` visits `world.wang` every 7 days. `visit` took an hour on 3 March 2026, and earns him 60 minutes
+in the time bank once they are approved.
+"""
 
 from __future__ import annotations
 
@@ -56,10 +60,12 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
     record_need(right_person, world.worker)
     move()
     assert list_corrections() == [{"what": what, "was": str(world.wang.uuid), "now": str(right_person.uuid)}]
+    # The visit had put her next one off to 3 March + 7 days.
     assert Pair.objects.get(person=world.wang).next_due < date(2026, 3, 10), "she has not been visited after all"
     assert get_saved_minutes(world.li) == 0
 
     visits.confirm_or_deny_visit(visit=visit, happened=True, by=build_card_viewer(right_person), now=NOW)
+    # Hours must normally be approved within 31 days of the visit. Corrected ones are exempt.
     approved_hours = claims.approve_help(row=hours, by=world.colleague, now=later(days=60))
     assert approved_hours.served == right_person
     assert get_saved_minutes(world.li) == 60

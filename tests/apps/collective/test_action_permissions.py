@@ -1,4 +1,12 @@
-"""Who may call each action of collective."""
+"""Who may call each action of collective.
+
+`@who_may` gives each action a line that says who may call it. `s.do(action, by=...)` first tries the call as several
+other people, rolling each try back, and then makes it as `by`. The test fails if the action accepts somebody whom its
+line does not allow or refuses somebody whom it does, or if an action of the table is never called.
+
+In a line, a word with a dot is a permission. "but not tenant" refuses the person whom `s.party` has given that name,
+whatever permissions they hold. `allowed=` replaces the table's line for one call.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +35,8 @@ from tests.world import build_jpeg
 KEEPER = "collective.keep"
 NOT_THE_TENANT = "collective.keep but not tenant"
 NOT_THE_MEMBER = "collective.keep but not member"
+# The legal grounds of three contracts. One that needs a "resolution" starts as a draft; one from "before" the books
+# were opened is entered as signed.
 GROUNDS = ("resolution", "resolution", "before")
 
 
@@ -100,6 +110,7 @@ def test_who_may_handle_contracts_and_rent(s: Scene) -> None:
     today = s.today
     s.party("tenant", s.world.li)
 
+    # Under these thresholds every contract below is small, so the board's minutes can take the place of a resolution.
     books.create_local_finance_thresholds(
         starts_on=today, source="区里的办法", small_fen=10**7, small_years=3, **s.system
     )
@@ -111,16 +122,16 @@ def test_who_may_handle_contracts_and_rent(s: Scene) -> None:
     new_contracts = [
         (Contract(ground=ground, months=3, **terms), [pond]) for ground, pond in zip(GROUNDS, ponds, strict=True)
     ]
-    small_contract, large_contract, old_contract = do(
+    signed_contract, voided_contract, old_contract = do(
         contracts.create_contracts, books=account_books, contracts=new_contracts
     )
 
-    do(resolutions.propose_draft_to_meeting, row=large_contract, procedure="member_assembly")
-    do(contracts.void_contract, contract=large_contract, why="不租了")
+    do(resolutions.propose_draft_to_meeting, row=voided_contract, procedure="member_assembly")
+    do(contracts.void_contract, contract=voided_contract, why="不租了")
     do(contracts.upload_signed_copy, contract=old_contract, paper=PAPER)
     do(
         contracts.sign_contract,
-        contract=small_contract,
+        contract=signed_contract,
         signed_on=today,
         starts_on=today,
         paper=PAPER,
@@ -128,22 +139,22 @@ def test_who_may_handle_contracts_and_rent(s: Scene) -> None:
         minutes_on=today,
     )
 
-    do(rent_payments.record_rent_payment, contract=small_contract, due=today, fen=100, on=today)
+    do(rent_payments.record_rent_payment, contract=signed_contract, due=today, fen=100, on=today)
     do(
         rent_payments.record_rent_payments,
         books=account_books,
-        payments=[(small_contract, today, 100, today, "", None)],  # contract, due, fen, paid on, payer, receipt
+        payments=[(signed_contract, today, 100, today, "", None)],  # contract, due, fen, paid on, payer, receipt
     )
     do(
         rent_payments.reverse_rent_payment,
-        contract=small_contract,
-        line=str(money.list_money_lines(small_contract.thread).first().uuid),
+        contract=signed_contract,
+        line=str(money.list_money_lines(signed_contract.thread).first().uuid),
         why="记错了",
     )
 
-    do(contracts.terminate_contract, contract=small_contract, on=today + timedelta(days=30), why="提前解除")
-    do(amendments.draft_amendment, contract=small_contract, kind="remission", first=today, fen=100, why="受灾")
-    do(amendments.withdraw_amendment, contract=small_contract, why="不减了")
+    do(contracts.terminate_contract, contract=signed_contract, on=today + timedelta(days=30), why="提前解除")
+    do(amendments.draft_amendment, contract=signed_contract, kind="remission", first=today, fen=100, why="受灾")
+    do(amendments.withdraw_amendment, contract=signed_contract, why="不减了")
 
     do(settlements.set_carried_over_arrears, contract=old_contract, fen=500, why="旧账第 3 页")
     future_contract = Contract(ground="before", signed_on=today, **terms | {"starts_on": today + timedelta(days=9)})
@@ -176,6 +187,7 @@ def test_who_may_handle_contracts_and_rent(s: Scene) -> None:
     }
 )
 def test_who_may_handle_members_and_payouts(s: Scene) -> None:
+    """Nobody may act on their own stake. The "member" holds `own_stake`, so only the calls on that one bar her."""
     do = partial(s.do, by=s.secretary)
     account_books = open_books(s)
     s.party("member", s.world.wang)
@@ -189,6 +201,7 @@ def test_who_may_handle_members_and_payouts(s: Scene) -> None:
     do(members.set_bank_account, stake=own_stake, account="62220000111122")
     do(members.set_member_household, stake=own_stake, household="7")
 
+    # Only a stake that belongs to a household can be left to it, and `deceased_stake` belongs to none.
     elder = Stake(name="荷老", household="7", shares=100, starts_on=s.today, why="股改")
     members.admit_members(books=account_books, rows=[elder], **s.system)
     do(members.leave_deceased_stake_to_household, stake=elder, on=s.today, why="章程")

@@ -1,4 +1,10 @@
-"""Leases off the planned path: wrong days, remissions, changed terms, refunds, old arrears."""
+"""Leases off the planned path: wrong days, remissions, changed terms, refunds, old arrears.
+
+Amounts in the code are in fen, so 3000_00 is 3,000 yuan; in forms the field `fen` takes yuan. Unless a test says
+otherwise, a lease costs 12,000 yuan a year and is paid every 3 `months`. One of `coop` runs through 2026, and one of
+`village` for three years. `ago=` counts days back from today. `village.pass_resolution` has a meeting pass a draft
+140 days ago.
+"""
 
 from __future__ import annotations
 
@@ -71,6 +77,7 @@ def test_wrong_last_day_is_corrected_publicly_and_can_be_reverted(coop, send_for
 
 def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(coop):
     contract = coop.create_lease(last="2028-12-31")
+    # An earlier version of Mulin ended a lease like this: the agreed last day is kept only in the register's entry.
     with books_transaction(contract.books, contract, **as_system_on("2026-06-01")) as locked:
         contract.ends_on = iso("2026-06-30")
         contract.why = "退租"
@@ -133,6 +140,7 @@ def test_one_transfer_pays_several_periods(coop, send_form):
 
 
 def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send_form):
+    """Rent is tracked from `counts_from`. What the old books show as owed falls due on the day before, 9 January."""
     contract = coop.create_lease("2020-01-01", counts_from=iso("2026-01-10"))
     coop.pay(contract, due="2026-04-01", fen=3000_00)
 
@@ -144,9 +152,11 @@ def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send_form
     owed = "欠租 5,000.00 元（截至2026年5月15日）；2026年1月10日以前的租金未在此登记，旧账结转欠租 5,000.00 元"
     assert owed in read_contract_page(contract)
 
+    # The sum was entered on 15 June. It can be lowered as a mistake for a week, and after that only by a vote.
     with pytest.raises(Refusal, match="须经会议表决"):
         settlements.set_carried_over_arrears(contract=contract, fen=1, why="少收", **as_system_on("2026-06-23"))
 
+    # Without an amount, the form pays the instalment in full: here the old arrears.
     status = send_form(contract, "rent", due="2026-01-09", on="2026-06-15")
     assert status == 302
     assert contract.next_due == iso("2026-07-01")
@@ -157,13 +167,20 @@ def test_a_sheet_brings_rises_by_a_sum_and_arrears_that_are_not_owed_twice(villa
     first_day = f"{this_year - 3}-01-01"
     last_day = f"{this_year + 3}-12-31"
     paid_until = f"{this_year - 2}-12-31"
+    # The columns: asset, tenant, first day, last day, yearly rent, rise, paid until, and owed in all.
     head = "资产编号,承租方,起始日期,终止日期,年租金（元）,递增,已交至,欠租（元）\n"
-    # After `paid_until`, 1,200 and 1,300 yuan fell due: 3,200 leave 700 of older arrears, and 2,499 are too little.
-    rows = (("Z02", "", 700), ("Z03", paid_until, 3200), ("Z04", paid_until, 2499))
+    # The rent starts at 1,000 yuan and rises by 100 a year. `paid_until` ends the second year, so 1,200 + 1,300 = 2,500
+    # have fallen due since. Mulin tracks those itself, and stores as `arrears` only what is owed beyond them.
+    rows = (
+        ("Z02", "", 700),  # without such a day, all 700 are old arrears
+        ("Z03", paid_until, 3200),  # 3,200 - 2,500 = 700
+        ("Z04", paid_until, 2499),  # less than 2,500, so line 4 of the sheet is refused
+    )
     text = "".join(
         f"{code},店,{first_day},{last_day},1000,每年100元,{paid_to},{owed}\n" for code, paid_to, owed in rows
     )
 
+    # Imported as of tomorrow, so that this year's rent is past its due day even on 1 January.
     plan = village.import_list("contracts", head + text, ago=-1)
 
     (problem,) = plan.problems
@@ -179,6 +196,7 @@ def test_the_preview_reads_a_rise_by_a_sum_back(village, keeper):
 
 
 def draft_amendment_for(contract, kind, **facts):
+    """Draft an amendment 160 days ago, in time for the meeting of `village.pass_resolution`."""
     amendments.draft_amendment(contract=contract, kind=kind, why="受灾", **facts, **as_system(ago=160))
     return queries.find_pending_amendment(contract)
 
@@ -197,11 +215,12 @@ def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(
     action_menu = keeper.get(f"/contracts/{contract.thread.number}/").context["action_menu"]
     assert "?do=propose" in action_menu.primary.href
 
+    # A resolution approves a draft only if its text is the draft's own motion. This one says "no remission".
     village.pass_resolution(remission, text="不同意减免")
     assert list_dues_in_yuan(contract) == [6000] * 4
 
     resolution = village.pass_resolution(remission)
-    assert list_dues_in_yuan(contract) == [6000, 0, 5000, 6000]
+    assert list_dues_in_yuan(contract) == [6000, 0, 5000, 6000]  # 6,000 off the second and 1,000 off the third
     assert "经会议决定减免 7,000.00 元" in read_contract_page(contract)
 
     floor.revoke_resolution(number=resolution, reason="重议", **as_system())
@@ -240,6 +259,7 @@ def test_the_pages_draft_and_withdraw_an_amendment(coop, send_form):
 
     status = send_form(contract, "amend", ends_on="2027-12-31", why="延长")
     assert status == 302
+    # The extension is only a draft until a meeting passes it, so the four quarters of 2026 are still all that is due.
     assert list_dues_in_yuan(contract) == [3000] * 4
 
 

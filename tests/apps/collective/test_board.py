@@ -125,10 +125,10 @@ def test_prices_are_compared_with_running_leases_of_the_same_kind(coop):
     contract = lease_land()
     lease_land("2026-03-01", "2026-05-31")
     # None of the next four is ever compared.
-    lease_land(ground="households")
-    lease_land(ground="resolution")
-    coop.create_lease()
-    coop.create_lease(of=[coop.add_asset("land", area=0)])
+    lease_land(ground="households")  # land allotted to a household, for which no rent is tracked
+    lease_land(ground="resolution")  # a draft, which awaits its resolution
+    coop.create_lease()  # a shop
+    coop.create_lease(of=[coop.add_asset("land", area=0)])  # without an area it has no price
 
     compared_count_by_day = {"2026-02-28": 0, "2026-03-01": 1, "2026-05-31": 1, "2026-06-01": 0}
     for day, expected_count in compared_count_by_day.items():

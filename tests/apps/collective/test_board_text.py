@@ -25,14 +25,14 @@ LEASE = {
     "starts_on": "2026-01-01",
     "ends_on": "2028-12-31",
     "counts_from": "",
-    "day": "2026-06-15",
+    "day": "2026-06-15",  # the board's date; rent counts as owed if it was due a month earlier, by 15 May
     "yearly": 12_000_00,
     "months": 3,
     "rise": 0,
     "rise_years": 1,
-    "price": 240_00,
-    "usual": 300_00,
-    "others": 2,
+    "price": 240_00,  # the yearly rent per unit of area; None without an area
+    "usual": 300_00,  # the median price of comparable leases
+    "others": 2,  # how many of those there are
     "long": False,
     "too_long": False,
     "owed": 0,
@@ -78,6 +78,7 @@ def test_an_area_is_shown_in_mu_as_well(hundredths, expected_text):
 @pytest.mark.parametrize(
     ("facts", "warnings"),
     [
+        # The rent is called low at two thirds of `usual` or less: 300_00 * 2 / 3 = 200_00.
         ({"price": 200_01}, []),
         ({"price": 200_00}, ["租金偏低：单价仅为附近同类的 67%。"]),
         ({"price": 100_00, "long": True}, ["租期较长，租金偏低：单价仅为附近同类的 33%。"]),
