@@ -1,4 +1,12 @@
-"""The days and sums that writing, signing, paying and ending a contract accept, and the nearest that they refuse."""
+"""The days and sums that writing, signing, paying and ending a contract accept, and the nearest that they refuse.
+
+Money is in fen, so 3000_00 is 3,000 yuan. The books of `coop` were opened on `OPENED`, 10 January 2026.
+
+`coop.create_lease()` enters, on that day, a lease that is already signed. Unless told otherwise, it lets a new shop to
+荷香商店 from 1 January to 31 December 2026 for 12,000 yuan a year. `months` is the length of a rent period: 3 by
+default, and 0 if the whole term is paid at once. A period's rent is due on its first day.
+`coop.pay(contract, due, fen)` pays towards the rent that is due on the day `due`.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +38,7 @@ def get_rent_owed(contract, day):
         (3, "2026-04-01", "2026-04-01"),
         (3, "2026-06-30", "2026-06-30"),
         (12, "2026-12-31", "2026-12-31"),
-        (0, "2027-12-31", "2027-12-31"),
+        pytest.param(0, "2027-12-31", "2027-12-31", id="whole-term-paid-at-once"),
     ],
 )
 def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, paid_through, expected):
@@ -46,7 +54,7 @@ def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, pai
         (3, "2026-04-02", "2026年3月31日或2026年6月30日"),
         (3, "2026-06-29", "2026年3月31日或2026年6月30日"),
         (12, "2026-12-30", "2025年12月31日或2026年12月31日"),
-        (0, "2027-12-30", "2024年12月31日或2027年12月31日"),
+        pytest.param(0, "2027-12-30", "2024年12月31日或2027年12月31日", id="whole-term-is-one-period"),
     ],
 )
 def test_paid_through_the_middle_of_a_period_is_refused_with_both_its_ends(months, paid_through, offered):
@@ -59,10 +67,10 @@ def test_paid_through_the_middle_of_a_period_is_refused_with_both_its_ends(month
 @pytest.mark.parametrize(
     ("last", "yearly", "small_fen", "small"),
     [
-        ("2027-12-31", 2500_00, 5000_00, True),
-        ("2027-12-31", 2500_00, 4999_99, False),
-        ("2028-01-01", 1_00, 5000_00, False),
-        ("2026-12-31", 0, 0, False),
+        pytest.param("2027-12-31", 2500_00, 5000_00, True, id="two-years-and-whole-rent-at-the-limit"),
+        pytest.param("2027-12-31", 2500_00, 4999_99, False, id="whole-rent-one-fen-over-the-limit"),
+        pytest.param("2028-01-01", 1_00, 5000_00, False, id="one-day-longer-than-two-years"),
+        pytest.param("2026-12-31", 0, 0, False, id="limit-of-zero-means-no-contract-is-small"),
     ],
 )
 def test_a_contract_is_small_by_its_whole_rent_and_its_term(last, yearly, small_fen, small):
@@ -245,6 +253,9 @@ def test_cancelled_rent_is_owed_again(coop):
 
 
 def test_only_rent_that_is_followed_here_is_owed(coop):
+    """Only instalments due on or after `counts_from` are tracked. No rent is tracked for a draft, or for farmland that
+    is contracted to member households (`ground="households"`), which is listed only for the record.
+    """
     followed_from_due_day = coop.create_lease(counts_from=iso("2026-04-01"))
     followed_from_day_after = coop.create_lease(counts_from=iso("2026-04-02"))
     farmed_lease = coop.create_lease(of=[coop.add_asset("land")], ground="households")
@@ -299,8 +310,8 @@ def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
 
 
 def test_keeper_voids_their_own_lease_only_within_a_week_of_listing_it(coop, world):
-    contract = coop.create_lease()
-    as_tenant = {"by": replace(world.clerk, name="荷香商店")}
+    contract = coop.create_lease()  # listed on 10 January, so the 17th is the seventh day after
+    as_tenant = {"by": replace(world.clerk, name=contract.tenant)}
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         contracts.void_contract(contract=contract, why="录错了", **as_system_on("2026-01-18") | as_tenant)
     contracts.void_contract(contract=contract, why="录错了", **as_system_on("2026-01-17") | as_tenant)

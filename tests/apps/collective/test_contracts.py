@@ -1,4 +1,15 @@
-"""From the draft through the resolution to the rent and the wall."""
+"""From the draft through the resolution to the rent and the wall.
+
+Money is in fen. The books of `village` were opened 200 days ago with 100,000 yuan. Its assets include the factory Z01
+of 1,200 square metres, the shops Z02 to Z04 of 50 each, the field Z06 and a rice transplanter (插秧机). Its members are
+荷大 and 荷二 at one door, and 塘三 and a child at another. `keeper` is the bookkeeper's signed-in client.
+
+`village.create_lease(code)` drafts a lease of that asset, 150 days ago unless `ago` is given. By default it lets to
+荷香商店 for three years from 100 days ago, at 12,000 yuan a year, due at the start of each quarter of the term.
+`village.record_earlier_lease(code)` instead lists a signed lease that began 400 days ago, before the books.
+`village.pass_resolution(contract)` returns the number of a resolution that came into force 120 days ago.
+`sign_village_contract(contract)` records a signing 110 days ago.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +40,7 @@ from tests.core.street_setup import make_viewer
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import build_jpeg
 
+# After a test with this mark, the integrity checks of the assets, the money and the register must find nothing.
 verified = pytest.mark.usefixtures("_verified")
 
 
@@ -49,7 +61,9 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
         sign_village_contract(contract)
 
     resolution = village.pass_resolution(contract)
-    for early_dates in ({"signed_on": day(ago=121)}, {"starts_on": day(ago=101)}):
+    signed_before_resolution = {"signed_on": day(ago=121)}  # the resolution has been in force for 120 days
+    starting_before_draft = {"starts_on": day(ago=101)}  # the drafted term started 100 days ago
+    for early_dates in (signed_before_resolution, starting_before_draft):
         with pytest.raises(Refusal, match=r"倒签|早于草案"):
             sign_village_contract(contract, **early_dates)
 
@@ -98,14 +112,14 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
         repr(paper.build_account_notice(statement, day(), link="")),
     ):
         for expected_text in (
-            "插秧机",
-            "荷香商店",
-            "12,000.00",
-            "欠租 3,000.00",
+            "插秧机",  # from the list of all assets
+            "荷香商店",  # the tenant
+            "12,000.00",  # the yearly rent
+            "欠租 3,000.00",  # the first quarter's rent, which is owed
             resolution,
             contract.meeting,
             "103,000.00",  # the opening 100,000 and one quarter's rent
-            "1.8 亩",
+            "1.8 亩",  # the 1,200 square metres of Z01
         ):
             assert expected_text in published_text
 
@@ -152,10 +166,14 @@ def test_term_over_twenty_years_and_overlapping_leases_are_refused(village):
     with pytest.raises(Refusal, match=f"荷香商店.*{old_lease.thread.number} 老租户"):
         village.create_lease("Z02")
 
+    drafted_start = day(ago=100)
     with pytest.raises(Refusal, match="第 705 条"):
-        village.create_lease("Z03", ends_on=add_months(day(ago=100), 240))  # twenty years and a day
+        village.create_lease("Z03", ends_on=add_months(drafted_start, 240))  # twenty years and a day
 
     village.create_lease("Z03", years=20)
+
+    # Farmland that is contracted to member households is no lease, so it may run longer. That ground is open only to
+    # land and ponds: Z06 is a field, and Z04 a shop.
     village.create_lease("Z06", years=30, ground="households")
     with pytest.raises(Refusal, match="土地和水面"):
         village.create_lease("Z04", years=30, ground="households")
@@ -207,18 +225,19 @@ def test_another_bodys_resolution_allows_nothing(village):
 
 @verified
 def test_minutes_suffice_below_the_local_threshold(village):
+    """The board's minutes replace a resolution if the whole rent is at most `small_fen` and the term at most a year."""
     small_contract = village.create_lease("Z02", yearly=5000_00, years=1)
     large_contract = village.create_lease("Z03", yearly=5000_01, years=1)
     long_contract = village.create_lease("Z04", yearly=1_00, years=2)
     minutes = {"minutes": "第 7 页", "minutes_on": day(ago=115)}
     books.create_local_finance_thresholds(starts_on=day(), small_fen=5000_00, source="县里的办法", **as_system())
-    for contract, arguments in (
-        (large_contract, minutes),
-        (long_contract, minutes),
-        (small_contract, minutes | as_system(ago=1)),  # the day before the threshold applies
-        (small_contract, {}),
+    for contract, arguments, message in (
+        (large_contract, minutes, "尚无生效决议"),
+        (long_contract, minutes, "尚无生效决议"),
+        (small_contract, minutes | as_system(ago=1), "尚无生效决议"),  # the day before the threshold applies
+        (small_contract, {}, "请填写会议日期和纪要名称"),
     ):
-        with pytest.raises(Refusal):
+        with pytest.raises(Refusal, match=message):
             sign_village_contract(contract, **arguments)
 
     sign_village_contract(small_contract, **minutes)
@@ -282,6 +301,7 @@ def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
     large_line = money.MoneyLineInput("repairs", 60_000_00, day(ago=2), incoming=False, what="修路")
     books.record_income_and_spending(books=village.books, sums=[large_line], **as_system())
 
+    # A sum of 50,000 yuan or more must be posted within five days, of which two have passed.
     assert get_tasks_by_kind(village)["large"].due == day() + timedelta(days=3)
     assert "account" in get_tasks_by_kind(village)
 
@@ -301,7 +321,7 @@ def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
         repr(paper.build_account_notice(statement, day(), link="")),
     ):
         assert "多写了零" in published_text
-        assert "40,000.00" in published_text  # the balance as it was posted
+        assert "40,000.00" in published_text  # the balance as it was posted: 100,000 less 60,000
 
 
 def test_verify_finds_what_was_changed_behind_the_register(village):
@@ -329,10 +349,15 @@ def test_keeper_cannot_sign_end_or_void_their_own_lease(village):
         contracts.void_contract(contract=old_lease, why="录错了", **as_tenant)
 
 
-def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quarter(village):
+def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_hundred_days(village):
+    """A voided lease is shown if it had been listed for more than seven days and was voided at most 100 days ago."""
     # All three were listed 150 days ago.
-    for code, ago, why in (("Z02", 143, "刚录错的"), ("Z03", 101, "很久以前的"), ("Z04", 100, "说是录错了")):
-        contracts.void_contract(contract=village.record_earlier_lease(code), why=why, **as_system(ago))
+    for code, voided_days_ago, why in (
+        ("Z02", 143, "刚录错的"),  # meets neither condition: it was voided on the seventh day
+        ("Z03", 101, "很久以前的"),  # voided one day too long ago
+        ("Z04", 100, "说是录错了"),
+    ):
+        contracts.void_contract(contract=village.record_earlier_lease(code), why=why, **as_system(ago=voided_days_ago))
     board_page = read_public_page(village.books, at="collective")
 
     assert "刚录错的" not in board_page

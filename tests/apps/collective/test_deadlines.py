@@ -1,4 +1,8 @@
-"""When each task of the keeper appears and is due, and when an ending lease goes to which meeting."""
+"""When each task of the keeper appears and is due, and when an ending lease goes to which meeting.
+
+Money is in fen. The books of `coop` were opened on `OPENED`, 10 January 2026. By default, `coop.create_lease()` is a
+signed lease from 1 January to 31 December 2026, with 3,000 yuan due on the first day of each quarter.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,7 @@ def test_a_quarters_account_is_a_task_once_it_is_over_and_due_fifteen_days_later
 
 
 def test_a_missing_asset_is_explained_within_a_week(coop, due_days):
+    """All missing assets of the books share one task, which is due a week after the first of them went missing."""
     for day in ("2026-03-02", "2026-03-05"):
         assets.save_assets(books=coop.books, rows=[], missing=[coop.add_asset()], **as_system_on(day))
     assert due_days("missing", "2026-03-05") == ["2026-03-09"]
@@ -80,6 +85,7 @@ def test_a_large_sum_is_posted_only_by_a_statement_that_holds_it(coop, due_days)
 
 def test_a_lease_is_ending_from_ninety_days_before_until_its_last_day(coop, due_days):
     coop.create_lease()
+    # Farmland that is contracted to member households is listed only for the record, so it gets no task.
     coop.create_lease(of=[coop.add_asset("land")], ground="households")
 
     assert due_days("ending", "2026-10-01") == []

@@ -1,6 +1,7 @@
 """The keeper's forms, sent as a browser sends them.
 
-`day(30)` is 30 days ago and `day(-30)` is 30 days ahead.
+`day(30)` is 30 days ago and `day(-30)` is 30 days ahead. A page has several forms, and the posted `do` names one.
+`village` already has books, called 荷塘村合作社, which were opened 200 days ago with 100,000 yuan.
 """
 
 from __future__ import annotations
@@ -39,6 +40,7 @@ def read_meeting_material(desk_url):
 
 
 def test_the_keeper_gets_through_every_form(village, keeper):
+    # Opening books under a name that already has some leads to the existing ones.
     desk_url = send_form(
         keeper, "/collective/", "open", kind="collective", place=village.place.path, name="荷塘村合作社"
     )
@@ -47,9 +49,9 @@ def test_the_keeper_gets_through_every_form(village, keeper):
 
     # Assets and money.
     send_form(keeper, desk_url, "asset", name="晒场", kind="land", area="1.5亩")
-    yard = Asset.objects.get(name="晒场", area=1000_00)
+    yard = Asset.objects.get(name="晒场", area=1000_00)  # 1.5 mu are 1,000 square metres, stored in hundredths
     send_form(keeper, desk_url, "state", assets=[yard.uuid], state="idle")
-    send_form(keeper, desk_url, "months", months=1)
+    send_form(keeper, desk_url, "months", months=1)  # post the accounts monthly
     send_form(
         keeper,
         desk_url,
@@ -68,6 +70,8 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     )
     send_form(keeper, old_contract_url, "paper", paper=build_named_file(PAPER, "a.pdf"))
     send_form(keeper, old_contract_url, "end", on=day(), why="退租")
+
+    # `like` fills a new draft from the old lease. It starts the day after that ends, with the yard's box ticked.
     old_contract_number = old_contract_url.split("/")[2]
     copy_page = keeper.get(desk_url, {"do": "draft", "like": old_contract_number})
     assert copy_page.context["form"].initial["starts_on"] == day(-1)
@@ -80,9 +84,10 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     assert "每年递增 3%" in read_meeting_material(meeting_url)
 
     send_form(keeper, new_contract_url, "drop", why="不租了")
+    # Ending a lease early moves its last day, and leaves it in the state "signed".
     assert list(Contract.objects.order_by("pk").values_list("state", flat=True)) == ["signed", "dropped"]
 
-    # A payout plan.
+    # The meeting's material for a payout plan shows the balance: the opening 100,000 and the subsidy of 12,000.
     plan_url = send_form(keeper, desk_url, "plan", title="分配", fen="1万", pay_on=day(-60))
     meeting_url = send_form(keeper, plan_url, "propose", procedure="member_delegates")
     assert "112,000.00" in read_meeting_material(meeting_url)
@@ -93,6 +98,7 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     stake_url = f"{desk_url}members/?stake={Stake.objects.get(name='荷新').uuid}"
     send_form(keeper, stake_url, "account", account="6200 0000 0000 1234")
     send_form(keeper, stake_url, "change", shares="6", why="继承")
+    # A change of shares ends the member's `Stake` and continues it in a second row, which keeps the account.
     assert list(Stake.objects.filter(name="荷新").values_list("account", flat=True)) == ["6200000000001234"] * 2
 
     # The subsidy reaches the figures and the news.
@@ -143,7 +149,7 @@ def test_the_cached_board_follows_the_register_and_holds_no_stake(village, monke
     issued_card = issue_neighbour_card(village.people["塘三"], **as_system())
     member.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
 
-    assert "13 股" in member.get(url).text
+    assert "13 股" in member.get(url).text  # `village` gives 塘三 13 shares
     assert "您的份额" not in Client().get(url).text
 
     village.record_earlier_lease("Z01", tenant="新来的租户")

@@ -1,4 +1,12 @@
-"""The list of members as a village keeps it, and paying it by household."""
+"""The list of members as a village keeps it, and paying it by household.
+
+`village` starts with 100,000 yuan and four members, who hold 35.5 shares: the adults 荷大 (10), 荷二 (7.5) and
+塘三 (13), and a child (5). The `roll` fixture adds the 64.5 shares of `ROLL`, which makes 100. Shares are stored in
+hundredths.
+
+A dead member's shares may stay with the household, and that `Stake` then has the kind "kept". Each household has one
+payee, who receives the money of all its members.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +32,8 @@ from tests.apps.collective.village import as_system, day
 
 pytestmark = pytest.mark.usefixtures("_verified")
 ACCOUNT = "6200000000001234"
+# Household 7 is 柳大山 with his daughter and a granddaughter of three. Household 8 is the late (已故) 桥老汉 and his
+# wife. The last row holds the collective's own shares.
 ROLL = f"""序号,户号,姓名,与户主关系,出生日期,住址,股数,银行账号,备注
 1,7,柳大山,户主,1950-03-01,,10,{ACCOUNT},
 2,,柳远芳,女,1980.5,省城文三路8号,10,,住省城
@@ -40,8 +50,12 @@ class Imported(NamedTuple):
     problems: list[str]
 
 
-def import_stakes(village, text, **answers):
-    """Import a list of members, and answer each question with the given value that it offers."""
+def import_stakes(village, text, answer=""):
+    """Import the valid rows of a list of members, giving `answer` to each question that offers it as a choice.
+
+    "kept" answers what becomes of a dead member's shares. "above" answers that a row without a household belongs to
+    that of the row above.
+    """
     kind = IMPORT_TYPES["stakes"]
     sheet = read_spreadsheet(text.encode())
     acting_arguments = as_system(ago=170)
@@ -52,9 +66,8 @@ def import_stakes(village, text, **answers):
 
     given_answers = {}
     for key, asked in prepare_draft().asked_questions.items():
-        for answer in answers.values():
-            if asked.question.find_choice(answer):
-                given_answers[key] = answer
+        if asked.question.find_choice(answer):
+            given_answers[key] = answer
     draft = prepare_draft(given=given_answers)
 
     assert [key for key, asked in draft.asked_questions.items() if not asked.answer] == []
@@ -74,7 +87,7 @@ def list_added_stakes(*names):
 
 @pytest.fixture
 def roll(village):
-    imported = import_stakes(village, ROLL, dead="kept")
+    imported = import_stakes(village, ROLL, answer="kept")
     assert imported == Imported(new=6, same=0, problems=[])
     return village
 
@@ -89,7 +102,7 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
         ("集体股", "", "collective", 3000, False, ""),
     ]
 
-    imported_again = import_stakes(roll, ROLL, dead="kept")
+    imported_again = import_stakes(roll, ROLL, answer="kept")
     assert imported_again == Imported(new=0, same=6, problems=[])
 
     voters = [member.name for member in resolutions.list_voting_members(str(roll.books.group.uuid), day())]
@@ -99,21 +112,35 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
-        (
+        # A household without a number is named after its head (户主), who is also its payee.
+        pytest.param(
             "户主姓名,姓名,股数\n甲一,甲二,1\n甲一,甲一,1\n乙一,乙一,1",
             [("甲一", False), ("甲一", True), ("乙一", True)],
+            id="column-of-heads",
         ),
-        (
+        # Each head starts a household, and a second head of the same name gives the household "甲一2".
+        pytest.param(
             "姓名,与户主关系,股数\n甲一,户主,1\n甲二,子,1\n甲一,户主,1",
             [("甲一", True), ("甲一", False), ("甲一2", True)],
+            id="column-of-relations",
         ),
-        ("组别,户号,姓名,股数\n一组,1,甲一,1\n二组,1,乙一,1", [("一组-1", True), ("二组-1", True)]),
-        ("户号,姓名,股数,领款人\n1,甲一,1,甲二\n,甲二,1,", [("1", False), ("1", True)]),
-        ("姓名,股数\n荷大 不在册,10\n甲一 不在册,1", [("", False)]),
+        pytest.param(
+            "组别,户号,姓名,股数\n一组,1,甲一,1\n二组,1,乙一,1",
+            [("一组-1", True), ("二组-1", True)],
+            id="numbers-restart-in-each-team",
+        ),
+        pytest.param(
+            "户号,姓名,股数,领款人\n1,甲一,1,甲二\n,甲二,1,",
+            [("1", False), ("1", True)],
+            id="first-row-names-the-second-as-payee",
+        ),
+        # 不在册 after a name means "do not link to the resident of that name". With no household to tell them apart,
+        # the first row is still taken for the member 荷大 and his 10 shares, so only 甲一 is added.
+        pytest.param("姓名,股数\n荷大 不在册,10\n甲一 不在册,1", [("", False)], id="no-households"),
     ],
 )
 def test_households_are_read_in_the_usual_ways(village, text, expected):
-    imported = import_stakes(village, text, blank="above")
+    imported = import_stakes(village, text, answer="above")
 
     assert imported.problems == []
     assert list_added_stakes("household", "payee") == expected
@@ -146,6 +173,7 @@ def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public
 
     public_page = Client().get(payout_url).text
     assert "集体股 30 股参加分配" in public_page
+    # Two on the list are left out, 柳小芽 with no shares and 塘三 who left, and one resident who is not on it, 新媳妇.
     assert "名册内 2 人，未列入名册的本村居民 1 人" in public_page
     assert "柳小芽" not in public_page
 
@@ -185,15 +213,16 @@ def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, ke
         closing_fen = board.compute_account_summary(roll.books, day(), day())["closing"]
         return (100_000_00 - closing_fen) // 100  # the books opened with 100,000 yuan
 
-    payout.refresh_from_db()  # 100 shares of 100 yuan each, 30 of them the collective's
+    # The plan shares 10,000 yuan among 100 shares, so each gets 100 yuan. The collective retains the sum for its 30.
+    payout.refresh_from_db()
     assert payout.retained == 3000_00
-    assert read_bank_transfers(payout)["柳大山"] == (ACCOUNT, 2000)
-    assert read_bank_transfers(payout)["桥大娘"] == ("", 1450)
+    assert read_bank_transfers(payout)["柳大山"] == (ACCOUNT, 2000)  # 10 + 10 shares
+    assert read_bank_transfers(payout)["桥大娘"] == ("", 1450)  # 4.5 shares and her late husband's 10
 
     # All households but one are paid.
     submit("pay_part", without=[keys["桥大娘"]])
     assert payout.state == "decided"
-    assert read_yuan_paid_out() == 5550
+    assert read_yuan_paid_out() == 5550  # the members' 7,000 less 1,450
     assert list(read_bank_transfers(payout)) == ["桥大娘"]
     assert "尚有 1,450.00 元 待发放" in Client().get(f"/collective/{roll.books.thread.number}/").text
 
@@ -209,11 +238,13 @@ def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, ke
     members.set_bank_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **as_system())
     assert read_bank_transfers(payout) == {"柳远芳": ("6200000000005678", 2000)}
 
-    # Without its resolution nothing more is paid, and the plan can be withdrawn.
+    # Without its resolution nothing more is paid.
     floor.revoke_resolution(number=resolution, reason="重议", **as_system())
     with pytest.raises(Refusal):
         payouts.record_payout_payment(payout=payout, on=day(), **as_system())
 
+    # "withdraw" declares the recorded payments a mistake and reverses them all. As the resolution is revoked, the plan
+    # is then a draft again.
     submit("withdraw", why="都记错了")
     assert payout.state == "draft"
     assert read_yuan_paid_out() == 0
@@ -230,10 +261,13 @@ def test_pages_admit_an_outside_member_and_leave_a_dead_payees_share_to_the_hous
     assert admission_response.status_code == 302
     assert repeated_response.status_code == 422
 
+    # The form "kept" records a death after which the shares stay with the household.
     stake_url = f"{members_url}?stake={Stake.objects.get(name='柳大山').uuid}"
     death_response = keeper.post(stake_url, {"do": "kept", "key": "c", "on": day(ago=1), "why": "章程"})
     assert death_response.status_code == 302
     assert households.get_household_payees(roll.books)["7"].name == "柳远芳"
     assert "柳远芳" in keeper.get(stake_url).text
+    # The living members are the village's 4, the roll's 4 and 柳远明, less 柳大山.
+    # His shares still count, and 柳远明 has none.
     assert keeper.get(members_url).context["listing"].subtitle == "成员 8 人，共 100 股。"
     assert "柳远芳" in keeper.get(f"{members_url}?state=no_account").text

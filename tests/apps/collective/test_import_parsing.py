@@ -1,4 +1,11 @@
-"""What the accountant's forms mean: units, row numbers, merged rents, terms, ended contracts, rounded accounts."""
+"""What the accountant's forms mean: units, row numbers, merged rents, terms, ended contracts, rounded accounts.
+
+`village` (code HT) starts with ten assets, Z01 to Z10, which the contracts here refer to by name, and with the member
+荷大, who holds 10 shares. Money, areas and shares are stored in hundredths.
+
+An import asks questions about what a sheet leaves unclear, and `answers` maps a question's key to the chosen value.
+A question that is not answered takes the answer that the sheet suggests.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +26,7 @@ from tests.apps.collective.village import as_system, build_named_file
 from tests.core.imports import import_runner
 from tests.core.spreadsheet.files import build_xlsx
 
+# After a test with this mark, the integrity checks of the assets, the money and the register must find nothing.
 verified = pytest.mark.usefixtures("_verified")
 FORM = "编号,类别,名称,原值\n"
 LEASES = "资产名称,承租方,起始日期,终止日期,年租金"
@@ -46,6 +54,7 @@ def import_sheet(kind, data, answers=None):
 
 
 def list_added_assets(*fields):
+    """Return these fields of every asset other than the village's own Z01 to Z10."""
     return list(Asset.objects.exclude(code__startswith="Z").order_by("pk").values_list(*fields))
 
 
@@ -90,6 +99,8 @@ def test_a_second_form_does_not_overwrite_the_first(village):
     assert list_added_assets("name", "fen") == [("旧砖瓦厂", 850_00), ("村后鱼塘", 200_00), ("办公楼", 700_00)]
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
 
+    # Number 1 has a new name here and only one row agrees with a stored asset, so this is taken for a third form.
+    # 礼堂 is added. 村后鱼塘 is refused, because a row of another form may not change a stored asset (200 to 9 yuan).
     counts, [problem] = import_with_problems("assets", f"{FORM}1,房屋,礼堂,5\n2,水面,村后鱼塘,9\n")
     assert counts == Counts(new=1)
     assert "与此同名" in problem
@@ -105,7 +116,8 @@ def test_a_second_form_does_not_overwrite_the_first(village):
 
 @verified
 def test_one_form_may_rename_and_renumber_its_assets(village):
-    partial_list = {"extent": "part"}
+    """A new name under a stored number is taken for a renaming if more rows agree with the stored assets than clash."""
+    partial_list = {"extent": "part"}  # the sheet does not list all assets, so the others are not missing
     import_sheet("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丙楼,3\n")
 
     renamed_form = f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丁楼,3\n"
@@ -122,6 +134,7 @@ def test_one_form_may_rename_and_renumber_its_assets(village):
         ("1", "新楼", 900),
     ]
 
+    # The only row clashes, which suggests another form. The answer "same" says that number 1 is the stored asset.
     counts = import_sheet("assets", f"{FORM}1,房屋,戊楼,9\n", {"numbers": "same", **partial_list})
     assert counts == Counts(changed=1)
 
@@ -168,6 +181,7 @@ def test_each_row_may_have_its_own_unit(village):
 
 @verified
 def test_a_merged_rent_is_one_contract_over_several_assets(village):
+    """Rows that share a merged rent cell are one contract if only their assets differ, and are refused otherwise."""
     term = TERM.split(",")
     rows = (
         LEASES.split(","),
@@ -177,7 +191,9 @@ def test_a_merged_rent_is_one_contract_over_several_assets(village):
         ["机动地", "别家", *term],
         ["合计", None, None, None, 33000],
     )
-    workbook = build_xlsx(*rows, change=merge_cells("B2:B3", "E2:E3", "E4:E5"))
+    shops_tenant, shops_rent = "B2:B3", "E2:E3"
+    rent_of_two_tenants = "E4:E5"  # 禹记 and 别家
+    workbook = build_xlsx(*rows, change=merge_cells(shops_tenant, shops_rent, rent_of_two_tenants))
 
     counts, [first_problem, second_problem] = import_with_problems("contracts", workbook)
 
@@ -251,12 +267,15 @@ def test_an_ended_contract_owes_no_rent_and_leaves_its_asset_free(village):
 
 
 def test_an_account_that_a_spreadsheet_rounded_goes_back(village):
+    """A spreadsheet keeps 15 digits of a number and turns the rest into zeros, so such an account must be confirmed."""
     for name in ("甲一", "乙二"):
         add_person(name=name, place=village.doors[0], **as_system())
-    text = "姓名,股数,银行卡号\n甲一,10,6222020200112230000\n乙二,10,6222020200112240\n荷大,10,\n"
-    counts, [problem, _other] = import_with_problems("stakes", text)
+    four_zeros_after_15_digits = "6222020200112230000"
+    one_zero_after_15_digits = "6222020200112240"  # that zero is also wrong as the card's check digit
+    text = f"姓名,股数,银行卡号\n甲一,10,{four_zeros_after_15_digits}\n乙二,10,{one_zero_after_15_digits}\n荷大,10,\n"
+    counts, [problem, _second_problem] = import_with_problems("stakes", text)
 
-    assert counts == Counts(same=1)
+    assert counts == Counts(same=1)  # 荷大 is a member with 10 shares already
     assert "只保留 15 位" in problem
 
     counts = import_sheet("stakes", text, {"rounded:account": "keep"})
@@ -279,12 +298,20 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
     unit_field = page.context["draft"].asked_questions["unit:原值"].question.field_name
     checked_page = keeper.post(staged_url, {**columns, unit_field: "万元", "do": "check"}, follow=True)
     text_above_button, _button, _below = checked_page.text.partition('value="store"')
-    for words in ("→ 900,000 元（90 万元）", "→ ?", "<b>960,000 元（96 万元）</b>", "60,000 元 <small>· 第 5 行"):
+    for words in (
+        "→ 900,000 元（90 万元）",  # how the 90 of 南街厂房 is read
+        "→ ?",  # the kind of 屋顶光伏, 说不上来, cannot be read
+        "<b>960,000 元（96 万元）</b>",  # the total of the valid rows, 90 + 6
+        "60,000 元 <small>· 第 5 行",  # the smallest value, that of 水泵
+    ):
         assert words in text_above_button
 
-    # The row that was left out is downloaded, corrected and uploaded again.
+    # A post without "do" stores the valid rows, with the unit that the check has saved for this upload.
     keeper.post(staged_url, columns)
-    Import.objects.update(choices="")  # the file alone has to say it
+
+    # The row that was left out is downloaded, corrected and uploaded again. The choices that the first import
+    # remembered are erased, so the unit can only come from the downloaded file.
+    Import.objects.update(choices="")
     returned_rows = keeper.get(f"{staged_url}left-out.csv").content
     staged_url, page = upload(returned_rows.replace(",说不上来".encode(), ",设备".encode()))
     assert "已沿用这些行退回前的选择" in page.text
@@ -294,6 +321,11 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
 
 
 def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys):
+    """The exit status is 0 on success, 1 for a list without rows, and 2 while a question is open.
+
+    An import that stores its rows remembers the chosen unit. That applies to a later sheet with the same headings and
+    the same evidence about the unit: here, either the same title or none.
+    """
     parser = argparse.ArgumentParser()
     path = tmp_path / "表.csv"
     add_list_import_parsers(parser.add_subparsers(required=True))
@@ -319,18 +351,20 @@ def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys)
     assert status == 0
     assert "账面价值：合计 12,500 元，最小 500 元（第 4 行），最大 12,000 元（第 3 行）" in output
 
-    status, _output = run(hinted_sheet)  # all there already
+    status, _output = run(hinted_sheet)  # 元 is remembered, and both rows are there already
     assert status == 0
     status, _output = run(head)  # no rows
     assert status == 1
 
+    # Without a title the unit defaults to 元, so only the total is in question: it says 9, and the rows add up to 8.
+    # The answer "total:原值=rows" confirms that the rows of the column 原值 are right.
     sheet_with_wrong_total = f"{head}丙楼,房屋,8\n合计,,9\n"
     status, _output = run(sheet_with_wrong_total)
     assert status == 2
     status, _output = run(sheet_with_wrong_total, "--unit", "万元", "--answer", "total:原值=rows")
     assert status == 0
 
-    # The next sheet of that kind is asked about, with the last choice.
+    # 万元 is now remembered for a sheet without a title. As it is not the default, the command asks for it again.
     status, output = run(f"{head}丁楼,房屋,8000\n")
     assert status == 2
     assert "上次导入同类表格时选的是“万元”" in output

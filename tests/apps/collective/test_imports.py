@@ -1,4 +1,16 @@
-"""The accountant's sheets, read again and again."""
+"""The accountant's sheets, read again and again.
+
+`village` has already imported `ASSETS`, a CSV text of ten assets, Z01 to Z10. Its columns are code, name, kind, area,
+value and three more. The values are in 万元 (10,000 yuan) and add up to 117.05. The tests rely on these rows:
+
+- Z02 (一号店面) and Z03 are shops of 50 square metres each.
+- Z04 is worth 9.25.
+- Z07 is a storehouse of 380 square metres that is worth 12.
+- Z10, the last row, is the old school (老小学).
+
+`village.import_list` stores a list's valid rows and returns a plan, which counts them as `new`, `changed` or `same`.
+`village.source` is the record of the latest import. Money and areas are stored in hundredths.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +33,7 @@ def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(vi
     assert plan.same == 10
     assert Asset.objects.values_list("kind", "area", "fen").get(code="Z07") == ("building", 380_00, 120_000_00)
 
+    # The next sheet changes the value of Z04 and no longer lists Z10, which is then marked as missing.
     without_last_row, _code, _rest = ASSETS.rpartition("Z10")
     plan = village.import_list("assets", without_last_row.replace("9.25", "9.5"))
     assert (plan.new, plan.changed, plan.same) == (0, 1, 8)
@@ -31,18 +44,21 @@ def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(vi
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
     assert Asset.objects.get(code="Z04").fen == 92_500_00
 
+    # Listing an asset again does not undo its recorded disposal.
     assets.set_asset_state(books=village.books, assets=[missing_asset], state="gone", note="拆了", **as_system())
     plan = village.import_list("assets", ASSETS)
     assert plan.same == 10
 
 
-def test_returned_rows_are_no_whole_list(village, keeper):
+def test_reuploading_the_rejected_rows_marks_no_other_asset_as_missing(village, keeper):
     def upload(data):
+        """Upload a file, and import its valid rows by posting the preview's form with the columns that it guessed."""
         staged_url = keeper.post("/desk/import/assets/", {"file": build_named_file(data, "表.csv")}).url
         form = keeper.get(staged_url).context["form"]
         keeper.post(staged_url, {name: value or "" for name, value in form.data.items()})
         return staged_url
 
+    # Z11 is rejected, because its area, 一些 ("some"), is no number.
     staged_url = upload(f"{ASSETS}Z11,西鱼塘,水面,一些,,,,\n".encode())
     returned_rows = keeper.get(f"{staged_url}left-out.csv").content
     upload(returned_rows.replace("一些".encode(), b"90"))
@@ -72,6 +88,7 @@ def test_a_total_that_is_the_sum_raises_no_question(village):
 
 @pytest.mark.parametrize(("total", "difference"), [("117.5", "差 4,500 元"), ('"1,170,500.01元"', "差 0.01")])
 def test_a_total_that_is_not_the_sum_is_asked_about_with_the_difference(village, total, difference):
+    """The rows add up to 117.05 万元, or 1,170,500 yuan. While the question is open, no row is checked or counted."""
     plan = village.import_list("assets", f"{ASSETS}合计,,,,{total},,,\n")
 
     (question,) = plan.questions
@@ -113,11 +130,19 @@ def test_members_are_found_among_the_residents(village):
     for door in village.doors:
         add_person(name="荷四", place=door, **as_system())
 
-    text = "姓名,门牌,股数,银行账号\n荷大,,10,\n荷二,,8,\n荷四,,5,\n荷四,1-2,5,6200 0000 0000 1234\n无名,,1,\n"
+    # `village` starts with four members, among them 荷大 with 10 shares and 荷二 with 7.5.
+    text = (
+        "姓名,门牌,股数,银行账号\n"
+        "荷大,,10,\n"  # line 2: the same as on record
+        "荷二,,8,\n"  # line 3: refused, as an import never changes shares
+        "荷四,,5,\n"  # line 4: refused, as two residents have that name
+        "荷四,1-2,5,6200 0000 0000 1234\n"  # line 5: new, and the door says which of the two it is
+        "无名,,1,\n"  # line 6: new, and no resident has that name
+    )
     plan = village.import_list("stakes", text)
 
     assert (plan.new, plan.same) == (2, 1)
-    assert [problem.line for problem in plan.problems] == [3, 4]  # other shares than on record; two of that name
+    assert [problem.line for problem in plan.problems] == [3, 4]
     assert Stake.objects.get(name="无名").person is None
     assert Stake.objects.get(name="荷四", person__place=village.doors[1]).account == "6200000000001234"
 
