@@ -1,4 +1,18 @@
-"""Who runs activities and associations, who sees names, and who reads lessons."""
+"""Who runs activities and associations, who sees names, and who reads lessons.
+
+Each test returns named rows, and `access_table` checks its table against them for every role. A heading names the
+questions: "visible: list" asks whether a queryset filtered for the purpose "list" keeps the row, "may: read" whether
+the permission check on that one row passes, and "query: hers" whether the function `hers` returns it. Each line below
+names a row and the roles that get a yes; all other roles must get a no. "any" and "any other" cover the unnamed rows.
+
+Rows lie in the resident's community unless they are "there", in the other community.
+
+    STAFF        worker and secretary of the resident's community, and office (the sub-district office above both)
+    OTHER_STAFF  the worker and the secretary of the other community
+    leader       a resident who holds an office in the club
+    unit         an employee of the property company, `town.unit`
+    system       Mulin itself, in jobs and commands
+"""
 
 from mulin.apps.culture.models import Activity, Association, Lesson, Occasion, Presence, SignUp
 from mulin.apps.culture.queries import sign_up_lists
@@ -7,6 +21,8 @@ from mulin.core.records.models import Thread
 from tests.access.tables import access_table
 from tests.access.town import HOUR, NOW, TODAY
 
+# An activity that was recorded afterwards was never announced. The public lists and pages ("visible: list read") leave
+# it out even for staff, who reach it as those who run it.
 RUNNING = """
     visible: list read
         recorded afterwards         NOBODY
@@ -111,6 +127,8 @@ def test_own_list_of_sign_ups_leaves_out_places_given_back(town):
     }
 
 
+# "desk" is the staff's list, and "keep" means managing an association. These two querysets are filtered by a viewer's
+# roles and offices. `system` has none, so it appears under "may" only, where it is let through by name.
 @access_table(
     Association,
     """

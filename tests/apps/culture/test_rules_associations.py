@@ -50,6 +50,7 @@ def test_which_step_may_follow_which_state() -> None:
 
 def test_reactivation_restores_the_previous_state_and_other_entries_change_nothing() -> None:
     assert compute_state("") == ""
+    # "account" is the entry for an annual account, which is no step and leaves the state as it is.
     assert compute_state("begun account filed registered asleep account woke") == "registered"
 
 
@@ -84,7 +85,14 @@ def test_committees_and_businesses_are_no_associations() -> None:
 
 
 def test_check_character_follows_from_the_first_17_characters_of_a_credit_code() -> None:
-    check_characters = {"91350100M000100Y4": "3", "0" * 17: "0", "1" + "0" * 16: "Y", "50000000000000000": "T"}
+    # GB 32100-2015: a character's value is its index in "0123456789ABCDEFGHJKLMNPQRTUWXY", and the values are weighted
+    # 1, 3, 9, 27 and so on. The check character has the value that brings their sum to a multiple of 31.
+    check_characters = {
+        "91350100M000100Y4": "3",
+        "0" * 17: "0",
+        "1" + "0" * 16: "Y",  # 31 - 1 = 30
+        "50000000000000000": "T",  # 31 - 5 = 26
+    }
     for prefix, expected_character in check_characters.items():
         assert associations.compute_credit_check_character(prefix) == expected_character
 

@@ -33,8 +33,26 @@ def test_a_cue_that_does_not_end_after_it_begins_is_refused_with_its_line() -> N
 
 def test_numbers_notes_and_markup_are_dropped_and_words_stay_text() -> None:
     subtitles = (
-        'WEBVTT\n1\n0:01.0 --> 0:02.0\n<i>甲</i> &amp; "乙" < 丙\n{\\an8}\n2\n0:03.0 --> 0:04.0\n一共\n120\n\n'
-        "NOTE 不要\n\n0:05.0 --> 0:06.0\n丁\n0:07.0 --> 0:08.0\n戊\n己\n5\n0:09.0 --> 0:10.0\n庚"
+        "WEBVTT\n"
+        "1\n"  # a number just above a time line is that cue's number
+        "0:01.0 --> 0:02.0\n"
+        '<i>甲</i> &amp; "乙" < 丙\n'
+        "{\\an8}\n"  # markup for the position on the screen
+        "2\n"  # a cue's number
+        "0:03.0 --> 0:04.0\n"
+        "一共\n"
+        "120\n"  # words, because an empty line follows and not a time line
+        "\n"
+        "NOTE 不要\n"  # outside any cue
+        "\n"
+        "0:05.0 --> 0:06.0\n"
+        "丁\n"
+        "0:07.0 --> 0:08.0\n"
+        "戊\n"
+        "己\n"
+        "5\n"  # a cue's number
+        "0:09.0 --> 0:10.0\n"
+        "庚"
     )
 
     assert convert_to_webvtt(subtitles.encode()).split("\n\n") == [

@@ -45,12 +45,18 @@ def build_nested_boxes(depth: int) -> bytes:
 
 def test_the_container_is_read_from_the_first_bytes() -> None:
     image_heads = [b"1234ftyp" + brand + b"more" for brand in (b"heic", b"heix", b"mif1", b"avif")]
+    # An MPEG audio frame begins with eleven set bits, two bits for the version and two for the layer. MP3 is layer III.
+    mp3_frames = [b"\xff\xfb", b"\xff\xe2\x00", b"\xff\xf3\x00"]  # of MPEG-1, MPEG-2.5 and MPEG-2
+    aac_frame = b"\xff\xf1"  # the same eleven bits, but the layer bits are zero
+    webm = b"\x1aE\xdf\xa3"
+    jpeg = b"\xff\xd8\xff"
+    broken_mp3_frame = b"\xfe\xfb"  # one of the eleven bits is not set
     # The bytes "1234" stand for a size. An empty format means that it is neither film nor sound.
     heads_by_format = {
         "mp4": [b"1234ftypisom", b"1234moov", b"1234mdat", b"1234wide"],
-        "mp3": [b"ID3", b"\xff\xfb", b"\xff\xe2\x00", b"\xff\xf3\x00"],
-        "other": [b"RIFF1234AVI LIST", b"RIFF1234WAVEfmt ", b"\x1aE\xdf\xa3", b"OggS", b"#!AMR", b"\xff\xf1"],
-        "": [*image_heads, b"", b"\xff", b"\xff\xd8\xff", b"\xfe\xfb", b"%PDF-1.7", b"RIFF1234WEBP", b"12345678WAVE"],
+        "mp3": [b"ID3", *mp3_frames],
+        "other": [b"RIFF1234AVI LIST", b"RIFF1234WAVEfmt ", webm, b"OggS", b"#!AMR", aac_frame],
+        "": [*image_heads, b"", b"\xff", jpeg, broken_mp3_frame, b"%PDF-1.7", b"RIFF1234WEBP", b"12345678WAVE"],
     }
 
     for container_format, heads in heads_by_format.items():

@@ -52,6 +52,11 @@ def sign_up_new_party(activity: Activity, size: int = 1, now: str = NOW, **optio
 
 
 def advance_lottery(activity: Activity, now: str) -> Activity:
+    """Run the periodic tick at `now`, and return the activity as it then stands.
+
+    A draw is seeded with the audit log's checksum for the day on which signing up closed, so the checksums of the days
+    that have ended are recorded first.
+    """
     today, _time = now.split()
     record_missing_daily_checksums(day(today), now=moment(now))
     lottery.advance_due_lotteries(now=moment(now))
@@ -167,6 +172,7 @@ def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day
 
 
 def notify_offered_parties(course: Activity, now: str) -> None:
+    """Record that a worker has told the parties of their offers, which starts their time to answer."""
     for code in set(course.sign_ups.filter(state="offered").values_list("code", flat=True)):
         waiting_list_offers.record_seat_offer_notified(code=code, **build_action_arguments(course, now))
 
@@ -177,27 +183,36 @@ def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(wor
 
     assert outcomes == ["in", "waiting", "waiting", "waiting"]
 
-    def list_later_states() -> list[str]:
-        """The states of the five people who signed up after the first party of three."""
-        return list_sign_up_states(course)[3:]
+    first_party, first_pair, second_pair, single = dict.fromkeys(
+        course.sign_ups.order_by("pk").values_list("code", flat=True)  # the people of a party share a code
+    )
 
-    # The party of three cancels on a Thursday. Its places go to the first pair and to the single person.
-    first_party_code = course.sign_ups.earliest("pk").code
-    sign_ups.cancel_sign_up(code=first_party_code, **build_action_arguments(course, "2027-03-04 10:00"))
+    def list_states(party_code: str) -> list[str]:
+        return list(course.sign_ups.filter(code=party_code).values_list("state", flat=True))
+
+    # The party of three cancels on a Thursday. Its places go to the first pair and to the single person, who have
+    # until 17:00 on the next working day to answer.
+    sign_ups.cancel_sign_up(code=first_party, **build_action_arguments(course, "2027-03-04 10:00"))
     notify_offered_parties(course, "2027-03-04 10:00")
     advance_lottery(course, "2027-03-05 16:59")
-    assert list_later_states() == ["offered", "offered", "waiting", "waiting", "offered"]
+    assert list_states(first_pair) == ["offered", "offered"]
+    assert list_states(second_pair) == ["waiting", "waiting"]
+    assert list_states(single) == ["offered"]
     assert sign_up_lists.count_free_seats(course) == 0
+    # `all` leaves out the three who cancelled, and an offered place counts as `placed`.
     assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
         all=5, placed=3, waiting=2, reserved=0
     )
 
-    # Their offers lapse on Friday, and the second pair has until Monday.
+    # On Friday one tick lets these offers lapse and makes one to the second pair. Once that pair has been told, the
+    # next tick sets `look_at`, when the course is next due, to their deadline on Monday.
     advance_lottery(course, "2027-03-05 17:00")
     notify_offered_parties(course, "2027-03-05 17:00")
     advanced_course = advance_lottery(course, "2027-03-05 17:00")
     assert advanced_course.look_at == moment("2027-03-08 17:00")
-    assert list_later_states() == ["lapsed", "lapsed", "offered", "offered", "lapsed"]
+    assert list_states(first_pair) == ["lapsed", "lapsed"]
+    assert list_states(second_pair) == ["offered", "offered"]
+    assert list_states(single) == ["lapsed"]
 
     # One place is left for newcomers.
     pairs_outcome = sign_up_new_party(course, size=2, now="2027-03-05 18:00")

@@ -1,4 +1,9 @@
-"""The workbench pages of activities, associations and lessons: lists, next steps and exports."""
+"""The workbench pages of activities, associations and lessons: lists, next steps and exports.
+
+`Class` announces a course named 手机课. Its `day` is the day of the announcement, counted from today, so `day=-3` is
+three days ago. With `seats`, signing up ends the day after; the course meets from the third day after.
+`world.wang` is the resident 王桂芳, and `world.li` is 李志强. A posted `do` names the page's action: "come" signs up.
+"""
 
 from __future__ import annotations
 
@@ -102,6 +107,8 @@ def test_staff_export_is_logged_and_a_resident_leader_cannot_export(world, worke
     assert line.startswith("王桂芳,")
     assert list(Look.objects.values_list("subject", flat=True)) == [world.wang.uuid]
 
+    # A resident who leads the course has no staff role, and so no export. Even `?save=csv` gives him an HTML page in
+    # the residents' layout, "base.html", and not a file. Nor does he get links to call (拨打) those who signed up.
     leader = sign_in_by_card(world.li)
     for path in (f"{sign_ups_url}?save=csv", f"{sign_ups_url}?do=come", "/desk/activities/"):
         response = leader.get(path)

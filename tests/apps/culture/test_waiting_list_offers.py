@@ -1,4 +1,9 @@
-"""The time to answer for a place that came free, kept places that stay empty, and the end of signing up."""
+"""The time to answer for a place that came free, kept places that stay empty, and the end of signing up.
+
+The time to answer starts when a worker tells the person of the offer, as `deliver_pending_notifications` does. It ends
+on the next working day at 17:00, or at the hour of the call if that is later. It never outlasts the start of the
+activity's last date. Every date here begins at 08:00.
+"""
 
 from __future__ import annotations
 
@@ -92,6 +97,7 @@ def test_offer_ends_when_the_outing_starts_and_does_not_lapse_if_never_delivered
 def test_a_place_in_a_course_is_offered_beyond_its_next_lesson(world):
     outing = Outing(world, "2027-03-10", "2027-03-17").free_seat("2027-03-09 18:00")
     deliver_pending_notifications(outing.first_in_line, moment("2027-03-09 18:00"))
+    # Told at 18:00, she has until 18:00 the next day. The first date has passed by then, but the second is to come.
     assert outing.list_states("2027-03-10 17:59") == ["offered", "waiting"]
 
 
@@ -165,10 +171,14 @@ def course(world):
     return arguments
 
 
-# Signing up ends three days before the first date, or at short notice on the evening before it.
+# The course was planned for 20 April, so signing up ends on 17 April at 17:00. It is now 14:00 on 1 March.
 @pytest.mark.parametrize(
     ("day", "closes"),
-    [("2027-04-19", "2027-04-17 17:00"), ("2027-03-20", "2027-03-17 17:00"), ("2027-03-02", "2027-03-01 23:00")],
+    [
+        ("2027-04-19", "2027-04-17 17:00"),  # the deadline still lies before the new date, so it stays
+        ("2027-03-20", "2027-03-17 17:00"),  # it moves to three days before the new date
+        ("2027-03-02", "2027-03-01 23:00"),  # 17:00 today is under six hours away, so it moves to 23:00
+    ],
 )
 def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, day, closes):
     dates.reschedule_activity_occasion(order=1, to=Outing.when(day), why="月份写错了", **course)

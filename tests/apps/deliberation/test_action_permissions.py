@@ -1,4 +1,13 @@
-"""Who may call each action of deliberation."""
+"""Who may call each action of deliberation.
+
+`who_may` gives each action a rule. In a rule, a word with a dot is a permission, and any other word is a party: a
+person whom the test has added under that name with `s.party`. Those after "but not" are refused whatever permissions
+they hold.
+
+`s.do(action, by=...)` is the assertion. It first tries the call as every party, and as staff who just lack the
+permission, checks each outcome against the rule and rolls it back. Then it makes the call for real as `by`. Its
+`allowed=` replaces the rule for one call. An action that is called directly, with `**s.system`, only sets the scene.
+"""
 
 from __future__ import annotations
 
@@ -19,12 +28,12 @@ from tests.actions.scenarios import Scene, who_may
 from tests.apps.collective.village import Village
 from tests.core.takedowns.matter_setup import open_named_matter
 
-CALLER = "meeting.call"
+CALLER = "meeting.call"  # the permission to call and run a meeting
 NOT_THE_MOVER = "meeting.call but not mover"
 
 
 def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[UUID]]:
-    """Call a meeting, wait nine days and open it; return its number and its three seats."""
+    """Call a meeting, wait nine days and open it; return its number and the seats of Wang, Li and a third resident."""
     meeting = meetings.create_meeting(
         procedure=procedure, title="停车", place=s.world.gh, convenor=s.world.committee, **s.system
     )
@@ -41,7 +50,7 @@ def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[U
     arguments["now"] = s.wait(days=9)
     seats = [meetings.sign_in_attendee(person=person, **arguments).uuid for person in people]
     meetings.open_meeting_sitting(**arguments)
-    s.party("attendee", s.world.li)
+    s.party("attendee", s.world.li)  # no rule names an attendee, so Li must be refused every action from now on
     return meeting.thread.number, seats
 
 
@@ -101,6 +110,8 @@ def test_who_may_record_what_happens_in_the_room(s: Scene) -> None:
     do(actions.reopen_motion, motion=motion)
     actions.close_debate(number=number, motion=motion, **s.system)
 
+    # A vote may not be counted by whoever moved the motion (Wang, in the first seat), or by somebody whom its text
+    # names (the colleague, since the rewording above).
     movers_login = get_or_create_resident_login(s.world.wang, now=s.now)
     s.party("mover", Viewer(ref=f"login:{movers_login.uuid}"))
     s.party("named", s.colleague)
@@ -112,13 +123,14 @@ def test_who_may_record_what_happens_in_the_room(s: Scene) -> None:
         reason="数错了",
     )
 
+    # Whoever is recused from an agenda item may not set its options. Wang, the party "mover", is now recused.
     meetings.record_attendee_recusal(number=number, seat=seats[0], order=1, **s.system)
     do(
         actions.set_spending_options,
         item=1,
         money=900,
         options=[("道闸", 600), ("路灯", 500)],
-        anew=True,
+        anew=True,  # discards the ballots recorded above
         allowed=NOT_THE_MOVER,
     )
     do(
@@ -177,9 +189,12 @@ def test_who_may_take_a_resolution_from_the_vote_to_its_appraisal(s: Scene) -> N
 
 @who_may({actions.record_paper_vote: CALLER})
 def test_who_may_record_a_vote_from_paper(s: Scene) -> None:
+    # A paper vote needs a motion and a roll. A meeting of a village's cooperative about a draft lease has both.
     village = Village(place=s.world.gh)
-    number = village.open_meeting(village.create_lease("Z02"), ago=0)["number"]
-    roll = list(village.books.group.meetings.get().roll.values_list("uuid", flat=True))
+    draft_lease = village.create_lease(asset="Z02")  # the code of a shop that the cooperative owns
+    number = village.open_meeting(draft_lease, ago=0)["number"]  # it sits today
+    cooperative = village.books.group
+    roll = list(cooperative.meetings.get().roll.values_list("uuid", flat=True))
     s.wait(days=1)
     count = ChannelCount("hand", yes=3, no=0, abstain=0)
     vote = PaperVote(item=1, present=roll, mover=roll[0], seconder=roll[1], count=count)

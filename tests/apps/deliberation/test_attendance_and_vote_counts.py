@@ -1,4 +1,13 @@
-"""Each person has one seat; a vote count is checked against attendance, corrected, or taken again."""
+"""Each person has one seat; a vote count is checked against attendance, corrected, or taken again.
+
+The `evening` is a council meeting that was due to begin an hour ago (`evening.began`). Its roll lists six members, the
+first of whom is 陆春梅. Two residents are not on the roll: 王桂芳 (`town.wang`) at door 3-201 and 李志强 (`town.li`)
+at 3-202. `evening.keeper` is the browser of the secretary, whose username is "gh-colleague".
+
+`post_act` posts one act of the meeting room page and returns the JSON reply, which has "said" on success and "error"
+on refusal. A refusal may offer "choices"; the act is then sent again with the key of one as `pick`. `who` is a name,
+or a seat number in the order of signing in. `hand_yes`, `hand_no` and `hand_abstain` are votes by show of hands.
+"""
 
 from __future__ import annotations
 
@@ -52,6 +61,7 @@ def bring_motion_to_vote(evening: Evening, text: str = "装道闸") -> Motion:
 
 
 def record_three_departures(evening: Evening) -> None:
+    """Record that three of the six left a minute after the start, which is before any vote and makes it invalid."""
     left_at = evening.began + timedelta(minutes=1)
     for seat_number in ("4", "5", "6"):
         reply = evening.post_act("went", who=seat_number, at=left_at.isoformat())
@@ -64,11 +74,19 @@ def test_pasted_roll_lines_are_matched_to_residents_once(evening: Evening) -> No
 
     town = evening.town
     namesake = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
+    # There are now two 王桂芳, and 李志强 does not live at 3-201, so each line is answered with "check the door".
     for ambiguous_line in ("王桂芳", "李志强 3-201", "楼长 李志强 3-201"):
         response = paste(ambiguous_line)
         assert "请核对门牌" in response.content.decode()
 
-    response = paste("序号\t姓名\t门牌\n1\t王桂芳\t3-202\t13800001234\n王桂芳，3幢202\n陆春梅\n外来客\n外来客")
+    response = paste(
+        "序号\t姓名\t门牌\n"  # headings
+        "1\t王桂芳\t3-202\t13800001234\n"  # the namesake
+        "王桂芳，3幢202\n"  # the namesake again
+        "陆春梅\n"  # already on the roll
+        "外来客\n"  # no resident, so added by name alone
+        "外来客"
+    )
     assert response.status_code == 302
     added_lines = Listed.objects.order_by("pk").values_list("name", "person")[6:]  # the list began with six members
     assert list(added_lines) == [("王桂芳", namesake.pk), ("外来客", None)]
@@ -76,22 +94,25 @@ def test_pasted_roll_lines_are_matched_to_residents_once(evening: Evening) -> No
     response = paste("外来客\n王桂芳 3-202\n楼长,王桂芳,68岁,3-202,党员")
     assert "均已在名单中" in response.content.decode()
 
+    # A sign-in sheet is taken line by line: the namesake is seated although the second line has the wrong door.
     reply = evening.post_act("sheet", sheet="王桂芳 3-202\n李志强 3-201")
     assert "请核对门牌" in reply["error"]
     assert list(Attendance.objects.values_list("person", "capacity")) == [(namesake.pk, "member")]
 
 
-def test_one_person_has_one_seat_however_they_sign_in(evening: Evening) -> None:
+def test_one_person_has_one_seat_and_a_confirmed_namesake_gets_another(evening: Evening) -> None:
     seat = evening.post_act("come", who="陆春梅")["seat"]
 
+    # `pick="name"` signs in under the typed name, without looking for a resident.
     reply = evening.post_act("come", who="陆春梅", pick="name")
     assert reply["seat"] == seat
 
+    # Signing in the same name for an organisation ("unit") seats nobody until the secretary confirms a namesake.
     form_values = {"who": "陆春梅", "unit": evening.town.property.uuid}
-    (choice,) = evening.post_act("unit", **form_values)["choices"]
+    (not_the_same_person,) = evening.post_act("unit", **form_values)["choices"]
     assert Attendance.objects.count() == 1
 
-    reply = evening.post_act("unit", pick=choice["key"], **form_values)
+    reply = evening.post_act("unit", pick=not_the_same_person["key"], **form_values)
     assert reply["seat"] != seat
 
 
@@ -151,15 +172,19 @@ def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Eveni
     evening.post_act("count", item=1, hand_yes=1, hand_no=5)
     url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
 
-    # Two pages are opened before a third one saves its correction.
-    abstention = Page(evening.keeper, url)
-    other_figures = Page(evening.keeper, url)
+    # Two pages are opened while the count is 1 yes, 5 no and 0 abstentions.
+    abstention_page = Page(evening.keeper, url)
+    recount_page = Page(evening.keeper, url)
+
+    # A third page corrects it to 4, 1 and 0. `pick` confirms that one of the six present is missing from that sum.
     Page(evening.keeper, url).submit(hand_yes="4", hand_no="1", pick="missing:1", reason="填反了")
 
-    abstention.submit(hand_abstain="1", reason="有一位弃权")
+    # The first page changes only the abstentions, so the corrected yes and no stay.
+    abstention_page.submit(hand_abstain="1", reason="有一位弃权")
     assert list(motion.counts.values_list("yes", "no", "abstain")) == [(4, 1, 1)]
 
-    conflict = other_figures.send(hand_yes="3", hand_no="2", reason="又数了一遍")
+    # The second page changes figures that were corrected meanwhile, and is warned. Sent again, its figures win.
+    conflict = recount_page.send(hand_yes="3", hand_no="2", reason="又数了一遍")
     assert "同事刚将此项改为“1”，您填写的是“2”" in conflict.text
 
     conflict.submit()
@@ -201,8 +226,8 @@ def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *,
     if counted:
         evening.post_act("count", item=1, hand_yes=6)
 
-    evening.post_act("say", item=1, who="3+")
-    record_three_departures(evening)
+    evening.post_act("say", item=1, who="3+")  # seat 3 asks to speak; "+" means in favour
+    record_three_departures(evening)  # so even a vote that was counted has to be taken again
     evening.post_act("break")
 
     assert Motion.objects.get().state == "moved"
