@@ -100,12 +100,12 @@ def test_every_objection_is_answered_before_it_comes_into_force():
 
 
 @pytest.mark.parametrize(
-    ("in_force_at", "first_day", "day_before"),
+    ("in_force_at", "first_day_in_force", "day_before"),
     [(None, "2026-12-09", "2026-12-08"), ("12-15T00:30", "2026-12-15", "2026-12-14")],
     ids=["still_posted", "put_in_force_late"],
 )
 def test_only_a_due_date_before_entry_into_force_is_postponed_and_only_to_a_day_in_force(
-    in_force_at, first_day, day_before
+    in_force_at, first_day_in_force, day_before
 ):
     def put_off(old_due, due):
         state = build_posted_state(due=old_due)
@@ -114,7 +114,13 @@ def test_only_a_due_date_before_entry_into_force_is_postponed_and_only_to_a_day_
         state = apply_entry(state, "duty_put_off", duty="d", due=due)
         return state.duties["d"].due
 
-    assert put_off(old_due=day_before, due=first_day) == date.fromisoformat(first_day)
-    for old_due, due in ((first_day, "2026-12-31"), ("2026-12-01", day_before)):
-        with pytest.raises(Refusal, match="不能修改分工和时限"):
-            put_off(old_due, due)
+    # Nobody could meet a due date that precedes the resolution's first day in force, so such a date may be moved.
+    assert put_off(old_due=day_before, due=first_day_in_force) == date.fromisoformat(first_day_in_force)
+
+    # The old date could have been met.
+    with pytest.raises(Refusal, match="不能修改分工和时限"):
+        put_off(old_due=first_day_in_force, due="2026-12-31")
+
+    # The new date is still too early.
+    with pytest.raises(Refusal, match="不能修改分工和时限"):
+        put_off(old_due="2026-12-01", due=day_before)

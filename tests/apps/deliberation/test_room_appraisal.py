@@ -1,4 +1,7 @@
-"""At the appraisal those concerned say in the room what came of what was promised."""
+"""At the appraisal those concerned say in the room what came of what was promised.
+
+In `story`, a meeting has resolved on the duty 划车位线 (paint the parking lines) for the matter `story.matter`.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +50,7 @@ def test_attendee_appraises_a_delivered_duty_in_the_room(story: Story) -> None:
     assert "划车位线" in keeper.get(room_url).content.decode()
 
     duty = Duty.objects.get(number=story.matter)
+    # After signing in, `who` is a seat's number, and 王桂芳 has the first. The checkbox `solved` is left unticked.
     form_values = {"item": 1, "duty": duty.uuid, "who": "1", "heard": "1"}
     response = keeper.post(f"{room_url}appraise/", form_values)
     assert response.status_code == 422

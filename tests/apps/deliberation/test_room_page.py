@@ -1,6 +1,11 @@
 """The meeting room page without JavaScript: a whole meeting with plain forms; refused input is kept.
 
-After signing in, `who` is the number of a seat, with "+" for somebody in favour and "-" for somebody against.
+`create_evening` calls a council with two agenda items and the six members of `NAMES`; its quorum is four. 王桂芳 is no
+member and lives at door 3-201 (3幢201); her neighbour lives at 3-202.
+
+After signing in, `who` is the number of a seat, with "+" for somebody in favour and "-" for somebody against. Words
+that are said become a speech, an opinion or a remark: `how` chooses, and the page's hidden field `usual` is the
+default.
 """
 
 from __future__ import annotations
@@ -70,6 +75,7 @@ def test_whole_meeting_is_recorded_with_plain_forms():
 
     evening.submit_form("result", item=2, postponed="1")
     evening.submit_form("end", summary="装道闸")
+    # The postponed item waits for a second meeting, which is "wanted" until it is called.
     assert [meeting.state for meeting in Meeting.objects.order_by("pk")] == ["held", "wanted"]
     assert "会议已结束" in evening.get_page()
     assert list(checks.run_integrity_checks()) == []
@@ -150,8 +156,9 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
     evening = create_evening()
     came_at = timezone.localtime(evening.began + timedelta(minutes=2))
     left_at = came_at + timedelta(minutes=20)
+    # A line without a time takes that of the line above. 王 at door 3-201 can only be 王桂芳.
     sheet = f"1. 陆春梅 {came_at:%H:%M}\n沈国强，\n\n3、顾秀英 {came_at:%H:%M} {left_at:%H:%M}\n王 3-201\n外地小赵"
-    for _time in range(2):
+    for _time in range(2):  # sending the sheet again signs nobody in twice
         evening.submit_form("sheet", sheet=sheet)
 
     attendances = Attendance.objects.order_by("pk")
@@ -160,6 +167,7 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
     assert {attendance.came_at for attendance in attendances} == {came_at.replace(second=0, microsecond=0)}
     assert [attendance.name for attendance in attendances if attendance.left_at] == ["顾秀英"]
 
+    # 3幢20 is the beginning of both 3幢201 and 3幢202, so that line names nobody for certain.
     page = evening.submit_form("sheet", sheet=f"范建平\n3幢20 {came_at:%H:%M}")
     assert "已签到 1 人" in page
     assert f">3幢20 {came_at:%H:%M}</textarea>" in page, "only what is left has to be put right"

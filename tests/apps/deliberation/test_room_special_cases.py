@@ -1,4 +1,9 @@
-"""Rarer events in a meeting room: a card held to the camera, a unit's delegate, an amended motion."""
+"""Rarer events in a meeting room: a card held to the camera, a unit's delegate, an amended motion.
+
+`create_evening` calls a council with two agenda items and the six members of `NAMES`. A vote may be taken by hand, on
+paper and by secret ballot together, so the count form has fields such as `hand_yes`, `paper_yes` and `secret_yes`.
+`paper_issued` and `secret_issued` are the numbers of ballots that were given out.
+"""
 
 from __future__ import annotations
 
@@ -109,10 +114,13 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     evening.submit_form("move", item=1, who=get_sign_in_number("陆春梅"), text="北门装道闸")
     evening.submit_form("second", item=1, who=get_sign_in_number("沈国强"))
     main_motion = Motion.objects.get()
+
+    # A move that names another `motion` is an amendment to it.
     evening.submit_form(
         "move", item=1, who=get_sign_in_number("顾秀英"), text="北门、南门都装道闸", motion=main_motion.uuid
     )
     assert "表决票" in evening.get_page()
+    # A ballot is printed for each of the six members present, even the one who stands aside on this item.
     ballots = evening.keeper.get(f"/meetings/{evening.number}/paper/ballots/").content.decode()
     assert ballots.count("北门、南门都装道闸") == 6, "what is voted on first"
 
@@ -123,11 +131,12 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     main_motion.refresh_from_db()
     assert (main_motion.text, main_motion.state) == ("北门、南门都装道闸", "moved")
 
-    # The main motion: six ballots are refused, because only five may vote.
+    # The main motion: 2 paper and 4 secret ballots are refused, because only five may vote.
     evening.submit_form("vote", item=1)
     refusal_page = evening.submit_form("count", item=1, paper_issued=2, paper_yes=2, secret_issued=4, secret_yes=4)
     assert "共 6 票，多于在场有表决权的 5 人，请重新清点。" in refusal_page
 
+    # Of 2 paper and 3 secret ballots, 1 + 2 say yes, which is a majority of five.
     evening.submit_form(
         "count", item=1, paper_issued=2, paper_yes=1, paper_no=1, secret_issued=3, secret_yes=2, secret_invalid=1
     )
@@ -140,6 +149,7 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
 def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
     evening = create_evening(procedure="")
     evening.submit_form("come", who="陆春梅")
+    # pick="name" signs in somebody who is no registered resident, by the typed name. 𠮷 takes four bytes in UTF-8.
     evening.submit_form("come", who="过路的𠮷田", pick="name")
     remark_by_default = {"usual": "remark"}  # the page's hidden field: what words become if no kind is chosen
     evening.submit_form("say", item=1, who=get_sign_in_number("陆春梅"), words="楼道里堆着纸箱", **remark_by_default)

@@ -1,4 +1,9 @@
-"""Nobody judges work that they reported done, and minutes need signatures other than their writer's."""
+"""Nobody judges work that they reported done, and minutes need signatures other than their writer's.
+
+In `story`, 王桂芳 raised a matter, and a council resolved on two duties for the property company (`story.unit`). One
+of them is the company's open commitment in that matter. The council was attended by ten members (`story.seats`) and
+by its chair, 沈主任.
+"""
 
 from __future__ import annotations
 
@@ -73,6 +78,8 @@ def test_staff_who_entered_the_delivery_cannot_enter_the_evaluation(story: Story
 
 
 def test_staff_who_entered_the_acceptance_cannot_enter_the_evaluation(story: Story) -> None:
+    # A first round, in which no staff answer for the unit, ends as unsolved. That escalates the matter, so the unit's
+    # page lists it as escalated, and it can be accepted anew.
     now = timezone.now()
     unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     deliver_commitment(story, unit)
@@ -83,6 +90,7 @@ def test_staff_who_entered_the_acceptance_cannot_enter_the_evaluation(story: Sto
     unit_client = signed_in("unit-gh-property", None, story.place)
     assert "已提级办理的事项" in unit_client.get("/unit/").content.decode()
 
+    # In the second round, gh-worker enters the acceptance and nothing else.
     unit_actions.accept_matter(number=story.matter, by=build_staff_viewer("gh-worker"), now=now)
     unit_actions.make_commitment(
         number=story.matter, what="重划", due=to_local_date(now), by=build_staff_viewer("gh-colleague"), now=now
@@ -145,6 +153,7 @@ def test_deliverer_signed_in_by_name_and_the_units_delegate_cannot_appraise(stor
 
 
 def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:
+    # A login is matched to an attendee by name, so this makes the chair the writer of the minutes.
     Login.objects.filter(username="gh-worker").update(display_name="沈主任")
     arguments: dict[str, Any] = {"number": story.council, "by": build_staff_viewer("gh-worker"), "now": timezone.now()}
     meetings.post_minutes(text="纪要", **arguments)

@@ -133,7 +133,10 @@ def build_room_with_options(max_ticks=2):
 
 
 def type_slips(rules, *slips, at=5):
-    """Type slips for item 1 and return its poll; a slip is the list of option numbers ticked, or "void"."""
+    """Type slips for item 1, `at` minutes after the opening, and return its poll.
+
+    A slip is the list of option numbers ticked, or "void".
+    """
     rules.apply_act("slips_typed", at, item=1, slips=list(slips))
     return rules.room.option_polls[1]
 
@@ -175,8 +178,12 @@ def test_no_more_slips_come_back_than_could_vote_when_the_list_was_made():
 
     with pytest.raises(Refusal, match="8 张，多于有表决权的 7 人"):
         type_slips(rules, [2], at=7)
+
+
+def test_a_slip_from_before_the_options_were_listed_is_refused():
+    # The options are listed at minute 5. An earlier slip must have been meant for a list that has since been replaced.
     with pytest.raises(Refusal, match="已重新设置"):
-        type_slips(build_room_with_options(), [1], at=4.9)  # just before the options were listed
+        type_slips(build_room_with_options(), [1], at=4.9)
 
 
 def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
@@ -186,9 +193,13 @@ def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
         with pytest.raises(Refusal, match=f"第 {number} 张不存在"):
             rules.apply_act("slip_corrected", at=6, item=1, slip=number, ticks=[1])
 
-    for number, ticks in ((1, [2, 3]), (3, "struck")):
-        rules.apply_act("slip_corrected", at=6, item=1, slip=number, ticks=ticks)
+    rules.apply_act("slip_corrected", at=6, item=1, slip=1, ticks=[2, 3])
+    rules.apply_act("slip_corrected", at=6, item=1, slip=3, ticks="struck")
 
     poll = option_ballots.get_spending_option_poll(rules.room, 1)
 
-    assert (poll.slips, poll.returned) == (((2, 3), (2,), "struck"), 2)
+    first_slip, second_slip, third_slip = poll.slips
+    assert first_slip == (2, 3)
+    assert second_slip == (2,)
+    assert third_slip == "struck"
+    assert poll.returned == 2

@@ -1,4 +1,10 @@
-"""Who may call each action of the diary."""
+"""Who may call each action of the diary.
+
+The assertions are in `s.do`. It first calls the action as other people, and checks that whoever the action's line in
+the `who_may` table does not allow is refused. Then it calls the action for real as `by`. In a line, a word with a dot
+is a permission, and "author" and "successor" are the viewers whom `s.party` has given those names. `allowed` replaces
+the table's line for one call.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +31,7 @@ AUTHOR = "author"
         entries.set_visit_result: AUTHOR,
         entries.mark_diary_item_done: "author or successor",
         entries.create_voice_from_diary_entry: AUTHOR,
+        # Anybody may hand over their own diary, but not to themselves, and the call below names the successor.
         handover.hand_over_diary: "signed in but not successor",
         handover.revoke_diary_handover: AUTHOR,
     }

@@ -1,4 +1,11 @@
-"""Diary entries: saved once, editable for a day, private to their author, a source of voices, redacted on erasure."""
+"""Diary entries: saved once, editable for a day, private to their author, a source of voices, redacted on erasure.
+
+A `DiaryEntry` is a worker's private note, and a `DiaryThing` is one issue in it with the way it was `settled`. A voice
+is a resident's report. An `Entry` is a row of the public register, to which saving a note writes nothing.
+
+A version of a note is known by its `written_at`, and `replaces` lists the versions that the sending device had seen.
+`world.wang` is 王桂芳, who lives at `world.door` (3-201).
+"""
 
 from __future__ import annotations
 
@@ -55,7 +62,7 @@ def test_the_same_entry_sent_again_is_one_entry(world: World) -> None:
 
     assert DiaryEntry.objects.count() == 1
     assert DiaryThing.objects.count() == 1
-    assert Entry.objects.count() == 0
+    assert Entry.objects.count() == 0  # the public register stays empty
     assert DiaryEntry.objects.get().place == world.door
 
 
@@ -316,7 +323,9 @@ def test_erased_person_is_redacted_from_the_diary(world: World) -> None:
     assert not [line for line in lines if "摔" in line.text or "病" in line.text]
 
     erasure = store.erase(world.wang, SYSTEM, NOON)
-    assert erasure.gone == 2
+    assert erasure.gone == 2  # it counts entries; the addition is part of the second
+
+    # Her name becomes 某人 (somebody). The first entry also loses its door, because her own home would identify her.
     assert list_texts(DiaryEntry.objects.order_by("pk")) == ["某人摔了一跤", "听李志强说某人病了"]
     assert list_texts(DiaryAddition.objects.all()) == ["某人出院了"]
 
@@ -425,6 +434,7 @@ def test_a_note_of_photos_alone_passes_the_check_and_an_empty_one_does_not(world
     )
     assert list_diary_check_findings() == []
 
+    # Redaction deletes the photos and writes 某人 (somebody) as the text, so that the entry is not left empty.
     redact_person_from_entry(entry, world.wang)
     assert entry.photos.count() == 0
     assert list_diary_check_findings() == []

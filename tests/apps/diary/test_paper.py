@@ -165,6 +165,7 @@ def test_copy_for_one_person_names_nobody_else_and_is_logged(world: World, recen
     assert "李志强" not in text
     assert "家事" not in text
 
+    # A `Look` is a row of the access log. The selection page wrote one, and the printed copy another.
     looks = Look.objects.filter(subject=world.wang.uuid, field="diary", viewer=world.worker.ref)
     assert [look.purpose for look in looks] == ["把日记抄给本人"] * 2
 

@@ -1,4 +1,13 @@
-"""Who reads a diary: its writer, and a successor what was handed over. No role opens it."""
+"""Who reads a diary: its writer, and a successor what was handed over. No role opens it.
+
+The test returns named rows, and `access_table` asserts that exactly the roles beside a row's name get a yes to the
+questions in the heading above it:
+
+- `visible`: is the row shown for this purpose?
+- `may`: is this action on the row allowed?
+- `check`: does the function passed under this keyword give a true value for the viewer and the row, and no 404?
+- `query`: is the row among those that the function passed under this keyword returns for the viewer?
+"""
 
 from mulin.apps.diary.models import DiaryEntry, DiaryHandOver
 from mulin.apps.diary.queries import entries
@@ -9,6 +18,11 @@ from tests.access.town import HOUR, NOW, TODAY
 def list_due_entries(viewer):
     open_items = entries.select_open_diary_items(viewer)
     return [due_item.entry for due_item in entries.load_due_diary_items(open_items, today=TODAY)]
+
+
+def get_handover_time_of_diary(viewer, entry):
+    """Return when the entry's diary was handed to the viewer. The answer is the same for every entry of one author."""
+    return entries.get_diary_handover_time(viewer, entry.author)
 
 
 @access_table(
@@ -32,12 +46,13 @@ def list_due_entries(viewer):
         after the handover      worker
         any other               NOBODY
     """,
-    handed_at=lambda viewer, entry: entries.get_diary_handover_time(viewer, entry.author),
+    handed_at=get_handover_time_of_diary,
     due=list_due_entries,
 )
 def test_who_reads_a_diary_entry(town):
     worker = town.ref("worker")
     handed_at = NOW - 2 * HOUR
+    # The worker handed her diary to other_worker, and to the office, whose handover has ended.
     town.make(DiaryHandOver, author=worker, successor=town.ref("other_worker"), at=handed_at)
     town.make(DiaryHandOver, author=worker, successor=town.ref("office"), at=handed_at, ended_at=NOW)
     return {

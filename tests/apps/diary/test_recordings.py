@@ -23,6 +23,8 @@ def build_recording_form(world: World, audio: bytes, **overrides: str) -> dict[s
     return build_note_form(world, text="", **overrides) | {"photos": [], "recording": build_recording_upload(audio)}
 
 
+# A job converts a recording to MP4 if ffmpeg is installed. Tests run with an empty PATH unless they are marked `full`,
+# so only the second case finds ffmpeg.
 @pytest.mark.parametrize("kept_as", ["audio/wav", pytest.param("audio/mp4", marks=pytest.mark.full)])
 def test_only_the_author_hears_a_note(world: World, kept_as: str) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)

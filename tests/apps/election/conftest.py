@@ -15,7 +15,7 @@ def world(db: None) -> World:
 @pytest.fixture
 @prebuilt
 def hall(world: World) -> Poll:
-    """Forty-one representatives have signed in; nobody stands yet."""
+    """An election by representatives. `list_representatives` lists forty-one and signs them in; nobody stands yet."""
     return Poll(world.committee, by=world.clerk).list_representatives()
 
 
