@@ -154,7 +154,7 @@ def test_long_titles_long_texts_and_rare_signs_are_named_not_lost(world: World) 
     rare_character_key = publish_piece(world, f"{rare_character}家的灯")
     issue = lay_out_issue(create_issue(world))
 
-    assert "请删短" in get_slot(issue, long_text_key).why
+    assert "请删减" in get_slot(issue, long_text_key).why
     assert "U+2FFFD" in "".join(issue.noted)
     assert {long_title_key, rare_character_key} <= {piece.key for piece in issue.pieces}
     assert title in {piece.heading for piece in issue.pieces}

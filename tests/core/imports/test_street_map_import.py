@@ -105,7 +105,7 @@ def test_a_dry_run_and_a_broken_file_store_nothing(file: Path, capsys: pytest.Ca
     file.write_text(MAP.replace("highway", "railway"), encoding="utf-8")
     no_paths_status = run_import_streets(file)
     assert no_paths_status == 2
-    assert "没有可以步行的路" in capsys.readouterr().out
+    assert "没有可步行的道路" in capsys.readouterr().out
 
     missing_file_status = run_import_streets(file.with_name("nowhere.osm.pbf"))
     assert missing_file_status == 2

@@ -61,7 +61,7 @@ def test_a_door_behind_a_wall_takes_the_lane_on_its_side():
 
 @pytest.mark.parametrize(
     ("kind", "attached", "words"),
-    [(Way.WALL, True, "隔着一道墙"), (Way.WATER, False, "中间隔着水，没有接上路网")],
+    [(Way.WALL, True, "之间有围墙"), (Way.WATER, False, "中间有水域阻隔，未接入路网")],
     ids=["wall", "water"],
 )
 def test_without_a_lane_a_wall_is_reported_and_water_is_not_crossed(kind, attached, words):

@@ -49,8 +49,8 @@ def test_a_path_with_one_loose_end_says_so_and_a_far_one_is_left_out():
     net = reach.build(build_streets(), [half_joined_path, far_path, single_point_path])
 
     assert [outcome.applied for outcome in net.outcomes] == [True, False, False]
-    assert net.outcomes[0].sentence == "手画的路只接上了一头"
-    assert "没有接上" in net.outcomes[1].sentence
+    assert net.outcomes[0].sentence == "手绘道路仅一端接入路网"
+    assert "未接入路网" in net.outcomes[1].sentence
     assert len(net.defects()) == 3  # two edits, and a part that is cut off
 
 
@@ -66,7 +66,7 @@ def test_a_gate_with_hours_opens_and_closes():
     net = reach.build(build_streets(), [path, gate])
     assert list(reach.gates(net).values()) == [gate.hours]
 
-    with pytest.raises(reach.BadQuestion, match="没有第"):
+    with pytest.raises(reach.BadQuestion, match="分钟超出范围"):
         reach.costs(net, OLD, minute=7 * 24 * 60)  # the first minute after the week
 
 
@@ -75,7 +75,7 @@ def test_gate_far_from_any_way_or_with_reversed_hours_is_not_applied():
     net = reach.build(build_streets(), edits)
 
     assert [outcome.applied for outcome in net.outcomes] == [False, False]
-    assert "没有放上路网" in net.outcomes[0].sentence
+    assert "未能加入路网" in net.outcomes[0].sentence
     assert "开放时间" in net.outcomes[1].sentence
 
 

@@ -130,7 +130,7 @@ def test_two_facilities_at_one_point_and_one_in_the_canal():
 
     assert canal.edge[0] == -1  # not attached
     _point_index, message = canal.report()[0]
-    assert "没有接上路网" in message
+    assert "未接入路网" in message
 
     sources = point.joined(point).joined(canal)
     times, facilities = reach.nearest(cost, {"a": sources}).at(point)
@@ -149,10 +149,10 @@ def test_invalid_queries_are_refused():
     with pytest.raises(reach.BadQuestion, match="步行时限"):
         reach.nearest(cost, {}, limit_s=0)
 
-    with pytest.raises(reach.BadQuestion, match="至少要一个"):
+    with pytest.raises(reach.BadQuestion, match="不能少于 1 个"):
         reach.several(cost, scatter_points(net, seed=1, count=2), k=0)
 
-    with pytest.raises(reach.BadQuestion, match="没有算过"):
+    with pytest.raises(reach.BadQuestion, match="尚未计算"):
         reach.nearest(cost, {"a": scatter_points(net, seed=1, count=2)}).index("b")
 
     # Asking about no need at all is valid.

@@ -45,12 +45,12 @@ def test_disconnected_parts_are_reported():
     rows = [{"id": i, "lon7": WEST + 1000 * i, "lat7": SOUTH} for i in range(5)]
     net = reach.build(reach.from_tables(rows, [{"points": [0, 1]}, {"points": [1, 2]}, {"points": [3, 4]}]))
 
-    assert net.defects() == ["有 1 片路没有和主路网连上，共 2 个路口（全部 4 个）"]
+    assert net.defects() == ["有 1 片道路未与主路网连通，共 2 个路口（全部 4 个）"]
     assert net.component.max() == 1
 
     snapped = reach.snap(net, [WEST + 3500], [SOUTH + 100])  # beside the cut-off way from point 3 to point 4
     assert snapped.island.tolist() == [True]
-    assert snapped.report() == [(0, "接在一片和主路网不相连的路上")]
+    assert snapped.report() == [(0, "所在道路未与主路网连通")]
 
 
 def test_footpath_share_gives_footpath_and_total_metres():
@@ -65,25 +65,25 @@ def test_footpath_share_gives_footpath_and_total_metres():
 
 def test_inconsistent_tables_are_refused():
     point = {"id": 1, "lon7": WEST, "lat7": SOUTH}
-    with pytest.raises(reach.BadTable, match="编号 1 出现了两次"):
+    with pytest.raises(reach.BadTable, match="编号 1 重复"):
         reach.from_tables([point, point], [])
 
-    with pytest.raises(reach.BadTable, match="不存在的点 7"):
+    with pytest.raises(reach.BadTable, match="不存在的节点 7"):
         reach.from_tables([point], [{"points": [1, 7]}])
 
-    with pytest.raises(reach.BadTable, match="至少要两个"):
+    with pytest.raises(reach.BadTable, match="至少需要 2 个"):
         reach.from_tables([point], [{"points": [1]}])
 
-    with pytest.raises(reach.BadTable, match="不在地球上"):
+    with pytest.raises(reach.BadTable, match="超出有效范围"):
         reach.from_tables([{"id": 1, "lon7": WEST * 10, "lat7": SOUTH}], [])
 
     with pytest.raises(reach.BadTable, match="负数"):
         reach.from_tables([point, point | {"id": 2}], [{"points": [1, 2], "length_mm": -1}])
 
-    with pytest.raises(reach.NoWays, match="一条路也没有"):
+    with pytest.raises(reach.NoWays, match="表中没有道路"):
         reach.from_tables([point], [])
 
-    with pytest.raises(reach.NoWays, match="没有一段"):
+    with pytest.raises(reach.NoWays, match="没有可通行的路段"):
         reach.build(reach.from_tables([point], [{"points": [1, 1]}]))
 
 

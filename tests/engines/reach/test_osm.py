@@ -84,15 +84,15 @@ def test_features_are_read_with_tags_and_centre(extract):
 def test_truncated_foreign_or_missing_file_is_refused(extract, tmp_path):
     truncated_file = tmp_path / "short.osm.pbf"
     truncated_file.write_bytes(extract.read_bytes()[:-40])
-    with pytest.raises(reach.BadExtract, match="读不完整"):
+    with pytest.raises(reach.BadExtract, match="无法完整读取"):
         reach.read_osm(truncated_file)
 
-    with pytest.raises(reach.BadExtract, match="读不完整"):
+    with pytest.raises(reach.BadExtract, match="无法完整读取"):
         list(reach.read_features(truncated_file))
 
     html_file = tmp_path / "page.osm.pbf"
     html_file.write_text("<html>404</html>")
-    with pytest.raises(reach.BadExtract, match="读不完整"):
+    with pytest.raises(reach.BadExtract, match="无法完整读取"):
         reach.read_osm(html_file)
 
     with pytest.raises(reach.BadExtract, match="找不到文件"):
@@ -103,7 +103,7 @@ def test_extract_without_walkable_ways_is_refused(tmp_path):
     nodes = [(1, 0, 0, {}), (2, 9, 9, {})]
     path = write_extract(tmp_path / "sea.osm.pbf", nodes, ways=[(1, [1, 2], {"waterway": "canal"})])
 
-    with pytest.raises(reach.NoWays, match="没有可以步行的路"):
+    with pytest.raises(reach.NoWays, match="没有可步行的道路"):
         reach.read_osm(path)
 
 

@@ -175,7 +175,7 @@ def test_a_need_without_facilities_and_a_door_off_the_network_are_named():
     assert reach.explain(without_facilities, door, "a").sentence == "还没有登记a。"
 
     far_door = reach.snap(net, [WEST], [SOUTH + 200_000])
-    assert "没有接上路网" in reach.explain(without_facilities, far_door, "a").sentence
+    assert "暂时无法估算" in reach.explain(without_facilities, far_door, "a").sentence
 
 
 def test_a_gate_that_is_closed_now_is_named():

@@ -45,7 +45,7 @@ def test_a_door_two_kilometres_away_is_reported_and_not_attached():
 
     assert snapped.edge[far] == -1
     metres = int(snapped.offset_mm[far]) // 1000
-    assert snapped.report() == [(far, f"离最近的路 {metres:,} 米，没有接上路网")]
+    assert snapped.report() == [(far, f"距最近的道路 {metres:,} 米，未接入路网")]
     assert snapped.offset_mm[far] > 1_900_000
 
     cost = reach.costs(net, reach.walkers()["old"])
@@ -58,7 +58,7 @@ def test_no_points_are_accepted_and_invalid_points_refused():
 
     assert len(reach.snap(net, [], [])) == 0
 
-    with pytest.raises(reach.BadPlace, match="对不上"):
+    with pytest.raises(reach.BadPlace, match="数量不一致"):
         reach.snap(net, [WEST], [])
-    with pytest.raises(reach.BadPlace, match="不在地球上"):
+    with pytest.raises(reach.BadPlace, match="超出有效范围"):
         reach.snap(net, [WEST * 100], [SOUTH])

@@ -28,9 +28,9 @@ def test_walkers_are_ordered_by_speed():
     ("text", "message"),
     [
         ("[a", "TOML"),
-        ('[a]\nname = "a"', "缺少"),
-        ('[a]\nname = "a"\nspeed_mm_s = 900\nwings = 2', "多出"),
-        ('[a]\nname = "a"\nspeed_mm_s = 9', "100 到 5000"),
+        ('[a]\nname = "a"', "缺项"),
+        ('[a]\nname = "a"\nspeed_mm_s = 900\nwings = 2', "多余项"),
+        ('[a]\nname = "a"\nspeed_mm_s = 9', "100 至 5000"),
         ('[a]\nname = "a"\nspeed_mm_s = 900\nslope = "naismith"', "坡度"),
         ('[a]\nname = "a"\nspeed_mm_s = 900\nkerb_ms = -1', "负数"),
         ('[a]\nname = "a"\nspeed_mm_s = 900\nrough_permille = 900', "土路"),

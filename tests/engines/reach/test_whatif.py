@@ -183,13 +183,13 @@ def test_unknown_facility_need_network_or_place_is_refused():
     other_net = generate_town(2)
     cost = reach.costs(net, ADULT)
     nearest = reach.nearest(cost, {"a": scatter_points(net, seed=1, count=2)})
-    with pytest.raises(reach.BadQuestion, match="没有第 2 号设施"):
+    with pytest.raises(reach.BadQuestion, match="第 2 号设施不存在"):
         reach.what_if(nearest, remove={"a": [2]})
 
-    with pytest.raises(reach.BadQuestion, match="不是同一张路网"):
+    with pytest.raises(reach.BadQuestion, match="前后路网不一致"):
         reach.what_if(nearest, cost=reach.costs(other_net, ADULT))
 
-    with pytest.raises(reach.BadQuestion, match="没有算过"):
+    with pytest.raises(reach.BadQuestion, match="尚未计算"):
         reach.what_if(nearest, add={"b": scatter_points(net, seed=1, count=1)})
 
     far_point = reach.snap(net, [WEST + 100_000_000], [SOUTH])

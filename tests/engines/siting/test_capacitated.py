@@ -64,11 +64,11 @@ def test_opening_costs_decide_how_many():
 
 def test_insufficient_capacity_is_refused_with_figures():
     cost = [[1, 2, 3]] * 2
-    with pytest.raises(siting.TooLittleRoom, match="要服务 20 人，能开的地点最多只容得下 15 人"):
+    with pytest.raises(siting.TooLittleRoom, match="需服务 20 人，可开放的地点最多容纳 15 人"):
         siting.capacitated(cost, demand=[10, 10], capacity=[9, 6, 2], p=2)
     with pytest.raises(siting.TooLittleRoom):
         siting.capacitated(cost, demand=[10, 10], capacity=[19, 6, 2], p=2, forbidden=[0])
-    with pytest.raises(siting.BadCosts, match="对不上"):
+    with pytest.raises(siting.BadCosts, match="数量不一致"):
         siting.capacitated(cost, demand=[10], capacity=[9, 6, 2], p=2)
 
 

@@ -58,7 +58,7 @@ def test_zero_aversion_or_no_people_is_refused():
     cost, people = generate_walk_times(seed=1)
     with pytest.raises(siting.BadCosts, match="kappa"):
         siting.equity(cost, p=2, kappa=0)
-    with pytest.raises(siting.BadCosts, match="没有要服务的人"):
+    with pytest.raises(siting.BadCosts, match="没有服务对象"):
         siting.equity(cost, p=2, weight=people * 0)
 
 

@@ -173,18 +173,18 @@ def test_extreme_site_counts_and_zero_weights_are_solved():
 @pytest.mark.parametrize(
     ("change", "kind", "message"),
     [
-        ({"p": 10}, siting.Impossible, "能选的只有 9 个"),
-        ({"p": 0}, siting.Impossible, "至少要选一个"),
-        ({"forbidden": range(9)}, siting.Impossible, "都被排除"),
-        ({"fixed": [1], "forbidden": [1]}, siting.Impossible, "既要保留又被排除"),
-        ({"fixed": [0, 1, 2]}, siting.Impossible, "只让选 2 个"),
+        ({"p": 10}, siting.Impossible, "可选地点只有 9 个"),
+        ({"p": 0}, siting.Impossible, "不能少于 1 个"),
+        ({"forbidden": range(9)}, siting.Impossible, "均已被排除"),
+        ({"fixed": [1], "forbidden": [1]}, siting.Impossible, "不能同时设为保留和排除"),
+        ({"fixed": [0, 1, 2]}, siting.Impossible, "超过选址数量（2 个）"),
         ({"fixed": [12]}, siting.Impossible, "第 12 号不存在"),
-        ({"weight": [1, 2]}, siting.BadCosts, "人数却有 2 个"),
+        ({"weight": [1, 2]}, siting.BadCosts, "人数有 2 项"),
         ({"weight": [-1] * 14}, siting.BadCosts, "负数"),
-        ({"cost": []}, siting.BadCosts, "空的"),
-        ({"cost": [[1.5]]}, siting.BadCosts, "不是整数"),
-        ({"cost": [[1, -1]]}, siting.BadCosts, "走不到的地方"),
-        ({"cost": [[2**60, 1], [1, 2]]}, siting.BadCosts, "太大"),
+        ({"cost": []}, siting.BadCosts, "为空"),
+        ({"cost": [[1.5]]}, siting.BadCosts, "非整数值"),
+        ({"cost": [[1, -1]]}, siting.BadCosts, "无法到达的地点"),
+        ({"cost": [[2**60, 1], [1, 2]]}, siting.BadCosts, "过大"),
     ],
 )
 def test_invalid_problem_is_refused(change, kind, message):

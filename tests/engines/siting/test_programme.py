@@ -87,26 +87,26 @@ def test_checker_reports_every_kind_of_forgery():
         faults = siting.check_programme({"centre": 250}, ROOMS, WISHES, replace(plan, **forged_fields))
         return "\n".join(faults)
 
-    assert "算错" in describe_faults(unmet=plan.unmet - 1)
+    assert "计算有误" in describe_faults(unmet=plan.unmet - 1)
     assert "不在允许" in describe_faults(offered=oversized_offer)
-    assert "比建的多" in describe_faults(area={})
-    assert "坐不下" in describe_faults(served=too_many_served)
-    assert "排的人" in describe_faults(served=too_many_served)
+    assert "超过建设面积" in describe_faults(area={})
+    assert "无法容纳" in describe_faults(served=too_many_served)
+    assert "安排人数" in describe_faults(served=too_many_served)
     assert "场次" in describe_faults(offered={})
-    assert "没有启用" in describe_faults(sites=())
+    assert "未启用" in describe_faults(sites=())
 
 
 @pytest.mark.parametrize(
     ("sites", "rooms", "wishes", "kind", "message"),
     [
-        ({"c": 90}, ROOMS, WISHES, siting.TooLittleRoom, "至少要 100 平方米，地点一共只有 90 平方米"),
-        ({}, ROOMS, WISHES, siting.BadCosts, "至少要有一个地点"),
-        ({"c": 0}, ROOMS, WISHES, siting.BadCosts, "没有面积"),
+        ({"c": 90}, ROOMS, WISHES, siting.TooLittleRoom, "至少需要 100 平方米，各地点合计仅有 90 平方米"),
+        ({}, ROOMS, WISHES, siting.BadCosts, "至少需要一个地点"),
+        ({"c": 0}, ROOMS, WISHES, siting.BadCosts, "缺少面积"),
         ({"c": 500}, ROOMS[1:], WISHES, siting.BadCosts, "房间 lib 不存在"),
-        ({"c": 500}, [*ROOMS, ROOMS[0]], WISHES, siting.BadCosts, "编号一样"),
+        ({"c": 500}, [*ROOMS, ROOMS[0]], WISHES, siting.BadCosts, "编号重复"),
         ({"c": 500}, ROOMS, [Wish("x", "lib", "早", -1)], siting.BadCosts, "负数"),
-        ({"c": 500}, [replace(ROOMS[0], sessions=9)], WISHES[:1], siting.Impossible, "只够 1 场"),
-        ({"c": 500}, [replace(ROOMS[0], least_m2=400)], WISHES[:1], siting.BadCosts, "不对"),
+        ({"c": 500}, [replace(ROOMS[0], sessions=9)], WISHES[:1], siting.Impossible, "最多可安排 1 场"),
+        ({"c": 500}, [replace(ROOMS[0], least_m2=400)], WISHES[:1], siting.BadCosts, "有误"),
     ],
 )
 def test_invalid_programme_is_refused(sites, rooms, wishes, kind, message):

@@ -225,7 +225,7 @@ def test_a_long_piece_runs_on_where_it_has_to_and_is_refused_where_not():
     optional_story = replace(required_story, must=False)
     layout = fit_stories_to_pages([optional_story, *other_stories], pages=4, node_budget=200)
     assert [dropped.key for dropped in layout.dropped] == ["p0"]
-    assert "请删短" in layout.dropped[0].reason
+    assert "请删减" in layout.dropped[0].reason
 
     # On two pages even the required story is dropped.
     layout = fit_stories_to_pages([required_story, ISSUE[1]], pages=2, node_budget=200)
@@ -298,7 +298,7 @@ def test_a_broken_photo_is_refused_in_words(data):
 
 def test_a_photo_too_large_to_open_is_refused(monkeypatch):
     monkeypatch.setitem(story_module.MOST_PIXELS, "JPEG", 100)
-    with pytest.raises(BadSheet, match="太大"):
+    with pytest.raises(BadSheet, match="尺寸过大"):
         Photo(data=draw_street_photo(1), alt="楼前", caption="楼前")
 
 
@@ -341,7 +341,7 @@ def test_a_table_stands_whole_within_its_piece_and_a_code_behind_it():
 
 def test_a_table_that_cannot_be_read_is_refused():
     story_with_photo = ISSUE[0]
-    with pytest.raises(BadSheet, match="一样"):  # a story has a photo or a table, never both
+    with pytest.raises(BadSheet, match="不能同时包含"):  # a story has a photo or a table, never both
         replace(story_with_photo, table=PROMISED)
 
     tones_for_one_row_only = ["good"]

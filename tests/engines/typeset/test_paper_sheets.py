@@ -335,7 +335,7 @@ def test_the_public_hotline_does_not_pass_for_the_senders_telephone(name):
 @pytest.mark.parametrize("note", ["", "314 份答了这题"])
 def test_a_chart_has_at_most_60_bars(note: str) -> None:
     Bars([("收", 1, "")] * 60, note)
-    with pytest.raises(BadSheet, match="最多 60 条，现在有 61 条"):
+    with pytest.raises(BadSheet, match="最多 60 条，当前为 61 条"):
         Bars([("收", 1, "")] * 61, note)
 
 

@@ -52,11 +52,11 @@ class Face:
 
     def __post_init__(self) -> None:
         if not 0 < len(self.name.strip()) <= LONGEST:
-            raise BadFace("名称", f"要写 1 到 {LONGEST} 个字")
+            raise BadFace("名称", f"须为 1 至 {LONGEST} 个字")
         if len(self.name_en) > LONGEST_EN:
             raise BadFace("英文名", f"最多 {LONGEST_EN} 个字母")
         if self.motif not in MOTIFS:
-            raise BadFace("图案", "没有这个图案")
+            raise BadFace("图案", "该图案不存在")
 
     @property
     def palette(self) -> Palette:

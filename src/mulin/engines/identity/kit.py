@@ -85,9 +85,11 @@ def told(face: Face, drawn: Mapping[str, Drawing]) -> str:
     lines.append(f"  主色在纸上的对比度 {compute_contrast(colours.main, colours.paper):.1f} : 1")
 
     lines.append("")
-    lines.append(f"尺寸（毫米）。PDF 四边各多印 {BLEED:.0f} 毫米，带裁切线；SVG 是成品尺寸。字已转成轮廓，不用装字体。")
+    lines.append(
+        f"尺寸（毫米）。PDF 四边各留 {BLEED:.0f} 毫米出血，带裁切线；SVG 为成品尺寸。文字已转曲，无需安装字体。"
+    )
     if any(name.startswith("stairs/") for name in drawn):
-        lines.append("楼层牌（stairs）是一套，每个楼梯间印一套。")
+        lines.append("楼层牌（stairs）按套印制，每个楼梯间一套。")
     for name, drawing in drawn.items():
         lines.append(f"  {name}  {drawing.wide:.0f} × {drawing.high:.0f}  {drawing.title}")
 

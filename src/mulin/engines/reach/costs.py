@@ -164,7 +164,7 @@ def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
 
     """
     if minute is not None and not 0 <= minute < WEEK:
-        raise BadQuestion(f"一周只有 {WEEK} 分钟，没有第 {minute} 分钟")
+        raise BadQuestion(f"第 {minute} 分钟超出范围，一周共 {WEEK} 分钟")
 
     flags = net.raw.flags[net.seg_way]
     flat_ms, blocked = compute_flat_ground_walking_times(net.length_mm, flags, walker)

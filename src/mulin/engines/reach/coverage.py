@@ -74,9 +74,9 @@ def circle(seconds: ArrayLike, weights: ArrayLike, limit_s: int = 600) -> Circle
     times = np.asarray(seconds)
     people = np.asarray(weights, np.int64)
     if times.ndim != 2 or len(people) != len(times):
-        raise BadQuestion(f"有 {len(times)} 个门的步行时间，却有 {len(people)} 个门的人数")
+        raise BadQuestion(f"步行时间有 {len(times)} 项，人数有 {len(people)} 项，数量不一致")
     if (people < 0).any():
-        raise BadQuestion("有的门人数是负数")
+        raise BadQuestion("人数不能为负数")
 
     served = (times >= 0) & (times <= limit_s)
     total = int(people.sum())

@@ -111,7 +111,7 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
     if isinstance(edit, Path):
         return _add_drawn_path(raw, edit, reach_m)
     if isinstance(edit, Gate) and not all(0 <= start < end <= WEEK for start, end in edit.hours):
-        return False, raw, "小区门的开放时间写错了：每段要从早到晚，且在一周之内"
+        return False, raw, "小区门的开放时间有误：各时段的开始须早于结束，且在一周之内"
 
     # A ramp belongs to stairs even where a level path lies nearer.
     required_flags = int(Way.STEPS) if isinstance(edit, Ramp) else 0
@@ -120,14 +120,14 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
         return False, raw, _describe_edit_out_of_reach(edit, nearest, reach_m)
 
     if isinstance(edit, Gate):
-        return True, _add_gate(raw, edit, nearest), "已加小区门"
+        return True, _add_gate(raw, edit, nearest), "已添加小区门"
 
     raw, way = _split_way_at_junctions(raw, nearest.step)
     flags = raw.flags.copy()
     new_flag = Way.RAMP if isinstance(edit, Ramp) else Way.CLOSED
     flags[way] |= int(new_flag)
     name = raw.names[int(raw.name[way])] or "无名路"
-    message_start = "坡道已标在" if isinstance(edit, Ramp) else "已封闭"
+    message_start = "坡道已标注在" if isinstance(edit, Ramp) else "已封闭"
     return True, replace(raw, flags=flags), f"{message_start}{name}"
 
 
@@ -143,12 +143,12 @@ def _add_gate(raw: RawWays, gate: Gate, nearest: _NearestSegment) -> RawWays:
 
 def _describe_edit_out_of_reach(edit: Gate | Ramp | Closed, nearest: _NearestSegment | None, reach_m: float) -> str:
     edit_label = {Gate: "小区门", Ramp: "坡道", Closed: "封闭施工"}[type(edit)]
-    way_label = "台阶" if isinstance(edit, Ramp) else "路"
+    way_label = "台阶" if isinstance(edit, Ramp) else "道路"
     if nearest is None:
         reason = f"附近 {reach_m:.0f} 米内没有{way_label}"
     else:
-        reason = f"离最近的{way_label} {nearest.metres:.0f} 米"
-    return f"{edit_label}没有放上路网：{reason}"
+        reason = f"距最近的{way_label} {nearest.metres:.0f} 米"
+    return f"{edit_label}未能加入路网：{reason}"
 
 
 def _find_way_of_segment(raw: RawWays, step: int) -> int:
@@ -308,7 +308,7 @@ def _append_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[Raw
 
 def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, RawWays, str]:
     if len(edit.points) < 2:
-        return False, raw, "手画的路至少要有两个点"
+        return False, raw, "手绘道路至少需要两个点"
 
     is_wall = edit.flags & BARRIERS
     joined_points = {}  # position of an end in the drawn path -> the network point it joins
@@ -319,7 +319,7 @@ def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, Raw
                 raw, joined_points[position] = _insert_point_on_segment(raw, edit.points[position], nearest)
 
         if not joined_points:
-            return False, raw, f"手画的路两头 {reach_m:.0f} 米内都没有路，没有接上"
+            return False, raw, f"手绘道路两端 {reach_m:.0f} 米内均无道路，未接入路网"
 
     refs = []
     for position, coordinates in enumerate(edit.points):
@@ -331,10 +331,10 @@ def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, Raw
 
     raw = _append_drawn_way(raw, edit, refs)
     if is_wall:
-        return True, raw, "已画上围墙"
+        return True, raw, "已添加围墙"
     if len(joined_points) == 2:
-        return True, raw, "手画的路两头都接上了"
-    return True, raw, "手画的路只接上了一头"
+        return True, raw, "手绘道路两端均已接入路网"
+    return True, raw, "手绘道路仅一端接入路网"
 
 
 def _append_drawn_way(raw: RawWays, edit: Path, refs: list[int]) -> RawWays:

@@ -106,7 +106,7 @@ def unpack_osm_extract(file: IO[bytes], folder: Path) -> Path:
         while chunk := _read_chunk(source):
             # Check while unpacking: a small compressed file can expand to any size.
             if target.tell() + len(chunk) > MOST_BYTES:
-                raise BadExtract("解压以后太大")
+                raise BadExtract("解压后文件过大")
             target.write(chunk)
 
     return path
@@ -116,7 +116,7 @@ def _read_chunk(source: IO[bytes] | gzip.GzipFile) -> bytes:
     try:
         return source.read(CHUNK)
     except _DECOMPRESSION_ERRORS as error:
-        raise BadExtract("压缩文件读不完整") from error
+        raise BadExtract("压缩文件不完整") from error
 
 
 def read_town_and_village_names(path: Path) -> list[Settlement]:
@@ -136,6 +136,6 @@ def read_town_and_village_names(path: Path) -> list[Settlement]:
             if is_settlement and isinstance(node, osmium.osm.Node) and node.location.valid():
                 settlements += [Settlement(name, node.location.x, node.location.y) for name in names if name]
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
-        raise BadExtract(f"{path.name} 读不完整：{error}") from error
+        raise BadExtract(f"{path.name} 无法完整读取：{error}") from error
 
     return settlements

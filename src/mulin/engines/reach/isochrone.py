@@ -91,7 +91,7 @@ def isochrone(cost: Costs, origin: Snap, limits_s: Sequence[int], width_m: float
 
     """
     if len(origin) != 1 or origin.edge[0] < 0:
-        raise BadPlace("起点没有接上路网，画不出能走到的范围")
+        raise BadPlace("起点未接入路网，无法绘制步行可达范围")
 
     access_costs = compute_times_to_edge_ends(cost, origin)
     _, entry_nodes, entry_ms = find_network_entry_junctions(cost, origin, access_costs, towards=False)

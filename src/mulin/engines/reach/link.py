@@ -80,11 +80,11 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
 
     """
     if len(a) != 1 or len(b) != 1:
-        raise BadPlace("新通道要有一个起点和一个终点")
+        raise BadPlace("新通道须有一个起点和一个终点")
 
     for end, end_label in ((a, "起点"), (b, "终点")):
         if end.edge[0] < 0:
-            raise BadPlace(f"新通道的{end_label}离最近的路 {int(end.offset_mm[0]) // 1000:,} 米，没有接上路网")
+            raise BadPlace(f"新通道的{end_label}距最近的道路 {int(end.offset_mm[0]) // 1000:,} 米，未接入路网")
 
     net = cost.net
     stations = list(net.stations)  # the mid-edge junctions of earlier links; each end of this one adds another

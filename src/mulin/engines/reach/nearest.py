@@ -59,7 +59,7 @@ def convert_limit_to_ms(limit_s: int) -> int:
 
     """
     if not 1 <= limit_s <= MAX_LIMIT_S:
-        raise BadQuestion(f"步行时限 {limit_s} 秒不合理，应在 1 到 {MAX_LIMIT_S} 秒之间")
+        raise BadQuestion(f"步行时限 {limit_s} 秒无效，须在 1 至 {MAX_LIMIT_S} 秒之间")
     return int(limit_s) * 1000
 
 
@@ -141,7 +141,7 @@ class Reach:
 
         """
         if need not in self.needs:
-            raise BadQuestion(f"没有算过“{need}”；算过的有：{'、'.join(self.needs)}")
+            raise BadQuestion(f"尚未计算“{need}”；已计算的有：{'、'.join(self.needs)}")
         return self.needs.index(need)
 
     @cached_property
@@ -440,7 +440,7 @@ def several(
 
     """
     if k < 1:
-        raise BadQuestion(f"要找最近的 {k} 个设施，至少要一个")
+        raise BadQuestion(f"查找的设施数量不能少于 1 个，当前为 {k} 个")
 
     limit_ms = convert_limit_to_ms(limit_s)
     starts = list_search_start_junctions(cost, points, towards=True)

@@ -217,7 +217,7 @@ class Network:
         if len(sizes) > 1:
             cut_off_count = int(sizes[1:].sum())  # part 0 is the main network
             messages.append(
-                f"有 {len(sizes) - 1} 片路没有和主路网连上，共 {cut_off_count} 个路口（全部 {self.size} 个）"
+                f"有 {len(sizes) - 1} 片道路未与主路网连通，共 {cut_off_count} 个路口（全部 {self.size} 个）"
             )
         return messages
 
@@ -277,7 +277,7 @@ def _list_segments(raw: RawWays) -> tuple[Ints, Ints, Ints, Ints]:
 
     has_two_points = a != b
     if not has_two_points.any():
-        raise NoWays("路网里没有一段能走的路")
+        raise NoWays("路网中没有可通行的路段")
     return a[has_two_points], b[has_two_points], way[has_two_points], length[has_two_points]
 
 

@@ -52,7 +52,7 @@ def read_osm(path: Path, box: Box | None = None, progress: Progress | None = Non
     raw = _parse_osm_file(path, progress, box).filter_by_box(box).to_raw_ways()
     is_walkable = (raw.flags & int(BARRIERS)) == 0
     if not is_walkable.any():
-        raise NoWays(f"{path.name} 里没有可以步行的路" + ("（所选范围内）" if box else ""))
+        raise NoWays(f"{path.name} 中没有可步行的道路" + ("（所选范围内）" if box else ""))
     return raw
 
 
@@ -204,7 +204,7 @@ def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = Non
                 if progress is not None and len(flags) % 1000 == 0:
                     progress(len(flags))
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
-        raise BadExtract(f"{path.name} 读不完整，可能没有下载完或不是 OSM 数据：{error}") from error
+        raise BadExtract(f"{path.name} 无法完整读取，可能未下载完毕或不是 OSM 数据：{error}") from error
 
     return ParsedWays(
         ids=np.array(ids, np.int64),
@@ -274,7 +274,7 @@ def read_features(path: Path, keys: tuple[str, ...] = ("amenity", "shop", "leisu
                     lon7, lat7 = _compute_outline_centre(ring)
                     yield Feature("way", element.id, lon7, lat7, dict(element.tags), ring)
     except (RuntimeError, ValueError, osmium.InvalidLocationError) as error:
-        raise BadExtract(f"{path.name} 读不完整，可能没有下载完或不是 OSM 数据：{error}") from error
+        raise BadExtract(f"{path.name} 无法完整读取，可能未下载完毕或不是 OSM 数据：{error}") from error
 
 
 def _compute_outline_centre(ring: tuple[tuple[int, int], ...]) -> tuple[int, int]:

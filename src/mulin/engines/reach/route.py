@@ -374,7 +374,7 @@ def _explain_unreachable(reach: Reach, number: int, door: Snap, name: str) -> Ro
     minutes = reach.limit_ms // 60000
     obstacle = None
     if door.edge[0] < 0:
-        sentence = f"这里离最近的路 {int(door.offset_mm[0]) // 1000:,} 米，没有接上路网，算不出到{name}要走多久。"
+        sentence = f"这里离最近的道路 {int(door.offset_mm[0]) // 1000:,} 米，暂时无法估算到{name}的步行时间。"
     elif not len(reach.places[number]):
         sentence = f"还没有登记{name}。"
     else:
@@ -458,7 +458,7 @@ def _describe_shut_point(spot: int) -> tuple[str, str]:
         return "gate", "有一处出入口此时关闭"
     if spot & Spot.KERB:
         return "kerb", "有一处路缘石没有坡道"
-    return "barrier", "有过不去的栏杆"
+    return "barrier", "有栏杆阻挡，无法通行"
 
 
 def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | None:

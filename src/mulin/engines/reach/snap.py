@@ -79,12 +79,12 @@ class Snap:
         for number in np.flatnonzero((self.edge < 0) | self.island | self.across).tolist():
             metres = int(self.offset_mm[number]) // 1000
             if self.edge[number] < 0:
-                water_note = "，中间隔着水" if self.across[number] else ""
-                problems.append((number, f"离最近的路 {metres:,} 米{water_note}，没有接上路网"))
+                water_note = "，中间有水域阻隔" if self.across[number] else ""
+                problems.append((number, f"距最近的道路 {metres:,} 米{water_note}，未接入路网"))
             elif self.island[number]:
-                problems.append((number, "接在一片和主路网不相连的路上"))
+                problems.append((number, "所在道路未与主路网连通"))
             else:
-                problems.append((number, f"和 {metres:,} 米外的路隔着一道墙，可能少画了一道门或一条小路"))
+                problems.append((number, f"与 {metres:,} 米外的道路之间有围墙，可能漏绘了出入口或小路"))
 
         return problems
 
@@ -117,9 +117,9 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     x7 = np.atleast_1d(np.asarray(lon7, np.int64))
     y7 = np.atleast_1d(np.asarray(lat7, np.int64))
     if x7.shape != y7.shape:
-        raise BadPlace(f"经度有 {len(x7)} 个，纬度有 {len(y7)} 个，对不上")
+        raise BadPlace(f"经度有 {len(x7)} 个，纬度有 {len(y7)} 个，数量不一致")
     if len(x7) and (np.abs(x7).max() > 180 * 10**7 or np.abs(y7).max() > 85 * 10**7):
-        raise BadPlace("有的点的经纬度不在地球上，单位应为千万分之一度")
+        raise BadPlace("部分点位的经纬度超出有效范围，单位应为千万分之一度")
 
     foot = project_onto_segments(net, x7, y7).nearest()  # the foot of the perpendicular on the nearest segment
     segment = foot.segment

@@ -62,20 +62,20 @@ class Walker:
 
     def __post_init__(self) -> None:
         if not 100 <= self.speed_mm_s <= 5000:
-            raise BadWalker(f"步行者“{self.name}”的速度是每秒 {self.speed_mm_s} 毫米，应在 100 到 5000 之间")
+            raise BadWalker(f"步行者“{self.name}”的速度为每秒 {self.speed_mm_s} 毫米，须在 100 至 5000 之间")
         if self.slope not in {"none", "tobler"}:
-            raise BadWalker(f"步行者“{self.name}”的坡度算法“{self.slope}”不认识；可用 none 或 tobler")
+            raise BadWalker(f"步行者“{self.name}”的坡度算法“{self.slope}”无法识别；可用 none 或 tobler")
 
         for key, value in self.crossing_ms.items():
             if key not in _CROSSINGS or value < 0:
-                raise BadWalker(f"步行者“{self.name}”的过街等待“{key}”={value} 不对；可用 {'、'.join(_CROSSINGS)}")
+                raise BadWalker(f"步行者“{self.name}”的过街等待“{key}”={value} 无效；可用 {'、'.join(_CROSSINGS)}")
 
         for figure in (self.stairs_ms_per_m, self.kerb_ms, self.max_grade_permille):
             if figure is not None and figure < 0:
-                raise BadWalker(f"步行者“{self.name}”有一个参数是负数（{figure}）")
+                raise BadWalker(f"步行者“{self.name}”的参数不能为负数（{figure}）")
 
         if self.rough_permille < 1000:
-            raise BadWalker(f"步行者“{self.name}”在土路上比平路快（{self.rough_permille}‰），请检查")
+            raise BadWalker(f"步行者“{self.name}”在土路上的速度高于平路（{self.rough_permille}‰），请检查")
 
     def with_speed(self, speed_mm_s: int) -> Walker:
         """Return the same profile at another speed, with the time for stairs scaled in proportion.
@@ -109,7 +109,7 @@ def read_walkers(text: str) -> dict[str, Walker]:
     except tomllib.TOMLDecodeError as error:
         raise BadWalker(f"步行者参数不是有效的 TOML:{error}") from error
     except TypeError as error:
-        raise BadWalker(f"步行者参数缺少或多出一项：{error}") from error
+        raise BadWalker(f"步行者参数有缺项或多余项：{error}") from error
 
 
 @cache

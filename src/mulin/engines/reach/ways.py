@@ -290,9 +290,9 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
     index_by_id: dict[int, int] = {}
     for number, row in enumerate(rows):
         if int(row["id"]) in index_by_id:
-            raise BadTable(f"路网点表里编号 {row['id']} 出现了两次")
+            raise BadTable(f"路网节点表中编号 {row['id']} 重复")
         if abs(int(row["lon7"])) > 180 * 10**7 or abs(int(row["lat7"])) > 85 * 10**7:
-            raise BadTable(f"路网点 {row['id']} 的经纬度不在地球上：{row['lon7']}, {row['lat7']}")
+            raise BadTable(f"路网节点 {row['id']} 的经纬度超出有效范围：{row['lon7']}, {row['lat7']}")
         index_by_id[int(row["id"])] = number
 
     lon7 = np.array([int(row["lon7"]) for row in rows], np.int64)
@@ -308,13 +308,13 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
         point_ids = list(way["points"])  # type: ignore[call-overload]
         unknown_ids = [ref for ref in point_ids if ref not in index_by_id]
         if unknown_ids:
-            raise BadTable(f"第 {number + 1} 条路用到了不存在的点 {unknown_ids[0]}")
+            raise BadTable(f"第 {number + 1} 条道路引用了不存在的节点 {unknown_ids[0]}")
         if len(point_ids) < 2:
-            raise BadTable(f"第 {number + 1} 条路只有 {len(point_ids)} 个点，至少要两个")
+            raise BadTable(f"第 {number + 1} 条道路只有 {len(point_ids)} 个节点，至少需要 2 个")
 
         length_mm = int(way.get("length_mm", 0) or 0)  # type: ignore[call-overload]
         if length_mm < 0:
-            raise BadTable(f"第 {number + 1} 条路的长度是负数")
+            raise BadTable(f"第 {number + 1} 条道路的长度不能为负数")
 
         point_indexes = np.array([index_by_id[ref] for ref in point_ids])
         refs.extend(point_indexes.tolist())
@@ -326,7 +326,7 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
         name_indexes.append(names.setdefault(name, len(names)))  # a new name gets the next index
 
     if not flags:
-        raise NoWays("路网表里一条路也没有")
+        raise NoWays("路网表中没有道路")
 
     return RawWays(
         lon7=lon7,

@@ -110,7 +110,7 @@ def what_if(
     # A link (a proposed new path) makes an extended copy of the network, which is marked by having `links_from`.
     has_links = new_cost.net.links_from is not None
     if new_cost.net is not reach.cost.net and not has_links:
-        raise BadQuestion("前后不是同一张路网，不能这样比较")
+        raise BadQuestion("前后路网不一致，无法比较")
 
     add = add or {}
     remove = remove or {}
@@ -167,7 +167,7 @@ def _add_and_remove_facilities(facilities: Snap, added_points: Snap | None, remo
     if len(removed_numbers):
         unknown_numbers = [number for number in removed_numbers if not 0 <= number < len(facilities)]
         if unknown_numbers:
-            raise BadQuestion(f"没有第 {unknown_numbers[0]} 号设施；只有 {len(facilities)} 个")
+            raise BadQuestion(f"第 {unknown_numbers[0]} 号设施不存在；设施共 {len(facilities)} 个")
         is_kept = np.ones(len(facilities), bool)
         is_kept[list(removed_numbers)] = False
         facilities = facilities.take(np.flatnonzero(is_kept))

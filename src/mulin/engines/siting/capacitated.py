@@ -183,11 +183,11 @@ class _CapacitatedProblem:
 
         if len(self.demand) != n or len(self.capacity) != m or len(self.opening) != m:
             raise BadCosts(
-                f"成本表是 {n} 行 {m} 列，人数有 {len(self.demand)} 个，容量有 {len(self.capacity)} 个，对不上"
+                f"成本表为 {n} 行 {m} 列，人数有 {len(self.demand)} 个，容量有 {len(self.capacity)} 个，数量不一致"
             )
 
         if float(self.cost.max()) * float(self.demand.sum()) * SCALE > _MAX_SCALED_TOTAL_COST:
-            raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
+            raise BadCosts("成本与人数的乘积过大，无法精确计算；请改用更大的单位")
 
         self.p = p
         if p is None:
@@ -197,7 +197,7 @@ class _CapacitatedProblem:
 
         room = self._compute_largest_total_capacity()
         if room < self.demand.sum():
-            raise TooLittleRoom(f"要服务 {self.demand.sum()} 人，能开的地点最多只容得下 {room} 人")
+            raise TooLittleRoom(f"需服务 {self.demand.sum()} 人，可开放的地点最多容纳 {room} 人")
 
     def _compute_largest_total_capacity(self) -> int:
         """Return how many people the required sites and the largest of the others can take."""
@@ -238,7 +238,7 @@ class _CapacitatedProblem:
             options={"time_limit": time_s, "mip_rel_gap": 0.0},
         )
         if solution.x is None:
-            raise Impossible("在规定的时间内没有找到可行的安排，请放宽条件或给更长的时间")
+            raise Impossible("未能在限定时间内找到可行方案，请放宽条件或延长计算时间")
 
         # HiGHS computes in floating point: a bound a hair above a whole number is that number.
         tolerance = 1e-6 * max(1.0, abs(solution.mip_dual_bound))
@@ -262,7 +262,7 @@ class _CapacitatedProblem:
             method="highs-ds",
         )
         if solution.x is None:
-            raise Impossible("开放的地点装不下所有的人")
+            raise Impossible("已开放地点的容量不足")
 
         flow = np.zeros(self.cost.shape, np.int64)
         flow[:, chosen] = np.rint(solution.x.reshape(n, k)).astype(np.int64)

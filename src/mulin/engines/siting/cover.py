@@ -111,7 +111,7 @@ def build_max_coverage_problem(
 ) -> MedianProblem:
     """Express maximal covering as a p-median that costs 0 for people in reach and their weight otherwise."""
     if radius < 0:
-        raise BadCosts("覆盖半径不能是负数")
+        raise BadCosts("覆盖半径不能为负数")
     is_out_of_reach = validate_cost_table(cost) > radius
     return build_median_problem(is_out_of_reach.astype(np.int64), p, weight, fixed, forbidden)
 

@@ -116,7 +116,7 @@ def equity(
     if kappa is None:
         kappa = 1.0 / max(float(seconds.mean()), 1.0)
     if not (math.isfinite(kappa) and kappa > 0):
-        raise BadCosts("对远路的厌恶程度 kappa 必须是正数")
+        raise BadCosts("不平等厌恶系数 kappa 须为正数")
 
     allowed_sites, fixed_sites = get_allowed_and_fixed_sites(seconds.shape[1], p, fixed, forbidden)
     plain_problem = MedianProblem(
@@ -194,9 +194,9 @@ def _validate_times_and_weights(cost_s: ArrayLike, weight: ArrayLike | None) -> 
         people = one_row_table[0]
 
     if len(people) != len(seconds):
-        raise BadCosts(f"步行时间表有 {len(seconds)} 行，人数却有 {len(people)} 个")
+        raise BadCosts(f"步行时间表有 {len(seconds)} 行，人数有 {len(people)} 项，数量不一致")
     if not people.sum():
-        raise BadCosts("没有要服务的人：人数都是 0")
+        raise BadCosts("没有服务对象：人数均为 0")
 
     return seconds, people
 

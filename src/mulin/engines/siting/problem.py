@@ -68,19 +68,21 @@ def validate_cost_table(cost: ArrayLike, table_name: str = "成本表") -> Ints:
     """
     table = np.asarray(cost)
     if table.ndim != 2 or not table.size:
-        raise BadCosts(f"{table_name}是空的，或不是一张行列齐全的表")
+        raise BadCosts(f"{table_name}为空或行列不完整")
 
     is_integer = np.issubdtype(table.dtype, np.integer)
     is_whole_float = (
         np.issubdtype(table.dtype, np.floating) and np.isfinite(table).all() and (table == np.floor(table)).all()
     )
     if not is_integer and not is_whole_float:
-        raise BadCosts(f"{table_name}里有不是整数的格子；请先换算成整数（例如秒、米、分）")
+        raise BadCosts(f"{table_name}中含有非整数值；请先换算为整数（例如秒、米、分）")
 
     int_table = table.astype(np.int64)
     if (int_table < 0).any():
         row, column = np.argwhere(int_table < 0)[0]
-        raise BadCosts(f"{table_name}第 {row + 1} 行第 {column + 1} 列是负数；走不到的地方请给一个很大的数，不要给 -1")
+        raise BadCosts(
+            f"{table_name}第 {row + 1} 行第 {column + 1} 列为负数；无法到达的地点请填写足够大的数值，不能填 -1"
+        )
 
     return int_table
 
@@ -102,15 +104,15 @@ def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
             weight_column = np.empty((0, 0), np.int64)  # refused by the length check below
 
         if len(weight_column) != len(table):
-            raise BadCosts(f"成本表有 {len(table)} 行，人数却有 {np.size(weight)} 个")
+            raise BadCosts(f"成本表有 {len(table)} 行，人数有 {np.size(weight)} 项，数量不一致")
         if float(weight_column.max()) * float(table.max()) > MAX_TOTAL_COST:
-            raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
+            raise BadCosts("成本与人数的乘积过大，无法精确计算；请改用更大的单位")
 
         table = table * weight_column
 
     worst_total_cost = float(table.max(axis=1).astype(float).sum())
     if worst_total_cost > MAX_TOTAL_COST:
-        raise BadCosts("成本加起来太大，算不准；请换大一点的单位，走不到的地方给的数也小一点")
+        raise BadCosts("成本总和过大，无法精确计算；请改用更大的单位，并调低无法到达地点的数值")
 
     return table
 
@@ -144,17 +146,17 @@ def get_allowed_and_fixed_sites(m: int, p: int, fixed: Iterable[int], forbidden:
     forbidden_sites = validate_site_numbers(forbidden, m, "排除的地点")
     conflicting_sites = np.intersect1d(fixed_sites, forbidden_sites)
     if len(conflicting_sites):
-        raise Impossible(f"第 {conflicting_sites[0]} 号地点既要保留又被排除")
+        raise Impossible(f"第 {conflicting_sites[0]} 号地点不能同时设为保留和排除")
 
     allowed_sites = np.setdiff1d(np.arange(m), forbidden_sites)
     if not len(allowed_sites):
-        raise Impossible("所有备选地点都被排除了")
+        raise Impossible("所有备选地点均已被排除")
     if p < 1:
-        raise Impossible(f"要选 {p} 个地点，至少要选一个")
+        raise Impossible(f"选址数量不能少于 1 个，当前为 {p} 个")
     if p > len(allowed_sites):
-        raise Impossible(f"要选 {p} 个地点，能选的只有 {len(allowed_sites)} 个")
+        raise Impossible(f"需选 {p} 个地点，但可选地点只有 {len(allowed_sites)} 个")
     if len(fixed_sites) > p:
-        raise Impossible(f"必须保留的地点有 {len(fixed_sites)} 个，只让选 {p} 个")
+        raise Impossible(f"必须保留的地点有 {len(fixed_sites)} 个，超过选址数量（{p} 个）")
 
     return allowed_sites, fixed_sites
 

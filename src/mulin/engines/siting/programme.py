@@ -149,7 +149,7 @@ def programme(
         options={"time_limit": time_s, "mip_rel_gap": 0.0},
     )
     if solution.x is None:
-        raise Impossible("没有一种安排能同时满足这些房间的最小面积和必须开放的场次")
+        raise Impossible("没有方案能同时满足各房间的最小面积和必开场次要求")
 
     return model.build_programme(np.rint(solution.x).astype(np.int64), solution.mip_dual_bound)
 
@@ -364,7 +364,7 @@ def check_programme(
     max_sites = len(sites) if p is None else p
     violations = []
     if len(plan.sites) > max_sites:
-        violations.append("用的地点比允许的多")
+        violations.append("使用的地点数量超过上限")
     violations += _list_floor_area_violations(sites, rooms_by_code, plan)
     violations += _list_room_attendance_violations(rooms_by_code, wishes, plan, reach)
 
@@ -378,7 +378,7 @@ def check_programme(
         people * rooms_by_code[wishes[number].room].priority for (number, _), people in plan.served.items()
     )
     if plan.unmet != wanted_score - served_score:
-        violations.append("没有满足的人数算错了")
+        violations.append("需求未满足的人数计算有误")
     return violations
 
 
@@ -389,7 +389,7 @@ def _list_floor_area_violations(
     for site in {site for site, *_rest in (*plan.area, *plan.offered)}:
         built_m2 = sum(area for (area_site, _), area in plan.area.items() if area_site == site)
         if site not in plan.sites or built_m2 > sites[site]:
-            violations.append(f"{site} 的面积不够或没有启用")
+            violations.append(f"{site} 面积不足或未启用")
 
     for (site, code, slot), area in plan.offered.items():
         if not rooms_by_code[code].least_m2 <= area <= rooms_by_code[code].most_m2:
@@ -402,7 +402,7 @@ def _list_floor_area_violations(
             if (other_site, other_slot) == (site, slot) and rooms_by_code[other_code].share == share
         )
         if group_m2 > plan.area.get((site, share), 0):
-            violations.append(f"{slot} {site} 的 {share} 用了 {group_m2} 平方米，比建的多")
+            violations.append(f"{slot} {site} 的 {share} 占用 {group_m2} 平方米，超过建设面积")
 
     return violations
 
@@ -418,18 +418,18 @@ def _list_room_attendance_violations(
     for (number, site), people in plan.served.items():
         wish = wishes[number]
         if reach is not None and site not in set(reach.get(wish.who, ())):
-            violations.append(f"{wish.who}走不到 {site}")
+            violations.append(f"{wish.who}无法步行到达 {site}")
         key = site, wish.room, wish.slot
         guests[key] = guests.get(key, 0) + people
 
     for (site, code, slot), people in guests.items():
         if people * rooms_by_code[code].dm2_per_person > plan.offered.get((site, code, slot), 0) * _TENTHS_PER_M2:
-            violations.append(f"{slot} {rooms_by_code[code].name} 坐不下 {people} 人")
+            violations.append(f"{slot} {rooms_by_code[code].name} 无法容纳 {people} 人")
 
     for number, wish in enumerate(wishes):
         served_count = sum(people for (wish_number, _), people in plan.served.items() if wish_number == number)
         if served_count > wish.people:
-            violations.append(f"{wish.who}的 {rooms_by_code[wish.room].name} 排的人比要来的多")
+            violations.append(f"{wish.who}的 {rooms_by_code[wish.room].name} 安排人数超过需求人数")
 
     return violations
 
@@ -438,19 +438,19 @@ def _validate_room_planning_input(
     sites: Mapping[str, int], rooms: Sequence[Room], wishes: Sequence[Wish], max_sites: int
 ) -> None:
     if not sites or not rooms or not wishes or max_sites < 1:
-        raise BadCosts("至少要有一个地点、一种房间和一项需求")
+        raise BadCosts("至少需要一个地点、一种房间和一项需求")
     if min(sites.values()) < 1:
-        raise BadCosts("有的地点没有面积")
+        raise BadCosts("部分地点缺少面积")
 
     codes = {room.code for room in rooms}
     if len(codes) != len(rooms):
-        raise BadCosts("有两种房间的编号一样")
+        raise BadCosts("房间编号重复")
 
     for wish in wishes:
         if wish.room not in codes:
-            raise BadCosts(f"需求里的房间 {wish.room} 不存在")
+            raise BadCosts(f"需求中的房间 {wish.room} 不存在")
         if wish.people < 0:
-            raise BadCosts(f"{wish.who}的人数是负数")
+            raise BadCosts(f"{wish.who}的人数不能为负数")
 
     _validate_room_definitions(sites, rooms, len({wish.slot for wish in wishes}), max_sites)
 
@@ -461,9 +461,11 @@ def _validate_room_definitions(
     for room in rooms:
         are_areas_valid = 0 < room.least_m2 <= room.most_m2 and room.dm2_per_person >= 1
         if not are_areas_valid or room.sessions < 0 or room.priority < 0:
-            raise BadCosts(f"{room.name}的面积、人均面积、场次或优先程度不对")
+            raise BadCosts(f"{room.name}的面积、人均面积、场次或优先级有误")
         if room.sessions > slot_count * len(sites):
-            raise Impossible(f"{room.name}要开放 {room.sessions} 场，时段和地点只够 {slot_count * len(sites)} 场")
+            raise Impossible(
+                f"{room.name}需开放 {room.sessions} 场，现有时段和地点最多可安排 {slot_count * len(sites)} 场"
+            )
 
     # Kinds of one group may take turns; different groups stand side by side.
     min_area_by_group: dict[str, int] = {}
@@ -474,5 +476,5 @@ def _validate_room_definitions(
     available_m2 = sum(sorted(sites.values())[-max_sites:])  # of the largest sites that may be used
     if sum(min_area_by_group.values()) > available_m2:
         raise TooLittleRoom(
-            f"必须开放的房间至少要 {sum(min_area_by_group.values())} 平方米，地点一共只有 {available_m2} 平方米"
+            f"必须开放的房间至少需要 {sum(min_area_by_group.values())} 平方米，各地点合计仅有 {available_m2} 平方米"
         )

@@ -49,18 +49,18 @@ class Ballot:
 
     def __post_init__(self) -> None:
         document.validate_text("社区", self.community)
-        document.validate_text("票的名称", self.title, most=24)
+        document.validate_text("表决票名称", self.title, most=24)
         document.validate_text("会议", self.meeting)
         document.validate_alphanumeric_code("编号", self.number)
-        document.validate_text("表决的话", self.motion, LONGEST_MOTION)
-        document.validate_text("怎么填", self.rule, most=80)
+        document.validate_text("表决事项", self.motion, LONGEST_MOTION)
+        document.validate_text("填写说明", self.rule, most=80)
         document.validate_text("盖章处", self.seal, most=12, needed=False)
         document.validate_phone(self.phone)
         document.validate_text_list("选项", self.options, most=24, needed=True)
 
         min_options, max_options = OPTIONS
         if not min_options <= len(self.options) <= max_options:
-            raise BadSheet("选项", "要有 2 到 6 个")
+            raise BadSheet("选项", "须为 2 至 6 个")
 
         for option in self.options:  # the check of the list lets a blank option pass
             document.validate_text("选项", option, most=24)

@@ -44,7 +44,7 @@ class Point:
 
     def __post_init__(self) -> None:
         document.validate_text("条目", self.text, most=2_000)
-        document.validate_text("条目的说明", self.note, most=4_000, needed=False)
+        document.validate_text("条目说明", self.note, most=4_000, needed=False)
 
 
 @dataclass(frozen=True)
@@ -74,7 +74,7 @@ class Table:
             raise BadSheet("行", "至少需要一行")
         validate_table_columns_and_rows(self.columns, self.rows)
         if not 0 <= self.row_mm <= HIGHEST_MM:
-            raise BadSheet("行高", f"要在 0 到 {HIGHEST_MM} 毫米之间")
+            raise BadSheet("行高", f"须在 0 至 {HIGHEST_MM} 毫米之间")
 
 
 @dataclass(frozen=True)
@@ -85,17 +85,17 @@ class Bars:
     note: str = ""
 
     def __post_init__(self) -> None:
-        document.validate_text("图的说明", self.note, most=400, needed=False)
+        document.validate_text("图表说明", self.note, most=400, needed=False)
         if not self.rows and not self.note:
-            raise BadSheet("图", "不能为空")
+            raise BadSheet("图表", "不能为空")
         if len(self.rows) > MOST_BARS:
-            raise BadSheet("图", f"最多 {MOST_BARS} 条，现在有 {len(self.rows)} 条")
+            raise BadSheet("图表", f"最多 {MOST_BARS} 条，当前为 {len(self.rows)} 条")
 
         for name, percent, caption in self.rows:
-            document.validate_text("图里的名字", name, most=200)
-            document.validate_text("图里的话", caption, most=60, needed=False)
+            document.validate_text("图表项目名称", name, most=200)
+            document.validate_text("图表标注", caption, most=60, needed=False)
             if not 0 <= percent <= 100:
-                raise BadSheet("图", "要在 0 到 100 之间")
+                raise BadSheet("图表", "须在 0 至 100 之间")
 
 
 @dataclass(frozen=True)
@@ -107,9 +107,9 @@ class Framed:
     tone: Literal["good", "plain", "warm"] = "plain"
 
     def __post_init__(self) -> None:
-        document.validate_text("框里的话", self.text, most=2_000)
-        document.validate_text("框里的说明", self.note, most=2_000, needed=False)
-        document.validate_choice("框的样子", self.tone, ("good", "plain", "warm"))
+        document.validate_text("提示框内容", self.text, most=2_000)
+        document.validate_text("提示框说明", self.note, most=2_000, needed=False)
+        document.validate_choice("提示框样式", self.tone, ("good", "plain", "warm"))
 
 
 @dataclass(frozen=True)
@@ -133,8 +133,8 @@ class Face:
 
     def __post_init__(self) -> None:
         document.validate_text("姓名", self.name, most=120)
-        document.validate_text("做什么的", self.role, most=60)
-        document.validate_text_list("联系办法", self.lines, most=200, at_most=4, needed=False)
+        document.validate_text("职务", self.role, most=60)
+        document.validate_text_list("联系方式", self.lines, most=200, at_most=4, needed=False)
 
 
 @dataclass(frozen=True)
@@ -145,7 +145,7 @@ class Faces:
 
     def __post_init__(self) -> None:
         if not self.people:
-            raise BadSheet("人", "不能为空")
+            raise BadSheet("人员", "不能为空")
 
 
 @dataclass(frozen=True)
@@ -155,8 +155,8 @@ class Code:
     text: str
 
     def __post_init__(self) -> None:
-        document.validate_text("照抄的字", self.text, most=MAX_TEXT_LENGTH)
-        document.validate_text_list("照抄的字", self.text.splitlines(), most=CODE_WIDTH)
+        document.validate_text("原样排印的文字", self.text, most=MAX_TEXT_LENGTH)
+        document.validate_text_list("原样排印的文字", self.text.splitlines(), most=CODE_WIDTH)
 
 
 Block = Code | Heading | Paragraph | Facts | Points | Table | Bars | Framed | Signing | Faces
@@ -172,7 +172,7 @@ def validate_content_blocks(blocks: Sequence[Block]) -> None:
 
     """
     if not blocks or len(blocks) > MAX_BLOCKS:
-        raise BadSheet("内容", f"要有 1 到 {MAX_BLOCKS} 段")
+        raise BadSheet("内容", f"须为 1 至 {MAX_BLOCKS} 段")
 
     for block in blocks:
         if isinstance(block, Heading):
@@ -180,7 +180,7 @@ def validate_content_blocks(blocks: Sequence[Block]) -> None:
         elif isinstance(block, Paragraph):
             document.validate_text("正文", block.text, most=MAX_TEXT_LENGTH, needed=False)
         elif not isinstance(block, Block):
-            raise BadSheet("内容", "只能由小标题、段落、名目、条目、表、图、框、签名和人组成")
+            raise BadSheet("内容", "仅支持小标题、段落、名目、条目、表格、图表、提示框、签名和人员")
 
 
 def serialize_content_blocks(blocks: Sequence[Block], across: int = TABLE_WIDTH_CHARS) -> list[TemplateData]:

@@ -47,19 +47,19 @@ class Section:
     def __post_init__(self) -> None:
         document.validate_text("小标题", self.title)
         document.validate_text("说明", self.note, most=400, needed=False)
-        document.validate_choice("样子", self.way, tuple(CELLS_PER_ROW))
+        document.validate_choice("样式", self.way, tuple(CELLS_PER_ROW))
         if not 1 <= len(self.rows) <= MAX_ROWS:
-            raise BadSheet("行", f"要有 1 到 {MAX_ROWS} 行")
+            raise BadSheet("行", f"须为 1 至 {MAX_ROWS} 行")
 
         for row in self.rows:
             document.validate_text_list("行", row, most=LONGEST)
             if len(row) != CELLS_PER_ROW[self.way]:
-                raise BadSheet("行", f"要有 {CELLS_PER_ROW[self.way]} 格，现在有 {len(row)} 格")
+                raise BadSheet("行", f"应为 {CELLS_PER_ROW[self.way]} 列，当前为 {len(row)} 列")
             if self.way == "bars":
                 _label, count = row
                 is_whole_number = count.isascii() and count.isdecimal() and len(count) <= _MAX_COUNT_DIGITS
                 if not is_whole_number:
-                    raise BadSheet("行", "要是一个整数")
+                    raise BadSheet("行", "须为整数")
 
     def content(self) -> TemplateData:
         """Return the section's template data; each bar's length is a percentage of the longest."""
@@ -138,9 +138,9 @@ class Brief:
         document.validate_alphanumeric_code("编号", self.number)
         document.validate_text("标题", self.title)
         document.validate_text("情况", self.standing, most=200)
-        document.validate_text("请谁办", self.asked)
-        document.validate_text("办什么", self.ask, most=LONGEST)
-        document.validate_text("答复的标题", self.answered, needed=False)
+        document.validate_text("主送单位", self.asked)
+        document.validate_text("建议内容", self.ask, most=LONGEST)
+        document.validate_text("答复标题", self.answered, needed=False)
         document.validate_text("答复", self.answer, most=LONGEST, needed=False)
         document.validate_text("扫码", self.scan, most=60)
         document.validate_text("核对", self.proof, most=400, needed=False)

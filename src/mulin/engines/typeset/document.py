@@ -66,11 +66,11 @@ def validate_text(field: str, text: str, most: int = 120, *, needed: bool = True
 
     """
     if not isinstance(text, str):
-        raise BadSheet(field, "要是一段文字")
+        raise BadSheet(field, "须为文本")
     if needed and is_blank(text):
         raise BadSheet(field, "不能为空")
     if len(text) > most:
-        raise BadSheet(field, f"最多 {most} 个字，现在有 {len(text)} 个")
+        raise BadSheet(field, f"最多 {most} 个字，当前为 {len(text)} 个字")
 
 
 def validate_text_list(
@@ -78,11 +78,11 @@ def validate_text_list(
 ) -> None:
     """Raise BadSheet unless a field is a sequence of strings within the limits on count and length."""
     if isinstance(texts, str) or not isinstance(texts, Sequence):
-        raise BadSheet(field, "要是一列文字")
+        raise BadSheet(field, "须为文本列表")
     if needed and not texts:
         raise BadSheet(field, "不能为空")
     if len(texts) > at_most:
-        raise BadSheet(field, f"最多 {at_most} 条，现在有 {len(texts)} 条")
+        raise BadSheet(field, f"最多 {at_most} 条，当前为 {len(texts)} 条")
     for text in texts:
         validate_text(field, text, most, needed=False)
 
@@ -98,20 +98,20 @@ def validate_field_against_regex(
 
 def validate_phone(text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a telephone number has only digits and the usual separators."""
-    validate_field_against_regex("电话", text, PHONE, "只能有数字和 + - ( ) 空格", needed=needed)
+    validate_field_against_regex("电话", text, PHONE, "只能包含数字、空格和 + - ( )", needed=needed)
 
 
 def validate_url_for_qr_code(text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a web address is short and plain enough for a QR code."""
     validate_field_against_regex(
-        "网址", text, LINK, "要以 http:// 或 https:// 开头，不带空格，最多 190 个字符", needed=needed
+        "网址", text, LINK, "须以 http:// 或 https:// 开头，不含空格，最多 190 个字符", needed=needed
     )
 
 
 def validate_alphanumeric_code(field: str, text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a field is a short code of Latin letters and digits, optionally in groups."""
     validate_text(field, text, 32, needed=needed)
-    validate_field_against_regex(field, text, CODE, "只能是字母和数字，可用 - 或空格分组", needed=needed)
+    validate_field_against_regex(field, text, CODE, "只能包含字母和数字，可用 - 或空格分组", needed=needed)
 
 
 def validate_choice(field: str, value: str, known: Sequence[str]) -> None:

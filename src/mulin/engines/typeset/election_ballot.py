@@ -24,7 +24,7 @@ class Contest:
         document.validate_text("职务", self.title, most=60)
         for name, note in self.names:
             document.validate_text("姓名", name)
-            document.validate_text("区别", note, most=60, needed=False)
+            document.validate_text("候选人备注", note, most=60, needed=False)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -61,13 +61,13 @@ class ElectionBallot:
 
     def __post_init__(self) -> None:
         for text in (self.election, self.title, self.vote, self.write_in, self.seal, self.stub, self.tear):
-            document.validate_text("选票上的字", text, most=160)
-        document.validate_text("怎么填", self.rule, most=400)
+            document.validate_text("选票文字", text, most=160)
+        document.validate_text("填写说明", self.rule, most=400)
         document.validate_alphanumeric_code("编号", self.number)
 
         line_count = sum(len(contest.names) + contest.blanks for contest in self.contests)
         if not 0 < line_count <= MOST_LINES:
-            raise BadSheet("候选人", f"要有 1 到 {MOST_LINES} 行")
+            raise BadSheet("候选人", f"须为 1 至 {MOST_LINES} 行")
 
     @property
     def heading(self) -> str:

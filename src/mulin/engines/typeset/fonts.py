@@ -88,7 +88,7 @@ class FontBook:
         sans = self._find_installed_font_family(SANS)
         if not (serif or sans):
             raise NoFont(
-                "本机未安装中文字体，无法生成打印文件。请让管理员安装宋体、微软雅黑或 fonts-noto-cjk，再试一次。"
+                "本机未安装中文字体，无法生成打印文件。请联系管理员安装宋体、微软雅黑或 fonts-noto-cjk 后重试。"
             )
 
         serif_first = [name for name in (serif, sans) if name]

@@ -85,13 +85,13 @@ class Form:
         document.validate_text("标题", self.title)
         document.validate_text("社区", self.community)
         document.validate_phone(self.phone)
-        document.validate_text("交到哪里", self.hand_in, most=200)
+        document.validate_text("提交地点", self.hand_in, most=200)
         document.validate_text("送到", self.to, needed=False)
         document.validate_url_for_qr_code(self.link)
         document.validate_alphanumeric_code("编号", self.code)
         document.validate_text_list("说明", self.intro, most=2_000, at_most=20)
         if not self.fields or len(self.fields) > 200:
-            raise BadSheet("栏目", "要有 1 到 200 栏")
+            raise BadSheet("栏目", "须为 1 至 200 栏")
 
         for field in self.fields:
             validate_form_field(field)
@@ -126,7 +126,7 @@ def validate_form_field(item: Field) -> None:
             document.validate_text("栏名", label)
             document.validate_text("提示", hint, needed=False)
             if not 1 <= lines <= 40:
-                raise BadSheet("行数", "要在 1 到 40 行之间")
+                raise BadSheet("行数", "须在 1 至 40 行之间")
         case Choice(label, options):
             document.validate_text("栏名", label)
             document.validate_text_list("选项", options, at_most=60, needed=True)
@@ -136,9 +136,9 @@ def validate_form_field(item: Field) -> None:
             document.validate_text("栏名", label)
             document.validate_text("提示", hint, needed=False)
             if not 10 <= height_mm <= 200:
-                raise BadSheet("高度", "要在 10 到 200 毫米之间")
+                raise BadSheet("高度", "须在 10 至 200 毫米之间")
         case _:
-            raise BadSheet("栏目", "只能是填写、选择或空框")
+            raise BadSheet("栏目", "仅支持填空项、选择项和空白框")
 
 
 def serialize_form_field(item: Field) -> TemplateData:

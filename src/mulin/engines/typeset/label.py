@@ -66,10 +66,10 @@ class Label:
 
     def __post_init__(self) -> None:
         document.validate_text("名称", self.title)
-        document.validate_text("是谁的", self.owner)
+        document.validate_text("所属单位", self.owner)
         document.validate_text("索书号", self.spine, most=40, needed=False)
         if not (0 < len(self.code) <= 40 and self.code.isascii() and self.code.isprintable()):
-            raise BadSheet("条码", "要有 1 到 40 位，只能是字母和数字")
+            raise BadSheet("条码", "须为 1 至 40 位字母或数字")
 
     @property
     def heading(self) -> str:

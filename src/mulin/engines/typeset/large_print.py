@@ -111,7 +111,7 @@ class LargePrint:
         if self.link:
             document.validate_url_for_qr_code(self.link)
         if not LEAST_POINTS <= self.points <= MOST_POINTS:
-            raise BadSheet("字号", f"要在 {LEAST_POINTS} 到 {MOST_POINTS} 磅之间")
+            raise BadSheet("字号", f"须在 {LEAST_POINTS} 至 {MOST_POINTS} 磅之间")
         if not self.blocks:
             raise BadSheet("正文", "不能为空")
 
@@ -159,7 +159,7 @@ def _validate_large_print_block(block: Block) -> None:
                 document.validate_text("步骤时间", step.when, most=60, needed=False)
                 document.validate_choice("步骤状态", step.state, ("done", "now", "next", "line"))
         case _:
-            raise BadSheet("正文", "只能由小标题、段落、问题和步骤组成")
+            raise BadSheet("正文", "仅支持小标题、段落、问题和步骤")
 
 
 def _serialize_large_print_block(block: Block) -> list[TemplateData]:

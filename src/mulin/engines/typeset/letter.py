@@ -72,7 +72,7 @@ class Letter:
         document.validate_text("代码名称", self.code_label, most=20, needed=False)
         document.validate_alphanumeric_code("代码", self.code, needed=False)
         if bool(self.code) != bool(self.code_label):
-            raise BadSheet("代码", "代码和代码名称要么都有，要么都没有")
+            raise BadSheet("代码", "代码和代码名称须同时填写或同时留空")
 
     @property
     def heading(self) -> str:

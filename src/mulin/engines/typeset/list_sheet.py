@@ -37,18 +37,18 @@ def validate_table_columns_and_rows(columns: Sequence[Column], rows: Sequence[Se
 
     """
     if not 1 <= len(columns) <= 12:
-        raise BadSheet("列", "要有 1 到 12 列")
+        raise BadSheet("列", "须为 1 至 12 列")
 
     for column in columns:
         document.validate_text("列名", column.title, most=40)
-        document.validate_choice("列的对齐", column.align, ("left", "center", "right"))
+        document.validate_choice("列对齐方式", column.align, ("left", "center", "right"))
         if not 1 <= column.share <= 100:
             raise BadSheet("列宽", "须为 1 至 100 份")
 
     for row in rows:
         document.validate_text_list("行", row, most=2_000)
         if len(row) != len(columns):
-            raise BadSheet("行", f"要有 {len(columns)} 格，现在有 {len(row)} 格")
+            raise BadSheet("行", f"应为 {len(columns)} 列，当前为 {len(row)} 列")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -119,7 +119,7 @@ class ListSheet:
         document.validate_text("扫码", self.scan, most=60, needed=False)
         document.validate_text("序号", self.number_head, most=4, needed=False)
         if not 6 <= self.row_mm <= 60:
-            raise BadSheet("行高", "要在 6 到 60 毫米之间")
+            raise BadSheet("行高", "须在 6 至 60 毫米之间")
 
     @property
     def heading(self) -> str:

@@ -52,10 +52,10 @@ def draw_qr_code(text: str) -> SvgImage:
     try:
         size = len(text.encode())
     except UnicodeEncodeError as error:
-        raise BadSheet("二维码", "内容里有不能编码的字符") from error
+        raise BadSheet("二维码", "内容含有无法编码的字符") from error
 
     if not 0 < size <= 200:
-        raise BadSheet("二维码", f"内容要在 1 到 200 个字节之间，现在是 {size} 个")
+        raise BadSheet("二维码", f"内容须为 1 至 200 字节，当前为 {size} 字节")
 
     matrix = segno.make(text, error="m", micro=False).matrix
     side = len(matrix)

@@ -86,7 +86,7 @@ class Slip:
         document.validate_alphanumeric_code("编号", self.number)
         document.validate_alphanumeric_code("密码", self.secret)
         if len(self.secret) != SECRET_LENGTH or not self.secret.isalnum():
-            raise BadSheet("密码", "要正好 8 个字母或数字")
+            raise BadSheet("密码", "须为 8 位字母或数字")
 
         document.validate_text("社区", self.community)
         document.validate_text("下一步", self.next_step, most=80, needed=False)
@@ -98,7 +98,7 @@ class Slip:
         document.validate_url_for_qr_code(self.link, needed=False)
         document.validate_choice("纸张", self.paper, ("roll", "A5"))
         if self.heard > self.recorded:
-            raise BadSheet("登记日期", "不能早于收到的日期")
+            raise BadSheet("登记日期", "不能早于收到日期")
         if self.answer_by < self.recorded:
             raise BadSheet("答复日期", "不能早于登记日期")
 

@@ -213,20 +213,20 @@ def _build_typst_compiler(
 
 def _validate_document_batch(name: str, data: Piece | Sequence[Piece]) -> list[Piece]:
     if name not in DOCUMENT_CLASSES:
-        raise BadSheet("纸的种类", "只能是 " + "、".join(DOCUMENT_CLASSES))
+        raise BadSheet("文档类型", "只能是 " + "、".join(DOCUMENT_CLASSES))
 
     pieces = list(data) if isinstance(data, list | tuple) else [data]
     if not pieces:
-        raise BadSheet("内容", "一张也没有")
+        raise BadSheet("内容", "不能为空")
 
     document_class = DOCUMENT_CLASSES[name]
     if not all(type(piece) is document_class for piece in pieces):
-        raise BadSheet("内容", f"“{name}”只收 {document_class.__name__}")
+        raise BadSheet("内容", f"“{name}”仅接受 {document_class.__name__}")
 
     # Only some kinds have a choice of paper, or of landscape (`lying`).
     paper_formats = {(getattr(piece, "paper", ""), getattr(piece, "lying", False)) for piece in pieces}
     if len(paper_formats) > 1:
-        raise BadSheet("纸张", "一批里要用同一种纸")
+        raise BadSheet("纸张", "同一批次须使用同一种纸张")
 
     return pieces
 

@@ -57,14 +57,14 @@ class SmallForm:
         document.validate_phone(self.phone)
         for field in self.fields:
             if not isinstance(field, Blank | Choice):
-                raise BadSheet("栏目", "小条上只能填写或选择")
+                raise BadSheet("栏目", "回条仅支持填空项和选择项")
             form.validate_form_field(field)
             if isinstance(field, Choice) and len(field.label + "".join(field.options)) > MOST_CHOICE:
-                raise BadSheet(field.label, f"一行最多 {MOST_CHOICE} 个字")
+                raise BadSheet(field.label, f"每行最多 {MOST_CHOICE} 个字")
 
         line_count = sum(field.lines if isinstance(field, Blank) else 1 for field in self.fields)
         if not 1 <= line_count <= MOST_LINES:
-            raise BadSheet("栏目", f"要有 1 到 {MOST_LINES} 行")
+            raise BadSheet("栏目", f"须为 1 至 {MOST_LINES} 行")
 
     @property
     def heading(self) -> str:

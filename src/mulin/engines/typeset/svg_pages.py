@@ -40,9 +40,9 @@ class Drawn:
     def __post_init__(self) -> None:
         document.validate_text("标题", self.title, most=120)
         if not (0 < self.wide_mm <= MOST_MM and 0 < self.high_mm <= MOST_MM):
-            raise BadSheet("尺寸", f"每边要在 {MOST_MM} 毫米以内")
+            raise BadSheet("尺寸", f"边长不能超过 {MOST_MM} 毫米")
         if "<text" in self.svg:
-            raise BadSheet("图", "字要先转成轮廓")
+            raise BadSheet("图", "文字须先转为轮廓")
 
     @property
     def heading(self) -> str:

@@ -52,7 +52,7 @@ class Noted:
         document.validate_text("正文", self.text, LONGEST, needed=False)
         document.validate_text_list("页边", self.margin, 4_000)
         for when, text in self.later:
-            document.validate_text("补记的时间", when, 60)
+            document.validate_text("补记时间", when, 60)
             document.validate_text("补记", text, LONGEST, needed=False)
 
 
@@ -92,16 +92,16 @@ class Volume:
 
     def __post_init__(self) -> None:
         document.validate_text("标题", self.title, 60)
-        document.validate_text("写的人", self.writer)
+        document.validate_text("记录人", self.writer)
         document.validate_text("社区", self.community)
         document.validate_text("年份", self.period, 60)
         document.validate_phone(self.phone)
         document.validate_text_list("说明", self.about, 300, at_most=10)
-        document.validate_text("给捡到的人", self.found, 300, needed=False)
+        document.validate_text("拾获提示", self.found, 300, needed=False)
         if not 1 <= len(self.notes) <= MAX_NOTES:
-            raise BadSheet("内容", f"要有 1 到 {MAX_NOTES} 条")
+            raise BadSheet("内容", f"须为 1 至 {MAX_NOTES} 条")
         if any(after.day < before.day for before, after in pairwise(self.notes)):
-            raise BadSheet("内容", "要按日子先后排好")
+            raise BadSheet("内容", "须按日期先后排列")
 
     @property
     def heading(self) -> str:

@@ -123,7 +123,7 @@ def fit_stories_to_pages(
     attempt = attempt_fit(stories_with_lines)
     while incomplete_keys := {part.story.key for part in attempt.unplaced_parts.values() if part.part > 0}:
         dropped += [
-            DroppedStory(key, "它长到要接排几版，而后面的版放不下。请删短、加版，或分几期登。")
+            DroppedStory(key, "稿件过长，需转版接排，但后续版面不足。请删减、加版或分期刊登。")
             for key in sorted(incomplete_keys)
         ]
         stories_with_lines = [
@@ -187,7 +187,7 @@ def _split_stories_and_pin_pages(
             taken_pages = list(pinned_pages.values())
             if any(taken_pages.count(page) >= MOST_ON_A_PAGE for page in part_pages):
                 refused_stories.append(
-                    DroppedStory(story.key, f"第 {first_page + 1} 版指定的稿件太多，一版最多 {MOST_ON_A_PAGE} 篇。")
+                    DroppedStory(story.key, f"第 {first_page + 1} 版指定的稿件过多，每版最多 {MOST_ON_A_PAGE} 篇。")
                 )
                 continue
             pinned_pages.update(enumerate(part_pages, start=len(story_parts)))
@@ -200,15 +200,15 @@ def _split_stories_and_pin_pages(
 def _validate_newspaper_issue_input(stories: Sequence[Story], pages: int, pins: Mapping[str, int]) -> None:
     keys = {story.key for story in stories}
     if not 1 <= len(stories) <= MOST_PIECES:
-        raise BadSheet("稿件", f"要有 1 到 {MOST_PIECES} 篇")
+        raise BadSheet("稿件", f"须为 1 至 {MOST_PIECES} 篇")
     if len(keys) < len(stories):
-        raise BadSheet("稿件", "有两篇用了同一个编号")
+        raise BadSheet("稿件", "编号重复")
     if not 1 <= pages <= MOST_PAGES:
-        raise BadSheet("版数", f"要在 1 到 {MOST_PAGES} 之间")
+        raise BadSheet("版数", f"须在 1 至 {MOST_PAGES} 之间")
 
     for key, page in pins.items():
         if key not in keys or not 1 <= page <= pages:
-            raise BadSheet("指定的版", f"没有这篇稿件或这一版：{key}，第 {page} 版")
+            raise BadSheet("指定版面", f"稿件或版面不存在：{key}，第 {page} 版")
 
 
 def _can_filler_text_fill_gap(strip: Box, fillers: Sequence[Filler]) -> bool:
@@ -226,21 +226,21 @@ def _count_unfilled_rows(strip: Box | None, fillers: Sequence[Filler]) -> int:
 
 def _explain_why_story_was_dropped(story: Story, area: int) -> str:
     if not area:
-        return "它的标题、照片或表在哪种宽度里都排不下。请改短，或换一张照片。"
+        return "标题、照片或表格在各种栏宽下均无法排入。请精简内容或更换照片。"
     if story.must:
-        return f"必登稿放不下：它约占 {area} 行。请加版、删短，或少设几篇必登。"
-    return f"版面已满：它约占 {area} 行，权重是 {story.priority}，让给了别的稿件。可以删短、指定版面或设为必登。"
+        return f"必登稿无法排入：本篇约占 {area} 行。请加版、删减内容或减少必登稿。"
+    return f"版面已满：本篇约占 {area} 行，权重为 {story.priority}，未能排入。可删减内容、指定版面或设为必登。"
 
 
 def _list_editor_warnings(frames: Sequence[Frame], empty_rows_by_page: Sequence[int]) -> list[str]:
     """Return warnings for the editor about empty rows and about long or doubtfully broken headlines."""
     warnings = [
-        f"第 {page + 1} 版下面空着 {rows} 行，可以再放稿件。" for page, rows in enumerate(empty_rows_by_page) if rows
+        f"第 {page + 1} 版底部尚余 {rows} 行，可补充稿件。" for page, rows in enumerate(empty_rows_by_page) if rows
     ]
     for frame in frames:
         title = "／".join(frame.head.lines)
         if len(frame.head.lines) > 3:
-            warnings.append(f"标题太长，占了 {len(frame.head.lines)} 行：{title}")
+            warnings.append(f"标题过长，共占 {len(frame.head.lines)} 行：{title}")
         elif frame.head.doubtful:
-            warnings.append(f"标题断在这里合适吗？不合适就自己换行：{title}")
+            warnings.append(f"请检查标题断行是否合适，必要时手动换行：{title}")
     return warnings

@@ -154,9 +154,9 @@ def split_long_story(
     continuations = math.ceil((total_lines - first_part_lines) / max_part_lines)
     last_page = page + continuations  # counted from 0
     if not story.must or last_page >= pages:  # only a story that must appear is continued
-        reason = f"从第 {page + 1} 版起接排也放不下" if story.must else "又不是必登稿"
+        reason = f"从第 {page + 1} 版起接排仍无法排完" if story.must else "非必登稿不转版接排"
         return DroppedStory(
-            story.key, f"正文有 {total_lines} 行，一版里一篇最多排 {max_part_lines} 行，{reason}。请删短，或分几期登。"
+            story.key, f"正文共 {total_lines} 行，每版单篇限 {max_part_lines} 行，{reason}。请删减或分期刊登。"
         )
 
     story_parts = []

@@ -38,11 +38,11 @@ class Photo:
     focus: tuple[int, int] = (50, 40)
 
     def __post_init__(self) -> None:
-        document.validate_text("照片的内容", self.alt, most=300)
-        document.validate_text("照片的说明", self.caption, most=120)
+        document.validate_text("照片描述", self.alt, most=300)
+        document.validate_text("照片说明", self.caption, most=120)
         document.validate_text("摄影", self.credit, most=40, needed=False)
         if not all(0 <= share <= 100 for share in self.focus):
-            raise BadSheet("照片的重点", "要在 0 到 100 之间")
+            raise BadSheet("照片焦点", "须在 0 至 100 之间")
         self.size()  # refuses an image with too many pixels
         self.crop_to_svg(20, 20)  # decodes the whole image, so that a broken one is refused now, not at rendering
 
@@ -52,7 +52,7 @@ class Photo:
                 warnings.simplefilter("ignore", Image.DecompressionBombWarning)
                 return Image.open(io.BytesIO(self.data), formats=("JPEG", "PNG", "WEBP"))
         except (UnidentifiedImageError, Image.DecompressionBombError, OSError) as error:
-            raise BadSheet("照片", "打不开，请换一张") from error
+            raise BadSheet("照片", "无法打开，请更换") from error
 
     def size(self) -> tuple[int, int]:
         """Return the photo's width and height in pixels, after applying its EXIF rotation."""
@@ -62,7 +62,7 @@ class Photo:
             orientation = image.getexif().get(_EXIF_ORIENTATION_TAG, 1)
             is_sideways = orientation >= 5  # EXIF orientations 5 to 8 swap width and height
         if width * height > max_pixels:
-            raise BadSheet("照片", "太大了，请先缩小")
+            raise BadSheet("照片", "尺寸过大，请先缩小")
         return (height, width) if is_sideways else (width, height)
 
     def crop_to_jpeg(self, width: int, height: int) -> bytes:
@@ -75,7 +75,7 @@ class Photo:
                 focus = (x_percent / 100, y_percent / 100)
                 cropped = ImageOps.fit(upright_image, (width, height), Image.Resampling.BICUBIC, centering=focus)
         except (OSError, SyntaxError, ValueError) as error:
-            raise BadSheet("照片", "打不开，请换一张") from error
+            raise BadSheet("照片", "无法打开，请更换") from error
 
         file = io.BytesIO()
         cropped.save(file, "JPEG", quality=85)
@@ -138,9 +138,9 @@ class Story:
         if self.link:
             document.validate_url_for_qr_code(self.link)
         if self.photo and self.table:
-            raise BadSheet("照片", "一篇里照片和表只能有一样")
+            raise BadSheet("照片", "同一篇稿件不能同时包含照片和表格")
         if not 1 <= self.priority <= 10:
-            raise BadSheet("权重", "要在 1 到 10 之间")
+            raise BadSheet("权重", "须在 1 至 10 之间")
         if not any(isinstance(block, Paragraph) and not document.is_blank(block.text) for block in self.text):
             raise BadSheet("正文", "不能为空")
 
@@ -156,7 +156,7 @@ class Filler:
     text: str
 
     def __post_init__(self) -> None:
-        document.validate_text("补白的标题", self.title, most=12)
+        document.validate_text("补白标题", self.title, most=12)
         document.validate_text("补白", self.text, most=60)
 
 
@@ -200,7 +200,7 @@ class Newspaper:
     def __post_init__(self) -> None:
         document.validate_text("报纸名称", self.name, most=12)
         document.validate_text("主办", self.publisher, most=26)
-        document.validate_text("报头的话", self.motto, most=26, needed=False)
+        document.validate_text("报头标语", self.motto, most=26, needed=False)
         document.validate_text("核对", self.proof, most=90, needed=False)
         document.validate_text("许可", self.licence, most=60, needed=False)
         document.validate_text("版本记录", self.imprint, most=200, needed=False)
@@ -208,4 +208,4 @@ class Newspaper:
         if self.link:
             document.validate_url_for_qr_code(self.link)
 
-        document.validate_field_against_regex("颜色", self.colour, COLOUR, "要像 #a3201d 这样写")
+        document.validate_field_against_regex("颜色", self.colour, COLOUR, "格式应如 #a3201d")

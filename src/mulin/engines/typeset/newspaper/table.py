@@ -34,12 +34,12 @@ class Table:
 
     def __post_init__(self) -> None:
         if not 1 <= len(self.rows) <= MAX_TABLE_ROWS:
-            raise BadSheet("表", f"要有 1 到 {MAX_TABLE_ROWS} 行")
+            raise BadSheet("表格", f"须为 1 至 {MAX_TABLE_ROWS} 行")
         validate_table_columns_and_rows(self.columns, self.rows)
         if self.tones and len(self.tones) != len(self.rows):
-            raise BadSheet("表", "每一行要有一种颜色")
+            raise BadSheet("表格", "每行须指定一种颜色")
         for tone in self.tones:
-            document.validate_choice("行的颜色", tone, ("good", "late", ""))
+            document.validate_choice("行颜色", tone, ("good", "late", ""))
 
 
 @dataclass(frozen=True)
