@@ -209,8 +209,8 @@ def test_keys_that_do_not_belong_to_the_set_are_refused(made: creation.BackupRes
     restoring.fit(opened_backup, keys)
     for wrong_keys, sentence in (
         (replace(keys, first="0" * 64), "其他街道"),
-        (replace(keys, sequence=keys.sequence - 1), "比备份旧"),
-        (replace(keys, heads={"register": [1, ""]}), "比备份旧"),
+        (replace(keys, sequence=keys.sequence - 1), "早于备份"),
+        (replace(keys, heads={"register": [1, ""]}), "早于备份"),
     ):
         with pytest.raises(Unusable, match=sentence) as error:
             restoring.fit(opened_backup, wrong_keys)

@@ -69,7 +69,7 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     assert [facility.name for facility in changed_facilities] == ["新食堂"]
 
     period = NewsPeriod("BG/GH/", now - timedelta(days=9), now)
-    assert [piece.title for piece in news.list_facility_news_pieces(period)] == ["家门口新登记一处"]
+    assert [piece.title for piece in news.list_facility_news_pieces(period)] == ["新登记设施一处"]
 
 
 def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:

@@ -33,7 +33,7 @@ class RedactingParser(argparse.ArgumentParser):
 
     def error(self, message: str) -> NoReturn:
         """Print the usage and the redacted error message, and exit with status 2."""
-        super().error(f"{command_errors.redact_secrets(message)}\n命令写得不对，写法请看：{self.prog} --help")
+        super().error(f"{command_errors.redact_secrets(message)}\n命令格式有误，用法请见：{self.prog} --help")
 
 
 def _run_verify_command(args: argparse.Namespace) -> int:

@@ -43,7 +43,7 @@ SECRET_KEY = os.environ.get("MULIN_SECRET_KEY", "")
 if not SECRET_KEY:
     if PRODUCTION:
         raise ImproperlyConfigured(
-            "没有设 MULIN_SECRET_KEY。请生成一个，写进设置："
+            "未设置 MULIN_SECRET_KEY。请生成密钥并写入设置："
             "python3 -c 'import secrets; print(secrets.token_urlsafe(64))'\n"
             "MULIN_SECRET_KEY is missing. Make one with the command above and put it into the settings."
         )
@@ -275,7 +275,7 @@ MEDIA_ROOT = HOME / "files"
 MULIN_FILMS = os.environ.get("MULIN_FILMS", "").strip()
 _minute = os.environ.get("MULIN_NIGHT_MINUTE", "").strip()
 if _minute and not (_minute.isdecimal() and int(_minute) < 60):
-    raise ImproperlyConfigured("MULIN_NIGHT_MINUTE 要写 0 到 59 的整数。 MULIN_NIGHT_MINUTE is a number from 0 to 59.")
+    raise ImproperlyConfigured("MULIN_NIGHT_MINUTE 须为 0 至 59 的整数。 MULIN_NIGHT_MINUTE is a number from 0 to 59.")
 MULIN_NIGHT_MINUTE = int(_minute) if _minute else None
 WHITENOISE_USE_FINDERS = not PRODUCTION
 if PRODUCTION:

@@ -99,7 +99,7 @@ def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
     exit_code = run_register_verification()
 
     assert exit_code == 0
-    assert f"· {payout.thread.number}:凭决议 {resolution_number}（“今年不分红”）" in capsys.readouterr().out
+    assert f"· {payout.thread.number}:已依据决议 {resolution_number}（“今年不分红”）" in capsys.readouterr().out
     assert Payout.objects.get().state == "decided"
 
 

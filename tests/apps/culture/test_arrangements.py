@@ -292,7 +292,7 @@ def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, ste
     setback_page = worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
     assert "所属活动当天已取消，本项尚未调整" in setback_page
 
-    warning = f"“百家宴”：“睦邻节”有变动，{format_day(3)}的本项目是否举办尚未确定。前往前请先致电社区。"
+    warning = f"“百家宴”：“睦邻节”有变动，本项目{format_day(3)}是否举办尚未确定。前往前请先致电社区。"
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [warning]
 
     move_activity_to(festival, day=3)
@@ -375,7 +375,7 @@ def test_participants_of_a_part_are_told_of_new_festival_hours_and_of_their_reve
 
     assert OUTSIDE_HOURS_TASK in response.text
 
-    warning = f"“百家宴”：“睦邻节”时间有调整，{format_day(3)}的本项目具体时间尚未确定。前往前请先致电社区。"
+    warning = f"“百家宴”：“睦邻节”时间有调整，本项目{format_day(3)}的具体时间尚未确定。前往前请先致电社区。"
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [warning]
 
     set_hours(festival, starts=9, ends=11)

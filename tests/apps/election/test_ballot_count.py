@@ -349,7 +349,7 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
 def test_verify_finds_one_changed_figure(hall):
     hall.nominate_seven().vote(FOUR_WIN)
     for queryset, change, expected_text in (
-        (Sheet.objects.filter(number=3), {"agreed": "-oooo--"}, "第 1 桌录的票被改动过"),
+        (Sheet.objects.filter(number=3), {"agreed": "-oooo--"}, "第 1 桌录入的选票被改动过"),
         (Candidate.objects.filter(order=1), {"name": "丁二"}, "候选人、承诺或当选人员与台账不一致"),
     ):
         original_values = queryset.values(*change).get()

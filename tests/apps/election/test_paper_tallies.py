@@ -203,7 +203,7 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
 
     Sheet.objects.filter(number=0).update(agreed=SUMS.text)  # the first table's sums are stored as its sheet 0
     (finding,) = checks.run_integrity_checks()
-    assert "第 1 桌录的票被改动过" in finding.what
+    assert "第 1 桌录入的选票被改动过" in finding.what
 
 
 def test_reopened_table_needs_both_entries_again(hall):

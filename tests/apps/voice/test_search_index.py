@@ -120,7 +120,7 @@ def test_the_check_sees_what_does_not_fit_and_reindex_mends_it(world: World) -> 
     search_index.index_search_text(search.VOICE, third_voice.pk + 7, "多出来的")
     search_index.index_search_text("no such kind", 1, "没人认识")
     findings = list_integrity_findings()
-    for message in ("找不到它", "和原文不一样", "原文已经没有了", "不知道是什么"):
+    for message in ("未建立索引", "与原文不一致", "原文已删除", "无法识别的记录"):
         assert any(message in finding for finding in findings), message
 
     search_index.rebuild_search_index()
@@ -138,7 +138,7 @@ def test_a_lost_index_is_named_and_comes_back_with_a_migration(world: World) -> 
 
     later_voice = record_voice(world, "路灯乙")
 
-    assert has_finding("少了检索用的")
+    assert has_finding("缺少检索所需的")
 
     call_command("migrate", verbosity=0)
     assert not list_integrity_findings()
@@ -160,11 +160,11 @@ def test_a_full_text_table_that_does_not_fit_its_rows_is_seen(world: World) -> N
     if connection.vendor == "sqlite":
         with connection.cursor() as cursor:
             cursor.execute("INSERT INTO records_found(rowid, terms) VALUES (99, 'aaaabbbb')")
-        assert has_finding("检索表和它的行对不上")
+        assert has_finding("全文索引与数据行不一致")
     else:
         with connection.cursor() as cursor:
             cursor.execute("UPDATE records_findable SET terms = 'aaaabbbb:1'")
-        assert has_finding("和原文不一样")
+        assert has_finding("与原文不一致")
 
     search_index.rebuild_search_index()
 

@@ -133,7 +133,7 @@ def test_verify_finds_an_altered_look(now, field):
     Look.objects.filter(pk=second_look.pk).update(**{field: altered_values[field]})
     appendonly.install_append_only_triggers()
 
-    assert [finding.what for finding in list_findings()] == ["这一小时的查阅记录被改动过"]
+    assert [finding.what for finding in list_findings()] == ["该时段的查阅记录被改动过"]
 
 
 def test_verify_finds_a_removed_look_and_a_slipped_in_one(now):
@@ -145,7 +145,7 @@ def test_verify_finds_a_removed_look_and_a_slipped_in_one(now):
     appendonly.remove_append_only_triggers()
     second_look.delete()
 
-    assert any("现在有 1 条" in finding.what for finding in list_findings())
+    assert any("现有 1 条" in finding.what for finding in list_findings())
 
     # Another look takes the place of the second one, whose instance lost its pk in `delete`.
     Look.objects.create(pk=second_look.pk or 2, subject=uuid4(), field="phone", purpose="p", viewer="v", at=now)
@@ -164,7 +164,7 @@ def test_verify_finds_a_chain_cut_short_and_one_rewritten_whole(now):
     LookSeal.objects.order_by("-seq").first().delete()
     appendonly.install_append_only_triggers()
 
-    assert [finding.what for finding in list_findings()] == ["查阅记录的末尾不对，可能被截短"]
+    assert [finding.what for finding in list_findings()] == ["查阅记录末尾异常，可能被截断"]
 
     # The chain's head is set back to match.
     last_seal = LookSeal.objects.order_by("-seq").first()

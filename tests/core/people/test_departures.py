@@ -190,7 +190,7 @@ def test_verify_finds_a_card_that_outlived_its_person(world, chair, by_and_now):
     actions.record_departure(person=world.li, **by_and_now)
     Card.objects.update(revoked_at=None)
     assert filter_resident_findings(checks.run_integrity_checks()) == [
-        "已迁出或去世，access.Card.person 里还有没结束的记录"
+        "已迁出或去世，但 access.Card.person 中仍有未结束的记录"
     ]
 
 

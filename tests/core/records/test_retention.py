@@ -242,7 +242,7 @@ def test_a_tombstone_the_register_does_not_know_is_found(town):
     LookTombstone.objects.create(seal=seal, first_id=1, last_id=seal.last_id, looks=right_hash, at=NOW)
     Look.objects.all().delete()
 
-    assert [finding.what for finding in list_findings()] == ["这一小时的查阅记录缺失，台账中没有到期删除的记录"]
+    assert [finding.what for finding in list_findings()] == ["该时段的查阅记录缺失，台账中没有到期删除的记录"]
 
 
 def test_a_tombstone_with_another_hash_is_found(town):
@@ -251,7 +251,7 @@ def test_a_tombstone_with_another_hash_is_found(town):
     LookTombstone.objects.create(seal=seal, first_id=1, last_id=seal.last_id, looks="0" * 64, at=NOW)
     Look.objects.all().delete()
 
-    assert "这一小时的查阅记录被改动过" in [finding.what for finding in list_findings()]
+    assert "该时段的查阅记录被改动过" in [finding.what for finding in list_findings()]
 
 
 def test_what_was_tampered_with_is_evidence_and_stays(town):

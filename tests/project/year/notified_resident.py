@@ -14,8 +14,8 @@ HOUR = r"(上午|中午|下午|晚上)?(\d+)点(半|\d+分)?"  # 下午3点半: 
 DAY = r"\d+月\d+日"
 # A day with its time or times (3月10日15:00-16:00), or a span of days (3月10日-3月12日).
 ONE_DATE = rf"{DAY}(?:\d+:\d\d(?:-\d+:\d\d)?|-{DAY})?"
-# A weekly series of these (3月10日15:00起每星期，到4月7日为止), or a list (3月10日15:00、3月11日15:00).
-DATES = rf"(?:{ONE_DATE}起每星期，到{DAY}为止|{ONE_DATE}(?:[、或]{ONE_DATE})*)"
+# A weekly series of these (3月10日15:00起每周一次，至4月7日止), or a list (3月10日15:00、3月11日15:00).
+DATES = rf"(?:{ONE_DATE}起每周一次，至{DAY}止|{ONE_DATE}(?:[、或]{ONE_DATE})*)"
 PLACE = r"[^，。；]+"
 
 
@@ -75,7 +75,7 @@ def _read_date(text: str, place: str) -> Date:
 
 def _read_dates_in(text: str, place: str = "") -> list[Date]:
     """Return each date of a list or of a weekly series, as `DATES` matches them."""
-    first_text, weekly, last_text = text.partition("起每星期，到")
+    first_text, weekly, last_text = text.partition("起每周一次，至")
     if not weekly:
         return [_read_date(date_text, place) for date_text in re.findall(ONE_DATE, text)]
 

@@ -36,7 +36,7 @@ def _describe_unpaired_residents(scope: SummaryScope) -> SummaryPart:
     )
     unpaired_count = assessments.exclude(person__in=Pair.objects.filter(state__in=OPEN).values("person")).count()
     return SummaryPart(
-        SummaryTopic.VISITS, problems=join_counted_clauses((unpaired_count, "目前还有{}名需要帮扶的居民没有结对"))
+        SummaryTopic.VISITS, problems=join_counted_clauses((unpaired_count, "目前还有{}名需要帮扶的居民尚未结对"))
     )
 
 

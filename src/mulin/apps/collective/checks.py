@@ -79,7 +79,7 @@ def _list_approvals_without_exact_motion() -> Iterator[Finding]:
             if not was_approved_on_own_motion:
                 title = Thread.objects.filter(number=resolution).values_list("title", flat=True).first()
                 message = (
-                    f"凭决议 {resolution}（“{title}”）记为通过，表决的不是本草案的表决案。请核对该决议是否表示同意"
+                    f"已依据决议 {resolution}（“{title}”）登记为通过，但表决事项并非本草案。请核对该决议是否同意本草案"
                 )
                 yield Finding(number, message)
 

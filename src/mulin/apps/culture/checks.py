@@ -83,7 +83,7 @@ def _find_wrong_lottery_results(activity: Activity, tickets: Sequence[sample.Tic
         jumped_queue = sign_up.state == State.IN and not has_earned_seat
         is_winner_waiting = won and sign_up.state == State.WAITING
         if jumped_queue or is_winner_waiting or sign_up.rank != drawn_rank:
-            yield f"报名号 {sign_up.code} 的结果与重新计算的不一致"
+            yield f"报名号 {sign_up.code} 的抽签结果与复核结果不一致"
 
 
 def _find_lottery_inconsistencies(activity: Activity, registered: RegisteredActivity) -> Iterator[str]:
@@ -129,12 +129,12 @@ def _find_activity_inconsistencies(
         for occasion in occasions
     }
     if stored_occasions != registered.occasions:
-        yield "活动的场次和台账不一致"
+        yield "活动场次与台账不一致"
 
     for occasion in occasions:
         named_count = vars(occasion)["named"]  # annotated in `_verify_activities`
         if occasion.came != named_count + occasion.guests:  # `guests` were counted without names
-            yield f"第 {occasion.order} 场的点名册和台账里的人数不一致"
+            yield f"第 {occasion.order} 场点名册的人数与台账不一致"
 
     if activity.places:
         yield from _find_lottery_inconsistencies(activity, registered)

@@ -122,10 +122,10 @@ def _find_disruptive_festival_change(
 
 def _build_festival_change_warning(cause: Cause, part: Activity, festival: Activity, when: str) -> Obstacle:
     if cause == Cause.FESTIVAL_DAY:
-        news = f"有变动，{when}的本项目是否举办尚未确定"
+        news = f"有变动，本项目{when}是否举办尚未确定"
         short = f"{when}可能取消，请先致电"
     else:
-        news = f"时间有调整，{when}的本项目具体时间尚未确定"
+        news = f"时间有调整，本项目{when}的具体时间尚未确定"
         short = f"{when}时间未定，请先致电"
     text = f"“{part.title}”：“{festival.title}”{news}。前往前请先致电社区。"
     return Obstacle(cause, MessageWording(text, ShortMessage(short, title=part.title)))

@@ -68,7 +68,7 @@ def _notify_leader_of_lost_helper(work: DepartureContext, activity: Activity, si
     if leader is None and activity.parent:
         leader = activity.parent.leader
     shift_text = f"“{activity.title}”：{format_spoken_time(shift.starts_at)}的场次"
-    text = f"{shift_text}有一名志愿者退出，需要补人。"
+    text = f"{shift_text}有一名志愿者退出，需安排替补。"
     undo_text = f"{shift_text}，该志愿者仍会参加。"
     work.notify_affected([leader] if leader else [], text, undone=undo_text, subject=str(sign_up.uuid))
 
@@ -172,7 +172,7 @@ def _report_restored_sign_up(
             text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。"
     elif was_place_given_away:
         work.add_warning(_("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。") % details)
-        text = "很抱歉，因登记有误，您的名额已给他人。您现排在候补第一位，有空位会立即通知您。"
+        text = "很抱歉，因登记有误，您的名额已转给他人。您现排在候补第一位，有空位会立即通知您。"
     elif missed_draw:
         work.add_warning(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % details)
         text = "很抱歉，因登记有误，您未能参加抽签。您已列入候补，如有名额空出会通知您。"

@@ -39,9 +39,9 @@ def _verify_meeting_proceedings() -> Iterator[int | Finding]:
     def describe_mismatches(meeting: Meeting, entries: list[EntryData]) -> Iterator[str]:
         _state, room = room_rules.compute_meeting_and_room_states(entries)
         for part in projection.list_meeting_room_mismatches(meeting, room, rows):
-            yield f"会场和台账不一致：{part}"
+            yield f"会议现场记录与台账不一致：{part}"
         if series_uuids.get(meeting.pk, "") != room.series:
-            yield "三会和台账不一致"
+            yield "“三会”记录与台账不一致"
 
     for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__in=list(meetings))):
         yield from report_thread_differences(
@@ -55,7 +55,7 @@ def _describe_resolution_faults(resolution: Resolution | None, entries: list[Ent
         yield "台账中有该决议，但决议记录缺失"
     else:
         for part in resolution_transaction.list_resolution_mismatches(resolution, state):
-            yield f"决议和台账不一致：{part}"
+            yield f"决议与台账不一致：{part}"
 
 
 def _verify_resolutions() -> Iterator[int | Finding]:

@@ -106,7 +106,7 @@ def _write_meeting_story_opening(page: MeetingPage, day_text: str, kind: str) ->
         meeting.thread.number,
         f"会议通知上写着：“{notice}”{day_text}，{attendee_count}人来到{location}参加会议{units_clause}。",
         f"{day_text}，{kind}在{location}召开，{attendee_count}人参加{units_clause}。会前的通知写道：“{notice}”",
-        f"“{notice}”看到这份通知，{day_text}，{attendee_count}人来到{location}参加会议{units_clause}。",
+        f"“{notice}”{day_text}，{attendee_count}人应邀来到{location}参加会议{units_clause}。",
     )
 
 

@@ -23,7 +23,7 @@ def _verify_diary_entries() -> Iterator[int | Finding]:
         yield Finding(f"日记 {entry.uuid}", "记录时间晚于接收时间")
 
     for issue in DiaryThing.objects.filter(way__in=WITH_DAY, due_on=None).select_related("entry"):
-        yield Finding(f"日记 {issue.entry.uuid}", "限期督办没有期限")
+        yield Finding(f"日记 {issue.entry.uuid}", "限期督办事项未设期限")
 
     for link in DiaryVoice.objects.select_related("entry", "voice__thread").iterator():
         if link.voice.channel != Channel.DIARY or link.voice.recorded_by != link.entry.author:

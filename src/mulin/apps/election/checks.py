@@ -30,7 +30,7 @@ def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator
     handovers = Custody.objects.filter(box__election=file.row, vote=vote.number).select_related("box")
     handover_digests = tuple(map(compute_ballot_box_custody_digest, handovers))
     if handover_digests != vote.custody:
-        yield f"第 {vote.number} 次投票的票箱交接记录和台账不一致"
+        yield f"第 {vote.number} 次投票的票箱交接记录与台账不一致"
 
     stored_tables = {table.order: table for table in file.row.tables.filter(vote=vote.number)}
     changed_orders = []
@@ -43,12 +43,12 @@ def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator
             changed_orders.append(order)
 
     if changed_orders:
-        yield from (f"第 {vote.number} 次投票第 {order} 桌录的票被改动过" for order in changed_orders)
+        yield from (f"第 {vote.number} 次投票第 {order} 桌录入的选票被改动过" for order in changed_orders)
         return
 
     # A pile holds the published totals of one counting table, or of several small tables pooled.
     if any(count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles):
-        yield f"第 {vote.number} 次投票重新合计，与公布的票数不一致"
+        yield f"第 {vote.number} 次投票重新合计的票数与公布的不一致"
 
 
 def _have_candidates_changed(file: ElectionFile) -> bool:
@@ -81,11 +81,11 @@ def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
 
     has_voter_register = election.listed_on and not state.rules.by_meeting
     if has_voter_register and election.voters.count() != state.voter_list_length:
-        yield "选民的人数和台账不一致"
+        yield "选民人数与台账不一致"
 
     voters_with_proxy = election.voters.exclude(holder=None)
     if voters_with_proxy.count() != state.proxies:
-        yield "委托的件数和台账不一致"
+        yield "委托投票件数与台账不一致"
 
     if _have_candidates_changed(file):
         yield "候选人、承诺或当选人员与台账不一致"

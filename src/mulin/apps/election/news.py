@@ -38,8 +38,8 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         day = file.state.day
         winners = _list_winner_descriptions(file)
         paragraphs = [
-            f"{day.month}月{day.day}日，{file.row.group.name}换届，当众唱票计票。",
-            f"有选举权的{first_vote.entitled}人，发出选票{first_vote.papers.issued}张，收回{first_vote.papers.returned}张。",
+            f"{day.month}月{day.day}日，{file.row.group.name}举行换届选举，公开唱票、计票。",
+            f"有选举权的共{first_vote.entitled}人，发出选票{first_vote.papers.issued}张，收回{first_vote.papers.returned}张。",
             f"当选人员：{'、'.join(winners)}。",
         ]
         for candidate in schedule.list_candidate_rows(file):
@@ -50,7 +50,7 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         yield news.Story(
             key=f"election:{file.number}",
             section=news.TALKS,
-            title=f"{file.row.group.name}选出新一届",
+            title=f"{file.row.group.name}完成换届选举",
             text=tuple(paragraphs),
             weight=8,
             place_path=file.row.place.path,

@@ -21,7 +21,7 @@ def _verify_governance_records() -> Iterator[int | checks.Finding]:
         record = MODELS_BY_THREAD_KIND[thread.kind].objects.filter(thread=thread).first()
         entries = load_thread_entries(thread)
         if record is None or not entries or record.facts() != entries[-1].payload:
-            yield checks.Finding(thread.number, f"{thread.title}和台账不一致")
+            yield checks.Finding(thread.number, f"{thread.title}与台账不一致")
         yield 1  # one more record checked
 
 

@@ -26,7 +26,7 @@ def _list_case_register_mismatches(thread: Thread) -> Iterator[str]:
     # An entry holds a private text only as the UUID of its `Sealed` row.
     text_uuids = [entry.payload["text"]["sealed"] for entry in entries if "text" in entry.payload]
     if case is None or not _case_matches_entries(case, state, text_uuids):
-        yield "调解卷宗和台账不一致"
+        yield "调解卷宗与台账不一致"
 
 
 def _verify_mediation_cases() -> Iterator[int | checks.Finding]:

@@ -54,10 +54,10 @@ def _build_facility_changes_news_piece(span: NewsPeriod) -> Iterator[Story]:
     if lines:
         changes = []
         if opened_facilities:
-            changes.append(f"新登记{format_chinese_count(len(opened_facilities))}处")
+            changes.append(f"新登记设施{format_chinese_count(len(opened_facilities))}处")
         if closed_facilities:
-            changes.append(f"关闭{format_chinese_count(len(closed_facilities))}处")
-        title = "家门口" + "，".join(changes)
+            changes.append(f"关闭设施{format_chinese_count(len(closed_facilities))}处")
+        title = "，".join(changes)
         yield Story(
             key="facilities", section=NEARBY, title=title, text=tuple(lines), weight=5, link=reverse("nearby:where")
         )

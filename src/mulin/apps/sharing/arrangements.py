@@ -271,7 +271,7 @@ def _find_reservation_obstacle(
         return None
 
     if not open_days.is_open_on(loan.station.facility, fetch_on):
-        text = f"{station_name}到{format_chinese_date(first_day)}都不开放，您预约的“{title}”无法领取，请来电改约。"
+        text = f"{station_name}截至{format_chinese_date(first_day)}均不开放，您预约的“{title}”无法领取，请来电改约。"
         return Obstacle(Cause.STATION_SHUT, _build_obstacle_message(text, "当天不开放，请来电改约", title))
 
     return None

@@ -30,7 +30,7 @@ def _verify_loans() -> Iterator[int | Finding]:
     holds_copy = Q(state__in=HOLDING_STATES, copy__isnull=False)
     copy_is_in_stock = Q(copy__state__in=(Copy.State.KEPT, Copy.State.BROKEN))
     fault_conditions = {
-        "已借出或已预留，但未记录是哪一件": Q(copy=None) & needs_copy,
+        "已借出或已预留，但未记录具体馆藏": Q(copy=None) & needs_copy,
         "所借的馆藏不属于该条目": Q(copy__isnull=False) & ~Q(copy__item=F("item")),
         "在借的馆藏同时记为遗失、剔除或运送中": holds_copy & ~copy_is_in_stock,
         "有书在架，但读者仍在排队": Q(Exists(free_copies), state=State.ASKED) & is_book,

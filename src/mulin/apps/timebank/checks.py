@@ -20,7 +20,7 @@ from mulin.engines.ledger import audit
 
 CHAIN = "hours"
 FINDING_TEXTS = {
-    "gap": "缺了一行",
+    "gap": "缺少一条记录",
     "hash": "内容被改动过",
     "balance": "余额不连续",
     "stored": "账户余额与账本不一致",

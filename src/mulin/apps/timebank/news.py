@@ -72,7 +72,7 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
             f"自上期至{today}，{helpers}位邻居提供志愿服务{sums['times']}次，共{total}，均已记入爱心储蓄卡。",
             f"截至{today}，爱心储蓄卡本期新增{total}，来自{helpers}位邻居的{sums['times']}次志愿服务。",
         ),
-        f"最多的几项服务是：{top_services_text}。存下的时长，今后自己需要帮助时可以使用。",
+        f"次数最多的服务有：{top_services_text}。存下的时长，今后自己需要帮助时可以使用。",
         *_describe_rejected_and_unmet_help(span),
         *_write_thanks_to_helpers(span),
         *_describe_latest_ledger_hash(),

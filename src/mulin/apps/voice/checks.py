@@ -27,7 +27,7 @@ def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterato
         *speaker_marks.find_evaluator_flag_mismatches(matter, state),
     )
     for mismatch in mismatches:
-        yield f"事项和台账不一致：{mismatch}"
+        yield f"事项与台账不一致：{mismatch}"
 
 
 def _verify_matters() -> Iterator[int | Finding]:

@@ -60,13 +60,13 @@ def _list_open_petitions(viewer: Viewer, _now: datetime) -> QuerySet[Petition]:
 def _find_petition_mismatches(petition: Petition, entries: list[EntryData]) -> Iterator[str]:
     state = rules.compute_petition_state_from_entries(entries)
     if (petition.stage, petition.due_on) != (state.stage, state.due_on):
-        yield "信访事项和台账不一致"
+        yield "信访事项与台账不一致"
 
 
 def _verify_petitions() -> Iterator[int | Finding]:
     petitions = {petition.voice.thread_id: petition for petition in Petition.objects.select_related("voice__thread")}
     if len(petitions) != Entry.objects.filter(verb=rules.RECEIVED).count():
-        yield Finding("信访", "信访事项的件数和台账不一致")
+        yield Finding("信访", "信访事项件数与台账不一致")
 
     petition_entries = Entry.objects.filter(thread__in=Petition.objects.values("voice__thread"))
     for thread_id, entries in group_entries_by_thread(petition_entries):

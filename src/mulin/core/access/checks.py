@@ -31,9 +31,9 @@ def _verify_seal(
         seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks_hash
     )
     if count != seal.count:
-        yield Finding(location, f"这一小时封存时有 {seal.count} 条查阅记录，现在有 {count} 条")
+        yield Finding(location, f"该时段封存时有 {seal.count} 条查阅记录，现有 {count} 条")
     elif canon.compute_chain_hash(seal.previous, hash_input) != seal.hash:
-        yield Finding(location, "这一小时的查阅记录被改动过")
+        yield Finding(location, "该时段的查阅记录被改动过")
     yield count
 
 
@@ -63,12 +63,12 @@ def _verify_access_log() -> Iterator[int | Finding]:
     stored_seq = chain.seq if chain else 0
     stored_head = chain.head if chain else canon.GENESIS
     if stored_seq != seq or stored_head != head:
-        yield Finding("查阅记录", "查阅记录的末尾不对，可能被截短")
+        yield Finding("查阅记录", "查阅记录末尾异常，可能被截断")
 
     for day in Day.objects.order_by("date"):
         sealed_head = json.loads(day.heads).get(CHAIN)
         if sealed_head and heads_by_seq.get(sealed_head["seq"]) != sealed_head["head"]:
-            yield Finding(day.date.isoformat(), f"{day.date} 封存的查阅记录，已被改动")
+            yield Finding(day.date.isoformat(), f"{day.date} 封存的查阅记录已被改动")
 
 
 def _verify_access_log_tombstone(
@@ -76,11 +76,11 @@ def _verify_access_log_tombstone(
 ) -> Iterator[Finding]:
     """Yield a finding if access log rows marked as deleted still exist, or went unrecorded or too early."""
     if remaining_count:
-        yield Finding(location, "这一小时的查阅记录已登记到期删除，但仍存在")
+        yield Finding(location, "该时段的查阅记录已登记到期删除，但仍存在")
     if deleted_at is None:
-        yield Finding(location, "这一小时的查阅记录缺失，台账中没有到期删除的记录")
+        yield Finding(location, "该时段的查阅记录缺失，台账中没有到期删除的记录")
     elif deleted_at < seal.hour + MINIMUM_RETENTION:
-        yield Finding(location, "这一小时的查阅记录未满六个月即被删除")
+        yield Finding(location, "该时段的查阅记录未满六个月即被删除")
 
 
 def _load_access_log_deletion_times() -> dict[int, datetime]:
@@ -112,7 +112,7 @@ def _verify_role_grants() -> Iterator[int | Finding]:
         is_ended = grant.ended_at is not None
         is_recorded_as_ended = str(grant.uuid) in ended_uuids
         if recorded_grant is None:
-            yield Finding(location, "这项授权在台账里没有记录")
+            yield Finding(location, "台账中没有该授权的记录")
         elif recorded_grant != build_grant_payload(grant):
             yield Finding(location, "该授权与台账不一致")
         elif is_ended != is_recorded_as_ended:

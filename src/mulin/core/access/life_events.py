@@ -57,7 +57,7 @@ def _hand_over_work_login(work: DepartureContext, login: Login) -> None:
             disable_login(login, by=SYSTEM, now=work.now)
             work.add_undo_note(login.pk)
 
-    task_text = "工作账号，请核实是否停用、由谁接手" if login.is_active else "工作账号已停用，请安排别人接手"
+    task_text = "工作账号，请核实是否停用、由谁接手" if login.is_active else "工作账号已停用，请安排他人接手"
     work.open_vacancy(
         f"login:{login.uuid}",
         task_text,

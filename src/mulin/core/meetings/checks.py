@@ -20,7 +20,7 @@ def _describe_meeting_mismatches(meeting: Meeting | None, entries: list[EntryDat
         return
 
     for mismatch in list_meeting_register_mismatches(meeting, state):
-        yield f"会议和台账不一致：{mismatch}"
+        yield f"会议与台账不一致：{mismatch}"
 
 
 def _verify_meetings() -> Iterator[int | Finding]:

@@ -162,7 +162,7 @@ def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState
     if _format_uuid_or_empty(meeting.convenor) != state.convenor:
         yield "召集人"
     if meeting.place_path != state.place:
-        yield "地方"
+        yield "所属区域"
 
     stored_items = {item.order: _build_agenda_item_columns(item) for item in meeting.agenda.all()}  # type: ignore[arg-type]
     replayed_items = {order: _build_agenda_item_columns(item) for order, item in state.items.items()}
@@ -192,7 +192,7 @@ def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState
 def _list_roll_invite_minutes_mismatches(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
     stored_roll = {str(line.uuid): rules.RollLineState(line.capacity, line.affected) for line in meeting.roll.all()}
     if stored_roll != dict(state.roll):
-        yield "应到的名单"
+        yield "应到人员名单"
 
     stored_invitations = {
         str(invitation.uuid): rules.InvitationState(
@@ -209,7 +209,7 @@ def _list_roll_invite_minutes_mismatches(meeting: Meeting, state: rules.MeetingS
     stored_hashes = {minutes.version: hash_minutes_text(minutes.text) for minutes in meeting.minutes.all()}
     replayed_hashes = (*state.minutes.earlier, state.minutes.sha256) if state.minutes else ()
     if stored_hashes != dict(enumerate(replayed_hashes, start=1)):
-        yield "纪要的文字"
+        yield "纪要内容"
 
     stored_objections = {
         str(objection.uuid): rules.ObjectionState(

@@ -170,7 +170,7 @@ def _format_time_slot_list(slots: Sequence[Slot], format_slot: Callable[[Slot], 
     )
     if is_weekly and len(slots) > LISTED_AT_MOST and not are_alternatives:
         last_day = slots[-1].starts.astimezone(ZONE).date()
-        return f"{format_slot(slots[0])}起每星期，到{format_chinese_date(last_day)}为止"
+        return f"{format_slot(slots[0])}起每周一次，至{format_chinese_date(last_day)}止"
     return _join_unique_texts("或" if are_alternatives else "、", map(format_slot, slots))
 
 

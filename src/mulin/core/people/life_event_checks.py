@@ -64,11 +64,11 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
 
     for link in life_events.list_person_links():  # a link is a foreign key to a person
         for uuid in _find_departed_people_with_active_rows(link, now):
-            finding = _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录")
+            finding = _build_person_integrity_finding(uuid, f"已迁出或去世，但 {link.key} 中仍有未结束的记录")
             yield finding, uuid in uuids_with_departure_row
 
         for uuid in _find_merged_people_with_duplicate_rows(link, now):
-            finding = _build_person_integrity_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录")
+            finding = _build_person_integrity_finding(uuid, f"档案合并后，{link.key} 中仍有两条重复记录")
             yield finding, uuid in deduplicated_uuids
 
 
@@ -84,7 +84,7 @@ def _verify_departures_and_merges() -> Iterator[int | Finding]:
 def _list_faults_from_older_versions() -> Iterator[Finding]:
     for finding, is_fault in _find_departure_and_merge_problems():
         if not is_fault:
-            yield Finding(finding.where, f"{finding.what}（早先的版本留下的）")
+            yield Finding(finding.where, f"{finding.what}（旧版本遗留）")
 
 
 def register_checks() -> None:

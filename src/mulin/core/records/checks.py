@@ -119,7 +119,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
     stored_seq = chain.seq if chain else 0
     stored_head = chain.head if chain else canon.GENESIS
     if stored_seq != seq or stored_head != head:
-        yield Finding("台账", f"台账末尾异常：应有 {stored_seq} 条，实有 {seq} 条；可能被截短")
+        yield Finding("台账", f"台账末尾异常：应有 {stored_seq} 条，实有 {seq} 条；可能被截断")
 
 
 def _verify_daily_checksums() -> Iterator[int | Finding]:
@@ -137,7 +137,7 @@ def _verify_daily_checksums() -> Iterator[int | Finding]:
 
         last_seq = last_entry["seq"] if last_entry else 0  # 0: there was no entry yet
         if last_seq and hashes_by_seq.get(last_seq) != last_entry["head"]:
-            yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {last_seq} 条，已被改动")
+            yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {last_seq} 条已被改动")
         yield 1
 
 
@@ -171,14 +171,14 @@ def _verify_sealed_texts() -> Iterator[int | Finding]:
 
 def _verify_append_only_triggers() -> Iterator[int | Finding]:
     for name in appendonly.list_missing_triggers():
-        yield Finding(name, f"数据库里少了保护锁 {name}：运行 mulin migrate 可以装回")
+        yield Finding(name, f"数据库缺少保护锁 {name}，请运行 mulin migrate 恢复")
     yield 1
 
 
 def _verify_threads_have_entries() -> Iterator[int | Finding]:
     empty_threads = Thread.objects.annotate(entry_count=Count("entries")).filter(entry_count=0)
     for number in empty_threads.values_list("number", flat=True):
-        yield Finding(number, f"{number} 在台账里没有任何条目")
+        yield Finding(number, f"{number} 在台账中没有任何记录")
     yield 1
 
 

@@ -17,4 +17,4 @@ def verify_attachment_files() -> Iterator[Finding]:
         is_missing_or_changed = sizes.get(path) != size
         # The row is looked up again because the attachment may have been erased since `rows` was read.
         if is_missing_or_changed and Attachment.objects.filter(path=path).exists():
-            yield Finding(number, f"附件 {path} 不见了或者不是原样，请从备份里找回")
+            yield Finding(number, f"附件 {path} 缺失或已被改动，请从备份中恢复")

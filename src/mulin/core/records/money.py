@@ -215,11 +215,11 @@ def _verify_money_lines() -> Iterator[int | checks.Finding]:
         if row.receipt is None and facts.get("receipt") in removed_files:
             facts["receipt"] = ""
         if (number, facts) != (row.thread.number, _build_money_payload(row)):
-            yield checks.Finding(row.thread.number, f"{row.day} 的一笔收支和台账对不上")
+            yield checks.Finding(row.thread.number, f"{row.day} 的一笔收支与台账不一致")
         yield 1  # one more row examined
 
     for number, facts in unmatched.values():
-        yield checks.Finding(number, f"台账记着 {facts['day']} 的一笔收支，如今不见了")
+        yield checks.Finding(number, f"台账中有 {facts['day']} 的一笔收支，但收支记录缺失")
 
 
 def register_money_checks_and_text() -> None:

@@ -39,7 +39,7 @@ def _verify_takedowns() -> Iterator[int | Finding]:
         if recorded_digest != compute_sha256(mask.payload):
             yield Finding(entry.thread.number, f"第 {entry.seq} 条显示的内容与隐去记录不一致")
         elif not differs_only_in_text(json.loads(entry.payload), json.loads(mask.payload)):
-            yield Finding(entry.thread.number, f"第 {entry.seq} 条被隐去的不只是文字")
+            yield Finding(entry.thread.number, f"第 {entry.seq} 条记录除文字外，另有内容被改动")
         yield 1  # progress: one mask is checked
 
     for seq, digest in recorded_masks.items():  # those left have no stored mask

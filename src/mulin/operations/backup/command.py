@@ -59,7 +59,7 @@ def _print_recovery_key() -> int:
     from django.conf import settings
 
     print_line(recovery_key.derive_recovery_key(settings.SECRET_KEY))
-    print_line("请抄在纸上，和备份分开保管。 Keep it on paper, apart from the backups.")
+    print_line("请抄写在纸上，与备份分开保管。 Keep it on paper, apart from the backups.")
     print_line(recovery_key.LOST_WITHOUT_KEY)
     return DONE
 
@@ -143,7 +143,8 @@ def _print_backup_summary(backup: BackupResult, backup_folder: BackupFolder) -> 
     default_set = backup_folder.list_complete_sets()[-1]  # the one that `mulin restore` would take
     if default_set != backup.folder:
         print_line(
-            f"! {default_set.name} 的台账比本次备份长，默认会恢复它；如属有意回退，请移走该备份及其密钥文件。\n"
+            f"! 备份 {default_set.name} 的台账记录多于本次备份，恢复时将默认使用该备份；"
+            "如属有意回退，请移走该备份及其密钥文件。\n"
             "  That set has a longer register and is restored by default; if you went back on purpose, move it away."
         )
 
@@ -170,7 +171,8 @@ def run_restore_drill_command(args: argparse.Namespace) -> int:
     print_line(f"{drill.name} · {drill.seconds:.1f} s · {', '.join(drill.checked)}")
     if drill.checked == (restore_drill.PARTS,) and drill.passed:
         print_line(
-            "加密备份仅校验了字节；完整演练需 --identity。 Only bytes were checked; give --identity for the rest."
+            "加密备份仅校验了文件完整性；完整演练需提供 --identity。 "
+            "Only bytes were checked; give --identity for the rest."
         )
     for problem in drill.wrong:
         print_error(problem)

@@ -162,11 +162,11 @@ def _unpack_newest_set(source: Path, scratch: Path, only: Container[str] | None)
                 if only is None or PurePosixPath(member.name).name in only:
                     _extract_tar_member(archive, member, target)
     except (tarfile.TarError, EOFError, OSError) as error:
-        raise Unusable(f"{source.name} 不是完好的备份包。 This is not a complete backup archive.") from error
+        raise Unusable(f"{source.name} 不是完整的备份包。 This is not a complete backup archive.") from error
 
     set_folders = [path.parent for path in sorted(target.rglob(MANIFEST))]
     if not set_folders:
-        raise Unusable(f"{source.name} 里没有备份。 There is no finished backup in this archive.")
+        raise Unusable(f"{source.name} 中没有备份。 There is no finished backup in this archive.")
 
     def get_rank(folder: Path) -> order.BackupRank:
         _installation, rank = order.read_sort_key_from_manifest(folder / MANIFEST)

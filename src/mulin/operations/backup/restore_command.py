@@ -136,7 +136,7 @@ def _restore_into_home(
         _print_result(plan)
     else:
         print_error(
-            f"恢复的内容和备份不一致，未启用，已移至 {plan.home}/faulty。 It differs from the backup: put aside."
+            f"恢复的内容与备份不一致，未启用，已移至 {plan.home}/faulty。 It differs from the backup: put aside."
         )
     return status
 

@@ -123,7 +123,8 @@ def fit(found: OpenedBackup, keys: KeysFile) -> None:
         raise Unusable("密钥文件属于其他街道，与备份不匹配。 These keys belong to another installation.")
     if not _is_keys_file_recent_enough(keys, manifest):
         raise Unusable(
-            "密钥文件比备份旧，会把后来的原话当成已删除。请用最新的。 The keys are older than the set: use the newest."
+            "密钥文件早于备份，此后的原话会被视为已删除。请使用最新的密钥文件。 "
+            "The keys are older than the set: use the newest."
         )
 
 
@@ -144,7 +145,7 @@ def _require_compatible_backup_set(backup: OpenedBackup) -> None:
 
     if backup.manifest.engine != connection.vendor:
         raise Unusable(
-            f"这份备份是 {backup.manifest.engine} 的，须恢复到同类数据库，之后可用 mulin move 迁移。 "
+            f"该备份来自 {backup.manifest.engine}，须恢复到同类数据库，之后可用 mulin move 迁移。 "
             "Restore into the same kind of database; mulin move carries it to the other kind."
         )
 
@@ -324,7 +325,7 @@ def _compare_restore_with_manifest(backup: OpenedBackup) -> Iterator[str]:
             cursor.execute(f'SELECT COUNT(*) FROM "{table}"')  # noqa: S608 - names of the manifest that are there
             actual = cursor.fetchone()[0]
             if actual != expected:
-                yield f"{table}：应有 {expected} 行，恢复出 {actual} 行。 {expected} rows expected, {actual} restored."
+                yield f"{table}：应有 {expected} 行，实有 {actual} 行。 {expected} rows expected, {actual} restored."
 
         cursor.execute("SELECT name, seq, head FROM records_chain")
         heads = {name: [sequence, head] for name, sequence, head in cursor.fetchall()}

@@ -146,7 +146,7 @@ def read_age_encryption_private_key(path: Path) -> pyrage.x25519.Identity:
         key_line = next(line.strip() for line in lines if line.startswith("AGE-SECRET-KEY"))
         return pyrage.x25519.Identity.from_str(key_line)
     except (OSError, UnicodeDecodeError, StopIteration, pyrage.IdentityError) as error:
-        raise Unusable(f"{path} 里没有 age 私钥。 No age identity in this file.") from error
+        raise Unusable(f"{path} 中没有 age 私钥。 No age identity in this file.") from error
 
 
 def write_backup_part(path: Path, plain: Iterable[bytes], recipient: pyrage.x25519.Recipient | None) -> tuple[int, str]:

@@ -80,7 +80,7 @@ def _check_identity_number_keys() -> Iterator[Finding]:
         yield Finding(
             WARNING, "identity-key", f"{lost_count} 个身份证号无法读取：设置中缺少对应的密钥。",
             f"{lost_count} identity numbers cannot be read: the key they were encrypted under is not in the settings.",
-            "请把原来的 MULIN_SECRET_KEY 放进 MULIN_SECRET_KEY_FALLBACKS；如无法找回，请社区重新导入号码。",
+            "请将原 MULIN_SECRET_KEY 填入 MULIN_SECRET_KEY_FALLBACKS；如无法找回，请社区重新导入号码。",
             "Put the former MULIN_SECRET_KEY into MULIN_SECRET_KEY_FALLBACKS; if it is lost, import the numbers again.",
         )  # fmt: skip
 
@@ -96,8 +96,8 @@ def _check_identity_number_keys() -> Iterator[Finding]:
 def _check_no_demo_data() -> Iterator[Finding]:
     if settings.PRODUCTION and demo_marker.find_demo_marker():
         yield Finding(
-            UNSAFE, "demo", "正式运行的数据库里是演示数据。", "The database holds the demo.",
-            "请另建一个空的数据库。", "Begin with an empty one.",
+            UNSAFE, "demo", "正式环境的数据库中存放的是演示数据。", "The database holds the demo.",
+            "请另建空数据库。", "Begin with an empty one.",
         )  # fmt: skip
 
 
@@ -121,7 +121,7 @@ def _check_table_ownership() -> Iterator[Finding]:
         yield Finding(
             UNSAFE, "owner", f"程序使用的数据库账号是 {len(owned)} 张表的所有者，可解除台账的保护锁。",
             f"The application's role owns {len(owned)} tables and could take the locks away.",
-            "请把表交给另一个账号，写进 MULIN_MIGRATE_URL，再运行 mulin migrate；见 docs/guide/operator.md。",
+            "请将表的所有者改为其他账号，并填入 MULIN_MIGRATE_URL，再运行 mulin migrate；见 docs/guide/operator.md。",
             "Give them to another role, name it in MULIN_MIGRATE_URL, run `mulin migrate`; see docs/guide/operator.md.",
         )  # fmt: skip
 

@@ -116,7 +116,7 @@ def _check_production_mode() -> Iterator[Finding]:
 
     if not settings.PRODUCTION:
         yield Finding(
-            UNSAFE, "mode", f"运行方式是 {settings.MULIN_MODE}，不是正式运行。", f"The mode is {settings.MULIN_MODE}.",
+            UNSAFE, "mode", f"当前为 {settings.MULIN_MODE} 模式，非正式运行。", f"The mode is {settings.MULIN_MODE}.",
             "正式运行请设 MULIN_MODE=production。", "For real work set MULIN_MODE=production.",
         )  # fmt: skip
 
@@ -129,7 +129,7 @@ def _check_secret_key(key: str, name: str) -> Iterator[Finding]:
         yield Finding(
             UNSAFE, "key", f"{name} 太短或太简单，会危及回执和登录的安全。",
             f"{name} is short or simple; slips and sessions rest on it.",
-            f"请换成随机的：{command}；旧的放进 MULIN_SECRET_KEY_FALLBACKS，已发的回执仍可使用。",
+            f"请改用随机密钥：{command}；将旧密钥填入 MULIN_SECRET_KEY_FALLBACKS，已发的回执仍可使用。",
             f"Make a random one: {command}; name the old one in MULIN_SECRET_KEY_FALLBACKS, so that slips stay good.",
         )  # fmt: skip
 
@@ -146,7 +146,7 @@ def _check_hosts_and_https() -> Iterator[Finding]:
         yield Finding(
             WARNING, "https", "未启用 HTTPS，密码和反映内容可能被同一网络内的人截获。",
             "No HTTPS: whoever shares the network reads along.",
-            "仅适用于封闭的局域网。请用 deploy/Caddyfile 开 HTTPS，去掉 MULIN_HTTPS=0。",
+            "仅适用于封闭的局域网。请用 deploy/Caddyfile 启用 HTTPS，并删除 MULIN_HTTPS=0。",
             "Right on a closed network only. Put deploy/Caddyfile in front and remove MULIN_HTTPS=0.",
         )  # fmt: skip
 
@@ -159,9 +159,9 @@ def _check_public_video_folder() -> Iterator[Finding]:
     folder = Path(settings.MULIN_FILMS).resolve()
     if folder.is_relative_to(settings.HOME) or settings.HOME.is_relative_to(folder):
         yield Finding(
-            UNSAFE, "films", "MULIN_FILMS 和数据放在一起，而这个文件夹是公开的。",
+            UNSAFE, "films", "MULIN_FILMS 是公开文件夹，不能与数据存放在一起。",
             "MULIN_FILMS is public, and shares a folder with the data.",
-            "请另建一个，比如 /srv/mulin-films。", "Give it a folder of its own, such as /srv/mulin-films.",
+            "请另建文件夹，如 /srv/mulin-films。", "Give it a folder of its own, such as /srv/mulin-films.",
         )  # fmt: skip
     elif not folder.is_dir() or not os.access(folder, os.W_OK):
         yield Finding(
@@ -200,7 +200,7 @@ def _check_notification_gateways() -> Iterator[Finding]:
             yield Finding(
                 UNSAFE, "port", f"{setting}={name} 不可用，{channel.label}无法发送。",
                 f"{setting}={name} names no port.",
-                "请写 file、console、aliyun（短信）、official（微信）、smtp（邮件），或者自己的 package.module:Class。",
+                "请填写 file、console、aliyun（短信）、official（微信）、smtp（邮件）或自定义的 package.module:Class。",
                 "Write file, console, aliyun (SMS), official (WeChat), smtp (e-mail) or package.module:Class.",
             )  # fmt: skip
 
@@ -221,7 +221,7 @@ def _check_alert_recipients() -> Iterator[Finding]:
     for channel in sorted(unconfigured_channels):
         setting = backends.GATEWAY_SETTINGS[channel]
         yield Finding(
-            WARNING, "alerts", "MULIN_ALERT_TO 里有人收不到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
+            WARNING, "alerts", "MULIN_ALERT_TO 中有人无法收到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
             f"请配置 {setting}。", f"Set {setting}.",
         )  # fmt: skip
 
@@ -231,13 +231,18 @@ def _check_software_versions() -> Iterator[Finding]:
 
     if sys.version_info < OLDEST_PYTHON:
         yield Finding(
-            UNSAFE, "python", "Python 版本过低。", "This Python is too old.", "请用 3.11 以上。", "Use 3.11 or newer."
+            UNSAFE,
+            "python",
+            "Python 版本过低。",
+            "This Python is too old.",
+            "请使用 3.11 及以上版本。",
+            "Use 3.11 or newer.",
         )
     uses_sqlite = settings.DATABASES["default"]["ENGINE"].endswith("sqlite3")
     if uses_sqlite and sqlite3.sqlite_version_info < OLDEST_SQLITE:
         yield Finding(
             UNSAFE, "sqlite", f"SQLite {sqlite3.sqlite_version} 过旧。", f"SQLite {sqlite3.sqlite_version} is too old.",
-            "请用 3.35 以上（Debian 12 自带版本即可）。", "Use 3.35 or newer, as in Debian 12.",
+            "请使用 3.35 及以上版本（Debian 12 自带版本即可）。", "Use 3.35 or newer, as in Debian 12.",
         )  # fmt: skip
 
 

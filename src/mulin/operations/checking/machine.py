@@ -145,7 +145,7 @@ def _check_postgres_tools() -> Iterator[Finding]:
         yield Finding(
             UNSAFE, "pg-tools", f"缺少 {'、'.join(missing_tools)}，无法备份。",
             f"{' and '.join(missing_tools)} missing: no backups.",
-            "请安装 postgresql-client（和数据库同一个大版本）。", "Install postgresql-client of the server's version.",
+            "请安装 postgresql-client（主版本须与数据库一致）。", "Install postgresql-client of the server's version.",
         )  # fmt: skip
 
 
@@ -163,7 +163,7 @@ def check_libreoffice() -> Iterator[Finding]:
     """Yield advice if superiors' forms in the old Office formats cannot be converted."""
     if find_libreoffice() is None:
         yield Finding(
-            ADVICE, "libreoffice", "未安装 LibreOffice，.xls、.doc、.et、.wps 的表要先另存为新格式才能填。",
+            ADVICE, "libreoffice", "未安装 LibreOffice，.xls、.doc、.et、.wps 表格须先另存为新格式才能填写。",
             "No LibreOffice: forms in .xls, .doc, .et or .wps must first be saved in a new format.",
             "请安装 libreoffice-calc 和 libreoffice-writer。", "Install libreoffice-calc and libreoffice-writer.",
         )  # fmt: skip

@@ -140,7 +140,7 @@ def _resolve_column_mapping(
         is_decided = field_code in mapping or field_code in remembered.columns or is_left_unread
         if not is_decided:
             raise BadTable(
-                f"有几列都可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
+                f"有多列可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
             )
     return mapping
 
@@ -156,7 +156,7 @@ def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft
         args.coordinates or detect_coordinate_system(draft.sheet.head) or find_embedded_coordinate_system(draft.sheet)
     )
     if not coordinate_system:
-        sys.stdout.write("经纬度按 GPS 读。取自高德、腾讯的请加 --coordinates gcj02，取自百度的加 bd09。\n")
+        sys.stdout.write("经纬度默认按 GPS 坐标读取。取自高德、腾讯的请加 --coordinates gcj02，取自百度的加 bd09。\n")
     return coordinate_system
 
 

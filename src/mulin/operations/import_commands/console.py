@@ -27,7 +27,7 @@ def parse_answer_options(options: Sequence[str]) -> dict[str, str]:
     for option in options:
         key, equals, value = option.rpartition("=")
         if not equals:
-            raise BadTable(f"--answer 要写成 问题=回答，不是“{option}”。")
+            raise BadTable(f"--answer 的格式应为“问题=回答”，当前为“{option}”。")
         answers[key] = value
     return answers
 
@@ -61,10 +61,10 @@ def validate_given_answers(draft: ImportDraft, typed_answers: Mapping[str, str],
         if key in draft.asked_questions:
             question = draft.asked_questions[key].question
             if not question.find_choice(value):
-                raise BadTable(f"“{key}”不能回答“{value}”；可以写：{'、'.join(dict(question.choices))}")
+                raise BadTable(f"“{key}”的回答不能为“{value}”，可选：{'、'.join(dict(question.choices))}")
         elif not (draft.open_questions or other_sheets):  # an open question or another sheet may still raise it
             question_keys = "、".join(draft.asked_questions) or "无"
-            raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{question_keys}")
+            raise BadTable(f"本表没有问题“{key}”。现有问题：{question_keys}")
 
 
 def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) -> Iterator[str]:
@@ -122,7 +122,7 @@ def describe_parsed_values(readings: ParsedPreview) -> Iterator[str]:
                 typed_text = " ".join(cell.text[:MAX_CELL_LENGTH].split())
                 cell_texts.append(f"{cell.label} {typed_text} → {cell.value}")
         if cell_texts:
-            yield f"第 {number} 行读作：{'；'.join(cell_texts)}"
+            yield f"第 {number} 行识别为：{'；'.join(cell_texts)}"
 
     for figure in readings.figures:
         total = f"合计 {figure.total}，" if figure.total else ""

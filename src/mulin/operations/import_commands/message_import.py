@@ -64,7 +64,7 @@ def resolve_message_columns(
         if field_code not in field_codes:
             raise BadTable(f"字段“{field_code}”不存在，可选：{'、'.join(sorted(field_codes))}")
         if not name:
-            raise BadTable(f"请写上是哪一列：--map {field_code}=列名。文件中的列：{headings}")
+            raise BadTable(f"请指定列名：--map {field_code}=列名。文件中的列：{headings}")
         if name.strip().lower() not in names:
             raise BadTable(f"未找到“{name}”列。文件中的列：{headings}")
         column = names.index(name.strip().lower())
@@ -75,7 +75,7 @@ def resolve_message_columns(
     for field_code, columns in find_ambiguous_fields(VOICES, head).items():
         if field_code not in mapping:
             raise BadTable(
-                f"有几列都可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
+                f"有多列可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
             )
 
     if "words" not in mapping and "title" in mapping:

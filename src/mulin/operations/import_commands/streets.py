@@ -44,18 +44,18 @@ def run_import_streets_command(args: argparse.Namespace) -> int:
     from mulin.engines import reach
 
     try:
-        network = reach.read_osm(args.file, progress=lambda ways: _print_progress(f"已读 {ways} 条路"))
+        network = reach.read_osm(args.file, progress=lambda ways: _print_progress(f"已读取 {ways} 条道路"))
         features = list(_read_map_features(args.file))
         _print_progress("")
         if args.dry_run:
-            sys.stdout.write(f"试运行，未导入任何数据：{len(network.flags)} 条路，{len(features)} 处设施和楼栋\n")
+            sys.stdout.write(f"试运行，未导入任何数据：{len(network.flags)} 条道路，{len(features)} 处设施和楼栋\n")
             return 0
         ways, places, houses = import_map_data(network, features, args, now=timezone.now())
     except (reach.ReachError, Refusal) as error:
         _print_progress("")
         sys.stdout.write(f"无法读取：{error}\n")
         return 2
-    sys.stdout.write(f"导入完成：{ways} 条路，新增 {places} 处设施、{houses} 幢楼。可在 /nearby/ 查看。\n")
+    sys.stdout.write(f"导入完成：{ways} 条道路，新增 {places} 处设施、{houses} 幢楼。可在 /nearby/ 查看。\n")
     return 0
 
 

@@ -153,7 +153,7 @@ class SqliteDestination:
     def __init__(self, path: Path) -> None:
         if path.name != "mulin.sqlite3":
             raise NotMoved(
-                "SQLite 的地址要以 mulin.sqlite3 结尾。 The address of an SQLite target ends in mulin.sqlite3."
+                "SQLite 的地址须以 mulin.sqlite3 结尾。 The address of an SQLite target ends in mulin.sqlite3."
             )
         self.path = path
         self.working_folder = path.parent / ".moving"

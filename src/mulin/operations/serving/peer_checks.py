@@ -43,7 +43,7 @@ OTHER_STREET = """{where} 中已有其他街道的文件。请给每个街道各
 EMPTY_STORE = """数据库中有照片和附件记录，但 {where} 中没有文件。
 请核对 MULIN_S3_PREFIX；如尚未迁移，请运行 mulin move --to store。
 The database names files that are not in {where}. Check MULIN_S3_PREFIX, or run `mulin move --to store`."""
-NO_FOLDER = """数据库中有照片和附件记录，但 {where} 不存在。第二台服务器要和第一台共用文件（MULIN_S3_* 或共享文件夹）；
+NO_FOLDER = """数据库中有照片和附件记录，但 {where} 不存在。第二台服务器须与第一台共用文件（MULIN_S3_* 或共享文件夹）；
 如更换了 MULIN_HOME，请一并迁移 files；如文件确已丢失，新建空的 {where} 即可启动。
 The database names files, and there is no {where}. A second server must share the first one's files (MULIN_S3_* or a
 shared folder). After a change of home bring `files` along; if they are lost, create the folder empty."""

@@ -14,7 +14,7 @@ from mulin.operations.backup import restore_marker
 
 NOT_PRODUCTION = """本命令仅用于正式安装：请先运行 mulin init，或设置 MULIN_MODE=production。演示请用 mulin demo。
 MULIN_MODE is not production. For a demo run `mulin demo`; for real work `mulin init`, or set MULIN_MODE=production."""
-DEMO = """数据库里是演示数据，不能用于正式运行。请另设 MULIN_HOME 或 DATABASE_URL，再运行 mulin migrate。
+DEMO = """数据库中是演示数据，不能用于正式运行。请另设 MULIN_HOME 或 DATABASE_URL，再运行 mulin migrate。
 The database holds the demo. Name another MULIN_HOME or DATABASE_URL, then run `mulin migrate`."""
 EMPTY = """尚未创建数据库。请运行：mulin migrate
 There is no database here yet. Run: mulin migrate"""
@@ -24,7 +24,7 @@ MIGRATIONS_PENDING = """数据库尚未升级到当前版本（差 {n} 步）。
 The database is behind this version ({n} migrations). Back it up, then run: mulin migrate"""
 RESTORING = """上次恢复未完成，数据不完整，无法使用。请重新运行：mulin restore
 A restore was cut off, so this installation is incomplete. Run `mulin restore` again."""
-DATABASE_NEWER = """数据库已经被更新的版本升级过（{step}），当前旧版本无法使用。请装回新版本，或者恢复升级以前的备份。
+DATABASE_NEWER = """数据库已升级至更高版本（{step}），当前版本无法使用。请重新安装新版本，或恢复升级前的备份。
 A newer version has migrated this database ({step}). Install it again, or restore a backup from before the upgrade."""
 
 

@@ -465,7 +465,7 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
         if not leader and activity.parent:
             leader = activity.parent.leader
         if leader != first_sign_up.person:
-            text = f"{format_spoken_time(first_sign_up.occasion.starts_at)}的场次有一名志愿者退出，需要补人。"
+            text = f"{format_spoken_time(first_sign_up.occasion.starts_at)}的场次有一名志愿者退出，需安排替补。"
             locked.notify_people([(leader, activity.number, text)])
 
     by = locked.writer.by

@@ -178,7 +178,7 @@ def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: da
         has_time_left = previous_end >= today.isoformat()
         ends_on = previous_end if has_time_left else None
         Office.objects.filter(pk=office.pk).update(ends_on=ends_on)
-        locked.notify_people([office.person], f"选举结果已撤销，新一届任职前，请您继续担任{office.title}。")
+        locked.notify_people([office.person], f"选举结果已撤销，新一届成员就任前，请您继续担任{office.title}。")
 
     # When a new committee took office, the old one's memberships were ended. A Party branch (`rules.party`) elects its
     # officers from members who all stay, so it has none to reinstate.

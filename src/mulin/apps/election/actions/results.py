@@ -221,7 +221,7 @@ def _end_previous_terms_of_office(locked: ElectionTransaction, today: date, now:
         last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)  # a term must end after the day it starts
         if office.ends_on is None or office.ends_on > last_day:
             end_office_term(office=office, on=last_day, by=SYSTEM, now=now)
-            locked.notify_people([office.person], f"新一届已任职，您的{office.title}任期至 {last_day} 结束。")
+            locked.notify_people([office.person], f"新一届成员已就任，您的{office.title}任期至 {last_day} 结束。")
 
     if locked.state.rules.body == "committee":  # a branch keeps its members
         for membership in group.memberships.filter(ends_on=None).select_related("person"):

@@ -68,7 +68,7 @@ def _build_check_code_news_story(now: datetime) -> Iterable[Story]:
             section=HELP,
             title="请留存本期校验码",
             text=(
-                f"公开台账和爱心储蓄卡账目每天生成校验码。{format_chinese_date(sealed_day.date)}的是：{sealed_day.code}。",
+                f"公开台账和爱心储蓄卡账目每天生成校验码。{format_chinese_date(sealed_day.date)}的校验码为{sealed_day.code}。",
                 "以往记录如被改动，校验码就会不符。您可以扫码核对，也可以到社区窗口当面核对。",
             ),
             weight=5,
@@ -235,7 +235,7 @@ def list_newspaper_filler_texts(issue: Issue, now: datetime) -> tuple[Filler, ..
             text = f"{format_chinese_datetime(meeting.starts_at.astimezone(ZONE))}，{meeting.room}：{meeting.title}"
             fillers.append(Filler("欢迎参加", text[:_MAX_FILLER_LENGTH]))
 
-    fillers.append(Filler("眼睛不方便？", f"本期有大字版，也可请人朗读。电话 {phone}。"))
+    fillers.append(Filler("看报不方便？", f"本期有大字版，也可请人朗读。电话 {phone}。"))
     fillers.append(Filler("急事不要等", "报警打 110，火警打 119，急救打 120。"))
     fillers.append(Filler("回执请收好", "凭编号和查询码可查询办理进度，办好后请您评价。"))
     return tuple(fillers)

@@ -126,7 +126,7 @@ def notify_help_called_off(
     `appointments.announce_date_changes` keeps one pending message per person and subject. So if `notify_help_planned`
     follows before this one is sent, the two are merged into a single message that the help has moved.
     """
-    reason = "原定的志愿者来不了，社区会另行安排" if still_wanted else ""
+    reason = "原定志愿者无法前来，社区会另行安排" if still_wanted else ""
     _notify_help_scheduled_or_cancelled(help_session, now, by, arranged=False, reason=reason)
 
 

@@ -98,7 +98,7 @@ def verify_recording_hashes() -> Iterator[Finding]:
         if data is None:  # converted or erased meanwhile; a restore names files that are missing
             continue
         if hashlib.sha256(data).hexdigest() != digest or digest not in registered_hashes:
-            yield Finding(number, "录音和台账不一致")
+            yield Finding(number, "录音与台账不一致")
 
 
 def register_audio_conversion_job() -> None:

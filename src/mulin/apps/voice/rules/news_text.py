@@ -138,7 +138,7 @@ def _narrate_commitment(key: str, on: date, payload: Payload) -> str:
         key + payload["id"],
         f"{owner}承诺{due}前办好：{what}。",
         f"{owner}接单后承诺：{what}，最迟{due}完成。",
-        f"此事由{owner}承办，办法是：{what}，期限为{due}。",
+        f"此事由{owner}承办，具体措施为：{what}，期限为{due}。",
         f"按照承诺，{owner}将在{due}前完成：{what}。",
         f"{owner}明确答复：{what}，不晚于{due}。",
         f"{owner}负责办理，承诺{what}，{due}前完成。",

@@ -55,7 +55,7 @@ def find_group_robot() -> GroupRobot | None:
 
     if not WEBHOOK.fullmatch(url):
         raise SettingError(
-            "MULIN_ROBOT_URL 要写完整的 Webhook 地址，连同 key= 或 access_token=。",
+            "MULIN_ROBOT_URL 须为完整的 Webhook 地址，包含 key= 或 access_token=。",
             "MULIN_ROBOT_URL is the whole webhook address, with its key= or access_token=.",
         )
 

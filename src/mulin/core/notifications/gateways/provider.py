@@ -105,7 +105,7 @@ def _read_message_template_settings(prefix: str, suffix: str) -> Template:
 
     if not set(variables.values()) <= set(VARIABLES):
         known_names = ", ".join(VARIABLES)
-        raise SettingError(f"{setting_name} 里只能用 {known_names}。", f"{setting_name} can use only {known_names}.")
+        raise SettingError(f"{setting_name} 中只能使用 {known_names}。", f"{setting_name} can use only {known_names}.")
     return Template(code, variables, is_event_specific=bool(suffix))
 
 

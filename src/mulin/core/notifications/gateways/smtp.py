@@ -32,7 +32,7 @@ class SmtpMail:
 
         port = settings.MULIN_GATEWAYS.get("MULIN_EMAIL_PORT")
         if port and not port.isdecimal():
-            raise SettingError("MULIN_EMAIL_PORT 要写数字。", "MULIN_EMAIL_PORT must be a number.")
+            raise SettingError("MULIN_EMAIL_PORT 须为数字。", "MULIN_EMAIL_PORT must be a number.")
 
     def send(self, *, to: str, text: str, key: str) -> None:
         """Send free text, or raise OSError."""

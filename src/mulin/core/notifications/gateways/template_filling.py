@@ -19,7 +19,7 @@ from mulin.core.notifications.template_fields import TemplateKind
 
 Accepts = Callable[[str, str, str], bool]  # the template's name for a variable, our name, and the value
 PAUSE = re.compile(r"(?<=[。；！？，：;])")  # the position just after a punctuation mark
-OPEN_LINK = "有新消息，请点开看全文"
+OPEN_LINK = "有新消息，请点击查看"
 MORE = "，另有说明"
 FILLERS = ("-", "无", "0")  # providers refuse an empty value; one of these suits each type
 

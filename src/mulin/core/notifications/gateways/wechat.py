@@ -60,7 +60,7 @@ def _load_wechat_verifier_from_settings(app_id: str) -> WeChatEnvelope | None:
         raise SettingError("请设 MULIN_WECHAT_TOKEN。", "Set MULIN_WECHAT_TOKEN.")
     if key and not AES_KEY.fullmatch(key):
         raise SettingError(
-            "MULIN_WECHAT_AES_KEY 应是 43 位字母和数字。", "MULIN_WECHAT_AES_KEY must be 43 letters and digits."
+            "MULIN_WECHAT_AES_KEY 须为 43 位字母和数字。", "MULIN_WECHAT_AES_KEY must be 43 letters and digits."
         )
     return WeChatEnvelope(app_id, token, key) if token else None
 

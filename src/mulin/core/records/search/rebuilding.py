@@ -71,23 +71,23 @@ def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
         expected = {start + text.pk: text for text in batch}
 
         for key in sorted(indexed_keys - set(expected)):
-            yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
+            yield _build_search_index_finding(kind, key - start, "原文已删除，但索引仍存在")
         for key in sorted(set(expected) - indexed_keys):
-            yield _build_search_index_finding(kind, key - start, "检索里找不到它")
+            yield _build_search_index_finding(kind, key - start, "未建立索引")
         indexed_texts = [text for text in batch if start + text.pk in indexed_keys]
         for key in _list_stale_index_keys(kind.name, indexed_texts):
-            yield _build_search_index_finding(kind, key - start, "检索里的字和原文不一样")
+            yield _build_search_index_finding(kind, key - start, "索引内容与原文不一致")
 
         checked_up_to = last_key
         yield len(batch)
 
     rows_past_last_text = Findable.objects.filter(id__gt=checked_up_to, id__lt=start + KEYS_PER_KIND)
     for key in rows_past_last_text.values_list("id", flat=True):
-        yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
+        yield _build_search_index_finding(kind, key - start, "原文已删除，但索引仍存在")
 
 
 def _build_search_index_finding(kind: SearchKind, pk: int, problem: str) -> Finding:
-    return Finding(f"{kind.title} {pk}", f"{problem}：运行 mulin reindex 可以重建")
+    return Finding(f"{kind.title} {pk}", f"{problem}，请运行 mulin reindex 重建")
 
 
 def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:
@@ -111,7 +111,7 @@ def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:
 def _verify_search_index() -> Iterator[int | Finding]:
     """Verify that the search index exists, matches its rows, and that those match the source texts."""
     for name in sorted(index_schema.list_missing_index_objects()):
-        yield Finding(name, f"数据库里少了检索用的 {name}：运行 mulin migrate 可以装回")
+        yield Finding(name, f"数据库缺少检索所需的 {name}，请运行 mulin migrate 恢复")
     if not index_schema.list_missing_index_objects():
         yield from _verify_fts_integrity()
 
@@ -124,7 +124,7 @@ def _verify_search_index() -> Iterator[int | Finding]:
         stray_rows = stray_rows.exclude(id__gte=start, id__lt=start + KEYS_PER_KIND)
     stray_count = stray_rows.count()
     if stray_count:
-        yield Finding("检索", f"检索里有 {stray_count} 条不知道是什么的：运行 mulin reindex 可以重建")
+        yield Finding("检索", f"索引中有 {stray_count} 条无法识别的记录，请运行 mulin reindex 重建")
 
 
 def _verify_fts_integrity() -> Iterator[Finding]:
@@ -136,7 +136,7 @@ def _verify_fts_integrity() -> Iterator[Finding]:
         with transaction.atomic(), connection.cursor() as cursor:
             cursor.execute(index_schema.CHECK)
     except DatabaseError:
-        yield Finding("检索", "检索表和它的行对不上：运行 mulin reindex 可以重建")
+        yield Finding("检索", "全文索引与数据行不一致，请运行 mulin reindex 重建")
 
 
 def restore_index_after_migrate(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None:
