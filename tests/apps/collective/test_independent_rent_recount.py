@@ -1,4 +1,10 @@
-"""Random leases with every kind of change, recounted from the public entries by independent code."""
+"""Random leases with every kind of change, recounted from the public entries by independent code.
+
+The register is the public log of changes, and each of its entries has a verb and a payload. Sums are in fen
+(0.01 yuan). A lease's rent is paid in advance every `months` months. Every `rise_years` years it goes up by `rise`
+(in hundredths of a percent) or by `rise_fen`. An amendment either sets a new yearly rent (kind "terms") or waives
+a sum (kind "remission"), from the due day `first` on.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +29,7 @@ from mulin.core.refusals import Refusal
 from tests.apps.collective.cooperative import as_system_on, iso
 
 ONE_DAY = timedelta(days=1)
+LONGER_THAN_ANY_LEASE_MONTHS = 100 * 12
 
 
 def add_calendar_months(first, months):
@@ -38,9 +45,14 @@ def round_half_up(value):
 
 
 class Recount:
-    """A reader of the register. The words of a line of money are on the contract's page; its entry has their hash."""
+    """Work out what is due and paid on one lease from its entries, which are pairs of a verb and a payload.
 
-    def __init__(self, entries, words):
+    An entry lists its lines of money (payments and refunds) with their sums. A line's description and the due day
+    that it is for are published on the contract's page, and the entry holds only their hash, under "words".
+    `texts_by_line_id` supplies those two texts. `paid` is the sum received for each due day, less refunds.
+    """
+
+    def __init__(self, entries, texts_by_line_id):
         self.changes = {}
         self.paid = Counter()
         self.void = False
@@ -61,10 +73,10 @@ class Recount:
                 self.void = True
 
             for line in fact.get("lines", ()):
-                what, about = words[line["id"]]
-                digest = hashlib.sha256(canon.to_canonical_json([line["id"], what, about]).encode()).hexdigest()
-                assert digest == line["words"]
-                self.paid[iso(about)] += line["fen"] if line["in"] else -line["fen"]
+                description, due_day = texts_by_line_id[line["id"]]
+                hashed_text = canon.to_canonical_json([line["id"], description, due_day])
+                assert hashlib.sha256(hashed_text.encode()).hexdigest() == line["words"]
+                self.paid[iso(due_day)] += line["fen"] if line["in"] else -line["fen"]
 
     def walk_periods(self):
         """Yield the first day and the rent of each period."""
@@ -72,13 +84,18 @@ class Recount:
         first = iso(self.terms["starts_on"])
         last = iso(self.terms["ends_on"])
         step = terms["months"]
-        rents = {0: terms["yearly"]}  # the yearly rent by the order of its amendment; 0 is the contract itself
-        for months_passed in range(0, 1200, step):
+        # The yearly rents that have begun so far, by the order in which their amendments were made; 0 is the contract
+        # itself. The highest order holds, even if an amendment of a lower order begins on a later day.
+        rents = {0: terms["yearly"]}
+        for months_passed in range(0, LONGER_THAN_ANY_LEASE_MONTHS, step):
             begins = add_calendar_months(first, months_passed)
             next_begins = add_calendar_months(first, months_passed + step)
             is_first_period = months_passed == 0
-            if begins > last or (begins == last and not is_first_period):
+            # A lease "from 1 May to 1 May" means whole years, so its last day does not begin another period.
+            is_only_the_last_day = begins == last and not is_first_period
+            if begins > last or is_only_the_last_day:
                 return
+
             is_day_of_rise = not is_first_period and months_passed % (12 * terms["rise_years"]) == 0
             if is_day_of_rise:
                 rise = 1 + Fraction(terms["rise"], 10_000)
@@ -88,14 +105,25 @@ class Recount:
                 if change["kind"] == "terms" and change.get("first") == str(begins):
                     rents[order] = change["fen"]
 
-            yearly = rents[max(rents)]  # the latest amendment holds
+            # A year's periods must add up to its rent exactly, so the running total is rounded down and each period
+            # gets the difference. For example, 103 fen a year are paid in quarters of 25, 26, 26 and 26.
+            yearly = rents[max(rents)]
             months_into_year = months_passed % 12
-            period_rent = yearly * (months_into_year + step) // 12 - yearly * months_into_year // 12
+            total_before_period = yearly * months_into_year // 12
+            total_after_period = yearly * (months_into_year + step) // 12
+            period_rent = total_after_period - total_before_period
+
+            # If the lease ends within the period, only the days up to its end are charged.
             days_covered = (min(next_begins, last + ONE_DAY) - begins).days
             days_in_period = (next_begins - begins).days
             yield begins, round_half_up(Fraction(period_rent * days_covered, days_in_period))
 
     def count_dues(self):
+        """Return the fen due on each due day, after remissions.
+
+        Rent is tracked from `counts_from` on. What was still owed from before (`arrears`) is one sum, which counts as
+        due on the day before. What a remission cannot take off one due day is taken off the next ones.
+        """
         if self.void:
             return {}
 
@@ -185,8 +213,8 @@ def test_the_board_agrees_with_a_recount(coop):
             take_step(contract, rng, today)
 
         entries = [(entry.verb, json.loads(entry.payload)) for entry in contract.thread.entries.order_by("seq")]
-        words = {str(line.uuid): (line.what, line.about) for line in contract.thread.money.all()}
-        recount = Recount(entries, words)
+        texts_by_line_id = {str(line.uuid): (line.what, line.about) for line in contract.thread.money.all()}
+        recount = Recount(entries, texts_by_line_id)
         dues = recount.count_dues()
 
         instalments = queries.list_contract_instalments(contract)

@@ -1,4 +1,9 @@
-"""Stakes, and a payout that each member can check and no other member can read."""
+"""Stakes, and a payout that each member can check and no other member can read.
+
+`village` has 100,000 yuan in its account and the four members of `EXPECTED_PORTIONS`. `keeper` is a client signed in
+as its secretary, who keeps the books. Sums are in fen (0.01 yuan) and `shares` in hundredths of a share.
+`as_system(ago=n)` dates an action n days back.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +31,8 @@ from tests.browsers import signed_in
 from tests.core.street_setup import make_viewer
 
 verified = pytest.mark.usefixtures("_verified")
-# 80,000.03 yuan among 10, 7.5, 13 and 5 shares: 22,535.2197, 16,901.4148, 29,295.7856, 11,267.6099
+# The plan's 90,000.03 yuan less 10,000 for its two funds leave 80,000.03. Among the members' 10, 7.5, 13 and 5 shares
+# that is 22,535.2197, 16,901.4148, 29,295.7856 and 11,267.6099.
 EXPECTED_PORTIONS = {"荷大": 22_535_22, "荷二": 16_901_41, "塘三": 29_295_79, "塘小": 11_267_61}
 
 
@@ -42,7 +48,8 @@ def read_portions():
 
 @verified
 def test_the_stakes_of_the_decided_day_hold(village, plan):
-    # The plan is from 160 days ago and is passed 140 days ago; these changes come after both.
+    # `pass_resolution`, which is called further down, dates the vote 140 days back. These two changes are dated after
+    # the vote, so they must not alter the portions.
     members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="继承", **as_system(ago=135))
     members.end_membership(
         stake=village.stakes["塘三"], on=day(ago=130), reason="died", why="死亡证明", **as_system(ago=130)
@@ -50,6 +57,7 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
     with pytest.raises(Refusal, match="决议生效后才能发放"):
         payouts.record_payout_payment(payout=plan, on=day(), **as_system())
 
+    # The plan holds 90,000.03 of the 100,000 yuan, which leaves 9,999.97 for another one.
     with pytest.raises(Refusal, match=r"结余仅 9,999\.97"):
         payouts.create_payout_plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **as_system())
 
@@ -121,9 +129,12 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
     # The worker opens 荷二's record, as when she asks at the counter.
     assert_sees(signed_in("gh-worker", "worker", village.place), portions_of={"荷二"}, account=False)
     assert_sees(keeper, portions_of=set(EXPECTED_PORTIONS), account=True)
-    assert Look.objects.filter(subject=member.uuid, field="portion").count() == 2
 
+    # A `Look` is a row of the access log. The keeper's two downloads, the CSV and sheet.pdf, wrote one each.
+    assert Look.objects.filter(subject=member.uuid, field="portion").count() == 2
     assert keeper.get(f"/payouts/{number}/?save=xlsx").status_code == 200
+
+    # The payout keeps a hash of its portions, so the integrity checks notice one that is altered in the database.
     Portion.objects.filter(stake__name="荷大").update(fen=1)
     assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 

@@ -1,4 +1,9 @@
-"""How much a plan may share out, whose stakes count, and when it is paid."""
+"""How much a plan may share out, whose stakes count, and when it is paid.
+
+`coop` has empty books, opened on `OPENED` (10 January 2026). Sums are in fen (0.01 yuan). `shares` are counted in
+hundredths, and `add_member` gives 100, which is one share. A plan's `reserve` and `welfare` are the parts of its sum
+that go to two funds and are not shared out.
+"""
 
 from __future__ import annotations
 
@@ -89,20 +94,22 @@ def test_a_plan_needs_a_member_on_its_day(coop):
 
 
 def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_tie(funded):
-    # The vote is on 1 April, and everybody begins with 100 shares.
+    # The vote is on 1 April, and everybody begins with one share. A membership includes its first and its last day.
     funded.add_member("当天加入", since="2026-04-01")
     funded.add_member("次日加入", since="2026-04-02")
     for name, last_day in (("前一天终止", "2026-03-31"), ("当天终止", "2026-04-01")):
         stake = funded.add_member(name)
         members.end_membership(stake=stake, on=iso(last_day), reason="left", why="申请书", **as_system_on("2026-04-10"))
 
+    # A change of shares takes effect on the next day, so only the one made on 31 March counts.
     for name, day in (("前一天改的", "2026-03-31"), ("当天改的", "2026-04-01")):
         stake = funded.add_member(name)
         members.change_member_shares(stake=stake, shares=200, why="继承", **as_system_on(day))
 
     payout = decide_plan(create_plan(funded, 700_02, reserve=70_00, welfare=30_00))
 
-    # 600.02 yuan are left for 600 shares: one yuan a share, and two odd fen.
+    # 600.02 yuan are left for 6 shares: 100.0033 for one share and 200.0067 for two. Rounding down leaves two odd fen.
+    # One goes to the largest remainder (前一天改的). The other four remainders tie, and 荷大 was entered first.
     assert dict(payout.portions.values_list("stake__name", "fen")) == {
         "荷大": 100_01,
         "当天加入": 100_00,

@@ -1,4 +1,14 @@
-"""Who sees a collective's books, stakes and portions."""
+"""Who sees a collective's books, stakes and portions.
+
+Each test returns named rows, and `access_table` asserts that exactly the roles beside a row's name get a yes to the
+questions in the heading above it. `visible` asks whether the row is shown for a purpose, and `may` whether an action
+on it is allowed; `keep` is keeping the books.
+
+The books are kept by the `secretary` of their village and by the sub-district's `office`. STAFF are the worker and
+the secretary of the resident's village, and the office. The purpose `counter` is serving one resident at the service
+desk, so it also shows a stake to the staff of the place where its member lives. An unregistered member has no
+resident's record to open there, so only the bookkeepers see that stake.
+"""
 
 from mulin.apps.collective.models import Amendment, Asset, Books, Contract, Payout, Portion, Stake, Statement
 from tests.access.tables import access_table

@@ -109,6 +109,8 @@ def test_each_rise_is_rounded_to_the_fen_before_the_next():
     assert [due.fen for due in rent.list_instalments(lease)] == [1005, 1106, 1217, 1339]
 
 
+# The rent is 12,000 yuan a year and paid yearly, unless a case says otherwise. If a lease ends within a period, that
+# period is charged by its days and rounded half up.
 @pytest.mark.parametrize(
     ("lease", "expected"),
     [
@@ -148,6 +150,7 @@ def test_each_rise_is_rounded_to_the_fen_before_the_next():
         pytest.param(
             build_terms("2026-01-01", "2026-01-10", 365_00), [("2026-01-01", "2026-01-10", 10_00)], id="ten of 365 days"
         ),
+        # 365 yuan * 10 / 366 = 9.973
         pytest.param(
             build_terms("2028-01-01", "2028-01-10", 365_00), [("2028-01-01", "2028-01-10", 9_97)], id="ten of 366 days"
         ),
@@ -159,14 +162,17 @@ def test_each_rise_is_rounded_to_the_fen_before_the_next():
             [("2026-01-01", "2026-01-01", 1_00)],
             id="ended on its first day",
         ),
+        # A month is 1212 / 12 = 101 fen, and 15 of April's 30 days are 50.5 fen.
         pytest.param(
             build_terms("2026-04-01", "2026-04-15", 12_12, months=1),
             [("2026-04-01", "2026-04-15", 51)],
             id="half a fen of a short period",
         ),
+        # A lease that ends on its anniversary means whole years, so that last day alone begins no new period.
         pytest.param(
             build_terms("2026-05-01", "2027-05-01", 366_00), [("2026-05-01", "2027-04-30", 366_00)], id="1 May to 1 May"
         ),
+        # One day longer, the new period does begin: 2 of its 366 days at 366 yuan are 2 yuan.
         pytest.param(
             build_terms("2026-05-01", "2027-05-02", 366_00),
             [("2026-05-01", "2027-04-30", 366_00), ("2027-05-01", "2027-05-02", 2_00)],

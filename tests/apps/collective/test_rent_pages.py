@@ -1,4 +1,9 @@
-"""The sums and days that the pages and forms work out themselves."""
+"""The sums and days that the pages and forms work out themselves.
+
+Sums are in fen (0.01 yuan). `coop.create_lease` makes a lease from 1 January to 31 December 2026 at 12,000 yuan a year,
+due quarterly in advance, unless its arguments say otherwise. The books of `coop` were opened on 10 January 2026. A
+statement of their account must be posted after each quarter, and none has been posted yet.
+"""
 
 from __future__ import annotations
 
@@ -66,10 +71,12 @@ def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read_co
 
 
 def test_the_desk_lists_what_is_owed_today(coop, read_context):
+    # Rent that fell due before `counts_from` is not tracked, so nothing is owed for January to March.
     contract = coop.create_lease(counts_from=iso("2026-04-01"))
     coop.pay(contract, "2026-04-01", 500_00)
     desk_url = f"/desk/collective/{coop.books.thread.number}/"
 
+    # `late` lists the leases in arrears. `account_owed` says that a quarter has ended and its statement is not posted.
     day_before = read_context(desk_url, "2026-03-31")
     assert day_before["late"] == []
     assert day_before["account_owed"] is False
@@ -80,6 +87,7 @@ def test_the_desk_lists_what_is_owed_today(coop, read_context):
 
 
 def test_the_members_page_adds_up_todays_stakes(coop, read_context):
+    # `shares` are in hundredths: 10 + 7.5 = 17.5. 荷三 joins only on the next day.
     for name, shares, since in (("荷大", 1000, "2026-02-01"), ("荷二", 750, "2026-04-01"), ("荷三", 500, "2026-04-02")):
         coop.add_member(name, shares, since)
     context = read_context(f"/desk/collective/{coop.books.thread.number}/members/", "2026-04-01")
@@ -106,6 +114,7 @@ def test_the_page_of_a_statement_adds_its_corrections_to_what_was_left(coop, rea
 
 
 def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read_context):
+    # `rise` is in hundredths of a percent. The lease begins in 2026, so its only rise is on 1 January 2028.
     contract = coop.create_lease(last="2028-12-31", rise=250, rise_years=2)
     context = read_context(
         f"/desk/collective/{coop.books.thread.number}/?do=draft&like={contract.thread.number}", "2026-06-01"
@@ -113,7 +122,7 @@ def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read_cont
     initial = context["form"].initial
 
     assert initial["starts_on"] == iso("2029-01-01")
-    assert initial["yearly"] == 12_300_00  # 12,000 yuan and one rise
+    assert initial["yearly"] == 12_300_00  # 12,000 yuan and 2.5%
     assert initial["rise"] == "每2年2.5%"
 
 
@@ -138,4 +147,4 @@ def test_the_periods_on_offer_end_today_and_the_owed_one_is_chosen(coop, time_ma
         ("2026-04-01", "2026-06-30"),
         ("2026-01-01", "2026-03-31"),
     ]
-    assert form.initial == {"period": "2026-01-01"}
+    assert form.initial == {"period": "2026-01-01"}  # the oldest quarter whose statement is not posted

@@ -1,4 +1,10 @@
-"""Only a draft's own motion, passed by the right body, binds it; and a dividend through the pages."""
+"""Only a draft's own motion, passed by the right body, binds it; and a dividend through the pages.
+
+A draft is a payout plan or a lease that awaits a meeting's vote. `village` has four members, who each get a portion
+of a payout. One is a child, so a meeting's roll (its list of voters) has three people. `village.pass_resolution` holds
+a meeting that passes the draft's own motion, or `text` instead. `village.create_lease` drafts a lease at 12,000 yuan a
+year, paid quarterly. `keeper` is a client signed in as the village's secretary.
+"""
 
 from __future__ import annotations
 
@@ -104,7 +110,7 @@ def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
 
 
 class Secretary:
-    """A secretary who follows the filled button of each page and counts the forms sent."""
+    """A secretary who follows the filled button of each page, which is its next step, and counts the forms sent."""
 
     def __init__(self, village, time_machine):
         self.place = village.place
@@ -146,9 +152,10 @@ def hold_meeting(village, secretary):
     plan_url = f"/desk/collective/{village.books.thread.number}/?do=plan"
     today = day()
     payout_url = secretary.send(plan_url, title="分红", fen=9000, pay_on=today + timedelta(days=40))
-    meeting = secretary.take_next_step(payout_url, procedure="member_assembly")
-    secretary.take_next_step(meeting, starts_at=f"{today + timedelta(days=11)}T00:00", room="礼堂")
-    secretary.take_next_step(meeting, where="公开栏", posted_at=f"{timezone.localtime():%Y-%m-%dT%H:%M}")
+    meeting = secretary.take_next_step(payout_url, procedure="member_assembly")  # propose the plan to a meeting
+    secretary.take_next_step(meeting, starts_at=f"{today + timedelta(days=11)}T00:00", room="礼堂")  # call it
+    posted_at = f"{timezone.localtime():%Y-%m-%dT%H:%M}"
+    secretary.take_next_step(meeting, where="公开栏", posted_at=posted_at)  # record that its notice is posted
     secretary.wait(days=12)
 
     assert secretary.follow(payout_url) == meeting
@@ -159,24 +166,28 @@ def hold_meeting(village, secretary):
 
 def test_a_dividend_takes_ten_forms_with_its_minutes_and_each_step_is_named(village, time_machine):
     secretary = Secretary(village, time_machine)
-    payout_url, meeting, _roll, vote = hold_meeting(village, secretary)
+    payout_url, meeting, _roll, vote = hold_meeting(village, secretary)  # forms 1 to 4
+
+    # Form 5 records the vote. With ticks="absent", the people ticked are the absent ones. Nobody is ticked, so all
+    # three voters are present.
     resolution = secretary.take_next_step(meeting, ticks="absent", yes=2, no=1, **vote)
 
     assert secretary.follow(payout_url) == resolution
 
-    secretary.take_next_step(meeting)  # the minutes, as they were drafted
-    secretary.take_next_step(resolution, where="公开栏")
+    secretary.take_next_step(meeting)  # form 6 publishes the minutes, as they were drafted
+    secretary.take_next_step(resolution, where="公开栏")  # form 7 posts the resolution for objections
     secretary.wait(days=20)
-    secretary.take_next_step(resolution)
+    secretary.take_next_step(resolution)  # form 8 puts it in force
     assert secretary.follow(resolution) == payout_url
 
-    secretary.take_next_step(payout_url)
+    secretary.take_next_step(payout_url)  # form 9 records the payment
     payout = Payout.objects.get()
-    assert (payout.state, payout.decided_on) == ("paid", day(ago=21))
+    assert payout.state == "paid"
+    assert payout.decided_on == day(ago=21)  # `hold_meeting` returned a day after the meeting, and 20 more have passed
     assert secretary.forms == 9
 
     duty = Resolution.objects.get().duties.get()
-    secretary.take_next_step(resolution, text="发完了", duty=duty.uuid)
+    secretary.take_next_step(resolution, text="发完了", duty=duty.uuid)  # form 10 reports the resolution carried out
     assert secretary.forms == 10
     assert Resolution.objects.get().state == "delivered"
     assert list(checks.run_integrity_checks()) == []
@@ -185,6 +196,7 @@ def test_a_dividend_takes_ten_forms_with_its_minutes_and_each_step_is_named(vill
 def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, time_machine):
     secretary = Secretary(village, time_machine)
     payout_url, meeting, roll, vote = hold_meeting(village, secretary)
+    # All three voters are ticked as present, so the votes must add up to 3. The mover and the seconder must be present.
     form = {"item": 1, "ticks": "present", "people": list(roll.values()), "key": "k", **vote}
 
     for wrong_values, message in (

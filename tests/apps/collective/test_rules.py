@@ -1,4 +1,8 @@
-"""Rent and apportionment, each checked against an independent count; measures as accountants write them."""
+"""Rent and apportionment, each checked against an independent count; measures as accountants write them.
+
+Sums are in fen (0.01 yuan). A lease's rent is paid in advance every `months` months. Every `rise_years` years it goes
+up by `rise`, which is in hundredths of a percent.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +23,10 @@ from mulin.core import parsing
 from mulin.core.refusals import Refusal
 
 DAY = timedelta(days=1)
+HUNDRED_PERCENT = 10_000
+# Ten years have two or three leap days.
+SHORT_DECADE_DAYS = 3652
+LONG_DECADE_DAYS = 3653
 
 
 def parse_area_in_hundredths(text):
@@ -30,7 +38,11 @@ def round_half_up(value: Fraction) -> int:
 
 
 def list_period_starts(terms: rent.RentTerms, months: int) -> list[date]:
-    """Walk the calendar day by day, without the month arithmetic under test, to the first start past the lease."""
+    """Return the first day of each period of `months` months, and then the first such day after the lease's end.
+
+    The calendar is walked day by day, to avoid the month arithmetic under test. A month that lacks the lease's day of
+    the month uses its last day. For example, a monthly lease from 31 January goes on with 28 February and 31 March.
+    """
     period_starts = []
     day = terms.starts_on
     months_passed = 0
@@ -45,6 +57,7 @@ def list_period_starts(terms: rent.RentTerms, months: int) -> list[date]:
 
 
 def count_dues_by_day(terms: rent.RentTerms) -> Counter[date]:
+    """Return the rent that falls due on each due day of a lease."""
     is_paid_at_once = terms.months == 0  # then it is counted by years, and all due on the first day
     months = 12 if is_paid_at_once else terms.months
 
@@ -56,10 +69,16 @@ def count_dues_by_day(terms: rent.RentTerms) -> Counter[date]:
         if month == 0:
             charged_this_year = 0
             if year and year % terms.rise_years == 0:
-                yearly = round_half_up(yearly * (1 + Fraction(terms.rise, 10_000)))
+                yearly = round_half_up(yearly * (1 + Fraction(terms.rise, HUNDRED_PERCENT)))
 
-        period_rent = floor(Fraction(yearly * (month + months), 12)) - charged_this_year
+        # A year's periods must add up to its rent exactly, so the running total is rounded down and each period gets
+        # the difference. For example, 103 fen a year are paid in quarters of 25, 26, 26 and 26.
+        due_by_end_of_period = floor(Fraction(yearly * (month + months), 12))
+        period_rent = due_by_end_of_period - charged_this_year
         charged_this_year += period_rent
+
+        # A lease "from 1 May to 1 May" means whole years, so its last day does not begin another period. A period that
+        # began earlier is charged up to and including that day.
         if first < terms.ends_on:
             period_days = (next_start - first).days
             days_used = min(period_days, (terms.ends_on - first).days + 1)
@@ -85,7 +104,7 @@ def draw_payments(dues: Counter[date], first: date, chance: Random) -> dict[date
 @settings(max_examples=15, deadline=None)
 @given(
     first=st.dates(date(2016, 1, 1), date(2024, 12, 31)) | st.sampled_from([date(2020, 2, 29), date(2021, 1, 31)]),
-    days=st.integers(1, 3653) | st.just(3652),
+    days=st.integers(1, LONG_DECADE_DAYS) | st.just(SHORT_DECADE_DAYS),
     figures=st.fixed_dictionaries(
         {
             "yearly": st.integers(1, 10**9),
@@ -112,10 +131,14 @@ def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, figures, c
     total_due = 0
     total_paid = 0
     owed = 0
-    for offset in range(3654):
+    for offset in range(LONG_DECADE_DAYS + 1):
         today = first + offset * DAY
         total_due += dues[today]
-        owed += dues[today] - paid_by_due_day[today]
+
+        # `owed` is the rent that has fallen due and is not paid. A payment in advance lowers it only on its due day,
+        # and any other payment lowers it at once.
+        paid_in_advance_for_today = paid_by_due_day[today]
+        owed += dues[today] - paid_in_advance_for_today
         for due_on, amount in payments.get(today, ()):
             paid_by_due_day[due_on] += amount
             total_paid += amount
@@ -159,13 +182,14 @@ def parse_kind_without_name(text):
     ("parse", "text", "expected"),
     [
         # Areas are in hundredths of a square metre, money in fen and shares in hundredths.
-        (parse_area_in_hundredths, "３．５ 亩", 233_333),
+        (parse_area_in_hundredths, "３．５ 亩", 233_333),  # a mu (亩) is 2000/3 m², so this is 2,333.33 m²
         (parse_area_in_hundredths, "1,200.5㎡", 120_050),
         (parse_area_in_hundredths, "1.2万平方米", 1_200_000),
         (parse_fen, "1.2万元", 1_200_000),
         (parse_fen, "0", 0),
         (measures.parse_shares, "7.5股", 750),
         (measures.parse_shares, "0", 0),
+        # 万 is ten thousand. After a digit it belongs to the number; in a heading it belongs to the unit.
         (parsing.find_area_unit, "面积（万平方米）", "万平方米"),
         (parsing.find_area_unit, "1.2万平方米", "平方米"),
         # Hundredths of a per cent, and the years between two rises.
@@ -178,11 +202,13 @@ def parse_kind_without_name(text):
         (measures.parse_rent_increase, "每2年500元", (0, 2, 500_00)),
         (measures.parse_rent_increase, "500元/2年", (0, 2, 500_00)),
         (measures.parse_rent_increase, "每年增加0.1万元", (0, 1, 1000_00)),
+        # The kind of an asset.
         (parse_kind_without_name, "机动地", "land"),
         (parse_kind_without_name, "机耕路", "other"),
         (parse_kind_without_name, "机房", "building"),
         (parse_kind_without_name, "地下车库", "parking"),
         (parse_kind_without_name, "停车场地", "parking"),
+        # How the tenant was chosen, and whether a contract is a household's land contract.
         (collective_terms.parse_tenant_selection, "协商（未经招标）", "agreed"),
         (collective_terms.is_household_land_contract, "非家庭承包", False),
         (collective_terms.is_household_land_contract, "家庭农场租赁", False),

@@ -1,4 +1,10 @@
-"""The keeper's lists and records: their rows, filters, exports and next steps."""
+"""The keeper's lists and records: their rows, filters, exports and next steps.
+
+`keeper` is a client signed in as the secretary who keeps the books of `village`. The village has the assets Z01 to
+Z10, of which Z04, Z07 and Z10 (老小学) are idle. Its member 荷二 holds 7.5 shares. A lease costs 12,000 yuan a year,
+due in advance every `months` months. `record_earlier_lease` enters one that was signed before the books were opened.
+Its rent is tracked only from `counts_from` on, which is today unless given.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +55,7 @@ def test_the_public_gets_no_action(village):
 
 
 def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(village, keeper):
+    # The second year's rent of both leases fell due about 15 days ago. Only the first lease was tracked by then.
     late_contract = village.record_earlier_lease(
         "Z01", tenant="欠租户", starts_on=day(ago=380), months=12, counts_from=day(ago=100)
     )
@@ -74,6 +81,7 @@ def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(villa
 
 
 def test_fresh_arrears_of_another_village_are_not_counted_for_a_neighbours_keeper(village, keeper):
+    # In both villages a year's rent fell due about 15 days ago. Arrears become public only after a month.
     for each_village in (village, Village("LJ", "菱角村")):
         each_village.record_earlier_lease("Z01", starts_on=day(ago=380), months=12, counts_from=day(ago=100))
 

@@ -1,4 +1,9 @@
-"""Which period is owed to the wall, what a statement holds, and the days for objections."""
+"""Which period is owed to the wall, what a statement holds, and the days for objections.
+
+A statement of the account must be posted ("hung") on the village's notice board after each period. `books.next_on` is
+the last day of the first period that is not posted yet. The books of `coop` were opened on `OPENED` (10 January 2026)
+and are posted quarterly, so `next_on` begins as 31 March 2026. Sums are in fen (0.01 yuan).
+"""
 
 from __future__ import annotations
 
@@ -71,6 +76,7 @@ def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun
 
 
 def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
+    # Each row adds a posted statement to those of the rows before it; `owed` is `next_on` afterwards.
     for first, last, owed in (
         ("2026-01-02", "2026-03-31", "2026-03-31"),
         ("2026-01-01", "2026-03-30", "2026-03-31"),
@@ -84,9 +90,13 @@ def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
 
 
 def test_changing_how_often_the_account_is_posted_leaves_an_ended_period_owed(coop):
-    for months, day, owed in ((1, "2026-02-10", "2026-02-28"), (3, "2026-08-10", "2026-03-31")):
-        books.set_account_posting_interval(books=coop.books, months=months, **as_system_on(day))
-        assert coop.books.next_on == iso(owed)
+    # On 10 February the first quarter has not ended, so it gives way to the current month.
+    books.set_account_posting_interval(books=coop.books, months=1, **as_system_on("2026-02-10"))
+    assert coop.books.next_on == iso("2026-02-28")
+
+    # By August, February has ended and is still not posted, so the quarter that contains it is owed.
+    books.set_account_posting_interval(books=coop.books, months=3, **as_system_on("2026-08-10"))
+    assert coop.books.next_on == iso("2026-03-31")
 
 
 def test_later_lines_up_to_its_last_day_are_corrections_of_a_statement(coop):
@@ -114,6 +124,7 @@ def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
 
 
 def test_the_list_of_members_adds_up_the_shares_of_its_day(coop):
+    # `shares` are in hundredths: 10 + 7.5 = 17.5. 荷三 joins only on the next day.
     for name, shares, since in (("荷大", 1000, OPENED), ("荷二", 750, "2026-03-01"), ("荷三", 500, "2026-03-02")):
         coop.add_member(name, shares, since)
     statement = statements.create_member_statement(books=coop.books, **as_system_on("2026-03-01"))
