@@ -1,4 +1,9 @@
-"""Totals computed from attendance: outcomes, certificates, figures, calendars, and how long names are kept."""
+"""Totals computed from attendance: outcomes, certificates, figures, calendars, and how long names are kept.
+
+Activities are announced at NOW, 2027-03-01 07:00. By default an activity is a course in the community "BG/GH/"
+(`world.gh`) of the sub-district "BG/". Each of its dates is an occasion, numbered by `order` from 1, and lasts two
+hours unless `minutes` is given. An occasion's `came` is its number of attendees.
+"""
 
 from __future__ import annotations
 
@@ -36,16 +41,21 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
             Presence(occasion=occasion, name="某", helped=index < helper_count) for index in range(3)
         )
 
+    # Amounts are in fen. The festival and its stall spend 35.50 yuan each, 71 in all.
     expense = money.MoneyLineInput("food", 35_50, day("2027-03-01"), incoming=False)
     for activity in (festival, stall):
         planning.record_activity_money(sums=[expense], **build_action_arguments(activity))
 
     activity_file = activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 00:00"))
 
-    # Two helpers for 90 minutes and one for 45.
+    # The festival has four dates (slots): its own on 10 March, and the stall's on 10 (cancelled), 11 and 12 March.
+    # A date counts as held if it has attendees, whatever the time: 7 + 5 = 12 came.
+    # Two helpers served for 90 minutes and one for 45: 2 * 90 + 45 = 225.
     assert activity_file.outcome == activities.AttendanceTotals(held=2, cancelled=1, came=12, shifts=3, minutes=225)
-    assert len(activity_file.past_slots) == 3
+    assert len(activity_file.past_slots) == 3  # those before today, 12 March
     assert len(activity_file.coming_slots) == 1
+
+    # An activity is `open` until its last date has ended, here at 9:45.
     assert activity_file.open is True
     assert not activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 09:45")).open
 
@@ -126,6 +136,10 @@ def test_seat_request_outcome_depends_on_the_sign_up_state(world: World) -> None
     march = indicator_definitions.MonthRange(day("2027-03-01"), day("2027-03-31"))
 
     def rate_sign_up(state: str, *, lost: bool) -> int | None:
+        """Return 1 if the request counts as having got a seat, 0 if as having got none, or None if it is left out.
+
+        `lost` says that the person lost the draw for the seats.
+        """
         SignUp.objects.all().delete()
         SignUp.objects.create(activity=course, name="某", state=state, lost=lost, signed_at=moment(NOW))
         (outcome,) = distances._list_seat_request_outcomes(march)
@@ -135,17 +149,17 @@ def test_seat_request_outcome_depends_on_the_sign_up_state(world: World) -> None
     outcome_by_state["gone after losing"] = rate_sign_up("gone", lost=True)
 
     assert outcome_by_state == {
-        "entered": None,
+        "entered": None,  # sign-up has not closed yet
         "in": 1,
         "waiting": 0,
-        "offered": None,
-        "gone": None,
-        "lapsed": 0,
+        "offered": None,  # a freed seat is offered, but not yet accepted
+        "gone": None,  # the person withdrew
+        "lapsed": 0,  # an offered seat was not accepted in time
         "gone after losing": 0,
-        "pending": None,
-        "declined": None,
-        "double": None,
-        "full": 0,
+        "pending": None,  # made without a resident's card, and held back until a worker checks it
+        "declined": None,  # the worker's check rejected it
+        "double": None,  # a duplicate of another sign-up
+        "full": 0,  # no seat was left when it was checked
     }
 
 
@@ -173,7 +187,8 @@ def test_a_practice_shows_its_next_date_of_each_month_or_else_its_last(world: Wo
     assert list_calendar("2027-03-30 08:00")[0] == (moment("2027-03-17 06:00"), 3)
 
 
-def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
+def test_lists_show_each_activity_once_and_treat_open_sign_ups_and_practices_apart(world: World) -> None:
+    # Only 丙 has limited seats, so only 丙 has an open sign-up period. 丁 is a practice: a club's regular meeting.
     for title, starts, options in (
         ("甲", ("2027-03-12 09:00", "2027-03-13 09:00"), {}),
         ("乙", ("2027-03-10 09:00", "2027-03-14 09:00"), {}),
@@ -193,13 +208,17 @@ def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
             activity.title for activity in activities.list_visible_activities(world.worker, moment(now), over=over)
         )
 
-    # Each date lasts from 9:00 to 11:00.
+    # Each date lasts from 9:00 to 11:00, and is an activity's next date until it has ended.
+    # The upcoming list is in order of the next date that begins before `until`, and leaves out practices.
     assert join_upcoming_titles("2027-03-10 10:59", "2027-03-20 09:01") == "乙甲丙"
     assert join_upcoming_titles("2027-03-10 11:00", "2027-03-20 09:00") == "甲乙"
     assert join_upcoming_titles(NOW, "2027-04-01", most=2) == "乙甲"
 
+    # The full list has open sign-ups first and practices last. Between them, it is in order of the next date.
     assert join_activity_titles("2027-03-10 10:59") == "丙乙甲丁"
     assert join_activity_titles("2027-03-10 11:00") == "丙甲乙丁"
+
+    # Activities that are over are in order of their last date, the latest first.
     assert join_activity_titles("2027-03-14 10:59", over=True) == "甲丁"
     assert join_activity_titles("2027-03-14 11:00", over=True) == "乙甲丁"
 

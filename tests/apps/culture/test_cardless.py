@@ -1,4 +1,16 @@
-"""Signing up without a card: the receipt, the limit, the worker's check, and what is kept."""
+"""Signing up without a card: the receipt, the limit, the worker's check, and what is kept.
+
+A sign-up made without a resident's card creates a guest, and is `unchecked` until a worker confirms who it is.
+Unchecked sign-ups may take a quarter of the seats, rounded up; further ones are held back as "pending".
+The other states are "entered" (waiting for the draw), "in" (has a seat), "waiting" (on the waiting list), "full"
+(no seat was left at the check), "gone" (cancelled), "double" (a duplicate) and "declined" (by the worker).
+
+A `Class` is an activity that is announced on day 0 and meets on day 3. If it has `seats`, sign-up closes at 17:00 on
+day 1 and the draw is on day 2; `kept` seats are reserved and not drawn. `Class.sign_up` needs no check.
+A sign-up with `order=1` is for a helper's shift on the first date, which has room for `helpers` people.
+
+`world.wang` is 王桂芳 of 3幢201 (`world.door`), and `world.li` is 李志强 of 3幢202. Both have the phone 00000001001.
+"""
 
 from __future__ import annotations
 
@@ -192,6 +204,7 @@ def test_unchecked_sign_ups_have_a_quarter_of_the_places_in_the_draw(world):
     course.sign_up(world.wang, world.li)
     course.draw()
 
+    # A quarter of the 9 - 1 = 8 drawn seats is 2.
     assert list_sign_up_states(course) == ["in"] * 2 + ["pending"] * 10 + ["in"] * 2
     assert len(sign_up_lists.list_lottery_tickets(course.row)) == 4
     assert find_faults() == []
@@ -199,12 +212,16 @@ def test_unchecked_sign_ups_have_a_quarter_of_the_places_in_the_draw(world):
 
 def test_unchecked_sign_ups_cannot_fill_a_room(world):
     course = Class(world.gh, room=get_or_create_room("小教室", 4))
-    Activity.objects.update(places=None, stage="fits")  # as a room that got its seats later
+    # As if the room had got its capacity after the announcement: the activity has no number of `places` and no draw
+    # (the stage "fits"), so the room's four seats go to whoever comes first.
+    Activity.objects.update(places=None, stage="fits")
     sign_up_many_cardless(course, 6)
     course.sign_up(world.wang, world.li)
 
+    # Unchecked sign-ups get one seat of the four. With Wang's and Li's, three are taken.
     assert list_sign_up_states(course) == ["in"] + ["pending"] * 5 + ["in"] * 2
 
+    # The first stays unchecked. The second is confirmed and takes the last seat, so none is left for the third.
     review_sign_ups(course, world, None, "guest", "guest")
     assert list_sign_up_states(course)[:4] == ["in", "in", "full", "pending"]
 
@@ -255,11 +272,11 @@ def test_the_receipt_accepts_an_offered_place(world):
 def test_bulk_review_confirms_only_where_name_door_and_phone_match(world, worker):
     course = Class(world.gh, seats=20)
     (resident_without_phone,) = add_neighbours(world.door, 1)
-    sign_up_cardless(course, **WANG)
-    sign_up_cardless(course, name="李志强", door="3幢202")
-    sign_up_cardless(course, name="李志强", door="3幢201", phone=WANG["phone"])
-    sign_up_cardless(course, name=resident_without_phone.name, door="3幢201")
-    sign_up_cardless(course)
+    sign_up_cardless(course, **WANG)  # everything matches
+    sign_up_cardless(course, name="李志强", door="3幢202", phone=STRANGER["phone"])  # wrong phone
+    sign_up_cardless(course, name="李志强", door="3幢201", phone=WANG["phone"])  # wrong door
+    sign_up_cardless(course, name=resident_without_phone.name, door="3幢201")  # no phone on record to compare
+    sign_up_cardless(course, **STRANGER)  # no such resident
 
     assert filter_open_task_kinds(world, at_day_hour(0, 10), "culture.check", "people.guest") == ["culture.check"]
 
@@ -273,11 +290,12 @@ def test_bulk_review_confirms_only_where_name_door_and_phone_match(world, worker
     assert [(sign_up.is_resident, sign_up.unchecked) for sign_up in left_open] == [(False, True)] * 4
     assert Look.objects.filter(field="contact").exists()
 
-    # "The rest are guests" settles only the stranger.
+    # `rest` is the answer for all unanswered sign-ups. As "guest" it skips the three that may be residents'.
     worker.post(url, read_form(worker.get(url)) | {"rest": "guest"})
     assert [sign_up.unchecked for sign_up in course_sign_ups.all()] == [False, True, True, True, False]
 
-    # Declining the rest spares a sign-up that came after the form was opened.
+    # The field `who<code>` confirms the sign-up with the wrong phone as Li's. Declining the rest hits the third and
+    # the fourth, but spares a sign-up that came after the form was opened.
     stale_form = read_form(worker.get(url))
     sign_up_cardless(course, name="后来的")
     worker.post(url, stale_form | {f"who{course_sign_ups[1].code}": world.li.uuid, "rest": "decline"})
@@ -312,11 +330,13 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
     festival = Class(world.gh, kind="festival")
     phone = Client()
     stall = Class(world.gh, kind="stall", helpers=2, parent=festival.row)
+    # The shift needs two helpers, so one may be unchecked. The first to sign up is taken, and the second is held back.
     for form_values, expected_text in ((WANG, "已报名志愿者"), (STRANGER, "待社区核对")):
         form = read_form(phone.get(f"/activities/{festival.number}/"), "help")
         response = phone.post(f"/activities/{festival.number}/help/", form | form_values, follow=True)
         assert expected_text in response.text
 
+    # Li takes the second place, so the shift is full by the time the worker confirms the stranger.
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stall.build_arguments())
     review_sign_ups(stall, world, world.wang, "guest")
 

@@ -1,4 +1,13 @@
-"""The working pages of an activity and of an association open only for those who run them."""
+"""The working pages of an activity and of an association open only for those who run them.
+
+In an access table, the heading `check:` names the keyword arguments to try. The line below it names a row that the
+test function returns, and then the roles that pass those checks; every other role must fail them.
+`page_of_row(url_name, *attributes)` checks that a page answers 200; the row's attributes are the URL's arguments.
+
+STAFF are those who work in the club's community, `leader` holds an office in the club, and `system` is Mulin itself,
+as in jobs and commands. `system` holds no permissions, so it passes only where a policy makes an exception for it.
+The policy for activities does; the filter by which an association's page finds its row does not.
+"""
 
 from mulin.apps.culture.models import Activity, Association, Occasion
 from mulin.core.records.models import Thread

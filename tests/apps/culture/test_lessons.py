@@ -95,7 +95,10 @@ def test_interrupted_upload_resumes_at_its_offset(world: World, number: str) -> 
     client = signed_in("gh-worker", "worker", world.gh)
 
     def send(offset: int, until: int, mark: str = "a") -> int:
-        """Send the bytes from `offset` to `until`, if any; return how many bytes the server has."""
+        """Send the bytes from `offset` to `until`, and return how many bytes of that file the server has.
+
+        With `until=0` nothing is sent, which only asks where to resume. `mark` tells one file from another.
+        """
         form_values = {"size": len(MP3), "mark": mark, "offset": offset}
         if until:
             form_values["piece"] = SimpleUploadedFile("piece", MP3[offset:until])
@@ -107,6 +110,7 @@ def test_interrupted_upload_resumes_at_its_offset(world: World, number: str) -> 
     after_repeated_piece = send(offset=0, until=1000)
     after_piece_beyond_a_gap = send(offset=5000, until=6000)
     on_resuming = send(offset=0, until=0)
+    # Only the first piece of another file would replace the unfinished upload. This later piece is ignored.
     of_another_file = send(offset=1000, until=2000, mark="another")
 
     assert at_first == 0
@@ -215,18 +219,25 @@ def test_the_proxy_has_only_what_is_published(
 
 
 def test_author_cannot_publish_own_lesson_and_unfinished_uploads_are_deleted(world: World, number: str) -> None:
+    # Uploading any part of a recording makes the clerk one of the lesson's authors.
     recording_uploads.receive_upload_chunk(
         number=number, size=9999, mark="m", offset=0, data=[b"ID3"], by=world.clerk, now=NOON
     )
+
+    # An unfinished upload is kept for seven days.
     recording_uploads.sweep_recordings(now=later(days=6))
 
     assert Upload.objects.exists()
 
+    # A stray file is deleted only if it is an hour older than `now`. Its creation time comes from the real clock,
+    # so `now` has to lie beyond any day on which this test is run.
     recording_uploads.sweep_recordings(now=later(days=40_000))
     assert not list(recording_storage.get_recordings_folder().iterdir())
 
+    # The clerk remains an author, although the upload is gone.
+    lessons.submit_lesson_for_review(number=number, shown=[world.wang], by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="您参与过"):
-        publish_lesson(world, number)
+        lessons.publish_lesson(number=number, by=world.clerk, now=NOON)
 
 
 @pytest.mark.once

@@ -1,4 +1,13 @@
-"""Places, turns, shifts, leaders and certificates when somebody leaves, never left, or is merged."""
+"""Places, turns, shifts, leaders and certificates when somebody leaves, never left, or is merged.
+
+A `Class` is an activity called 手机课 that is announced on day 0 and meets daily from day 3. If it has `seats`,
+`close()` ends sign-up at 17:00 on day 1, and `draw()` draws lots just after midnight on day 2. `at_day_hour(1, 18)`
+is 18:00 on day 1. By default a departure is recorded at 9:00 on day 2, and undone at 10:00.
+
+A sign-up is "entered" before the draw, and "in" or "waiting" after it. It is "offered" if a seat was freed for it,
+and "gone" if it was cancelled. `rank` is its position in the draw, and `lost` says that it lost the draw and has not
+got a seat since.
+"""
 
 from __future__ import annotations
 
@@ -135,6 +144,8 @@ def test_returner_keeps_their_rank_in_a_draw_held_while_they_were_marked_departe
     course = Class(world.gh, seats=2)
     course.sign_up(*people[:4])
     course.close()
+
+    # All four leave after the list has closed and before the draw, and come back after the draw.
     for person in people[:4]:
         mark_departed(world, person, at_day_hour(1, 18))
 
@@ -173,7 +184,7 @@ def test_returner_gets_the_shift_back_unless_it_was_filled(world, people, filled
     sign_ups.sign_up_helpers(order=1, people=[returner], **course.build_arguments())
     mark_departed(world, returner)
 
-    assert "需要补人" in read_pending_notices(world.li)
+    assert "需安排替补" in read_pending_notices(world.li)
 
     if filled:
         sign_ups.sign_up_helpers(order=1, people=[stand_in], **course.build_arguments(days=2, hour=9.5))

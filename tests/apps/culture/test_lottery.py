@@ -96,8 +96,10 @@ def test_each_loss_adds_a_slip_and_an_unexcused_absence_resets_them(world, peopl
     course.sign_up(excused, unexcused)
     course.draw()
     excused_sign_up = course.row.sign_ups.get(person=excused)
+    # Absences count only if somebody attended, so Li comes without having signed up.
     course.record_attendance([world.li], excused=[excused_sign_up])
 
+    # Three draws with two losers each make six losses among three people, so the unluckiest has at least two.
     assert losses[unexcused] > 1
     counted_losses = sign_up_lists.count_lost_seat_lotteries([excused.pk, unexcused.pk])
     assert counted_losses[excused.pk] == losses[excused]
@@ -170,7 +172,12 @@ def test_reserved_places_are_not_drawn_and_open_places_can_only_increase(world, 
 
 def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
     course = Class(world.gh, by=world.worker, seats=3, room=get_or_create_room("小间", seats=3))
+    # A list is a party that signs up together. A string in it is a companion's typed name, whose spaces are ignored.
+    # It stands for the resident of that name if there is exactly one, and otherwise for a guest. `GuestDetails` is
+    # always a guest. Wang is 王桂芳, Li is 李志强, and no resident is called 小宝.
     course.sign_up([world.wang, "小宝"])
+
+    # "已在名单中" refuses the same person again; "名单中已有" refuses a guest with a name that is already listed.
     for party, message in (
         ([world.wang], "王桂芳已在名单中"),
         ([world.li, world.wang], "王桂芳已在名单中"),
@@ -202,7 +209,7 @@ def give_the_winners_place_to_the_last(rows):
     [
         (lambda rows: rows.filter(rank=3).update(slips=2), "名单在截止后被修改"),
         (lambda rows: rows.filter(rank=3).delete(), "名单在截止后被修改"),
-        (give_the_winners_place_to_the_last, "与重新计算的不一致"),
+        (give_the_winners_place_to_the_last, "与复核结果不一致"),
         (lambda rows: Activity.objects.update(words="别的话"), "与台账不一致"),
     ],
     ids=["added_slip", "deleted_entrant", "swapped_winner", "other_seed_phrase"],

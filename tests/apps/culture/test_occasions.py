@@ -1,6 +1,10 @@
 """Dates, rooms, helpers, rolls, hours and certificates.
 
 A `Class` is announced on its `day`, by default today, and meets daily from three days later, from 9 to 11.
+Its default title is 手机课, and `order` is the number of one of its dates, from 1. `world.li` is 李志强.
+
+A helper's shift becomes a `Help`, a claim for hours in the time bank, once somebody confirms it. `signed=True` says
+that the activity's leader signed the attendance list, which confirms every shift except the leader's own.
 """
 
 from __future__ import annotations
@@ -80,6 +84,7 @@ def test_helper_on_the_attendance_list_is_credited_two_hours(world):
 def test_hours_are_confirmed_by_neither_the_helper_nor_the_attendance_taker(world):
     course = Class(world.gh, by=world.worker, helpers=1, leader=world.li)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())
+    # Li is the leader, so the signature does not confirm Li's own shift.
     course.record_attendance([world.li], signed=True)
     for by in (world.worker, build_card_viewer(world.li)):
         with pytest.raises(Refusal, match="以外的人"):
@@ -194,12 +199,14 @@ def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_
     film_plan = OccasionPlan(at_day_hour(3, 15), at_day_hour(3, 16), spot="草坪")
     dates.reschedule_activity_occasion(order=1, to=film_plan, why="等天黑", **film.build_arguments())
 
+    # At 11:30 the morning show is over, so it stays. The film moves to the same hour of day 4.
     before_noon = festival.build_arguments(days=3, hour=11.5)
     dates.move_or_cancel_activity_day(day=on_day(3), to=on_day(4), why="下雨", **before_noon)
 
     assert morning.row.occasions.get(cancelled=False).starts_at == at_day_hour(3, 9)
     assert film.row.occasions.get(cancelled=False).starts_at == at_day_hour(4, 15)
 
+    # `day=None` means every date still to come, and without `to` or `room` they are cancelled instead of moved.
     # Cancelling all that is left of the film leaves the festival as it is.
     dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.build_arguments(days=4))
     assert festival.row.thread.state == "planned"
@@ -263,7 +270,7 @@ def test_targets_are_frozen_after_attendance_and_verify_detects_changed_attendan
 
     Presence.objects.filter(person=world.li).delete()
 
-    assert [finding.what for finding in checks.run_integrity_checks()] == ["第 1 场的点名册和台账里的人数不一致"]
+    assert [finding.what for finding in checks.run_integrity_checks()] == ["第 1 场点名册的人数与台账不一致"]
 
 
 def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reach_the_leader(world):
