@@ -102,7 +102,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         return href
 
     # Post the list of voters.
-    register_url = follow("办理选民名单")
+    register_url = follow("编制选民名单")
     send(secretary, f"{register_url}?place={world.gh.path}", ground="hukou", everybody="on")
     posting = {"on": today - timedelta(days=25), "where": "公开栏"}
     send(secretary, follow("登记公告张贴"), kind="list", also=["committee", "day"], **posting)

@@ -36,7 +36,7 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
 
         return label
 
-    assert read_next_step() == "办理选民名单"
+    assert read_next_step() == "编制选民名单"
     poll.register(hung=21)  # the list was posted 21 days ago
 
     assert read_next_step() == "确定候选人"

@@ -11,10 +11,10 @@ from django.utils.translation import gettext_lazy as _
 class Controller(models.Model):
     """The data controller named in the privacy notice; rows are never changed and the latest one applies."""
 
-    name = models.CharField(_("负责的单位"), max_length=80)
+    name = models.CharField(_("负责单位"), max_length=80)
     address = models.CharField(_("地址"), max_length=200)
-    contact = models.CharField(_("找谁，电话多少"), max_length=120)
-    recipients = models.TextField(_("还交给哪些单位，做什么用"), max_length=1000, blank=True)
+    contact = models.CharField(_("联系人及电话"), max_length=120)
+    recipients = models.TextField(_("其他接收单位及用途"), max_length=1000, blank=True)
     set_by = models.CharField(max_length=60)
     set_at = models.DateTimeField()
 

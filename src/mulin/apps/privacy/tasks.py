@@ -87,7 +87,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="privacy.sheet",
-            title=_("办理评估表单"),
+            title=_("处理评估表"),
             verb=SET_RULES_PERMISSION,
             rows=_list_pending_compliance_sheets,
             day="made_at",

@@ -106,8 +106,8 @@ class Stop(models.Model):
 
         REACHED = "reached", _("已完成")
         PARTIAL = "partial", _("部分完成")
-        MISSED = "missed", _("没人")
-        UNANSWERED = "unanswered", _("没打通")
+        MISSED = "missed", _("无人在家")
+        UNANSWERED = "unanswered", _("未接通")
         SKIPPED = "skipped", _("无需上门")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

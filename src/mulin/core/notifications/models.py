@@ -18,7 +18,7 @@ class Channel(models.TextChoices):
     """The channels through which a resident can be notified."""
 
     CALL = "call", _("电话通知")
-    VISIT = "visit", _("上门说一声")
+    VISIT = "visit", _("上门通知")
     SMS = "sms", _("短信")
     EMAIL = "email", _("电子邮件")
     WECHAT = "wechat", _("微信")

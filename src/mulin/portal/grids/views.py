@@ -84,7 +84,7 @@ def _build_grid_worker_name_cell(grid: Grid | None, workers: dict[int, str]) -> 
     if grid.pk in workers:
         return Cell(workers[grid.pk])
     if grid.worker:
-        return Cell(_("已不在岗，待另定"), style="late")
+        return Cell(_("已离岗，待重新指定"), style="late")
     return Cell(_("未指定"), style="soft")
 
 

@@ -90,7 +90,7 @@ class SubmitLessonForm(forms.Form):
     """The form for submitting a lesson for review, naming the residents in its recording if it has one."""
 
     shown = forms.CharField(
-        label=_("可辨认的居民"),
+        label=_("录像、录音中出现的居民"),
         max_length=600,
         required=False,
         help_text=_("填写姓名和门牌，用顿号分隔。任何一人撤回同意后，录像和录音都将撤下。"),

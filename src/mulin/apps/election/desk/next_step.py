@@ -45,7 +45,7 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
     is_elected_by_residents = not is_elected_by_representatives and not state.rules.party
     starts_by_building = is_elected_by_residents and not listed_count
     page = "many" if starts_by_building else "register"
-    return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
+    return NextStep(_("登记选民，公布选民名单。"), Link(_("编制选民名单"), desk.build_page_url(page), "clipboard-list"))
 
 
 def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:

@@ -14,7 +14,7 @@ class Service(models.TextChoices):
     """A kind of help between neighbours; the values key the rate tables and include care's need codes."""
 
     VISIT = "visit", _("上门看望")
-    COMPANY = "company", _("陪着说话、读报")
+    COMPANY = "company", _("陪伴聊天、读报")
     ERRANDS = "errands", _("跑腿、买菜")
     CLINIC = "clinic", _("陪着看病")
     PAPERS = "papers", _("念信、办手续")
@@ -25,7 +25,7 @@ class Service(models.TextChoices):
     LESSONS = "lessons", _("辅导功课")
     MEAL = "meal", _("送饭、做饭")
     HAIR = "hair", _("理发")
-    ACTIVITY = "activity", _("帮社区办活动")
+    ACTIVITY = "activity", _("协助社区活动")
 
 
 class Holder(models.Model):

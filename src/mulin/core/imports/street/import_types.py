@@ -22,14 +22,14 @@ def _build_place_import_column_hints() -> Hints:
     return {
         "kind": format_enum_hint(PlaceKind),
         "code": _("社区和村用 2 到 8 个大写字母，比如 GH；楼栋和户用号码"),
-        "parent": _("上一级的代号，比如 GH 或 GH/3；社区和村不用写"),
+        "parent": _("上级地点的代号，如 GH 或 GH/3；社区和村无需填写"),
     }
 
 
 def _build_unit_import_column_hints() -> Hints:
     return {
         "kind": format_enum_hint(GroupKind),
-        "community": _("社区或村的名称、代号；街道一级的不用写"),
+        "community": _("社区或村的名称、代号；街道一级无需填写"),
         "answers": _("是或否"),
     }
 
@@ -37,7 +37,7 @@ def _build_unit_import_column_hints() -> Hints:
 def _build_login_import_column_hints() -> Hints:
     return {
         "role": format_choices_hint(get_role_labels().values(), several=True),
-        "community": _("社区或村的名称、代号；街道一级的不用写"),
+        "community": _("社区或村的名称、代号；街道一级无需填写"),
         "username": _("留空则使用姓名"),
         "group": _("仅单位人员填写"),
     }
