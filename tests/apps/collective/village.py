@@ -30,6 +30,9 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.street_setup import make_group
 
 PAPER = b"%PDF-1.4 %%EOF"
+# The floor area of all owners together, in hundredths of a square metre. The procedure "owners_major" is an owners'
+# meeting, which counts votes by floor area as well as by head.
+_OWNERS_AREA = 300
 ASSETS = """资产编号,资产名称,资产类别,面积（㎡）,原值（万元）,坐落,使用情况,保管人
 Z01,老厂房,房屋,1200,36,村口,出租,老会计
 Z02,一号店面,商铺,50,9,村口,出租,老会计
@@ -117,6 +120,11 @@ class Village:
         return contract
 
     def record_earlier_lease(self, asset: str, **terms: Any) -> Contract:
+        """Enter a lease that began 400 days ago, before the books were opened.
+
+        `ground="before"` says that it was signed in the past with no resolution on record. Rent is tracked from
+        `counts_from`, which is today unless `terms` gives another day.
+        """
         terms = {"starts_on": day(ago=400), "counts_from": day(), **terms}
         return self.create_lease(asset, ground="before", **terms)
 
@@ -125,7 +133,8 @@ class Village:
         arguments = as_system(ago + 16)  # called and posted 16 days before it sits
         number = resolutions.propose_draft_to_meeting(row=row, procedure=procedure, **arguments).thread.number
         starts_at: datetime = as_system(ago)["now"]
-        owner_details = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
+        is_owners_meeting = procedure == "owners_major"
+        owner_details = CallDetails(part=row.books.group.place, area=_OWNERS_AREA) if is_owners_meeting else None
         meetings.call_meeting(number=number, starts_at=starts_at, room="礼堂", particulars=owner_details, **arguments)
         if owner_details:
             meetings.add_to_meeting_roll(
@@ -138,14 +147,18 @@ class Village:
         return {"number": number, "by": SYSTEM, "now": starts_at}
 
     def pass_resolution(self, row: Any, procedure: str = "member_assembly", aside: str = "", text: str = "") -> str:
-        """Passed 140 days ago, in force 120 days ago; gives the resolution's number."""
+        """Pass a resolution about the row, unanimously, 140 days ago, and return its number.
+
+        It is put in force 20 days later. `aside` is the name of an attendee who has a personal interest in the matter
+        and does not vote. `text` replaces the motion that is otherwise worded from the row.
+        """
         arguments = self.open_meeting(row, procedure)
         roll = row.books.group.meetings.get(thread__number=arguments["number"]).roll.order_by("pk")
         seats = {line.name: meetings.sign_in_attendee(listed=line.uuid, **arguments).uuid for line in roll}
         meetings.open_meeting_sitting(**arguments)
         if aside:
             meetings.record_attendee_recusal(seat=seats.pop(aside), order=1, **arguments)
-        area = {"area": 300, "area_yes": 300} if procedure == "owners_major" else {}
+        area = {"area": _OWNERS_AREA, "area_yes": _OWNERS_AREA} if procedure == "owners_major" else {}
         text = text or motions.format_draft_motion(row)
         return self.vote_on_resolution(arguments, list(seats.values()), text, **area)
 

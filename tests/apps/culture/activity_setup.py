@@ -1,4 +1,4 @@
-"""Ground for tests of activities: a street with two rooms, neighbours, and a class that is announced."""
+"""Helpers for tests of activities: a room, neighbours, and a class that can be taken through sign-up and lottery."""
 
 from __future__ import annotations
 
@@ -49,13 +49,23 @@ def build_card_viewer(person: Person) -> Viewer:
 
 
 class Class:
-    """Announced on a `day`; signing up ends the next afternoon, and it meets from the third day on, from 9 to 11."""
+    """An activity that is announced at 8:00 on `day`, which is counted from today.
+
+    It meets from 9 to 11 on `dates` consecutive days, the first of them three days after the announcement. For example,
+    `Class(place, day=1, dates=2)` is announced tomorrow and meets on days 4 and 5.
+
+    - `helpers` is the number of volunteers wanted at each date.
+    - `seats` limits the places, which are then given out by lottery. Sign-up closes at 17:00 on the day after the
+      announcement. `kept` of the seats stay out of the lottery, for people who cannot sign up themselves.
+    - `more` may hold the `room` (a `Facility`) and the `words` (an `ActivityDescription`, by default titled 手机课).
+      Anything else in it is passed on to `announce_activity`.
+    """
 
     def __init__(self, place, *, day=0, by=SYSTEM, kind="course", dates=1, helpers=0, seats=None, kept=0, **more):
         self.day = day
         self.by = by
         facility = more.pop("room", None)
-        words = more.pop("words", ActivityDescription("手机课"))
+        description = more.pop("words", ActivityDescription("手机课"))
         plans = [
             OccasionPlan(at_day_hour(meeting_day, 9), at_day_hour(meeting_day, 11), facility, "二楼", helpers)
             for meeting_day in range(day + 3, day + 3 + dates)
@@ -63,10 +73,12 @@ class Class:
         seat_settings = None
         if seats:
             closes_at = at_day_hour(day + 1, 17)
-            seat_settings = PlaceSettings(places=seats, kept=kept, closes_at=closes_at, words="活到老，学到老")
+            lottery_seed_phrase = "活到老，学到老"
+            seat_settings = PlaceSettings(places=seats, kept=kept, closes_at=closes_at, words=lottery_seed_phrase)
 
+        announced_at = at_day_hour(day, 8)
         activity = planning.announce_activity(
-            kind=kind, words=words, place=place, when=plans, seats=seat_settings, by=by, now=at_day_hour(day, 8), **more
+            kind=kind, words=description, place=place, when=plans, seats=seat_settings, by=by, now=announced_at, **more
         )
         self.number = activity.number
 
@@ -84,14 +96,20 @@ class Class:
         return sign_ups.sign_up_parties(parties=parties, **self.build_arguments())
 
     def close(self) -> Class:
+        """Close the sign-up list at its deadline, as the scheduler would."""
         lottery.advance_due_lotteries(now=at_day_hour(self.day + 1, 17))
         return self
 
     def draw(self) -> Class:
-        night = at_day_hour(self.day + 2, 0.1)
+        """Close the sign-up list and draw the seats.
+
+        The draw is seeded with the checksum of everything that was recorded on the closing day. That checksum can be
+        made only when the day is over, so the draw takes place just after midnight.
+        """
+        after_midnight = at_day_hour(self.day + 2, 0.1)
         self.close()
-        record_missing_daily_checksums(to_local_date(night), now=night)
-        lottery.advance_due_lotteries(now=night)
+        record_missing_daily_checksums(to_local_date(after_midnight), now=after_midnight)
+        lottery.advance_due_lotteries(now=after_midnight)
         return self
 
     def list_sign_ups(self, state: str) -> list:

@@ -1,4 +1,20 @@
-"""Who may call each action of culture."""
+"""Who may call each action of culture.
+
+The assertions are made by `who_may`, whose table gives each action a rule. `s.do(action, by=viewer)` first tries the
+call as other people and rolls it back, and then makes it for real as `by`. The test fails if anybody is accepted or
+refused against the rule, or if an action of the table is never called. Where the rule depends on the arguments,
+`allowed=` replaces the table's rule for that one call.
+
+In a rule:
+
+- A word with a dot is a permission, held at the place concerned. With "anywhere" after it, any place will do.
+- Any other word is a person whom `s.party(word, person)` has named. From then on that person tries every call.
+- "and" binds closer than "or", so "a or b and c" means "a or (b and c)".
+- Everybody listed after "but not" is refused, whatever permissions they hold. "a but not b or c" bars both b and c.
+
+`s.worker`, `s.colleague` and `s.secretary` are staff of the community `s.world.gh`, where `wang` and `li` live.
+`s.clerk` works at the sub-district office above it, and holds association.file.
+"""
 
 from __future__ import annotations
 
@@ -73,6 +89,7 @@ def test_an_association(s: Scene) -> None:
     do(associations.send_back_filing_request, why="少一份章程", by=s.clerk)
     do(associations.record_association_filing, step="filed", papers=(), by=s.clerk)
 
+    # Renaming a filed association takes association.file on top of the usual rule.
     once_filed = {"allowed": "activity.run and association.file or leader and association.file", "by": s.clerk}
     do(associations.update_association, about=replace(profile, name="秧歌队"), **once_filed)
     do(associations.suspend_or_close_association, why="天冷", for_good=False)
@@ -80,6 +97,8 @@ def test_an_association(s: Scene) -> None:
     do(associations.post_annual_account, year=s.today.year)
     do(associations.remove_association_member, person=li)
     do(associations.change_association_leader, leader=li)
+
+    # Closing it for good takes activity.run, and association.file too because it was filed.
     do(
         associations.suspend_or_close_association,
         why="没人了",
@@ -90,7 +109,11 @@ def test_an_association(s: Scene) -> None:
 
 
 def announce_course(s: Scene, **more: object) -> Class:
-    """A course of a club, with a leader of its own."""
+    """Announce a course of a club, and name the people whom the rules mention.
+
+    The "leader" teaches the course, the "officer" chairs the club, and the "former officer" used to. The "participant"
+    is the resident `wang`, who has no part in running it.
+    """
     club = create_group(key="GH:club", kind="association", name="老年学堂", place=s.world.gh, **s.system)
     officer = s.person("周会长")
     former = s.person("老会长")
@@ -99,8 +122,10 @@ def announce_course(s: Scene, **more: object) -> Class:
         group=club, title="会长", person=former, starts_on=date(2020, 1, 1), ends_on=date(2021, 1, 1), **s.system
     )
     appoint_to_office(group=club, title="会长", person=officer, starts_on=date(2022, 1, 1), **s.system)
-    for name, person in (("officer", officer), ("former officer", former), ("leader", leader), ("guest", s.world.wang)):
-        s.party(name, person)
+    s.party("officer", officer)
+    s.party("former officer", former)
+    s.party("leader", leader)
+    s.party("participant", s.world.wang)
 
     return Class(s.world.gh, group=club, leader=leader, **more)
 
@@ -129,8 +154,10 @@ def test_planning_an_activity(s: Scene) -> None:
         place=s.world.gh,
         by=s.worker,
     )
+    # An officer may announce an activity in the name of their club, but not one that belongs to no group.
     announce(when=plans, group=fair.group)
     announce(when=plans, allowed="activity.run")
+    # Whoever runs a festival may add a part to it.
     announce(when=[OccasionPlan(at_day_hour(3, 9), at_day_hour(3, 10), spot="三楼")], parent=fair, allowed=RUNNERS)
 
     do = partial(s.do, number=fair.number, by=s.worker)
@@ -152,10 +179,10 @@ def test_planning_an_activity(s: Scene) -> None:
 
 @who_may(
     {
-        sign_ups.sign_up_party: f"{RUNNERS} or guest",
-        sign_ups.sign_up_parties: f"{RUNNERS} or guest",
-        sign_ups.cancel_sign_up: f"{RUNNERS} or guest",
-        sign_ups.accept_offered_seat: f"{RUNNERS} or guest",
+        sign_ups.sign_up_party: f"{RUNNERS} or participant",
+        sign_ups.sign_up_parties: f"{RUNNERS} or participant",
+        sign_ups.cancel_sign_up: f"{RUNNERS} or participant",
+        sign_ups.accept_offered_seat: f"{RUNNERS} or participant",
         lottery.change_activity_seat_counts: RUNNERS,
         lottery.record_lottery_result_posted: RUNNERS,
         sign_up_deadline.change_sign_up_deadline: RUNNERS,
@@ -167,18 +194,25 @@ def test_places_of_a_course(s: Scene) -> None:
     wang = s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
 
-    # A resident may sign herself up, but may not take a kept seat or settle a doubt about a namesake.
+    # Wang is the "participant". She may sign herself up and cancel.
     code = do(sign_ups.sign_up_party, party=[wang])
     do(sign_ups.cancel_sign_up, code=code)
 
-    code = do(sign_ups.sign_up_party, party=[wang], kept=True, allowed=f"{RUNNERS} but not guest")
+    # She may never give herself a `kept` seat, which is reserved for people who cannot sign up themselves.
+    code = do(sign_ups.sign_up_party, party=[wang], kept=True, allowed=f"{RUNNERS} but not participant")
     do(sign_ups.cancel_sign_up, code=code)
 
+    # `namesake` declares that a person of the same name on the list is somebody else. She may declare that only if she
+    # holds activity.run, at whatever place.
     code = do(
-        sign_ups.sign_up_party, party=[wang], namesake=True, allowed=f"{RUNNERS} or guest and activity.run anywhere"
+        sign_ups.sign_up_party,
+        party=[wang],
+        namesake=True,
+        allowed=f"{RUNNERS} or participant and activity.run anywhere",
     )
     do(sign_ups.cancel_sign_up, code=code)
 
+    # She may not sign up somebody else.
     do(sign_ups.sign_up_party, party=["没登记的人"], allowed=RUNNERS)
     do(sign_up_deadline.change_sign_up_deadline, closes_at=at_day_hour(1, 16))
     course.sign_up(s.world.li)
@@ -208,10 +242,10 @@ def test_checking_sign_ups_made_without_a_card(s: Scene) -> None:
 
 @who_may(
     {
-        sign_ups.sign_up_helpers: f"{RUNNERS} or guest",
+        sign_ups.sign_up_helpers: f"{RUNNERS} or participant",
         attendance.record_attendance: RUNNERS,
-        attendance.confirm_helper_shifts: f"{RUNNERS} but not recorder or guest",
-        attendance.issue_course_certificates: f"{RUNNERS} or guest",
+        attendance.confirm_helper_shifts: f"{RUNNERS} but not recorder or participant",
+        attendance.issue_course_certificates: f"{RUNNERS} or participant",
     }
 )
 def test_the_roll(s: Scene) -> None:
@@ -222,12 +256,16 @@ def test_the_roll(s: Scene) -> None:
 
     s.now = at_day_hour(3, 12)
     do(attendance.record_attendance, order=1, came=[wang, s.world.li])
+    # Wang, the "participant", may ask neither for Li's certificate nor for those of the whole class.
     do(attendance.issue_course_certificates, person=s.world.li, allowed=RUNNERS)
     do(attendance.issue_course_certificates, allowed=RUNNERS)
 
+    # Neither the worker who recorded attendance nor Wang, the helper, may confirm Wang's shift.
     s.party("recorder", s.worker)
     do(attendance.confirm_helper_shifts, order=1, by=s.colleague)
-    s.party("guest", s.world.li)
+
+    # A pupil may ask for their own certificate, so for Li's certificate Li is the "participant".
+    s.party("participant", s.world.li)
     do(attendance.issue_course_certificates, person=s.world.li)
 
 

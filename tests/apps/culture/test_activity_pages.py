@@ -1,4 +1,9 @@
-"""An activity through its pages: at the counter, on a phone, and for a resident who runs it."""
+"""An activity through its pages: at the counter, on a phone, and for a resident who runs it.
+
+`world.wang` (王桂芳) and `world.li` (李志强) live in building 3 (3 幢) of the community `world.gh`, at "BG/GH/".
+`Class` announces a course titled 手机课 on `day`, counted from today, and it first meets three days later. A page has
+several forms, and the posted field "do" says which one was sent.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +48,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
     activity_data = {"kind": "course", "title": "手机课", "place": "BG/GH/", "room": hall.uuid, "leader": "李志强"}
     time_data = {"day": str(to_local_date(at_day_hour(6))), "starts": "上午9点", "ends": "十一点"}
 
-    # The worker announces it; its seats and closing time follow from the room and the day.
+    # The worker announces it. The room gives the seats, and sign-up closes at 17:00 three days before the class.
     response = desk.post("/desk/activities/new/", activity_data | time_data)
     assert response.status_code == 302
 
@@ -56,6 +61,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
     misspelt_response = desk.post(public_url, {"do": "come", "who": "王贵方"})
     assert "未找到“王贵方”" in misspelt_response.text
 
+    # 不在册 ("not registered") after a name marks that person as a guest; it is not a second name.
     slip_url = desk.post(public_url, {"do": "come", "who": "王桂芳", "others": "小宝，不在册"})["Location"]
     assert "小宝" in desk.get(slip_url).text
     assert "王桂芳" not in Client().get(slip_url).text
@@ -65,12 +71,18 @@ def test_a_class_from_the_counter_to_the_certificate(world):
     with time_machine.travel(at_day_hour(6, 12)):
         desk = signed_in("gh-colleague", "worker", world.gh)
         roll_url = f"{desk_url}1/"
+        # Only people with a seat are on the roll. Closing the sign-up list seats both, as there is room for all.
         lottery.advance_due_lotteries(now=timezone.now())
-        roll_data = {"do": "roll", "based_on": "new", f"m-{world.wang.uuid.hex}": "1", "others": "李志强 过路人"}
+        roll_data = {
+            "do": "roll",
+            "based_on": "new",  # the version of the roll that the form showed; "new" until one is saved
+            f"m-{world.wang.uuid.hex}": "1",  # Wang's mark; "1" is present
+            "others": "李志强 过路人",  # they came without signing up; 过路人 is a passer-by with no record
+        }
 
         incomplete_response = desk.post(roll_url, roll_data)
         assert "以下人员尚未标记：小宝" in incomplete_response.text
-        roll_response = desk.post(roll_url, roll_data | {"rest": "on"})
+        roll_response = desk.post(roll_url, roll_data | {"rest": "on"})  # everybody unmarked was present
         assert roll_response.status_code == 302
 
         presences = {presence.who: presence.person for presence in Presence.objects.all()}
@@ -80,6 +92,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
         assert presences["小宝"].guest is True
         assert presences["过路人"] is None
 
+        # A roll has been saved now, so a form that is still based on "new" is out of date.
         stale_page = desk.post(roll_url, roll_data | {"others": ""}).text
         assert "点名册已被他人修改" in stale_page
         assert 'name="based_on" value="new"' in stale_page, (
@@ -133,8 +146,11 @@ def test_the_wall_sheet_and_the_download_show_the_draw_and_no_name(world):
     text = Client().get(public_url).text
     words, day_code, places, *ticket_lines = Client().get(f"{public_url}draw.txt").text.splitlines()
 
+    # `Class` sets the draw's seed phrase to 活到老，学到老, which is published without punctuation. The other seed is
+    # `day_code`, the checksum of the day on which sign-up closed.
     assert (words, day_code, places) == ("活到老学到老", course.row.day_code, "2")
-    # Each ticket is a code, one person and one slip.
+    # A line gives a sign-up's code, its number of people, and its chances in the draw. Everybody signed up alone, and
+    # has one chance because they have lost no earlier draw.
     assert sorted(ticket_lines) == sorted(f"{sign_up.code} 1 1" for sign_up in SignUp.objects.all())
     for sign_up in SignUp.objects.all():
         assert sign_up.code in text
@@ -186,6 +202,7 @@ def test_a_course_leads_to_its_published_lessons(world):
 
 
 def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(world):
+    """The page's sidebar, which shows the budget, is cached. The count of missing helpers (还缺) is outside it."""
     course = Class(world.gh, helpers=2)
     desk = signed_in("gh-worker", "worker", world.gh)
     public_url = f"/activities/{course.number}/"
@@ -199,16 +216,17 @@ def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(wo
 
     tea_expense = {
         "do": "money",
-        "planned": "yes",
+        "planned": "yes",  # a line of the budget (预算), not money already spent
         "kind": "food",
         "what": "茶叶",
-        "fen": "30",
+        "fen": "30",  # typed in yuan, and stored in fen
         "day": to_local_date(at_day_hour(3)),
     }
     response = desk.post(desk_url, tea_expense)
     assert response.status_code == 302
     assert "预算 ¥30.00" in desk.get(public_url).text
 
+    # "counter" cancels a line of money by entering its opposite.
     reversal = {"do": "counter", "line": course.row.thread.money.get().uuid, "why": "不买"}
     response = desk.post(desk_url, reversal)
     assert response.status_code == 302

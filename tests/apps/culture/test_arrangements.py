@@ -1,4 +1,14 @@
-"""What happens to activities and meetings when their room, their seats or their leader's office change."""
+"""What happens to activities and meetings when their room, their seats or their leader's office change.
+
+A job that runs every minute checks each coming activity. When it finds an obstacle, it records a `Setback`, which is a
+task for staff, and for most causes queues a warning to the people who signed up. When the obstacle is gone, those who
+were given the warning get an all-clear, and a warning that is still undelivered is dropped. `list_pending_texts` only
+looks at a person's queue, whereas `deliver_pending_notifications` also marks the messages as delivered.
+
+`at_day_hour(1, 9.5)` is tomorrow at 9:30. `Class` announces an activity, by default titled 手机课, at 8:00 on `day`
+(today unless given). It meets from 9 to 11, first three days later and then daily until it has had its `dates`. The
+dates are numbered by `order` from 1. A part is an activity whose `parent` is a festival.
+"""
 
 from __future__ import annotations
 
@@ -69,6 +79,7 @@ def test_closing_and_reopening_a_room_are_each_announced_once(world, hall, cours
     assert list_pending_texts(world.wang, at_day_hour(1, 9)) == []
     assert list_pending_texts(world.li, at_day_hour(1, 9)) == [ROOM_CLOSED_TEXT]
 
+    # Wang's warning was delivered, so she is told of the reopening. Li's never was, so Li is told nothing.
     facilities.reopen_facility(facility=hall, by=SYSTEM, now=at_day_hour(1, 10))
     assert list_setback_tasks(world, at_day_hour(1, 11)) == []
     assert list_setback_tasks(world, at_day_hour(1, 12)) == []
@@ -78,32 +89,46 @@ def test_closing_and_reopening_a_room_are_each_announced_once(world, hall, cours
 
 def test_the_setback_ends_when_the_last_date_has_another_room(world, hall, course):
     facilities.close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 10))
-    for order, remaining_tasks in ((1, ["手机课 · 场地已停用"]), (2, [])):
-        run_minute_tick(at_day_hour(0, 11))
-        same_time_elsewhere = OccasionPlan(at_day_hour(2 + order, 9), at_day_hour(2 + order, 11), spot="东门")
+    run_minute_tick(at_day_hour(0, 11))  # the setback and Wang's warning exist before any date is moved
+
+    def move_out_of_hall(order: int, day: int) -> None:
+        same_time_elsewhere = OccasionPlan(at_day_hour(day, 9), at_day_hour(day, 11), spot="东门")
         dates.reschedule_activity_occasion(
             order=order, to=same_time_elsewhere, why="换地方", **course.build_arguments(hour=11)
         )
-        assert list_setback_tasks(world) == remaining_tasks
 
+    move_out_of_hall(order=1, day=3)
+    assert list_setback_tasks(world) == ["手机课 · 场地已停用"]
+
+    move_out_of_hall(order=2, day=4)
+    assert list_setback_tasks(world) == []
+    # Wang's warning was never delivered, so it is dropped with the setback.
     assert ROOM_CLOSED_TEXT not in list_pending_texts(world.wang, at_day_hour(0, 12))
 
 
 def test_new_hours_matter_only_for_a_date_that_lay_within_the_old_ones(world, hall):
-    # A class is from 9 to 11. The first was never within the hall's hours.
+    """A class that was arranged outside the opening hours is taken to have its own key to the room."""
+    # The first class, from 9 to 11, is announced at 8:00 today, when the hall shuts at 10. No change affects it.
     change_hall(hall, at_day_hour(0, 7), hours="每天 8:00-10:00")
     Class(world.gh, room=hall)
     change_hall(hall, at_day_hour(0, 9), hours="每天 14:00-17:00")
 
     assert list_setback_tasks(world) == []
 
-    # The second was, when it was announced.
+    # The second, also from 9 to 11, is announced at 8:00 tomorrow, when the hall is open from 8 to 17.
     change_hall(hall, at_day_hour(0, 9.5), hours="每天 8:00-17:00")
     Class(world.gh, day=1, room=hall)
-    for hour, hours in ((9, "每天 13:00-17:00"), (10, "每天 10:00-17:00")):
-        change_hall(hall, at_day_hour(1, hour), hours=hours)
-        assert list_setback_tasks(world, at_day_hour(1, 11)) == ["手机课 · 开放时间已调整，届时场地不开放"]
+    second_class_task = "手机课 · 开放时间已调整，届时场地不开放"
 
+    # The hall now misses all of the class.
+    change_hall(hall, at_day_hour(1, 9), hours="每天 13:00-17:00")
+    assert list_setback_tasks(world, at_day_hour(1, 11)) == [second_class_task]
+
+    # It still misses the first hour.
+    change_hall(hall, at_day_hour(1, 10), hours="每天 10:00-17:00")
+    assert list_setback_tasks(world, at_day_hour(1, 11)) == [second_class_task]
+
+    # It covers the class exactly.
     change_hall(hall, at_day_hour(1, 11.5), hours="每天 9:00-11:00")
     assert list_setback_tasks(world, at_day_hour(1, 12)) == []
 
@@ -127,15 +152,19 @@ def test_participants_are_warned_once_of_new_opening_hours_and_told_when_they_fi
 
 
 def test_smaller_room_is_announced_only_when_those_with_a_place_do_not_fit(world, hall):
+    """Staff get a task if the room holds fewer than the seats offered, but a warning needs more people than fit."""
     course = Class(world.gh, room=hall, seats=3)
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.build_arguments())
-    SignUp.objects.update(state=SignUp.State.IN)
+    SignUp.objects.update(state=SignUp.State.IN)  # give both a place now, without waiting for sign-up to close
+
+    # A room for 2 is too small for the 3 seats offered, but the 2 people who have a place still fit.
     change_hall(hall, at_day_hour(0, 9.5), capacity=2)
 
     assert list_setback_tasks(world, at_day_hour(0, 9.5)) == ["手机课 · 场地容量不足"]
     texts = deliver_pending_notifications(world.wang, at_day_hour(0, 9.5))
     assert not any("无法容纳" in text for text in texts)
 
+    # A room for 1 does not hold them both.
     change_hall(hall, at_day_hour(0, 10), capacity=1)
     run_minute_tick(at_day_hour(0, 11))
     assert deliver_pending_notifications(world.wang, at_day_hour(0, 11)) == [
@@ -155,7 +184,7 @@ def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course
 
     arrangement_checks.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at_day_hour(0, 11))
     assert list_setback_tasks(world) == []
-    assert Notification.objects.count() == 2
+    assert Notification.objects.count() == 2  # one warning each for Wang and Li
 
     facilities.close_facility(facility=hall, by=SYSTEM, now=at_day_hour(0, 11))
     assert list_setback_tasks(world) == ["手机课 · 场地已停用"]
@@ -395,6 +424,11 @@ def test_a_part_stays_outside_after_its_shortened_festival_has_ended(world, fair
 
 
 def test_a_part_arranged_outside_the_hours_of_its_festival_is_left_alone(world, fair):
+    """A part can lose only the time that it shared with its festival when the part's own hours were last set.
+
+    The banquet is put at 18 to 20 while the festival is from 9 to 11, so they share none. That the festival covers
+    the banquet for a while afterwards makes no difference.
+    """
     festival, banquet = fair
     set_hours(banquet, starts=18, ends=20)
     for starts, ends in ((9, 21), (8, 10)):

@@ -38,8 +38,8 @@ def test_annual_figures_count_occasions_of_the_calendar_year(world: World) -> No
     assert annual_figures.held == 2
     assert annual_figures.minutes == 60  # 20 + 40
     assert annual_figures.came == 6  # 2 + 4
-    assert annual_figures.people == 2
-    assert annual_figures.helped_minutes == 120  # two helpers
+    assert annual_figures.people == 2  # Wang and Li, the only attendees recorded by name
+    assert annual_figures.helped_minutes == 120  # two helpers for 60 minutes
 
 
 def test_annual_figures_count_money_of_the_calendar_year_and_carry_the_balance_forward(world: World) -> None:
@@ -59,24 +59,27 @@ def test_annual_figures_count_money_of_the_calendar_year_and_carry_the_balance_f
 
 
 def test_members_are_counted_on_the_last_day_of_the_year_or_today(world: World) -> None:
+    """A member counts from `starts_on`, and no longer counts on the day the membership ends or they move away."""
     choir = found_association(world)
-    histories = (
-        # the membership starts and ends, the person leaves
-        ("2027-12-31", None, None),
-        ("2028-01-01", None, None),
-        ("2027-01-01", "2027-12-31", None),
-        ("2027-01-01", "2028-01-01", None),
-        ("2027-01-01", "2028-01-01", None),
-        ("2027-01-01", None, "2027-12-31"),
-        ("2027-01-01", None, "2028-01-01"),
-    )
-    for person, (starts_on, ends_on, left_on) in zip(add_neighbours(world.door, 7), histories, strict=True):
+    histories = {
+        # name: (the membership's starts_on, its ends_on, the person's left_on)
+        "A": ("2027-12-31", None, None),
+        "B": ("2028-01-01", None, None),
+        "C": ("2027-01-01", "2027-12-31", None),
+        "D": ("2027-01-01", "2028-01-01", None),
+        "E": ("2027-01-01", "2028-01-01", None),
+        "F": ("2027-01-01", None, "2027-12-31"),
+        "G": ("2027-01-01", None, "2028-01-01"),
+    }
+    for person, (starts_on, ends_on, left_on) in zip(add_neighbours(world.door, 7), histories.values(), strict=True):
         Membership.objects.create(group=choir.group, person=person, starts_on=starts_on, ends_on=ends_on)
         Person.objects.filter(pk=person.pk).update(left_on=left_on)
 
-    # The leader is a member too.
+    # While the year runs, they are counted today, on 30 December: the leader, C, D, E, F and G.
     assert queries.compute_annual_figures(choir, 2027, today=day("2027-12-30")).members == 6
+    # Once it is over, they are counted on 31 December: the leader, A, D, E and G.
     assert queries.compute_annual_figures(choir, 2027, today=day("2028-02-01")).members == 5
+    # Current members are those with neither an `ends_on` nor a `left_on`, whatever the date: the leader, A and B.
     assert queries.list_current_memberships(choir).count() == 3
 
 
@@ -122,7 +125,7 @@ def test_an_active_association_entered_before_july_owes_its_account_by_the_end_o
     assert set(Association.objects.filter(queries.build_annual_account_due_filter(2027))) == {june, july}
 
     actions.post_annual_account(number=june.number, year=2026, by=world.worker, now=moment("2026-12-31 23:59"))
-    assert YearAccount.objects.get().whole is False
+    assert YearAccount.objects.get().whole is False  # posted before the year was over, so it is owed again
     assert list_task_due_days(world, "culture.account", "2026-12-31 23:59") == []
     assert list_task_due_days(world, "culture.account", "2027-01-01") == ["2027-03-31"]
 
@@ -152,6 +155,8 @@ def test_latest_filing_requirements_apply_from_their_start_date() -> None:
             (4, "registered", "2027-04-01", 30),
         )
     ]
+    # Before any rule has started, the built-in requirement of 10 members applies. Of two rules that start on the same
+    # day, the one with the higher pk wins. The rule for "registered" has no bearing on "filed".
     members_by_day = {"2026-12-31": 10, "2027-01-01": 6, "2027-02-28": 6, "2027-03-01": 8, "2027-04-01": 8}
 
     for asked_on, members in members_by_day.items():

@@ -1,4 +1,9 @@
-"""An association's life from founding to its last annual account, for the counter, its leader and the sub-district."""
+"""An association's life from founding to its last annual account, for the counter, its leader and the sub-district.
+
+`NOON` is on 2 March 2026, and `later(days=...)` counts from it. `world.worker` works at the community's counter and
+`world.clerk` at the sub-district office. The choir's leader, `world.li` (李志强), is its first member; `world.wang`
+(王桂芳) is another resident. Money is in fen, so `500_00` is 500 yuan.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +82,7 @@ def test_association_is_filed_suspended_reactivated_and_closed(world: World, cho
     add_members(world, choir, 1)
     actions.request_association_filing(**as_leader)
 
+    # The office has 15 days from the request on 2 March.
     assert get_task_due_dates(world.clerk)["culture.filing"] == date(2026, 3, 17)
 
     # The office files it: not as one of its officers, and only with all papers.
@@ -110,6 +116,7 @@ def test_association_is_filed_suspended_reactivated_and_closed(world: World, cho
     actions.suspend_or_close_association(
         number=choir.number, why="散了", for_good=True, by=world.clerk, now=later(days=9)
     )
+    # Closing posts a last annual account. It is `whole`, which means final, although the year is not over.
     assert queries.parse_posted_figures(YearAccount.objects.get(whole=True)).members == 10
     assert not queries.list_visible_associations(world.worker, "list").exists()
     assert not list(checks.run_integrity_checks())
@@ -193,8 +200,10 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
     thread = Thread.objects.create(number="x", kind="activity", state="open", opened_at=NOON, changed_at=NOON)
     practice = Activity.objects.create(thread=thread, kind="practice", title="排练", place=world.gh, group=choir.group)
 
-    # Only the first two count as held in 2026.
+    # An occasion counts as held if it was not cancelled and its attendance was recorded, which sets `rolled_at`.
+    # Only the first two count in 2026. Each lasts 90 minutes and 5 people came, of whom Wang and Li are known by name.
     occasion_specs: list[tuple[int, dict[str, Any]]] = [
+        # (days after NOON, the fields that differ)
         (1, {}),
         (8, {}),
         (15, {"cancelled": True}),
@@ -235,20 +244,21 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
         actions.post_annual_account(number=choir.number, year=2026, **as_worker)
     assert choir.thread.entries.filter(verb="association_account").count() == 1
     assert queries.parse_posted_figures(YearAccount.objects.get()) == queries.AnnualFigures(
-        members=10,
+        members=10,  # the leader and 9 others
         held=2,
-        minutes=180,
-        came=10,
-        people=2,
-        helped_minutes=90,
-        fen_before=0,
-        fen_in=500_00,
-        fen_out=70_00,
+        minutes=180,  # 2 occasions of 90 minutes
+        came=10,  # 2 occasions with 5 people
+        people=2,  # Wang and Li
+        helped_minutes=90,  # Li helped at the first occasion
+        fen_before=0,  # the balance from earlier years
+        fen_in=500_00,  # the grant
+        fen_out=70_00,  # the one expense that counts
     )
-    assert queries.compute_annual_figures(choir, 2027, date(2027, 2, 1)).fen_before == 430_00
+    assert queries.compute_annual_figures(choir, 2027, date(2027, 2, 1)).fen_before == 430_00  # 500 - 70 yuan
     assert "culture.account" not in get_task_due_dates(world.worker, days=320)
     assert Client().get(f"/associations/{choir.number}/2026.pdf").content.startswith(b"%PDF")
 
+    # It cannot be suspended while occasions lie ahead. At NOON all five do, and one of them is cancelled, leaving 4.
     with pytest.raises(Refusal, match="还有 4 场"):
         actions.suspend_or_close_association(number=choir.number, why="歇歇", for_good=False, by=world.worker, now=NOON)
 
