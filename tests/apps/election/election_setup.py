@@ -28,8 +28,9 @@ SEVEN = {
 }
 WOMEN = {"冯三", "黄七"}
 CREW = ("唱票老周", "小录", "小记", "监票老严")
-# A ballot has one mark for each of SEVEN, who are in stroke order: "o" is for, "x" against and "-" blank.
-# Four are elected; 陈六 lacks one vote of the 21.
+# A ballot has one mark for each of SEVEN, in that order: "o" is for, "x" against and "-" blank. There is one seat for
+# a head and there are four for members, and a winner needs more than half of these 41 ballots, which is 21 votes.
+# 丁一, 冯三, 刘四 and 李五 get 30 each and are elected. 陈六 gets 20, and 王二 and 黄七 get 10 each.
 FOUR_WIN = ["o-ooo--"] * 20 + ["ox-ooo-"] * 10 + ["-oo--oo"] * 10 + ["void"]
 
 
@@ -84,8 +85,10 @@ class Poll:
         return self
 
     def list_representatives(self, listed=41, came=41):
+        """Put `listed` representatives on the meeting's roll, sign in the first `came` of them, and post the list."""
         meeting_args = self.how | {"number": self.row.meeting.thread.number}
-        names = (f"代表{index:02} 不在册" for index in range(listed))  # any other name is looked up among the residents
+        # A name on a roll is looked up among the residents, unless it ends in 不在册 ("not on the register").
+        names = (f"代表{index:02} 不在册" for index in range(listed))
         lines = meetings.add_to_meeting_roll(
             lines=[meetings.NewRollLine("representative", name=name) for name in names], **meeting_args
         )

@@ -1,6 +1,7 @@
 """Elections folded from entries, without a database. Election day is 20 December 2026, and 20 voters are listed.
 
 A candidate is one letter. A paper has one mark for each line of the ballot: "o" is for, "x" against and "-" blank.
+The ballot of `build_ready_state` has the lines A, B, W, C and D, so "o-oo-" is a vote for A, W and C.
 """
 
 from __future__ import annotations
@@ -130,13 +131,16 @@ def hold_vote(state: ElectionState, papers, written=()) -> ElectionState:
 
 
 def build_elected_state(**overrides) -> ElectionState:
-    """A, W and C have all three seats."""
+    """A, W and C have all three seats, each with 12 of 12 votes."""
     return hold_vote(build_ready_state(**overrides), ["o-oo-"] * 12)
 
 
 def build_state_with_open_seat(**overrides) -> ElectionState:
-    """A and W are elected; C has 6 of 12 votes and D has 5."""
-    return hold_vote(build_ready_state(**overrides), ["o-oo-"] * 6 + ["o-o-o"] * 5 + ["o-o--"])
+    """A and W are elected. A seat stays open, as it takes 7 of the 12 votes and C has 6 and D has 5."""
+    for_a_w_and_c = ["o-oo-"] * 6
+    for_a_w_and_d = ["o-o-o"] * 5
+    for_a_and_w_only = ["o-o--"]
+    return hold_vote(build_ready_state(**overrides), for_a_w_and_c + for_a_w_and_d + for_a_and_w_only)
 
 
 def begin_offices(state: ElectionState, today: str = DAY, *, vacant: bool = False) -> ElectionState:

@@ -1,4 +1,12 @@
-"""Limits on ages, days and numbers in the actions and queries, each tested on both sides."""
+"""Limits on ages, days and numbers in the actions and queries, each tested on both sides.
+
+Today is `DAY`, 20 December 2026. A `Poll` is an election that is held today, or `days` from today, and `poll.how` holds
+the arguments that its actions share. The `town` fixture is a `Poll` whose list of twelve voters is posted, and
+`town.lines` are their uuids.
+
+`nominate_seven` puts these names on the ballot, in this order: 丁一 and 王二 for the head's seat, then 冯三, 刘四,
+李五, 陈六 and 黄七 for the four members' seats.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +30,7 @@ from tests.apps.election.election_setup import Poll
 from tests.apps.election.states import DAY, expect_refusal, iso, moment
 
 # A ballot has one mark for each candidate, in the printed order: "o" is for, "x" against and "-" blank.
-ALL_WIN = "o-oooo-"
+ALL_WIN = "o-oooo-"  # for 丁一 and the first four members, which fills every seat
 
 
 @pytest.fixture(autouse=True)
@@ -54,6 +62,7 @@ def small_poll(world):
     ],
 )
 def test_a_voter_is_eighteen_and_lives_here_on_election_day(birth_year, of_age, left_on, expected_text):
+    """Where the record does not settle the age, `of_age` says that a worker has asked and confirmed it."""
     person = Person(name="某人", birth_year=birth_year, left_on=iso(left_on) if left_on else None)
     reason = voters.describe_voter_ineligibility(person, iso(DAY), of_age=of_age)
 
@@ -152,6 +161,7 @@ def test_the_posted_list_and_the_proxies_are_counted_as_they_change(town, world)
 
 
 def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world):
+    """For promises, the five-year term counts as 5 * 366 days from election day, so it ends on 24 December 2031."""
     poll = Poll(world.committee, "residents").nominate("丁一")
 
     def promise(*days):
@@ -164,7 +174,7 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
             promise("2027-06-01", day)
 
     promise("2026-12-21", *["2031-12-24"] * 5)  # six promises, on the first and the last day allowed
-    assert Pledge.objects.count() == 5
+    assert Pledge.objects.count() == 5  # the sixth is dropped without a refusal
 
 
 def test_a_ballot_is_printed_for_every_voter(town):
@@ -186,6 +196,7 @@ def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
 
 
 def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world):
+    """More than two thirds of the representatives must vote, so of nine, six are too few and seven are enough."""
     poll = Poll(world.committee).list_representatives(listed=9, came=6)
     meeting_args = poll.how | {"number": poll.row.meeting.thread.number}
     (member,) = meetings.add_to_meeting_roll(
@@ -196,10 +207,10 @@ def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world)
     assert poll.file.headcount == (9, 6)  # entitled, signed in
 
     poll.nominate_seven().print_ballots().open(issued=6)
-    ballot_boxes.begin_ballot_count(mixed=False, **poll.how)
+    ballot_boxes.begin_ballot_count(mixed=False, **poll.how)  # only the ballots of several boxes must be mixed first
     assert poll.state.votes[0].faults == ("too_few",)
 
-    latecomer = poll.row.meeting.roll.get(name="代表08 不在册")
+    latecomer = poll.row.meeting.roll.get(name="代表08 不在册")  # the last name that `list_representatives` made
     meetings.sign_in_attendee(listed=latecomer.uuid, **meeting_args)
     poll.print_ballots().open(issued=7)
     assert poll.state.phase == "counting"
@@ -246,10 +257,12 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
             box=1, seal="7", keepers=keepers, at=town.now + timedelta(**offset), **town.how
         )
 
+    # There must be two names or more, and none of them may be repeated.
     for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
         with expect_refusal("至少两名"):
             hand_over_box(keepers)
 
+    # A time may lie up to five minutes in the future.
     with expect_refusal("不能晚于当前时间"):
         hand_over_box(minutes=5, seconds=1)
 
@@ -257,12 +270,16 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
     with expect_refusal("不能早于上一次交接时间"):
         hand_over_box(seconds=-1)
 
-    hand_over_box(seconds=0)  # a form knows only the minute
+    hand_over_box(seconds=0)  # a form has no seconds, so a time in the minute of the last handover is accepted
     hand_over_box(minutes=5)
     assert Custody.objects.count() == 3
 
 
 def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
+    """Two typists, "first" and "second", each type in every ballot. It is settled if they agree, and disputed if not.
+
+    The keyword `first` of `type` is unrelated to them: it is the number of the ballot to start at.
+    """
     small_poll.print_ballots().open(issued=3).create_table()
     for ballot_number, message in ((0, "再录入第 0 张"), (2, "请先录入第 1 张")):
         with expect_refusal(message):
@@ -274,6 +291,7 @@ def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
 
     file = small_poll.file
 
+    # Ballot 1 is settled, ballot 2 is disputed, and ballot 3 has been typed only once.
     assert count.list_counting_table_progress(file, file.state.running_vote) == [
         count.TableProgress(order=1, first=3, second=2, settled=1, disputed=1, closed=False)
     ]
@@ -284,7 +302,12 @@ def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
 
 
 def test_the_result_lists_the_elected_first_and_then_by_votes(small_poll):
-    small_poll.vote(["-oo--oo", "-oo-o-o", "o----oo"])
+    papers = [
+        "-oo--oo",  # 王二, 冯三, 陈六, 黄七
+        "-oo-o-o",  # 王二, 冯三, 李五, 黄七
+        "o----oo",  # 丁一, 陈六, 黄七
+    ]
+    small_poll.vote(papers)
     head, members = count.list_vote_reports(small_poll.file)[0].posts
 
     assert [(row.name, row.line.yes, row.elected) for row in head.rows] == [("王二", 2, True), ("丁一", 1, False)]

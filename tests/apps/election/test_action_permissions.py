@@ -1,4 +1,14 @@
-"""Who may call each action of election. The seats at a counting table act by their codes and are no viewers."""
+"""Who may call each action of election. The seats at a counting table act by their codes and are no viewers.
+
+`who_may` takes a line for each action that says who may call it. A word with a dot is a permission, and any other is a
+party whom the test adds with `s.party` and removes with `s.dismiss`. Everybody who is named after "but not" must be
+refused, whatever permissions they hold.
+
+`s.do` first tries a call as each party and as staff with too few permissions, rolling each try back, and then makes it
+as `by`. The test fails if an outcome disagrees with the line, or if an action of the table is never called.
+
+A `Poll` sets the election up as the system user, and `poll.how` holds its `number`, `by` and `now` for an action.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +62,7 @@ def nominate_a_resident(s: Scene, poll: Poll) -> None:
     }
 )
 def test_who_may_prepare_an_election(s: Scene) -> None:
-    poll = Poll(s.world.committee, "residents", days=25).register(many=3, hung=None)
+    poll = Poll(s.world.committee, "residents", days=25).register(many=3, hung=None)  # the list is not posted yet
     nominate_a_resident(s, poll)
     s.party("voter", poll.people[0])
     do = partial(s.do, number=poll.number, by=s.secretary)
@@ -81,6 +91,8 @@ def test_who_may_prepare_an_election(s: Scene) -> None:
     )
     do(candidates.confirm_several_candidates, orders=[3], checker="选举委员会")
 
+    # Nobody may record their own nomination. `allowed` replaces the line for this call, and adds the nominee to those
+    # who are barred.
     nominee = s.person("想参选的书记")
     s.party("nominee", nominee)
     do(
@@ -109,6 +121,7 @@ def test_who_may_prepare_an_election(s: Scene) -> None:
         counting.replace_counting_table_member: RUNNER,
         results.announce_vote_result: RUNNER,
         results.install_elected_officers: RUNNER,
+        # Candidates are no longer barred once the elected have taken office, and the handover comes after that.
         results.record_committee_handover: "election.run",
         result_objections.object_to_result: RUNNER,
         result_objections.rule_on_result_objection: RUNNER,
@@ -135,13 +148,14 @@ def test_who_may_run_the_vote_and_the_count(s: Scene) -> None:
     do(counting.create_counting_table, **crew_by_role, declared=True)
     poll.seats = {seat.role: seat for seat in Seat.objects.all()}
     do(counting.replace_counting_table_member, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
-    papers = ["-ooooo-"] * 3  # one mark for each of the seven candidates: "o" in favour, "-" none
+    # A paper has a mark for each of two heads and five members. This one is for ("o") one head and four members.
+    papers = ["-ooooo-"] * 3
     poll.type("first", papers).type("second", papers)
     counting.close_counting_table(seat=poll.seats["scrutineer"], now=s.now)
 
     do(results.announce_vote_result)
     do(result_objections.object_to_result, person=None, text="念错了一张")
-    do(result_objections.order_recount, vote=2, reason="有人说念错了")
+    do(result_objections.order_recount, vote=2, reason="有人说念错了")  # vote 1 was declared void above
     poll.count(papers)
     results.announce_vote_result(**poll.how)
     do(result_objections.rule_on_result_objection, order=1, upheld=False, reason="重计的票数一样")

@@ -1,4 +1,4 @@
-"""An election whose room is closed."""
+"""An election whose room is closed. A `Poll` is an election that is always opened in the room called 议事厅."""
 
 from __future__ import annotations
 

@@ -1,6 +1,13 @@
 """From printed ballots to offices, and what goes wrong on the way.
 
-A ballot has one mark for each candidate, in the printed order: "o" is for, "x" against and "-" blank.
+A `Poll` is an election of one head and four members. The `hall` fixture is one at which 41 representatives have signed
+in, so with 41 ballots a winner needs 21 votes. If no woman is elected, the last member's seat is kept for one.
+
+`nominate_seven` nominates these, whose `order` is 1 to 7: 丁一 and 王二 for head, then 冯三, 刘四, 李五, 陈六 and
+黄七 for member. 冯三 and 黄七 are the women. Each post's names are printed by stroke count, which gives that same order
+and puts a 魏 last. A ballot has one mark for each printed name: "o" is for, "x" against and "-" blank.
+
+`FOUR_WIN` is 41 ballots, of which the last is void. They give 丁一, 冯三, 刘四 and 李五 30 votes each, and 陈六 20.
 """
 
 from __future__ import annotations
@@ -190,9 +197,14 @@ def test_a_device_that_sends_again_counts_nothing_twice(hall):
 
 
 def test_after_a_tie_only_the_tied_stand_again(hall):
-    hall.nominate_seven().nominate("魏八").vote(
-        ["o-oooo--"] * 10 + ["o-ooo-o-"] * 10 + ["o-o--oo-"] * 11 + ["o--oo--o"] * 10
-    )
+    # The members get these votes: 冯三 31, 刘四 30, 李五 30, 陈六 21, 黄七 21 and 魏八 10. Two tie for the fourth seat.
+    papers = [
+        *["o-oooo--"] * 10,  # 丁一, 冯三, 刘四, 李五, 陈六
+        *["o-ooo-o-"] * 10,  # 丁一, 冯三, 刘四, 李五, 黄七
+        *["o-o--oo-"] * 11,  # 丁一, 冯三, 陈六, 黄七
+        *["o--oo--o"] * 10,  # 丁一, 刘四, 李五, 魏八
+    ]
+    hall.nominate_seven().nominate("魏八").vote(papers)
 
     tied_names = [name for name, verdict in get_verdicts_by_name(hall).items() if verdict == "票数相同，须再次投票"]
     assert tied_names == ["陈六", "黄七"]
@@ -201,18 +213,19 @@ def test_after_a_tie_only_the_tied_stand_again(hall):
 
 def test_candidate_withdrawn_after_printing_is_struck_and_too_few_void_the_vote(hall):
     hall.nominate_seven().print_ballots()
-    candidates.withdraw_candidate(order=4, reason="本人退出", **hall.how)
+    candidates.withdraw_candidate(order=4, reason="本人退出", **hall.how)  # 刘四
 
     assert hall.state.running_vote.ballot.struck == {"4"}
 
+    # Without 李五 too, five candidates are left for five seats, and a vote needs more candidates than seats.
     candidates.withdraw_candidate(order=5, reason="本人退出", **hall.how)
     assert hall.state.votes[0].phase == "void"
     assert schedule.build_election_plan(hall.file).step == "candidates"
 
     hall.nominate("魏八").print_ballots().open(issued=41)
     # Once the box is open, a withdrawal no longer voids the vote.
-    candidates.withdraw_candidate(order=3, reason="本人退出", **hall.how)
-    hall.count(["o-oooo"] * 41)
+    candidates.withdraw_candidate(order=3, reason="本人退出", **hall.how)  # 冯三
+    hall.count(["o-oooo"] * 41)  # the new ballot lists 丁一, 王二, 冯三, 陈六, 黄七 and 魏八
     results.announce_vote_result(**hall.how)
     assert hall.elected == ["丁一", "陈六", "黄七", "魏八"]
     assert get_verdicts_by_name(hall)["冯三"] == "已退出"
@@ -234,6 +247,7 @@ def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(ha
 
     hall.open(issued=41).create_table()
     counting.replace_counting_table_member(seat=hall.seats["first"].uuid, who=world.li, declared=True, **hall.how)
+    # A replacement gets a new `Seat`. `hall.seats` still holds the old one, which may no longer type.
     with pytest.raises(Http404):
         hall.type("first", ["void"])
 
@@ -262,7 +276,8 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
     with pytest.raises(Refusal, match="两名候选人同名（李五）"):
         hall.print_ballots()
 
-    candidates.update_candidate_profile(order=5, woman=False, note="西院", **hall.how)
+    candidates.update_candidate_profile(order=5, woman=False, note="西院", **hall.how)  # the first 李五
+    # The paper marks 冯三 and 刘四, and has three names written in. The bare 李五 could be either of the two.
     paper = Reading("--oo----", written=(("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))
     hall.vote([paper] * 41)
 
@@ -290,22 +305,35 @@ def test_small_tables_are_published_together(hall):
 def test_relatives_and_the_womans_seat(hall):
     hall.nominate_seven()
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **hall.how)  # 刘四 is related to 丁一
-    hall.nominate("魏八").nominate("魏九").vote(["o--ooo-o-"] * 21 + ["o---oo-oo"] * 20)
+    papers = [
+        *["o--ooo-o-"] * 21,  # 丁一, 刘四, 李五, 陈六, 魏八
+        *["o---oo-oo"] * 20,  # 丁一, 李五, 陈六, 魏八, 魏九
+    ]
+    hall.nominate("魏八").nominate("魏九").vote(papers)
 
+    # 刘四 has the 21 votes needed, but of two relatives only the one with the higher post is elected.
     assert get_verdicts_by_name(hall)["刘四"] == "未当选：近亲属丁一排序在前"
+    # The four elected are all men, so only the women stand for the last seat, although they had no votes.
     assert list_next_ballot_names(hall) == ["冯三", "黄七"]
+
+
+# In the next test the ballot lists 丁一 and 王二 for head, then 王二 again and five others for the four members' seats.
+_ONE_MEMBER_TOO_MANY = "o-ooooo-"
+_SAME_PERSON_FOR_TWO_POSTS = "-ooo----"  # 王二 as head and as member, and 冯三
+_UNRELATED_CHANGE = {"proxy_days": 2}  # leaves the rules for counting at their defaults
 
 
 @pytest.mark.parametrize(
     ("figures", "paper", "votes"),
     [
-        ({"proxy_days": 2}, "o-ooooo-", [41, 0, 0, 0]),
-        ({"void": "whole"}, "o-ooooo-", [0, 0, 0, 0]),
-        ({"proxy_days": 2}, "-ooo----", [0, 41, 0, 41]),
-        ({"two_posts": "void"}, "-ooo----", [0, 0, 0, 41]),
+        pytest.param(_UNRELATED_CHANGE, _ONE_MEMBER_TOO_MANY, [41, 0, 0, 0], id="too-many-voids-that-post"),
+        pytest.param({"void": "whole"}, _ONE_MEMBER_TOO_MANY, [0, 0, 0, 0], id="too-many-voids-the-ballot"),
+        pytest.param(_UNRELATED_CHANGE, _SAME_PERSON_FOR_TWO_POSTS, [0, 41, 0, 41], id="the-higher-post-counts"),
+        pytest.param({"two_posts": "void"}, _SAME_PERSON_FOR_TWO_POSTS, [0, 0, 0, 41], id="neither-post-counts"),
     ],
 )
 def test_local_rules_decide_which_ballots_are_void(world, figures, paper, votes):
+    """`votes` are those of the first four lines: 丁一 as head, 王二 as head, 王二 as member, and 冯三."""
     create_local_rules(world, **figures)
     poll = Poll(world.committee).list_representatives()
     poll.nominate("丁一", "head").nominate("王二", "head member")
@@ -320,6 +348,9 @@ def test_local_rules_decide_which_ballots_are_void(world, figures, paper, votes)
 
 
 def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_due(world):
+    """A party branch first holds a recommendation round, which elects nobody. Those whom the higher body then confirms
+    stand in the election, where a winner needs more than half of all 20 members.
+    """
     branch = create_group(
         key="GH:branch", kind="branch", name="桂花党支部", place=world.gh, by=SYSTEM, now=world.wang.added_at
     )
@@ -330,7 +361,7 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
     with pytest.raises(Refusal, match="先由党员和居民推荐"):
         candidates.confirm_candidate_eligible(order=1, checker="街道党工委", **poll.how)
 
-    poll.vote(["o-oo-"] * 30)  # residents recommend too
+    poll.vote(["o-oo-"] * 30)  # residents recommend too, so there are more ballots than members
     assert poll.elected == []
 
     page = Client().get(f"/elections/{poll.how['number']}/").content.decode()
@@ -342,6 +373,7 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
 
     for order in (1, 2, 3, 4):
         candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)
+    # 李五 is not confirmed, so the ballot lists only the other four. 丁一 gets 11 votes, 王二 5, 冯三 15 and 刘四 10.
     poll.vote(["o-oo"] * 10 + ["-oo-"] * 5 + ["o---"])
     assert poll.elected == ["丁一", "冯三"]  # 刘四 has 10 of the 16 cast, which is not over half of the 20 due
 
@@ -369,18 +401,23 @@ def test_old_result_that_treated_a_corrected_nomination_as_a_namesake_still_veri
     hall.nominate("冯三", "head")
     candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.how)
     with monkeypatch.context() as patch:
-        patch.setattr(
-            ElectionFile,
-            "build_write_in_resolver",
-            lambda file, _vote: lambda name: _resolve_write_in_as_before(file, name),
-        )
+        patch.setattr(ElectionFile, "build_write_in_resolver", _build_old_write_in_resolver)
         hall.nominate_seven().vote([Reading("---oooo", written=(("head", "冯三"),))] * 41)
     assert hall.elected[0] != "冯三"
     assert list(checks.run_integrity_checks()) == []
 
 
-def _resolve_write_in_as_before(file, name):
-    for key, candidate in file.candidates.items():
-        if candidate.proposer == "ballot":
-            return key
-    return WRITE_IN_PREFIX + name
+def _build_old_write_in_resolver(file, _vote):
+    """Stand in for the old resolver, for a vote in which the only name written in is one that two nominations share.
+
+    Such a name matched neither nomination, so it was counted under a key of its own. Announcing the result then creates
+    a third candidate for that key, whose proposer is "ballot", and from then on the name is counted for that one.
+    """
+
+    def find_candidate_key(name):
+        for key, candidate in file.candidates.items():
+            if candidate.proposer == "ballot":
+                return key
+        return WRITE_IN_PREFIX + name
+
+    return find_candidate_key

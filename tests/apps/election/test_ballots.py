@@ -1,7 +1,17 @@
 """Who is on the next ballot, how many must stand, and when the list of voters allows printing.
 
-A candidate is one letter, and the women are W and X. A paper has one mark for each line of the ballot, the heads
-first: "o" is for and "-" is blank.
+A candidate is one letter, and the women are W and X. `build_ready_state` gives a village's election on 20 December
+2026 with 20 listed voters. By default A and B (`heads`) stand for the head's seat, and W, C and D (`others`) for the
+two seats of `members`. Its other keywords override the rules. A winner needs more than half of the papers, or a third
+in a further vote. If no woman is elected, the last member's seat is kept for one.
+
+A further vote lists the best losers, one more than there are open seats. If some withdraw, the next best fill up:
+first those who stood for that post, and then those who lost another.
+
+A "party" election begins with a recommendation round, so its first `hold_vote` elects nobody. Only the candidates who
+are confirmed after that round ("candidate_checked") stand in the election itself.
+
+A paper that is written out has one mark for each line of the ballot, the heads first: "o" is for and "-" is blank.
 """
 
 from __future__ import annotations
@@ -33,16 +43,26 @@ def list_shortages(state):
     return list(ballots.describe_candidate_shortages(state, ballots.build_next_ballot(state)))
 
 
+def hold_vote_for(state, papers_by_choice):
+    """Hold a vote in which, for example, {"AW": 5, "": 1} is five papers for A and W, and one blank paper."""
+    keys = [key for _post, key in ballots.build_next_ballot(state).lines]
+    papers = []
+    for chosen_keys, paper_count in papers_by_choice.items():
+        marks = "".join("o" if key in chosen_keys else "-" for key in keys)
+        papers += [marks] * paper_count
+    return hold_vote(state, papers)
+
+
 def hold_ranked_vote(state=None, **overrides):
     """A and W are elected. For the open seat C has 5 votes, D 3, E 2 and F 1; B lost the head's post with 4."""
-    marks = ["o-oo---"] * 5 + ["o-o-o--"] * 3 + ["-oo--o-"] * 2 + ["-oo---o", "-oo----"]
-    return hold_vote(state or build_ready_state(others="WCDEF", **overrides), marks)
+    papers_by_choice = {"AWC": 5, "AWD": 3, "BWE": 2, "BWF": 1, "BW": 1}
+    return hold_vote_for(state or build_ready_state(others="WCDEF", **overrides), papers_by_choice)
 
 
 def hold_second_ranked_vote():
     """After the ranked vote G joins C and D. Of twelve papers G gets 3, D 2 and C 1, so the seat stays open."""
     state = nominate_candidates(hold_ranked_vote(), "G")
-    return hold_vote(state, ["--o"] * 3 + ["-o-"] * 2 + ["o--"] + ["---"] * 6)
+    return hold_vote_for(state, {"G": 3, "D": 2, "C": 1, "": 6})
 
 
 def test_the_first_ballot_has_those_who_are_checked_and_still_stand():
@@ -60,19 +80,22 @@ def test_the_first_ballot_has_those_who_are_checked_and_still_stand():
     ("withdrawn_keys", "names"), [("", "CD"), ("E", "CD"), ("C", "DE"), ("CD", "EF"), ("CDE", "FB"), ("CDEB", "F")]
 )
 def test_a_further_vote_has_one_more_than_seats_and_fills_up_with_the_next_best(withdrawn_keys, names):
+    """B has more votes than D, E and F, but comes after them because they were for the head's post."""
     state = withdraw_candidates(hold_ranked_vote(), withdrawn_keys)
     assert summarize_next_ballot(state) == {"head": (0, ""), "member": (1, names)}
     assert ballots.build_next_ballot(state).vote == 2
 
 
 def test_those_who_fill_up_with_equal_votes_all_stand():
-    state = hold_vote(build_ready_state(others="WCDEF"), ["o-oo---"] * 5 + ["o-o-o--"] * 3 + ["o-o--o-", "o-o---o"] * 2)
+    state = hold_vote_for(build_ready_state(others="WCDEF"), {"AWC": 5, "AWD": 3, "AWE": 2, "AWF": 2})
     assert summarize_next_ballot(withdraw_candidates(state, "C"))["member"] == (1, "DEF")
 
 
 def test_those_who_fill_up_are_ranked_by_their_votes_for_this_post():
     state = nominate_candidates(build_ready_state(others="WCDE"), "F", "head member")
-    marks = ["o--oo---"] * 5 + ["o--o-o--"] * 3 + ["--oo--o-"] * 2 + ["--oo----"] * 2  # F: 4 as head, 0 as member
+    # The lines are A, B and F for head, then W, C, D, E and F for member. A and W are elected.
+    # As members, C gets 5 votes, D 3, E 2 and F none. The 4 votes of F are for head.
+    marks = ["o--oo---"] * 5 + ["o--o-o--"] * 3 + ["--oo--o-"] * 2 + ["--oo----"] * 2
     state = withdraw_candidates(hold_vote(state, marks), "C")
     assert summarize_next_ballot(state)["member"] == (1, "DE")
 
@@ -81,6 +104,10 @@ def test_those_who_fill_up_are_ranked_by_their_votes_for_this_post():
     ("relatives", "kin", "names"), [("post", "A", "DF"), ("post", "B", "DE"), ("agree", "A", "DE")]
 )
 def test_a_relative_of_somebody_elected_does_not_fill_up(relatives, kin, names):
+    """E is next in line and is related to `kin`, of whom A is elected and B is not.
+
+    Under the rule "post", only one of two relatives can be elected. Under "agree" both can, and agree who withdraws.
+    """
     state = nominate_candidates(build_ready_state(relatives=relatives), "E", kin=[kin])
     state = nominate_candidates(state, "F")
     state = withdraw_candidates(hold_ranked_vote(state), "C")
@@ -95,30 +122,33 @@ def test_somebody_nominated_after_a_vote_joins_the_next_once_checked():
 
 
 def test_only_women_stand_again_for_the_seat_that_is_kept_for_one():
-    state = hold_vote(build_ready_state(others="WCDEX"), ["o--oo--"] * 8 + ["o-oo---"] * 3 + ["o--o--o"])
+    # A and C are elected. D has a majority too, with 8 of 12, but the last seat is kept for a woman.
+    state = hold_vote_for(build_ready_state(others="WCDEX"), {"ACD": 8, "AWC": 3, "ACX": 1})
     assert summarize_next_ballot(state)["member"] == (1, "WX")
     assert summarize_next_ballot(withdraw_candidates(state, "X"))["member"] == (1, "W")
 
 
 def test_men_fill_up_for_a_higher_post_while_a_members_seat_is_kept_for_a_woman():
-    state = hold_vote(build_ready_state(heads="ABG"), ["o---oo"] * 6 + ["-o--oo"] * 5 + ["--o-o-"])
+    # No head has the 7 votes needed. C is elected, and the other member's seat is kept for a woman.
+    state = hold_vote_for(build_ready_state(heads="ABG"), {"ACD": 6, "BCD": 5, "GC": 1})
     assert summarize_next_ballot(withdraw_candidates(state, "B")) == {"head": (1, "AG"), "member": (1, "W")}
 
 
 def test_the_kept_seat_is_one_of_the_lowest_post_also_where_a_deputy_is_elected():
     state = nominate_candidates(build_ready_state(deputies=1, others="WCDE"), "G", "deputy")
-    state = hold_vote(state, ["o-o-o--"] * 12)
+    state = hold_vote_for(state, {"AGC": 12})  # three men are elected: a head, the deputy and one member
 
     assert summarize_next_ballot(state)["member"] == (1, "W")
 
 
 def test_men_fill_up_where_more_seats_are_open_than_are_kept_for_women():
-    state = hold_vote(build_ready_state(others="WCDE"), ["o--o--"] * 5 + ["o---o-"] * 4 + ["o----o"] * 3)
+    # No member has the 7 votes needed. W stands again for the kept seat, and C and D for the other; E replaces C.
+    state = hold_vote_for(build_ready_state(others="WCDE"), {"AC": 5, "AD": 4, "AE": 3})
     assert summarize_next_ballot(withdraw_candidates(state, "C"))["member"] == (2, "WDE")
 
 
 def test_a_seat_that_is_declined_is_voted_on_again():
-    state = withdraw_candidates(build_elected_state(), "C")
+    state = withdraw_candidates(build_elected_state(), "C")  # A, W and C were elected
     assert summarize_next_ballot(state) == {"head": (0, ""), "member": (1, "DB")}
 
 
@@ -137,15 +167,19 @@ def test_whoever_sat_out_the_last_vote_fills_up_with_no_votes():
 @pytest.mark.parametrize(
     ("code", "facts", "expected"),
     [
+        # By default, the whole ballot needs one candidate more than its 3 seats, and each post one for each seat.
         ("villagers", {"heads": "A"}, []),
         ("villagers", {"others": "WC"}, []),
         ("villagers", {"heads": "A", "others": "WC"}, ["应选 3 名，候选人至少需 4 名，现有 3 名。"]),
         ("villagers", {"heads": "ABG", "others": "W"}, ["委员候选人至少需 2 名，现有 1 名。"]),
+        # With the margin "each", every post needs one candidate more than its seats.
         ("villagers", {"margin": "each"}, []),
         ("villagers", {"margin": "each", "heads": "A"}, ["主任候选人至少需 2 名，现有 1 名。"]),
         ("villagers", {"margin": "each", "others": "WC"}, ["委员候选人至少需 3 名，现有 2 名。"]),
+        # A village needs a woman among the candidates, and a party branch does not.
         ("villagers", {"others": "CDE"}, ["成员中应当有妇女，目前尚无妇女候选人。"]),
         ("party", {"others": "CDE"}, []),
+        # A branch needs a fifth more candidates than seats, rounded up: 6 for 5 seats, and 8 for 6 seats.
         ("party", {"members": 4, "others": "CDEF"}, []),
         ("party", {"members": 5, "others": "CDEFGH"}, []),
         ("party", {"members": 5, "others": "CDEFG"}, ["应选 6 名，候选人至少需 8 名，现有 7 名。"]),
@@ -168,13 +202,15 @@ def test_a_further_vote_needs_one_more_than_seats_and_no_rival_for_a_filled_post
 
 
 def test_surplus_of_a_fifth_applies_only_to_a_branchs_first_vote():
-    state = hold_vote(build_ready_state("party", members=5, others="CDEFGH"), ["--------"])
+    # The recommendation round needs no turnout, so one blank paper completes it.
+    state = hold_vote_for(build_ready_state("party", members=5, others="CDEFGH"), {"": 1})
     for key in "ABCDEFGH":
         state = apply_entry(state, "candidate_checked", key=key)
 
     assert list_shortages(withdraw_candidates(state, "H")) == ["应选 6 名，候选人至少需 8 名，现有 7 名。"]
 
-    state_after_first_vote = hold_vote(state, ["--------"] * 16)
+    # Sixteen of the 20 voters are the four fifths that make a branch's vote valid. All six seats stay open.
+    state_after_first_vote = hold_vote_for(state, {"": 16})
     assert list_shortages(withdraw_candidates(state_after_first_vote, "H")) == []
 
 
@@ -206,7 +242,7 @@ def test_those_recommended_stand_only_once_enough_are_confirmed():
     state_with_too_few = build_ready_state("party", heads="A", others="WC")
     assert join_blocking_problems(state_with_too_few) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
 
-    state = hold_vote(build_ready_state("party"), ["o-oo-"])
+    state = hold_vote_for(build_ready_state("party"), {"AWC": 1})  # the recommendation round
     for key in "AWC":
         state = apply_entry(state, "candidate_checked", key=key)
     assert join_blocking_problems(state).startswith("被推荐人尚不是正式候选人")
@@ -215,6 +251,7 @@ def test_those_recommended_stand_only_once_enough_are_confirmed():
 
 
 def test_nobody_is_recommended_by_a_void_recommendation():
+    """Two withdrawals after printing void the recommendation round, so nobody is said to await confirmation."""
     state = withdraw_candidates(print_ballots(build_ready_state("party")), "BD")
     assert join_blocking_problems(state) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
 
@@ -231,24 +268,51 @@ def build_state_with_objections(count, ruled=0):
 @pytest.mark.parametrize(
     ("build_state", "listed", "expected_text"),
     [
-        (build_ready_state, 20, None),
-        (build_ready_state, 19, "名单公布后有改动"),
-        (build_ready_state, 21, "名单公布后有改动"),
-        (lambda: apply_entry(build_ready_state(), "voters_changed", by=1), 21, "名单公布后有改动"),
-        (build_ready_state, 0, "暂无选民"),
-        (lambda: build_opened_state("representatives", members=4), 0, "暂无居民代表"),
-        (build_opened_state, 20, "名单尚未公布"),
-        (lambda: build_opened_state("party"), 1, None),
-        (lambda: post_notice(build_opened_state(), "list", "2026-12-01"), 20, "最早可于 12月21日 选举"),
-        # Hanging it again does not restart the days.
-        (lambda: post_notice(build_ready_state(), "list", "2026-12-19"), 20, None),
-        (lambda: build_state_with_objections(3, ruled=1), 20, "还有 2 件申诉未处理"),
-        (lambda: build_state_with_objections(1, ruled=1), 20, "处理结果尚未张贴"),
-        (lambda: post_notice(build_state_with_objections(1, ruled=1), "rulings"), 20, None),
-        (lambda: apply_entry(build_ready_state(), "proxy_changed", by=1, on="2026-12-01"), 20, "委托投票名单"),
+        pytest.param(build_ready_state, 20, None, id="as-posted"),
+        pytest.param(build_ready_state, 19, "名单公布后有改动", id="shorter-than-posted"),
+        pytest.param(build_ready_state, 21, "名单公布后有改动", id="longer-than-posted"),
+        pytest.param(
+            lambda: apply_entry(build_ready_state(), "voters_changed", by=1),
+            21,
+            "名单公布后有改动",
+            id="one-voter-added-since-posting",
+        ),
+        pytest.param(build_ready_state, 0, "暂无选民", id="no-voters"),
+        pytest.param(
+            lambda: build_opened_state("representatives", members=4), 0, "暂无居民代表", id="no-representatives"
+        ),
+        pytest.param(build_opened_state, 20, "名单尚未公布", id="not-posted"),
+        pytest.param(lambda: build_opened_state("party"), 1, None, id="a-branch-need-not-post-its-list"),
+        pytest.param(
+            lambda: post_notice(build_opened_state(), "list", "2026-12-01"),
+            20,
+            "最早可于 12月21日 选举",
+            id="posted-one-day-late",
+        ),
+        pytest.param(
+            lambda: post_notice(build_ready_state(), "list", "2026-12-19"),
+            20,
+            None,
+            id="posting-again-does-not-restart-the-days",
+        ),
+        pytest.param(lambda: build_state_with_objections(3, ruled=1), 20, "还有 2 件申诉未处理", id="objections-open"),
+        pytest.param(lambda: build_state_with_objections(1, ruled=1), 20, "处理结果尚未张贴", id="ruling-not-posted"),
+        pytest.param(
+            lambda: post_notice(build_state_with_objections(1, ruled=1), "rulings"), 20, None, id="ruling-posted"
+        ),
+        pytest.param(
+            lambda: apply_entry(build_ready_state(), "proxy_changed", by=1, on="2026-12-01"),
+            20,
+            "委托投票名单",
+            id="one-proxy-added-and-not-posted",
+        ),
     ],
 )
 def test_voter_list_obstacles_are_reported(build_state, listed, expected_text):
+    """`listed` is the current length of the list, which must be posted 20 days before the election.
+
+    `build_ready_state` posted it on 30 November with 20 names, and `build_opened_state` has not posted it.
+    """
     obstacles = list(ballots.list_voter_list_obstacles(build_state(), listed))
 
     if expected_text:

@@ -18,41 +18,74 @@ CODES = ("residents", "households", "representatives", "villagers", "party")
 OVER_HALF = Share(1, 2, strictly=True)
 THIRD = Share(1, 3)
 ARTICLE_19 = "《城市居民委员会组织法》第 19 条"
-# Each figure has one value for each of CODES, in that order.
-FIGURES = {
-    "starts_on": (date(2026, 1, 1),) * 5,
-    "body": ("committee", "committee", "committee", "committee", "branch"),
-    "held_in": ("community", "community", "community", "village", ""),
-    "least_seats": (5, 5, 5, 3, 3),
-    "most_seats": (9, 9, 9, 7, 9),
-    "term_years": (5, 5, 5, 5, 5),
-    "list_days": (20, 20, 20, 20, 0),
-    "objection_days": (5, 5, 5, 5, 0),
-    "ruling_days": (3, 3, 3, 3, 0),
-    "proposers": (10, 10, 10, 1, 1),
-    "surplus": (None, None, None, None, Share(1, 5)),
-    "turnout": (OVER_HALF, OVER_HALF, Share(2, 3, strictly=True), OVER_HALF, Share(4, 5)),
-    "majority": (OVER_HALF,) * 5,
-    "base": ("voted", "voted", "voted", "voted", "entitled"),
-    "second": (THIRD, THIRD, THIRD, THIRD, None),
-    "proxies": (3, 3, 0, 3, 0),
-    "proxy_days": (1, 1, 1, 1, 1),
-    "handover_days": (10, 10, 10, 10, 0),
-    "mobile_keepers": (3, 3, 0, 3, 0),
-    "margin": ("total",) * 5,
-    "void": ("post",) * 5,
-    "two_posts": ("higher",) * 5,
-    "relatives": ("post",) * 5,
-    "woman": ("reserved", "reserved", "reserved", "reserved", "free"),
-    "by_meeting": (False, False, True, False, False),
-    "in_hall": (False, False, True, False, True),
-    "recommends": (False, False, False, False, True),
+# The figures of a residents' election.
+USUAL_FIGURES = {
+    "starts_on": date(2026, 1, 1),
+    "body": "committee",
+    "held_in": "community",
+    "least_seats": 5,
+    "most_seats": 9,
+    "term_years": 5,
+    "list_days": 20,
+    "objection_days": 5,
+    "ruling_days": 3,
+    "proposers": 10,
+    "surplus": None,  # the share by which candidates must outnumber seats; None means by one
+    "turnout": OVER_HALF,
+    "majority": OVER_HALF,
+    "base": "voted",  # the majority is of those who voted, and not of all who are "entitled"
+    "second": THIRD,  # the share that a winner needs in a further vote; None means the majority again
+    "proxies": 3,
+    "proxy_days": 1,
+    "handover_days": 10,
+    "mobile_keepers": 3,
+    "margin": "total",  # candidates must outnumber seats over all posts together, and not for each
+    "void": "post",  # too many marks under one post void that post only, and not the whole ballot
+    "two_posts": "higher",  # if a ballot chooses one person for two posts, the vote for the higher one counts
+    "relatives": "post",  # of two relatives who both win, the one with the higher post is elected
+    "woman": "reserved",  # if no woman is elected, the last seat is kept for one; with "free" it is not
+    "by_meeting": False,  # whether the voters sign in at a meeting instead of being on a register
+    "in_hall": False,  # whether everybody votes in one room
+    "recommends": False,  # whether a recommendation round comes first
+}
+# The figures in which each kind of election differs from those.
+DIFFERENCES = {
+    "residents": {},
+    "households": {},
+    "representatives": {
+        "turnout": Share(2, 3, strictly=True),
+        "proxies": 0,
+        "mobile_keepers": 0,
+        "by_meeting": True,
+        "in_hall": True,
+    },
+    "villagers": {"held_in": "village", "least_seats": 3, "most_seats": 7, "proposers": 1},
+    "party": {
+        "body": "branch",
+        "held_in": "",
+        "least_seats": 3,
+        "list_days": 0,
+        "objection_days": 0,
+        "ruling_days": 0,
+        "proposers": 1,
+        "surplus": Share(1, 5),
+        "turnout": Share(4, 5),
+        "base": "entitled",
+        "second": None,
+        "proxies": 0,
+        "handover_days": 0,
+        "mobile_keepers": 0,
+        "woman": "free",
+        "in_hall": True,
+        "recommends": True,
+    },
 }
 
 
-@pytest.mark.parametrize("name", FIGURES)
-def test_the_shipped_figures(name):
-    assert tuple(getattr(SHIPPED[code], name) for code in CODES) == FIGURES[name]
+@pytest.mark.parametrize("code", CODES)
+def test_the_shipped_figures(code):
+    shipped_figures = {name: getattr(SHIPPED[code], name) for name in USUAL_FIGURES}
+    assert shipped_figures == USUAL_FIGURES | DIFFERENCES[code]
 
 
 @pytest.mark.parametrize("code", CODES)
@@ -121,6 +154,10 @@ def test_each_figure_in_words(code, name, words):
     ],
 )
 def test_each_figure_names_its_source(*, code, name, local_sources, source, checked, since):
+    """`checked` is false for a figure whose source is marked as unverified, as the party's are. It is not shown then.
+
+    `since` is the day from which the cited law applies, and None if the shipped figure cites no law.
+    """
     rules = replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local_sources})
     figure = rules_text.get_election_rule_description(rules, name)
 
