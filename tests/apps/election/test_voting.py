@@ -349,7 +349,8 @@ def test_the_result_is_the_sum_of_the_published_piles():
     assert [table_group.tables for table_group in vote.piles] == [(1,), (2,)]
     # One paper is void; "oo---" also voids its vote for head.
     assert (vote.sums.papers, vote.sums.void, vote.sums.void_posts) == (12, 1, {"head": 2, "member": 1})
-    assert [line.yes for line in vote.sums.lines] == [9, 0, 9, 7, 0]
+    # A and W each have 6 votes from the first table and 3 from the second; C has 6 and 1.
+    assert [line.yes for line in vote.sums.lines] == [9, 0, 9, 7, 0]  # A, B, W, C, D
     assert (vote.ended_at, vote.candidate_count) == (moment(DAY), 5)
     assert state.seated == {"head": ("A",), "member": ("W", "C")}
 
@@ -390,6 +391,7 @@ def test_a_branch_asks_over_half_of_all_its_members_in_every_vote():
     after_recommendation = hold_vote(build_ready_state("party"), ["o-oo-"] * 20)
     assert after_recommendation.seated == {"head": (), "member": ()}  # a recommendation elects nobody
 
+    # Over half of the 20 members is 11. A and W have 10 + 1 votes, C has 10 and D has 5.
     after_first_vote = hold_vote(build_confirmed_branch(), ["o-oo-"] * 10 + ["o-o--"] + ["----o"] * 5)
     assert after_first_vote.seated == {"head": ("A",), "member": ("W",)}
 
@@ -411,8 +413,10 @@ def test_one_woman_fills_the_kept_seat():
 
 @pytest.mark.parametrize(("relatives", "members"), [("post", ("W",)), ("agree", ("W", "E"))])
 def test_of_two_relatives_the_higher_post_stays(relatives, members):
+    # E is a relative of A, and both win. Under the rule "post", A's higher post displaces E at once. Under "agree",
+    # the count seats both, and they must settle between them who withdraws before they take office.
     state = nominate_candidates(build_ready_state(relatives=relatives), "E", kin=["A"])
-    assert hold_vote(state, ["o-o--o"] * 12).seated["member"] == members
+    assert hold_vote(state, ["o-o--o"] * 12).seated["member"] == members  # the marks are for A, W and E
 
 
 @pytest.mark.parametrize(
@@ -425,6 +429,11 @@ def test_of_two_relatives_the_higher_post_stays(relatives, members):
     ],
 )
 def test_a_province_says_how_two_posts_and_too_many_marks_count(figures, head_votes, members):
+    """A paper that marks one person under two posts counts only for the higher, so B has 3 votes as member.
+
+    Seven of the 12 papers elect. With "down", B loses as head and those 4 votes count towards the member's seat too:
+    3 + 4 = 7. The published line still shows 3.
+    """
     state = build_ready_state(heads="A", others="", **figures)
     state = nominate_candidates(state, "B", "head member")
     state = nominate_candidates(state, "CW")

@@ -1,4 +1,10 @@
-"""Who may call each action of governance."""
+"""Who may call each action of governance.
+
+The assertions are in `s.do`. It first calls the action as other people, and checks that exactly those whom the
+action's line in the `who_may` table allows get through. Then it calls the action for real as `by`. In a line, a word
+with a dot is a permission, and any other word is a party: somebody whom `s.party` has given that name. Every party
+tries every later call, and must be refused unless the line allows them.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +40,9 @@ def test_who_may_demand_a_meeting(s: Scene) -> None:
     s.party("signer", wang)
     demand_fields = {"place": s.world.gh, "body": Demand.Body.values[0], "person": wang}
     demand_number = do(demands.start_meeting_demand, topic="停车", **demand_fields).thread.number
+
+    # The next calls are about Li's signature. Wang stays under a name that no line allows, to check that having
+    # started the demand does not let her act for Li.
     s.party("first signer", wang)
     s.party("signer", li)
     do(demands.sign_meeting_demand, number=demand_number, people=[li])

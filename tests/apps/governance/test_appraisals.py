@@ -1,4 +1,8 @@
-"""The yearly appraisal, and reminders of regular meetings."""
+"""The yearly appraisal, and reminders of regular meetings.
+
+In `town`, `gh` is a community and `yx` a village. The community's committee has one member, its head 俞主任
+(`town.head`), who is the one being appraised. A member of the supervisory committee must chair an appraisal.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,7 @@ HALF_UNFIT = Votes(fit=3, unfit=3)
 
 
 def open_appraisal(town, chair, days=0):
-    """Open a sitting at which six are present."""
+    """Open a sitting with six voters present: five representatives and the committee's head. The chair has no vote."""
     return Sitting(town.gh, "yearly_appraisal", "representative", listed=5, start=later(days=days)).open(chair)
 
 
@@ -112,6 +116,7 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
 
 def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     # It is 24 November 2026. A community's representatives meet every half-year, and a village's every quarter.
+    # Periods are counted from January. A meeting is due by the end of the period after that of the last meeting.
     new_years_eve = later(days=37)
     new_year = later(days=38)
     next_august = later(days=250)
@@ -134,6 +139,7 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
         by=make_viewer("office", town.street),
         now=NOW,
     )
+    # The last meeting was in the period November to December, so the next is due in January to February.
     assert get_task_due_dates(town.secretary, new_year)["delegates"] == date(2027, 2, 28)
 
     local_rule = {
@@ -144,7 +150,7 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
         "now": NOW,
     }
     override_procedure_locally(code="delegates", place=town.gh, **local_rule)
-    # December has now passed without a meeting.
+    # With monthly periods it was due in December, which has passed without a meeting.
     assert get_task_due_dates(town.secretary, new_year)["delegates"] == date(2026, 12, 31)
 
 

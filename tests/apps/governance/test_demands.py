@@ -1,4 +1,7 @@
-"""Residents ask for a meeting."""
+"""Residents ask for a meeting.
+
+In `town`, `gh` is an urban community and `yx` a village. `NOW` is 24 November 2026.
+"""
 
 from __future__ import annotations
 
@@ -159,10 +162,11 @@ def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_
     demands.sign_meeting_demand(number=number, people=[people[2]], by=SYSTEM, now=later(days=2))
     demand = Demand.objects.get()
     assert get_missing_signatures() == {"adults": 1, "households": 0}
-    assert (demand.state, demand.due_on) == ("reached", date(2026, 12, 26))
+    assert (demand.state, demand.due_on) == ("reached", date(2026, 12, 26))  # 30 days from 26 November
 
 
 def test_a_village_counts_adults_only(town):
+    # Eleven adults live behind two doors. If households counted, the first signature would be enough.
     villagers = [add_resident(f"村民{index:02}", town.at(f"6-{101 + index // 6}", town.yx)) for index in range(11)]
     demand = demands.start_meeting_demand(place=town.yx, body="assembly", topic="修路", person=villagers[0], **ACTING)
     assert demand.support == [DemandSupport("adults", signed=1, total=11, needed=2)]

@@ -1,4 +1,10 @@
-"""Representatives decide for everybody only where the assembly empowered them."""
+"""Representatives decide for everybody only where the assembly empowered them.
+
+Three subjects are reserved for the assembly of all residents: "everybody" (matters that concern all of them),
+"charter" and "report". A mandate lets the representatives' meeting ("delegates") decide some of these. Its `record`
+names what gave it: a paper record or a resolution's number. In `town`, `gh` is a community and `yx` a village.
+`TODAY` is 24 November 2026.
+"""
 
 from __future__ import annotations
 
@@ -37,6 +43,8 @@ def test_a_mandate_has_to_cover_subject_place_and_day(town):
 
     record_mandate(town.gh)
     own_resolution = sitting.resolve()
+
+    # Only a resolution of the local assembly can give a mandate, and this one is the representatives' own.
     with pytest.raises(Refusal, match="不是本地"):
         record_mandate(town.gh, record=f"见{own_resolution}号决议")
 
@@ -55,7 +63,12 @@ def test_a_mandate_ends_with_its_resolution(town):
 
 
 @pytest.mark.parametrize(
-    "overrides", [{"subjects": ["charter"]}, {"ends_on": TODAY - DAY}, {"ends_on": TODAY.replace(year=2031) + DAY}]
+    "overrides",
+    [
+        pytest.param({"subjects": ["charter"]}, id="a_village_cannot_delegate_its_charter"),
+        pytest.param({"ends_on": TODAY - DAY}, id="ends_before_it_starts"),
+        pytest.param({"ends_on": TODAY.replace(year=2031) + DAY}, id="a_day_longer_than_five_years"),
+    ],
 )
 def test_impossible_mandates_of_a_village_are_refused(town, overrides):
     with pytest.raises(Refusal):

@@ -1,4 +1,13 @@
-"""Demands, mandates and appraisals are public; who signed is not."""
+"""Demands, mandates and appraisals are public; who signed is not.
+
+Each test returns named rows, and `access_table` asserts that exactly the roles beside a row's name get a yes to the
+questions in the heading above it. `visible` asks whether the row is shown for a purpose, and `may` whether an action
+on it is allowed.
+
+A row lies in the resident's community unless it is placed in the other one, `town.there`. STAFF are the worker and
+the secretary of her community and the sub-district's `office`, which oversees both communities. OTHER_STAFF are the
+worker and the secretary of the other one.
+"""
 
 from mulin.apps.governance.models import Demand, Mandate, Rating, Review, Signature
 from tests.access.tables import access_table

@@ -1,4 +1,9 @@
-"""Owners' votes, short notice, voters, and what an upgrade or a local figure does to meetings already called."""
+"""Owners' votes, short notice, voters, and what an upgrade or a local figure does to meetings already called.
+
+`town.gh` is a community without registered residents, and 俞主任 heads its committee. A `Sitting` is a called meeting
+whose list of voters has `listed` names, none of them in the residents' register. By law an assembly needs ten days'
+notice.
+"""
 
 from __future__ import annotations
 
@@ -27,14 +32,20 @@ from tests.engines.typeset.pdf_text import extract_pdf_text
 
 
 def test_owners_need_the_majority_of_the_area_too(town):
-    # Areas are in hundredths of a square metre: the owners hold 300 square metres in all.
+    # `part` is the building whose owners meet. Areas are in hundredths of a square metre: they hold 300 m² in all.
     particulars = CallDetails(part=town.three, area=30_000)
     sitting = Sitting(town.gh, "owners", "owner", listed=3, particulars=particulars).open()
 
+    # The law has the residents' committee invited to every owners' meeting.
     assert sitting.row.invitations.get().unit == town.committee
 
     motion = sitting.move()
-    for area, agreeing_area in ((0, 0), (30_001, 20_000), (30_000, 30_000), (30_000, 0)):
+    for area, agreeing_area in (
+        (0, 0),  # the voters hold no area
+        (30_001, 20_000),  # they hold more than there is
+        (30_000, 30_000),  # all of it agrees, although one owner voted no
+        (30_000, 0),  # none of it agrees, although two voted yes
+    ):
         impossible_count = ChannelCount("hand", yes=2, no=1, abstain=0, area=area, area_yes=agreeing_area)
         with pytest.raises(Refusal, match="面积"):
             floor.record_vote_count(motion=motion.uuid, counts=[impossible_count], **sitting.how)
@@ -44,6 +55,7 @@ def test_owners_need_the_majority_of_the_area_too(town):
     counted_motion = floor.record_vote_count(motion=motion.uuid, counts=counts, **sitting.how)
     assert counted_motion.state != "passed"
 
+    # The form takes square metres. Its hidden `based_on` is the number of corrections that were made before.
     correction = {"hand_yes": 2, "hand_no": 1, "area": "300", "area_yes": "150.01", "reason": "加错了", "based_on": 0}
     with time_machine.travel(later(minutes=5)):
         sign_in_with_role("secretary", town.gh).post(
@@ -145,7 +157,12 @@ def test_a_committee_member_is_offered_once_and_counts(town):
 
 @pytest.mark.parametrize(
     ("days", "extra_fields", "state"),
-    [(9, {}, "wanted"), (10, {}, "noticed"), (1, {"urgent": "围墙要倒"}, "noticed"), (9, {"posted": "on"}, "noticed")],
+    [
+        (9, {}, "wanted"),  # refused, so the meeting is still not called
+        (10, {}, "noticed"),
+        (1, {"urgent": "围墙要倒"}, "noticed"),
+        (9, {"posted": "on"}, "noticed"),  # the box says that the notice was posted in time and is only entered late
+    ],
 )
 def test_an_assembly_called_too_late_is_not_announced(town, days, extra_fields, state):
     meeting = actions.create_meeting(procedure="assembly", title="年会", place=town.gh, **ACTING)
@@ -166,6 +183,8 @@ def test_an_assembly_called_too_late_is_not_announced(town, days, extra_fields, 
 
 def test_a_mistyped_local_figure_or_day_is_corrected_until_a_meeting_follows_it(town):
     version_args = {"code": "assembly", "source": "省办法", "by": make_viewer("office", town.street), "now": NOW}
+    # A new version copies the newest one's figures, and replaces every version that starts on or after its own day.
+    # The first has a wrong figure and a wrong day. The second corrects only the day, and the third the figure.
     create_procedure_version(figures={"notice_days": 51}, starts_on=TODAY + timedelta(3650), **version_args)
     create_procedure_version(figures={}, starts_on=TODAY, **version_args)
     create_procedure_version(figures={"notice_days": 15}, starts_on=TODAY, **version_args)

@@ -1,4 +1,11 @@
-"""Who may call each action of mediation."""
+"""Who may call each action of mediation.
+
+The assertions are in `s.do`. It first calls the action as other people, and checks that exactly those whom the
+action's line in the `who_may` table allows get through. Then it calls the action for real as `by`.
+
+In a line, a word with a dot is a permission, and the other names are those that `s.party` has given to people. "and"
+binds closer than "or". Everybody who is listed after "but not" is refused, whatever permissions they hold.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +41,7 @@ def test_who_may_act_on_a_mediation_case(s: Scene) -> None:
     everybody = [1, 2, 3]  # the parties' numbers in the case
     s.party("first party", wang)
     s.party("second party", li)
-    s.party("family", s.person("王小芳", s.world.door))
+    s.party("family", s.person("王小芳", s.world.door))  # she lives at Wang's door
     dispute = {"place": s.world.gh, "first": wang, "second": li, "text": "楼上漏水", "mediator": "老周", "by": s.worker}
     number = s.do(actions.open_mediation_case, **dispute).thread.number
 

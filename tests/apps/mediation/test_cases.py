@@ -127,9 +127,11 @@ def test_party_reads_and_answers_only_their_own_part(town, case_args, wang):
     with pytest.raises(Http404):
         actions.record_party_consent(party=2, answer="no", **as_party)
 
+    # Her refusal ends the mediation, so all that she can still print is the notice of its ending.
     actions.record_party_consent(party=1, answer="no", **as_party)
     assert list(paper.list_printable_documents(queries.load_case_file(**as_party))) == ["ending"]
 
+    # In an ended case, an erasure anonymises her `Party` row, which is what `gone` counts, and erases the notes.
     erasure = personal_data.find_personal_data_store("mediation").erase(wang, case_args["by"], NOW)
     assert erasure.gone == 1
     assert not queries.load_case_file(**case_args).get_latest_note("dispute")
@@ -342,6 +344,7 @@ def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_become
 
     tasks = records_tasks.list_open_tasks(town.secretary, now=NOW, only="notifications.unreachable")
 
+    # There is one such task for each person who cannot be reached, however many messages wait. It never has a text.
     assert [task.text for task in tasks] == [""]
     assert not Notification.objects.filter(text__contains="装修公司").exists()
     assert Party.objects.get(order=2).person is None

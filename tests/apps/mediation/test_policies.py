@@ -1,4 +1,10 @@
-"""Who reads and who works on the file of a mediation."""
+"""Who reads and who works on the file of a mediation.
+
+Each test returns named rows, and `access_table` asserts that exactly the roles beside a row's name get a yes to the
+questions in the heading above it. `visible` asks whether the row is shown for a purpose, `may` whether an action on it
+is allowed, and `query` whether the function passed under that keyword returns it. "any" and "any other" stand for the
+rows without a line of their own. STAFF are the roles worker, secretary and office; each is also its viewer's name.
+"""
 
 from mulin.apps.mediation import queries
 from mulin.apps.mediation.models import Case, Note, Party
@@ -74,13 +80,15 @@ def test_a_party_reads_the_dispute_and_the_terms_but_no_other_note(town):
 )
 def test_a_person_sees_their_running_cases_and_never_works_on_them(town):
     def case_of(person, due_on):
+        """`due_on` is the deadline of a case's next step, so a closed case has None."""
         return town.make(Party, person=person, name="at home", case=town.make(Case, due_on=due_on)).case
 
+    # Staff are also kept from the cases of their household. Without one, only being the party can keep her out.
     worker = town.people["worker"]
     worker.household = None
     worker.save()
     return {
-        "running": case_of(town.resident, TODAY),
-        "of a worker without a household": case_of(worker, TODAY),
-        "closed": case_of(town.resident, None),
+        "running": case_of(town.resident, due_on=TODAY),
+        "of a worker without a household": case_of(worker, due_on=TODAY),
+        "closed": case_of(town.resident, due_on=None),
     }
