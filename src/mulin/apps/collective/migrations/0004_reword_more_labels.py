@@ -1,0 +1,30 @@
+"""Reword labels; no table changes."""
+
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("collective", "0003_reword_labels"),
+    ]
+
+    operations = [
+        migrations.SeparateDatabaseAndState(
+            state_operations=[
+                migrations.AlterField(
+                    model_name="contract",
+                    name="ground",
+                    field=models.CharField(
+                        choices=[
+                            ("resolution", "决议"),
+                            ("minutes", "理事会或业委会的纪要"),
+                            ("before", "此前签订，无决议记录"),
+                            ("households", "家庭承包，只登记"),
+                        ],
+                        default="resolution",
+                        max_length=12,
+                    ),
+                ),
+            ]
+        )
+    ]
