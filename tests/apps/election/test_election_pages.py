@@ -1,4 +1,14 @@
-"""The pages without scripts: seats and their codes, what the public sees of a count, papers, the cost in queries."""
+"""The pages without scripts: seats and their codes, what the public sees of a count, papers, the cost in queries.
+
+In `hall` 41 representatives vote, and in `town` 12 registered voters (选民00, 选民01 and so on). Both elect one head
+and four members, each of whom needs more than half of the ballots returned. `nominate_seven` puts up 丁一 and 王二 for
+head, and 冯三, 刘四, 李五, 陈六 and 黄七 for member. A ballot prints each post's names in the order of their stroke
+counts, which is the order just given.
+
+A marked ballot has one character for each printed name: "o" for, "x" against, "-" blank. So "o-ooo--" is for 丁一,
+冯三, 刘四 and 李五. `FOUR_WIN` is 41 ballots that elect those four, and its first 20 are marked so. The open seat goes
+to a second vote between 陈六 and 黄七. At a counting table, the "first" and the "second" typist each type every ballot.
+"""
 
 from __future__ import annotations
 
@@ -142,7 +152,8 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
         ballot_boxes.add_ballot_box(name=name, mobile="流动" in name, **town.how)
 
     town.nominate_seven().nominate("魏八")
-    first_vote = ["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2  # leaves one seat open
+    # All twelve elect the head and three members. 黄七 (3 votes) and 陈六 (2) stand again for the fourth member's seat.
+    first_vote = ["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2
     second_vote = ["o-"] * 12
     for papers in (first_vote, second_vote):
         town.print_ballots(12)
@@ -163,12 +174,12 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
 @pytest.mark.once
 @pytest.mark.full
 def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
-    rare_names = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]  # in the ballot's order
+    rare_names = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]  # in stroke order
     hall.nominate_seven().nominate("王𪚥")
     for name in reversed(rare_names):
         hall.nominate(name)
 
-    hall.print_ballots()
+    hall.print_ballots(printed=45)
     office = signed_in("office-1", "office", world.street)
     last_stub_number = 45  # printing from the last stub gives a single ballot
     address = reverse("election:ballots", args=[hall.number, last_stub_number])
@@ -181,8 +192,9 @@ def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
 
 
 def test_running_sums_are_shown_only_to_those_in_the_hall(hall, world):
+    """In the hall are those who may run the election, as the office may and a worker may not, and the counting crew."""
     hall.nominate_seven().print_ballots().open(issued=41).create_table()
-    hall.type("first", FOUR_WIN[:7]).type("second", FOUR_WIN[:7])
+    hall.type("first", FOUR_WIN[:7]).type("second", FOUR_WIN[:7])  # seven times "o-ooo--"
     wall_url = reverse("election:wall", args=[hall.number])
     office = signed_in("office-1", "office", world.street)
     scrutineer, _seat_url = open_seat(hall, "scrutineer")
@@ -218,8 +230,9 @@ def test_the_published_sums_give_the_result_again(hall):
 
 def test_the_community_says_who_holds_which_office(hall):
     hall.nominate_seven()
-    candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", None)], **hall.how)
-    hall.vote(["o-oooo-"] * 41).conclude()
+    candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", None)], **hall.how)  # 丁一's pledge
+    for_ding_and_four_members = "o-oooo-"  # 王二 and 黄七 get no vote
+    hall.vote([for_ding_and_four_members] * 41).conclude()
     response = Client().get(reverse("community", args=["GH"]))
     page = compact_markup(response.text)
 
@@ -310,6 +323,7 @@ def test_ballots_differ_only_in_their_stubs(counting_town):
     differing_fields = [name for name, value in vars(first).items() if value != getattr(last, name)]
     assert differing_fields == ["stub"]
     _head_contest, member_contest = first.contests
+    # The five of `nominate_seven`, with 𠮷安 in its place by stroke order.
     assert [name for name, _note in member_contest.names] == ["冯三", "𠮷安", "刘四", "李五", "陈六", "黄七"]
 
     sheet = typeset.sheet("election_ballot", ballots[:2])

@@ -24,6 +24,7 @@ def test_dead_candidate_is_a_vacancy_until_withdrawn(db: None) -> None:
 
 def test_proxy_giver_is_notified_when_the_holder_leaves(db: None) -> None:
     world = build_world()
+    # Two voters are registered for an election in 30 days. With `hung=None` their list is not posted yet.
     poll = Poll(world.committee, "residents", days=30).register(many=2, hung=None)
     giver, holder = poll.people
     Voter.objects.filter(person=giver).update(holder=Voter.objects.get(person=holder))

@@ -1,4 +1,13 @@
-"""What the pages tell whoever runs an election, who hears of each step, and who must leave the meeting to others."""
+"""What the pages tell whoever runs an election, who hears of each step, and who must leave the meeting to others.
+
+A `Poll` is an election of one head and four members, held today or in `days` days. Its `row` is the `Election`, its
+`file` that row with its state, and `how` the arguments that every action takes. In `hall` 41 representatives vote. In
+`town` 12 registered voters do, 选民00, 选民01 and so on: `people` are their records, `lines` their ids on the list.
+
+`nominate_seven` (the names of `SEVEN`) puts up 丁一 and 王二 for head, and 冯三, 刘四, 李五, 陈六 and 黄七 for member.
+A marked ballot has one character for each name, in that order: "o" for, "-" blank. So "o-ooo--" elects the head and
+three members, and leaves a seat open for a second vote. `FOUR_WIN` is 41 ballots with that result.
+"""
 
 from __future__ import annotations
 
@@ -112,6 +121,8 @@ def test_the_room_and_the_election_lead_to_each_other(hall, world):
 
 
 def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
+    # The election is in four days. The notice of its day (选举日公告) is due 30 days before it, that of the candidates
+    # (候选人公告) 5 days before, and that of the voting only 3 days before.
     poll = Poll(world.committee, "residents", days=4)
 
     assert schedule.list_overdue_notices(poll.state, poll.today) == ["选举日公告", "候选人公告"]
@@ -138,7 +149,8 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
 
     sizes = voter_register.StationAssigner(town.file).count_ballots_by_box(town.row.voters.all())
 
-    assert {box.name: count for box, count in sizes.items()} == {"礼堂": 9, "上门": 3}  # she and her two proxies
+    # The mobile box serves the first voter and the two for whom she votes. The other 12 - 3 = 9 go to the station.
+    assert {box.name: count for box, count in sizes.items()} == {"礼堂": 9, "上门": 3}
 
     town.post_notice("proxies").nominate_seven().print_ballots(15)
     ballot_boxes.record_ballot_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
@@ -209,7 +221,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
 
 
 def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_from_the_count(world):
-    poll = Poll(world.committee, "residents").register(many=2, hung=None)
+    poll = Poll(world.committee, "residents").register(many=2, hung=None)  # two voters; their list is not posted yet
     name = "阿依古丽·买买提"
     son = add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
     write_in = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
@@ -220,7 +232,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     poll.post_notice("list", days_ago=20).nominate_seven().print_ballots()
     ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
     poll.open(issued=3, seal="7")
-    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)  # `mixed` confirms that the ballots were shuffled
     poll.count(["o-ooo--", "o-ooo--", Reading("o-ooo--", written=(("member", name),))])
     results.announce_vote_result(**poll.how)
 
@@ -273,7 +285,7 @@ def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
 
     assert "仍是下一次投票的候选人" in list_notices(chen)[-1]
 
-    hall.vote(["o-"] * 41)
+    hall.vote(["o-"] * 41)  # the second ballot names 陈六 and 黄七, and all vote for 陈六
     results.install_elected_officers(where="墙上", **hall.how)
     assert "您的主任任期至" in list_notices(world.li)[-1]
 
@@ -286,14 +298,18 @@ def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall,
         nominee = namesake if registered else "李五"
         hall.nominate(nominee, note=note)
 
+    # The ballot reads 丁一, 王二, 冯三, 刘四, 李五, 李五, 黄七. All vote for 丁一, 冯三, 刘四 and both 李五.
     hall.nominate("黄七").vote(["o-oooo-"] * 41).conclude()
     labelled_names = ["李五（东区）", "李五（西区）"]
     page = client.get(reverse("community", args=[world.gh.code])).content.decode()
 
     assert all(f"<b>{name}</b>" in page for name in labelled_names)
 
+    # The appraisal of a committee rates the members on this list.
     members = list_serving_members(world.committee.kind, world.gh.path, hall.today)
     namesakes = [member for member in members if "李五" in member.name]
     assert [member.name for member in namesakes] == labelled_names
-    # A login of that name does not count her votes.
-    assert all(member.is_same_person(None, "李五") for member in namesakes)
+
+    # Nobody may record the votes of their own appraisal. A login named just 李五, with no resident's record, could be
+    # either of the two, so it has to match both.
+    assert all(member.is_same_person(person=None, name="李五") for member in namesakes)

@@ -1,4 +1,9 @@
-"""The numbers and days that forms, pages and printouts compute themselves."""
+"""The numbers and days that forms, pages and printouts compute themselves.
+
+Today, `DAY`, is 20 December 2026. It is also election day, unless a `Poll` is given `days` until then. A `Poll` elects
+one head and four members. `nominate_seven` puts up two candidates for head and five for member. A marked ballot has
+one character for each of them, "o" for and "-" blank, so "o-ooo--" is for one head and three members.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +42,7 @@ def test_two_spare_ballots_are_suggested_and_one_more_for_every_twenty_voters(li
 
 def test_the_form_of_a_proxy_names_its_last_day():
     form = ProxyForm(file=SimpleNamespace(state=build_opened_state(proxy_days=3)), viewer=SYSTEM)
-    assert form.fields["on"].help_text == "最迟 12月17日"
+    assert form.fields["on"].help_text == "最迟 12月17日"  # three days before election day
 
 
 def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(town):
@@ -54,6 +59,8 @@ def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(to
 
 
 def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world):
+    # Objections are taken for five days after the list is posted. With `hung=None` it is not posted yet, and the
+    # days are counted from today.
     poll = Poll(world.committee, "residents", days=30).register(many=3, hung=None)
     sheet = repr(notices.build_posted_voter_list(build_letterhead(poll)))
     assert "共 3 人" in sheet
@@ -78,7 +85,7 @@ def test_the_published_figures_of_a_vote(world):
         "spoiled": 1,
         "left": 3,
         "returned": 7,
-        "needed": 4,
+        "needed": 4,  # to be elected: more than half of the 7 returned
     }
 
     assert {name: vote[name] for name in figures} == figures
@@ -87,7 +94,7 @@ def test_the_published_figures_of_a_vote(world):
     for words in (
         "有选举权的 9 人；印制 12 张，发出 8 张，写错换回 1 张，剩余 3 张；收回 7 张。",
         "整张无效 1 张",
-        "任期 5 年。尚有 1 个缺额。",
+        "任期 5 年。尚有 1 个缺额。",  # three members were elected to the four seats
     ):
         assert words in sheet
 
@@ -100,4 +107,6 @@ def test_a_name_written_in_on_a_tenth_of_the_ballots_is_asked_about(world, retur
 
     form = AnnounceResultForm(file=poll.file, viewer=SYSTEM)
 
-    assert ("women" in form.fields) is is_asked
+    # The form asks which written-in names are women's, and has that field only if there is a name to ask about.
+    asks_about_write_ins = "women" in form.fields
+    assert asks_about_write_ins is is_asked

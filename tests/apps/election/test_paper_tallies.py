@@ -1,4 +1,9 @@
-"""Sums counted on paper, from the first form of a village election to the last; spellings; 正 on the wall."""
+"""Sums counted on paper, from the first form of a village election to the last; spellings; 正 on the wall.
+
+In `hall` 41 representatives elect one head and four members. `nominate_seven` (the names of `SEVEN`) puts up 丁一 and
+王二 for head, and 冯三, 刘四, 李五, 陈六 and 黄七 for member. A marked ballot has one character for each name, in that
+order: "o" for, "-" blank. So "o-ooo--" is for 丁一, 冯三, 刘四 and 李五, and leaves one member's seat open.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +59,17 @@ def enter_tally_sheet_twice(send, code_by_role):
     """Two typists enter the sheet. The second mistypes 120, and is told where but not what the first typed."""
     # The fields "yes0", "no1" and so on are numbered by the line on the ballot; "member" holds the write-ins.
     sheet = {"papers": 180, "void": 2, "spoiled_head": 1, "no1": 5, "member": "赵九 3"}
-    sheet |= {f"yes{index}": votes for index, votes in enumerate((120, 50, 60, 110, 150, 140, 100, 95))}
+    yes_votes = {
+        "丁一": 120,  # for head
+        "王二": 50,
+        "冯三": 60,  # for deputy
+        "刘四": 110,
+        "李五": 150,  # for the three members' seats
+        "陈六": 140,
+        "黄七": 100,
+        "蔡八": 95,
+    }
+    sheet |= {f"yes{index}": votes for index, votes in enumerate(yes_votes.values())}
     mistyped_sheet = sheet | {"yes0": 102}
 
     first_typist = Client()
@@ -115,6 +130,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     assert secretary.get(nomination_url).status_code == 200
 
     nomination_fields = ("head1", "head2", "deputy1", "deputy2", "member1", "member2", "member3", "member4")
+    # A typed name is looked up among the residents, unless it is followed by 不在册 (not on record).
     names = {field: f"{name} 不在册" for field, name in zip(nomination_fields, [*SEVEN, "蔡八"], strict=True)}
     sexes = {f"{field}_woman": "no" for field in nomination_fields} | {"member1_woman": "yes"}
     send(secretary, nomination_url, proposer="party", checker="选举委员会", **names, **sexes)
@@ -197,6 +213,7 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
 
     results.announce_vote_result(photos={1: make_photo()}, **hall.how)
 
+    # The first table's figures, plus 10 each for the first, third, fourth and fifth name.
     assert [line.yes for line in hall.state.votes[0].sums.lines] == [30, 10, 40, 30, 30, 10, 10]
     assert "第 1 桌纸面画“正”字" in count.list_vote_reports(hall.file)[0].method
     assert list(checks.run_integrity_checks()) == []
@@ -236,11 +253,16 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
 
     response = office.post(url, {"joins": "赵贵方 +赵桂芳"}, follow=True)
     assert "另选的“赵贵方”计给赵桂芳" in response.text
-    assert hall.elected == ["丁一", "冯三", "刘四", "李五", "赵桂芳"]
+    assert hall.elected == ["丁一", "冯三", "刘四", "李五", "赵桂芳"]  # her 15 + 10 of 41 votes win the open seat
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_the_wall_draws_every_vote_on_one_scale(hall):
+    """Five votes make one 正, 20 units square, and a candidate's row has room for 20 of them: 400 by 20, 100 votes.
+
+    For more votes, all rows are scaled up n times in both directions, and then hold n * n * 100. So 101 votes need
+    n = 2, and 1500 votes need n = 4, since n = 3 holds only 900.
+    """
     vote = hall.nominate_seven().print_ballots().state.running_vote
     for paper_count, view_box in ((100, "0 0 400 20"), (101, "0 0 800 40"), (1500, "0 0 1600 80")):
         yes_counts = [50, 51, paper_count, 0, 1, 49, 99]  # the third candidate has every vote

@@ -1,6 +1,14 @@
 """Who runs an election, and who reads its voters and objections.
 
-Each test returns named rows, and its table lists the roles that get a yes for each; see `tests.access.tables`.
+Each test returns named rows, and its table lists the roles that get a yes for each; all other roles must get a no.
+"any" and "any other" cover the rows that are not named. The headings say what is asked:
+
+    visible: run    does a queryset filtered for the purpose "run" keep the row?
+    may: read       does the permission check on that one row pass?
+    query: run_by   does the function `run_by` return the row?
+    check: recused  does the function `recused` answer yes for the row?
+
+The community's secretary and the sub-district office may run an election. Each login is named after its role.
 """
 
 from mulin.apps.election import policies
@@ -48,6 +56,12 @@ def is_recused(viewer, election):
     recused=is_recused,
 )
 def test_candidates_and_their_households_cannot_run_the_election(town):
+    """Whoever stands, or lives with a candidate, is recused until the election is done, and may not run it.
+
+    The secretary's login is linked to her resident's record, so a namesake with another record is known not to be
+    her. The office's login has no record, so any resident of that name is taken for it. A write-in counts as standing
+    only once checked. A cancelled election needs no recusal, but stays closed to those who stood in it.
+    """
     secretary = town.people["secretary"]
     neighbour = town.people["neighbour"]
     offices_namesake = town.add_person("office")

@@ -1,4 +1,18 @@
-"""The days and numbers that the steps before and after a vote accept, and the nearest values that they refuse."""
+"""The days and numbers that the steps before and after a vote accept, and the nearest values that they refuse.
+
+Election day, `DAY`, is 20 December 2026, and a step happens on it unless `today` is given. `on` is the date that a
+step records, such as when a notice was posted. A candidate is one letter; `nominate_candidates` nominates for member
+unless told otherwise, and makes W and X women. The states that the tests start from are:
+
+    build_ready_state           The list of 20 voters was posted on 30 November. A and B stand for the head's seat,
+                                and W, C and D for the two members' seats.
+    build_elected_state         One vote has elected A, W and C. The result is not posted.
+    build_state_with_open_seat  One vote has elected A and W, and left a member's seat open. The result is not posted.
+
+A ballot has one mark for each printed name: "o" for, "-" blank. In the first vote these are A, B, W, C and D, and in
+a second vote for the open seat C and D. `outdated_notices` are the kinds of notice that have to be posted, or posted
+again.
+"""
 
 from __future__ import annotations
 
@@ -27,9 +41,6 @@ from tests.apps.election.states import (
     seal_box,
     withdraw_candidates,
 )
-
-# Election day, `DAY`, is 20 December 2026; the ready state's list of 20 voters was posted on 30 November.
-# A ballot has one mark for each printed name: "o" for, "-" blank. In the first vote these are A, B, W, C and D.
 
 
 def build_state_with_ballots():
@@ -84,19 +95,25 @@ def test_posted_list_needs_at_least_one_name():
 
 
 def test_result_is_posted_no_earlier_than_the_end_of_the_last_vote():
+    # A vote that was declared void has ended too, and that outcome may be posted.
     voided_state = apply_entry(build_state_with_ballots(), "ballots_voided", today="2026-12-18", reason="印错了")
     posted_state = post_notice(voided_state, "result", on="2026-12-18")
     assert posted_state.find_first_posting_date("result") == iso("2026-12-18")
 
+    # The vote is held again on election day. Its result is posted that day, and this is recorded two days later.
     counted_state = hold_vote(voided_state, ["o-oo-"] * 12)
     assert counted_state.outdated_notices == {"result"}
     assert post_notice(counted_state, "result", on=DAY, today="2026-12-22").outdated_notices == set()
 
-    for state, day in ((voided_state, "2026-12-17"), (counted_state, "2026-12-19"), (build_ready_state(), DAY)):
+    for state, day in (
+        (voided_state, "2026-12-17"),  # the day before it was voided
+        (counted_state, "2026-12-19"),  # the day before it was counted
+        (build_ready_state(), DAY),  # no vote has ended, so any day is too early
+    ):
         with expect_refusal("早于选举结果产生的日期"):
             post_notice(state, "result", on=day)
 
-    with expect_refusal("不能公布结果"):
+    with expect_refusal("不能公布结果"):  # a new vote is running
         post_notice(print_ballots(voided_state), "result")
 
 
@@ -224,17 +241,23 @@ def test_thirty_are_nominated_at_most_beside_those_written_in():
 
 
 def test_somebody_is_nominated_only_for_posts_with_an_open_seat():
-    state = nominate_candidates(build_state_with_open_seat(), "X", checked=False, kin=["A"])
+    state = nominate_candidates(build_state_with_open_seat(), "X", posts="member", checked=False, kin=["A"])
     assert state.candidates["X"] == CandidateState(
-        ("member",), "X", woman=True, kin=frozenset("A"), votes_before_nomination=1
+        posts=("member",),
+        digest="X",  # the helper gives the letter in place of the profile's hash
+        woman=True,
+        kin=frozenset("A"),
+        votes_before_nomination=1,  # the vote that elected A and W
     )
 
+    # The head's seat is taken, and this election has no deputy.
     for posts in ("head", "head member", "deputy", ""):
         with expect_refusal("尚有名额的职务"):
             nominate_candidates(state, "Y", posts)
 
 
 def describe_candidate(state, key, *, note_only=False, kin=()):
+    """Replace a candidate's profile by one that says she is a woman and has these relatives among the candidates."""
     return apply_entry(
         state, "candidate_described", key=key, digest="new", woman=True, kin=list(kin), note_only=note_only
     )
@@ -245,8 +268,9 @@ def test_describing_a_candidate_sets_her_relatives_on_both_sides():
 
     state = describe_candidate(state, "C", kin="A")
 
-    assert state.relatives == [("C", "A"), ("E", "D")]  # C is no longer related to E
-    assert state.women == {"C", "W"}
+    # A pair is the candidate who named a relative, then that relative. C's new profile also ends her tie to E.
+    assert state.relatives == [("C", "A"), ("E", "D")]
+    assert state.women == {"C", "W"}  # C by the new profile, W from the start
     assert state.candidates["C"].digest == "new"
 
 
@@ -282,7 +306,8 @@ def test_a_change_of_candidates_outdates_their_notice_and_is_refused_once_ballot
 def test_the_notice_of_candidates_is_not_hung_again_for_a_further_vote():
     state = post_notice(build_state_with_open_seat(), "candidates")
     state = nominate_candidates(state, "E")
-    assert state.outdated_notices == {"result"}
+    assert "candidates" not in state.outdated_notices
+    assert state.outdated_notices == {"result"}  # that of the first vote, which was never posted
 
 
 def test_a_candidate_is_checked_once_and_again_after_the_check_lapsed():
@@ -302,12 +327,13 @@ def test_a_candidate_is_checked_once_and_again_after_the_check_lapsed():
 
 
 def test_printed_ballots_hold_while_one_more_stands_than_there_are_seats():
-    """Two stand for the head's seat and three for the members' two."""
+    """The seats of all posts count together: five stand for three seats, so the ballots hold down to four."""
     state = withdraw_candidates(build_state_with_ballots(), "D")
 
     assert state.running_vote.ballot.struck == {"D"}
     assert state.candidates["D"].withdrawn == "本人退出"
 
+    # Without B as well, only three stand for the three seats.
     (vote,) = withdraw_candidates(state, "B").votes
     assert (vote.phase, vote.ballot.struck, vote.ended_at) == ("void", {"B", "D"}, moment(DAY))
 
@@ -362,16 +388,19 @@ def test_a_box_is_removed_only_before_it_is_sealed_and_before_any_is_open():
 
 
 def test_offices_begin_on_the_local_day_once_the_latest_result_hangs():
-    assert begin_offices(build_elected_state(), "2026-12-22").begun_on == iso("2026-12-22")
+    # `begin_offices` posts the result first. It acts at 00:30 in Shanghai, when it is still the day before in UTC.
+    assert begin_offices(build_elected_state(), today="2026-12-22").begun_on == iso("2026-12-22")
 
+    # The bare entry below posts nothing.
     first_result_posted = post_notice(build_state_with_open_seat(), "result")
-    outdated_state = hold_vote(first_result_posted, ["o-"] * 12)
-    too_few_voted = begin_count(build_ready_state(), issued=10)
+    second_result_not_posted = hold_vote(first_result_posted, ["o-"] * 12)
+    second_vote_running = print_ballots(first_result_posted)
+    too_few_voted = begin_count(build_ready_state(), issued=10)  # void: more than half of the 20 must vote
     for state, message in (
         (build_elected_state(), "先张贴选举结果"),
-        (outdated_state, "先张贴选举结果"),
+        (second_result_not_posted, "先张贴选举结果"),
         (post_notice(too_few_voted, "result"), "暂无选举结果"),
-        (print_ballots(first_result_posted), "暂无选举结果"),
+        (second_vote_running, "暂无选举结果"),
     ):
         with expect_refusal(message):
             apply_entry(state, "offices_begun", vacant=True)
