@@ -1,4 +1,11 @@
-"""Who may call each action of nearby."""
+"""Who may call each action of nearby.
+
+`@who_may` gives each action the permission that it needs. `s.do(action, by=...)` first tries the call as several people
+who lack that permission here, rolling each try back, and then makes it as `by`. The test fails if one of them is
+accepted, or if an action of the table is never called. `allowed=` replaces the table's entry for one call.
+
+`UNCHECKED` lists the actions that anybody may call. Another test reads it, to see that no action is left out.
+"""
 
 from __future__ import annotations
 
@@ -129,6 +136,7 @@ def test_who_may_change_the_ways_and_request_or_publish_studies(s: Scene) -> Non
     }
 )
 def test_who_may_handle_map_files(s: Scene) -> None:
+    """A `Survey` is an adopted map of the ways, and the newest is in use. Reverting names the map that is to go."""
     do = partial(s.do, by=s.steward)
     place = s.world.street
     street_map.add_walking_network()

@@ -1,4 +1,10 @@
-"""A mark on the map is tried out before it is saved."""
+"""A mark on the map is tried out before it is saved.
+
+The map's one road, 桂花路, runs 3,000 m east from the town's corner. Its only crossing is at 600 m, where stairs lead
+40 m north to the pharmacy. The two residents live at 500 m, and the market and the canteen lie west of them.
+
+The first post of a mark shows a preview. The mark is saved once the post returns that preview's token as `seen`.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +51,7 @@ def test_works_beyond_the_crossing_take_nothing_away(worker: Client) -> None:
     response = post_mark(worker, "closed", east=2000)
 
     assert get_preview_changes(response) == {}
+    # The mark closes the whole stretch from the crossing to the road's end, which is about 3,000 - 600 m.
     assert "桂花路将有 2408 米无法通行" in response.text
     assert not WayEdit.objects.exists()
 
@@ -56,13 +63,14 @@ def test_works_beyond_the_crossing_take_nothing_away(worker: Client) -> None:
 def test_a_point_moved_after_the_preview_is_previewed_again(worker: Client) -> None:
     preview_token = post_mark(worker, "closed", east=2000).context["seen"]
 
-    response = post_mark(worker, "closed", east=600, north=20, seen=preview_token)
+    response = post_mark(worker, "closed", east=600, north=20, seen=preview_token)  # on the stairs
 
     assert get_preview_changes(response) == {"pharmacy": (0, 2)}
     assert not WayEdit.objects.exists()
 
 
 def test_a_gate_is_tried_while_shut_and_a_ramp_with_a_wheelchair(worker: Client) -> None:
+    # The gate stands between the residents and the stairs, and the ramp is on the stairs.
     open_gate = post_mark(worker, "gate", east=550)
     gate_with_hours = post_mark(worker, "gate", east=550, hours="每天 6点到18点")
     ramp = post_mark(worker, "ramp", east=600, north=20)
@@ -97,6 +105,7 @@ def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
 
 
 def test_enter_on_the_map_puts_no_point_into_its_corner(worker: Client) -> None:
+    """The map is an image input named "spot560". Pressing Enter on it makes a browser send the pixel (0, 0)."""
     response = worker.post(
         reverse("nearby:mark", args=["gate"]), {"community": "GH", "spot560.x": "0", "spot560.y": "0"}
     )

@@ -24,8 +24,10 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def times() -> WalkingTimes:
-    """Wheelchair times for building 3, with two residents; the pharmacy up the stairs is 125 m away in a straight
-    line.
+    """Walking times by wheelchair. Building 3 has the only two residents, of whom one is over 60.
+
+    Of their needs, only the market is within ten minutes. The pharmacy is 125 m away in a straight line, but up some
+    stairs. The clinic is 1,000 m along the road.
     """
     cache.clear()
     street_map.build_street_map(build_world().gh)
@@ -54,32 +56,34 @@ def test_a_way_round_the_stairs_would_help_both(times: WalkingTimes) -> None:
     residents = population.count_residents_by_building(times.walking_map, NOON)
     (gap,) = find_service_gaps(times, residents, ["BG/GH/"], "pharmacy")
 
-    assert (gap.compound_path, gap.people, gap.old, gap.nearest, gap.straight_m) == (
-        "BG/GH/",
-        2,
-        1,
-        None,
-        125,
-    )
+    assert gap.compound_path == "BG/GH/"
+    assert gap.people == 2
+    assert gap.old == 1
+    assert gap.nearest is None  # no minutes, because a wheelchair has no way there
+    assert gap.straight_m == 125
 
+    # A "gate" is any new straight passage to a facility. It is proposed only up to 250 m, so not for the clinic.
     gate = wall_gates.simulate_new_wall_gate(times, residents, gap, "pharmacy")
     assert gate
-    assert (gate.people, gate.person_needs_gained) == (2, 2)
+    assert gate.people == 2
+    assert gate.person_needs_gained == 2  # 2 people gain 1 need each
 
     (clinic_gap,) = find_service_gaps(times, residents, ["BG/GH/"], "clinic")
     assert wall_gates.simulate_new_wall_gate(times, residents, clinic_gap, "clinic") is None
 
 
 def test_simulated_gate_agrees_with_the_map_once_the_path_is_drawn(times: WalkingTimes) -> None:
-    """The trial and the map with the path drawn on it agree."""
+    """The simulation says that the passage brings the pharmacy within ten minutes. Drawn on the map, it does."""
     residents = population.count_residents_by_building(times.walking_map, NOON)
     (gap,) = find_service_gaps(times, residents, ["BG/GH/"], "pharmacy")
     gate = wall_gates.simulate_new_wall_gate(times, residents, gap, "pharmacy")
 
     assert gate
 
-    ends = [times.walking_map.doors.take([gate.building_index]), times.walking_map.places.take([gate.facility_index])]
-    course = [[int(end.lon7[0]), int(end.lat7[0])] for end in ends]
+    # `take` selects rows of the map's doors and facilities; the path runs from the one to the other.
+    door = times.walking_map.doors.take([gate.building_index])
+    pharmacy = times.walking_map.places.take([gate.facility_index])
+    course = [[int(end.lon7[0]), int(end.lat7[0])] for end in (door, pharmacy)]
     walking_network.WayEdit.objects.create(
         kind="path", place_path="BG/GH/", points=str(course), source="试", starts_on=NOON.date(), set_at=NOON
     )
@@ -88,18 +92,22 @@ def test_simulated_gate_agrees_with_the_map_once_the_path_is_drawn(times: Walkin
     assert updated_map
 
     updated_times = walking_times.compute_walking_times(updated_map, "wheelchair")
-    seconds = updated_times.nearest_by_building.seconds
+    seconds = updated_times.nearest_by_building.seconds  # a row for each building and a column for each need
     building_index = updated_map.number["BG/GH/3/"]
     pharmacy_index = [need.code for need in updated_map.needs].index("pharmacy")
-    assert 0 < seconds[building_index, pharmacy_index] <= 600
+    ten_minutes = 600
+    assert 0 < seconds[building_index, pharmacy_index] <= ten_minutes
 
 
 def test_coverage_is_kept_as_whole_numbers_of_needs_and_people(times: WalkingTimes) -> None:
-    residents = population.count_residents_by_building(times.walking_map, NOON).sum(axis=1)
+    residents_by_building_and_age = population.count_residents_by_building(times.walking_map, NOON)
+    residents = residents_by_building_and_age.sum(axis=1)
     served_counts = count_reachable_service_types(times)
     coverage = compute_walking_coverage(served_counts, residents)
 
-    assert (coverage.needs, coverage.people, coverage.text) == (2, 2, "1.0")
+    assert coverage.needs == 2  # summed over people: each of the two reaches the market
+    assert coverage.people == 2
+    assert coverage.text == "1.0"  # needs per person
     coverage_by_community = compute_community_coverage(times, served_counts, residents, ["BG/GH/", "BG/YX/"])
     assert coverage_by_community["BG/YX/"].text == "—"
     assert np.array_equal(served_counts[residents > 0], [1])

@@ -1,4 +1,9 @@
-"""Changes to the map are entered in the register, change walking times at once, and are verified nightly."""
+"""Changes to the map are entered in the register, change walking times at once, and are verified nightly.
+
+Walks start at building 3, which stands 10 m from the road at east=500, and are rounded up to whole minutes. The market
+is at east=400, a walk of 120 m: 3 minutes at the "old" pace of 0.8 m/s. `SHOP` is only 25 m away. The pharmacy lies
+beyond the stairs at east=600, a walk of 175 m: 4 minutes at a wheelchair's 0.9 m/s, if the stairs have a ramp.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""A map is uploaded, clipped, previewed, put to use and taken back in the browser."""
+"""A map is uploaded, clipped, previewed, put to use and taken back in the browser.
+
+An upload is a `MapFile`, and adopting it creates a `Survey`: the map in use. The field `seen` guards against a stale
+page. For "adopt" it is how often the file had been read when its preview was shown, so 1 after an upload. For
+"take_back" it is the primary key of the `Survey` that was shown.
+"""
 
 from __future__ import annotations
 
@@ -114,11 +119,12 @@ def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Clien
 
 
 def test_a_map_from_the_command_line_can_be_taken_back_and_adopted_again(office: Client) -> None:
-    street_map.add_walking_network()
+    street_map.add_walking_network()  # a `Survey` named 走过一遍 with 3 ways, and no upload
     office.post(reverse("nearby:maps"), {"do": "take_back", "seen": Survey.objects.get().pk})
 
     assert '<svg class="sketch"' in office.get(get_latest_map_url()).text
 
+    # Taking it back has made a `MapFile` of it, which was never read from a file.
     office.post(get_latest_map_url(), {"do": "adopt", "seen": "0"})
     assert list(Survey.objects.values_list("source", "ways")) == [("走过一遍", 3)]
 
@@ -213,6 +219,7 @@ def test_the_street_is_found_by_its_name_or_its_buildings(world: World, office: 
 
     assert list_roads() == ["西山路"]
 
+    # The building is 100 m east of latitude 30, longitude 120, so in 东湖. Buildings count for more than the name.
     street_map.add_building(world.gh, "3", east=100)
     upload_map(office, PROVINCE, key="b")
     assert list_roads() == ["东湖路"]

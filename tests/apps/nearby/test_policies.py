@@ -1,4 +1,16 @@
-"""Who sees home services, what residents noticed, and studies of where to build."""
+"""Who sees home services, what residents noticed, and studies of where to build.
+
+The test functions hold no assertions: each creates rows and returns them by name. `access_table` then puts every
+question of its table about every row to each role of `town`. A heading asks questions; each line under it names a row,
+or "any" for all of them, and then exactly the roles that must get a yes.
+
+    visible: list read    Does `gate.filter_visible` keep the row, for the purpose "list" and for "read"?
+    may: change           Does `gate.has_permission` allow the viewer to "change" the row?
+    query: name           Does the function passed as `name=` return the row to the viewer?
+
+A bar joins headings that have the same answers. STAFF are the community's `worker` and `secretary`, and the
+sub-district's `office`. `steward` is the administrator.
+"""
 
 from mulin.apps.nearby.models import HomeService, MapFile, Report, Study
 from mulin.apps.nearby.queries import map_quality

@@ -1,4 +1,7 @@
-"""Placing buildings and facilities by pointing at the map, or with the keyboard."""
+"""Placing buildings and facilities by pointing at the map, or with the keyboard.
+
+Coordinates are stored in degrees times 10^7. Here a metre is about 104 of these units to the east and 90 to the north.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +18,7 @@ from tests.browsers import signed_in
 from tests.world import build_world
 
 pytestmark = pytest.mark.django_db
+# The state of the map in the form: its centre, the metres from the centre to an edge, and the pin (none yet).
 VIEW = {"at": "120.0000000,30.0000000", "half": "500", "points": ""}
 
 
@@ -42,13 +46,14 @@ def test_buildings_and_facilities_are_placed_one_after_another_by_pointing(worke
     response = worker.post(get_placing_url(home), VIEW)
     assert response.status_code == 422, "nothing was pointed at"
 
-    # A click in the middle of the right edge of the map, which is 560 pixels wide.
+    # The map is an image input of 560 by 560 pixels. A click in the middle of its right edge only sets the pin there.
     response = worker.post(get_placing_url(home), VIEW | {"spot560.x": "560", "spot560.y": "280"})
     pin = response.context["placing"].points_text
+    # Sending the form with the pin and without a click saves it.
     response = worker.post(get_placing_url(home), VIEW | {"points": pin}, follow=True)
 
     home.refresh_from_db()
-    assert (round(home.lon_e7, -3), home.lat_e7) == (1200052000, 300000000), "500 metres east"
+    assert (round(home.lon_e7, -3), home.lat_e7) == (1200052000, 300000000), "500 metres east"  # 500 * 104 = 52,000
     assert response.context["row"] == library
     assert response.context["placing"].centre_text == pin
     assert response.context["waiting"] == 1
@@ -66,6 +71,7 @@ def test_the_keyboard_moves_the_pin(worker: Client) -> None:
     response = worker.post(get_placing_url(Facility.objects.get()), VIEW | {"move": "north"})
 
     [(lon, lat)] = response.context["placing"].points
+    # A step is a fifth of the way to the edge: 500 / 5 = 100 m, and 100 * 90 = 9,000.
     assert (lon, round(lat, -3)) == (1200000000, 300009000), "100 metres north"
     assert Facility.objects.get().point is None, "nothing is stored before saving"
 

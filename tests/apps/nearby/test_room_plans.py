@@ -1,4 +1,9 @@
-"""Room plans for a community centre: rooms serve those who can walk there, and the plan is verified again."""
+"""Room plans for a community centre: rooms serve those who can walk there, and the plan is verified again.
+
+Each kind of room is wished for as FIRST, WANTED, MAY or LEFT_OUT. In a study's answer, `comers` are the residents
+within walking distance, `value` is the demand that the plan leaves unmet, and `proven` says that no plan does better.
+`open` lists which room is open in which time slot.
+"""
 
 from __future__ import annotations
 
@@ -73,11 +78,13 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
     assert (answer["value"], answer["proven"]) == (0, True)
     assert sum(answer["area"].values()) <= answer["usable"] == 3500  # 70 % of the floor
 
+    # Rooms with the same `share` take turns in one space, here the hall.
     hall_uses = {(code, slot) for code, slot, _area, _people in answer["open"] if ROOMS[code].share == "hall"}
     assert {("canteen", 0), ("dancing", 2)} <= hall_uses  # the slots of weekday mornings and evenings
 
     context = build_siting_study_context(study, NOON, everybody=True)
-    assert len(context["walls"][0]["slots"]) == len(SLOTS)
+    first_space = context["walls"][0]  # `walls` is the timetable, with a row for each space
+    assert len(first_space["slots"]) == len(SLOTS)
     result_entry = load_thread_entries(study.thread)[1]
     sentence, _detail = entry_text.describe_map_or_facility_entry(result_entry)
     assert sentence == "中心功能测算完成，已证明为最优方案"
@@ -157,6 +164,11 @@ def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Cl
 
 @pytest.mark.django_db
 def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
+    """With `rule="ticks"`, options are chosen in the order of their ticks, each if it still fits into the 800 m².
+
+    Everybody ticks the second option (clinic), two thirds the first (reading), a third the third (table tennis, which
+    is no kind of room), and nobody the fourth (course).
+    """
     names = ("阅览室", "卫生站", "乒乓球室", "课堂")
     rooms = Question("", "budget", "哪几间？", names, costs=(500, 400, 200, 100), money=800, unit="m²", rule="ticks")
     survey = publish_answered_survey(world.street, world.clerk, total=30, questions=(*QUESTIONS, rooms))
@@ -166,12 +178,13 @@ def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
     page = office.get(address, {"number": number.lower()})
 
     form = page.context["form"]
-    assert form["clinic"].value() == FIRST
-    assert form["reading"].value() == WANTED
-    assert form["course"].value() == LEFT_OUT
-    assert form["canteen"].value() == MAY
+    assert form["clinic"].value() == FIRST  # chosen
+    assert form["reading"].value() == WANTED  # ticked, but 400 + 500 do not fit
+    assert form["course"].value() == LEFT_OUT  # never ticked
+    assert form["canteen"].value() == MAY  # not an option
     assert form["source"].value() == number
     assert "未导入：乒乓球室" in page.text
 
     cut_number = number[:-3]
-    assert office.get(address, {"number": cut_number}).context["taking"].errors
+    number_form = office.get(address, {"number": cut_number}).context["taking"]
+    assert number_form.errors

@@ -1,4 +1,8 @@
-"""Siting a new facility: the best plan, its proof, and who sees it when."""
+"""Siting a new facility: the best plan, its proof, and who sees it when.
+
+A study has one of three aims: STEPS is the least walking in total, WITHIN the most people within ten minutes, and FAR
+the shortest walk for whoever lives farthest away. `who` selects the residents who count, by age.
+"""
 
 from __future__ import annotations
 
@@ -184,6 +188,7 @@ def test_residents_see_a_study_once_it_is_published(world: World, client: Client
 
 @pytest.mark.django_db
 def test_study_about_very_few_people_cannot_be_published(world: World) -> None:
+    """A study needs ten people to be published. The group "age2", from 18 to 59 years, has only `world.li`."""
     study = compute_study(world, SitingQuestion("canteen", who="age2"))
     with pytest.raises(Refusal):
         siting.publish_siting_study(number=study.thread.number, by=world.clerk, now=NOON)
@@ -269,6 +274,7 @@ def test_manually_moved_site_matches_a_study_of_that_site(world: World) -> None:
 
 @pytest.mark.django_db
 def test_the_map_is_a_button_that_moves_a_site(world: World) -> None:
+    """The map is an image input named "spot560", 560 pixels wide. The URL counts sites from 1; there is only one."""
     study = compute_study(world, SitingQuestion("canteen", who="old"))
     client = signed_in("office-1", "office", world.street)
     url = reverse("nearby:study_try", args=[study.thread.number, 1])

@@ -1,4 +1,15 @@
-"""From a door to what is needed: minutes, the way in words, what is in the way, and what is open now."""
+"""From a door to what is needed: minutes, the way in words, what is in the way, and what is open now.
+
+Every walk starts at building 3, on the road 桂花路. The map has these facilities:
+
+    canteen     70 m away, with a step before its door
+    market     120 m away, open daily from 6:00 to 18:00
+    pharmacy   175 m away: 100 m along the road, 40 m up stairs, 20 m along 台上弄; open weekdays from 8:00 to 20:00
+    clinic   1,020 m away
+
+The distances include the few metres between each door and its way. `WalkingMap.number` gives a building's index in the
+map by its path.
+"""
 
 from __future__ import annotations
 
@@ -39,19 +50,17 @@ def get_minutes_by_need(pace: str, **options: object) -> dict[str, int]:
 
 def test_minutes_depend_on_the_pace(home: Place) -> None:
     assert home.path in get_walking_map().number
-    # to the market: 100 m along the street and 10 m at either end, at 0.8 and at 1.3 m/s
+    # The paces are 0.8, 1.3 and 0.9 m/s, and stairs take longer. Minutes are rounded up: 1,020 m / 0.8 = 21.25 minutes.
     assert get_minutes_by_need("old") == {"market": 3, "pharmacy": 5, "clinic": 22, "canteen": 2}
     assert get_minutes_by_need("adult") == {"market": 2, "pharmacy": 3, "clinic": 14, "canteen": 1}
-    # stairs to the pharmacy, a step before the canteen's door
+    # A wheelchair cannot take the stairs to the pharmacy or the canteen's step.
     assert get_minutes_by_need("wheelchair") == {"market": 3, "clinic": 19}
 
 
 def test_only_what_is_open_counts_when_asked(home: Place) -> None:
     assert home
-    assert set(get_minutes_by_need("old", open_at=NOON)) == {
-        "market",
-        "pharmacy",
-    }  # the hours of the others are unknown
+    # `NOON` is 12:00 on a Monday. The canteen and the clinic never count, because their hours are unknown.
+    assert set(get_minutes_by_need("old", open_at=NOON)) == {"market", "pharmacy"}
     assert set(get_minutes_by_need("old", open_at=NOON + timedelta(hours=7))) == {"pharmacy"}
     assert not get_minutes_by_need("old", open_at=NOON + timedelta(hours=12))
 
@@ -67,6 +76,7 @@ def test_route_is_described_step_by_step_with_its_obstacle(home: Place) -> None:
     wheelchair_times = walking_times.compute_walking_times(get_walking_map(), "wheelchair")
     wheelchair_way = walking_times.find_route_to_nearest_facility(wheelchair_times, number, "pharmacy")
     assert wheelchair_way
+    # Where no facility can be reached, the route only says what is in the way.
     assert wheelchair_way.facility is None
     assert "有台阶，没有坡道" in wheelchair_way.route.sentence
 

@@ -118,10 +118,12 @@ def test_an_edit_without_a_map_keeps_the_point(worker: Client) -> None:
 
 
 def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Client) -> None:
+    """The sheet lists ten needs. The map has a facility for four of them, and three of those are within ten minutes."""
     street_map.build_street_map(world.gh)
 
-    assert Client().get(get_building_url("sheet")).text.count("附近暂无") == 6
+    assert Client().get(get_building_url("sheet")).text.count("附近暂无") == 6  # "none nearby" for the other 10 - 4
 
+    # A school without a point changes its need from "none nearby" to "no data", and the three to "at least three".
     post_facility(worker, need="school", name="桂花小学")
     sheet = Client().get(get_building_url("sheet")).text
     assert sheet.count("附近暂无") == 5
@@ -132,7 +134,7 @@ def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Cl
     assert "有 1 处设施尚未定位" in worker.get(reverse("nearby:gaps", args=["school"])).text
 
 
-def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> None:
+def test_a_building_has_minutes_only_while_it_is_placed_near_a_road(world: World) -> None:
     street_map.build_street_map(world.gh)
     home = Place.objects.get(path="BG/GH/3/")
     now = timezone.now()
@@ -142,6 +144,7 @@ def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> No
     set_place_location(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
     assert "本楼栋尚未在地图上标注" in Client().get(get_building_url("building")).text
 
+    # The map has no road 3,000 m to the north.
     set_place_location(place=home, **street_map.build_point(east=500, north=3000), by=SYSTEM, now=now)
     page = Client().get(get_building_url("building")).text
     assert "尚未录入地图" in page

@@ -1,4 +1,15 @@
-"""Who may call each action of press."""
+"""Who may call each action of press.
+
+`@who_may` gives each action a line that says who may call it. `s.do(action, by=...)` first tries the call as several
+other people, rolling each try back, and then makes it as `by`. The test fails if the action accepts somebody whom its
+line does not allow or refuses somebody whom it does, or if an action of the table is never called.
+
+In a line, a word with a dot is a permission, and any other word is a person whom `s.party` has given that name. "and"
+binds closer than "or", and "but not" refuses that person whatever permissions they hold. `allowed=` replaces the
+table's line for one call.
+
+`UNCHECKED` lists the actions that check nobody. Each has a `Step`, which names an action that checks and then calls it.
+"""
 
 from __future__ import annotations
 
@@ -117,7 +128,8 @@ def test_praise(s: Scene) -> None:
     slip = intake.record_voice(words="李师傅常帮忙", channel="counter", place=s.world.gh, **s.system)
     voice_number = slip.voice.thread.number
     wording = {"title": "谢谢李师傅", "description": "常帮忙", "category": "other", "klass": "ordinary"}
-    # As a matter, the voice's number is public; its words are not.
+    # Once the voice is a matter, everybody can see its thread. Only the action's own check of "voice.read" then keeps
+    # others from its words, and that check is what is tested.
     matters.open_matter(number=voice_number, by=s.worker, now=s.now, **wording)
 
     article_uuid = do(praise.create_praise_article, voice=voice_number, person=s.world.li, said=STORY).uuid
@@ -137,7 +149,7 @@ def fake_layout(s: Scene, issue: Issue, permit: Permit) -> None:
     issue.refresh_from_db()
     issue.content = issue_composition.dump_newspaper_pieces([piece])
     issue.sheet = b"%PDF-1.4 %%EOF"
-    issue.laid = issue.version
+    issue.laid = issue.version  # the pages were laid out from the latest version
     issue.permit = permit
     issue.licence = permit.licence
     issue.state = Issue.State.PROOF
@@ -172,9 +184,10 @@ def test_the_newspaper(s: Scene) -> None:
         uuid=issue.uuid,
         slot=slot.uuid,
         edit=issue_composition.PieceEdit(text="好了。"),
-        version=1,
+        version=1,  # of the slot, not of the issue
         by=s.clerk,
     )
+    # Whoever rewrote a piece may not publish the issue, provided that the piece is on a page. `stands` is that page.
     s.party("rewriter", s.clerk)
     Slot.objects.filter(pk=slot.pk).update(stands=1)
 
