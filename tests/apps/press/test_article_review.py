@@ -1,4 +1,8 @@
-"""Whatever reaches readers is seen by a second person, before or on the same day."""
+"""Whatever reaches readers is seen by a second person, before or on the same day.
+
+`world.worker` writes the articles, and `world.clerk` may review and publish them. `paper.edit_piece` is the clerk's
+edit of one piece of a newspaper issue. Its `version` is that of the piece, which starts at 1 and rises with each edit.
+"""
 
 from __future__ import annotations
 
@@ -62,6 +66,7 @@ def test_story_and_returned_notice_cannot_be_published_as_urgent(world: World) -
     notice = submit_article(world, "notice")
     article = article_review.return_article_to_writer(uuid=notice.uuid, note="日子错了", by=world.clerk, now=NOON)
 
+    # The writer has the returned notice to rework. The clerk still has the story to review.
     for viewer, expected_kind in ((world.worker, "press.returned"), (world.clerk, "press.review")):
         first_task_kind, _due = list_press_tasks(viewer)[0]
         assert first_task_kind == expected_kind
@@ -111,15 +116,17 @@ def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
     articles.correct_article(
         uuid=article.uuid, said=corrected_content, correction="灭了", based_on=1, by=other_reviewer, now=NOON
     )
-    version = paper.lay_out_issue(issue).version
+    paper.lay_out_issue(issue)  # also refreshes `issue`, whose own version rises with each edit too
     with pytest.raises(Refusal, match="已有变化"):
-        issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=version, by=other_reviewer, now=tomorrow)
+        issue_publishing.publish_newspaper_issue(
+            uuid=issue.uuid, version=issue.version, by=other_reviewer, now=tomorrow
+        )
 
     # The clerk rewrites it again, so only the other reviewer may print it.
     paper.edit_piece(world, issue, key, edit, version=2)
-    version = paper.lay_out_issue(issue).version
+    paper.lay_out_issue(issue)
     with pytest.raises(Refusal, match="由您改写"):
-        issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=version, by=world.clerk, now=tomorrow)
+        issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=tomorrow)
     assert list_press_tasks(other_reviewer) == [("press.proof", issue.day)]
 
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=other_reviewer, now=tomorrow)

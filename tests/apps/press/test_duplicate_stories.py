@@ -1,4 +1,10 @@
-"""The newspaper tells one story once."""
+"""The newspaper tells one story once.
+
+Stories about a matter (LAMP) or a meeting (TALK) are generated from the records; an article (STORY) is written by
+a person. A generated story is dropped if an article quotes its matter's number and is at least half as long.
+Of two generated stories on one matter, the one that is `about` more matters stays, and then the one of higher
+`weight`, which is 5 by default. An editor can leave a piece `out`, or say that it `must` be printed.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +29,10 @@ def test_article_replaces_the_stories_of_its_matter_and_meeting() -> None:
 
 
 def test_article_that_is_left_out_or_only_mentions_a_matter_replaces_nothing() -> None:
+    # Without the article, LAMP and TALK cover one matter each, so LAMP wins by its weight.
     assert find_dropped([LAMP, TALK, STORY], edits={STORY.key: PieceEdit(out=True)}) == {TALK.key: "灯"}
 
-    mere_mention = replace(STORY, text=("GH-1",))
+    mere_mention = replace(STORY, text=("GH-1",))  # 4 characters against LAMP's 80
     assert not find_dropped([LAMP, mere_mention])
 
 

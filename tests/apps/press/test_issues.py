@@ -1,4 +1,9 @@
-"""A newspaper issue, from published articles and events to an unchangeable file."""
+"""A newspaper issue, from published articles and events to an unchangeable file.
+
+Each piece that is offered to an issue has a `Slot`, which holds the editors' changes. A slot and the issue each have
+a `version` that starts at 1. Editing a piece raises both, and queues a job that lays out the issue again.
+`edit_piece` takes the slot's version; laying out and publishing take the issue's.
+"""
 
 from __future__ import annotations
 
@@ -112,6 +117,8 @@ def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
         issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=proof.version, by=world.clerk, now=later(days=2)
         )
+
+    # Creating the issue queues no layout job. Each of the three accepted edits queues one.
     assert Job.objects.filter(kind=issues.JOB).count() == 3
 
 

@@ -14,7 +14,6 @@ from PIL import Image
 from mulin.apps.press.actions import photos
 from mulin.apps.press.models import Article, Photo
 from mulin.core.people.models import Consent
-from tests.apps.press.test_articles import publish_article
 from tests.browsers import signed_in
 from tests.pages import samples_press
 from tests.queries import no_query_per_row
@@ -77,7 +76,9 @@ def test_the_second_editor_sees_what_the_first_wrote(worker: Client, office: Cli
     assert response.status_code == 422
     assert "三幢的灯前天换好了。</textarea>" in page
     assert "<ins>三幢的灯昨天换好了。</ins>" in page
-    assert "data-draft-given" in page, "what the device kept would say again that it was typed over the first version"
+    # A script keeps unsent forms in the browser. This attribute stops it from restoring its copy, which would set
+    # `based_on`, the revision that was edited, back to 1.
+    assert "data-draft-given" in page
     assert 'name="based_on" value="2"' in page
 
     second_try = worker.post(write_url, {**ARTICLE_FORM, "text": "前天换好了。", "based_on": 2})
@@ -115,19 +116,21 @@ def test_photos_are_kept_or_refused_in_words(worker: Client, world: World) -> No
     for kind, file in huge_images.items():
         Image.new("L", (12_000, 9_000)).save(file, kind)
 
+    # These images have 108 million pixels. The limit is 50 million, but 120 million for a JPEG.
     refusal = post_photo(worker, article, huge_images["PNG"].getvalue())
     assert "照片过大" in refusal
 
     refusal = post_photo(worker, article, huge_images["JPEG"].getvalue())
     assert not refusal
     kept_file = Photo.objects.get().file
-    assert (kept_file.width, kept_file.height) == (2000, 1500)
+    assert (kept_file.width, kept_file.height) == (2000, 1500)  # the longer edge is reduced to 2000 pixels
 
     Photo.objects.all().delete()
     truncated_jpeg = build_jpeg()[:300]
     refusal = post_photo(worker, article, truncated_jpeg)
     assert "无法打开" in refusal
 
+    # `shown` names the people on the photo, who must be known residents. `people="agreed"` says that all consented.
     refusal = post_photo(worker, article, build_jpeg(), people="agreed", shown="没有这个人")
     assert "未找到" in refusal
 
@@ -195,15 +198,16 @@ def test_withdrawn_article_shows_only_the_reason(world: World) -> None:
     assert "写错了的一篇" not in response.content.decode()
 
 
-def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
-    article = publish_article(world)
-    address = f"/figures/meetings/?place={article.place_path}&since=2026-03-01&until=2026-03-31"
+def test_figure_page_shows_the_count_for_a_community_and_refuses_a_building_or_an_unknown_figure(world: World) -> None:
+    march = "since=2026-03-01&until=2026-03-31"
 
-    page = Client().get(address).content.decode()
+    of_community = Client().get(f"/figures/meetings/?place=BG/GH/&{march}")
+    of_building = Client().get(f"/figures/meetings/?place=BG/GH/3/&{march}")
+    unknown_figure = Client().get(f"/figures/stars/?place=BG/GH/&{march}")
 
-    assert "<b>0</b>" in page
-    assert Client().get("/figures/meetings/?place=BG/GH/3/&since=2026-03-01&until=2026-03-31").status_code == 404
-    assert Client().get("/figures/stars/?place=BG/GH/&since=2026-03-01&until=2026-03-31").status_code == 404
+    assert "<b>0</b>" in of_community.content.decode()  # no meeting has been held
+    assert of_building.status_code == 404
+    assert unknown_figure.status_code == 404
 
 
 def test_the_filled_button_follows_an_article_from_draft_to_publication(worker: Client, office: Client) -> None:

@@ -1,4 +1,13 @@
-"""Who reads, writes and publishes articles, issues, method cards and signs."""
+"""Who reads, writes and publishes articles, issues, method cards and signs.
+
+Each test function returns named rows, and `access_table` tries every role on each of them. A heading asks questions:
+`visible:` whether the row is among those listed for a purpose, `may:` whether an action on it is allowed, and `query:`
+whether the function of that keyword returns it. `|` joins questions that have the same answers. Each line below gives
+a row (or "any", or "any other") and the roles that get a yes; every other role must get a no.
+
+STAFF are the community's `worker` and `secretary` and the sub-district's `office`. `system` is Mulin itself, as in
+jobs. It holds no permissions, so it is listed by name only where the model's policy makes an exception for it.
+"""
 
 from mulin.apps.press.models import Article, Identity, Issue, Method, Permit, Sign, State
 from mulin.apps.press.queries import drafts, issues, working_methods

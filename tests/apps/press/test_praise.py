@@ -42,12 +42,15 @@ def has_consent_task(world: World) -> bool:
 
 
 def test_praise_is_published_only_with_consent_to_this_article(world: World, draft: Article) -> None:
+    # A general consent to be named in the news is not a consent to this article.
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="尚未同意"):
         article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
 
+    # Only the kind "praise" needs consent, so changing the kind must not be a way round it.
+    as_story = replace(PRAISE_CONTENT, kind="story")
     with pytest.raises(Refusal, match="不能与其他类别互相转换"):
-        articles.update_article_draft(uuid=draft.uuid, said=PRAISE_CONTENT, based_on=1, by=world.worker, now=NOON)
+        articles.update_article_draft(uuid=draft.uuid, said=as_story, based_on=1, by=world.worker, now=NOON)
     assert has_consent_task(world)
 
     praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)

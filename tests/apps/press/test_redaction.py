@@ -1,4 +1,8 @@
-"""Consent that is withdrawn after printing."""
+"""Consent that is withdrawn after printing.
+
+`world.wang` is 王桂芳 and `world.li` is 李志强. An issue here has two pages. Its `outputs` are two PDFs, the paper and
+the large print, and its `pictures` are one image of each page.
+"""
 
 from __future__ import annotations
 
@@ -82,7 +86,7 @@ def test_caption_and_name_leave_every_edition(world: World) -> None:
     for text in (*read_printed_texts(issue), *web_texts, *revision_texts):
         assert "王桂芳" not in text
         assert "笑得真开心" not in text
-        assert "三幢的灯" in text
+        assert "三幢的灯" in text  # the rest of the article stays; ARTICLE_TEXT begins with these words
     assert not list(checks.run_integrity_checks())
 
 
@@ -97,6 +101,7 @@ def test_files_are_deleted_even_when_the_issue_cannot_be_typeset_again(world: Wo
     assert "某某家的灯" in Client().get("/newspaper/GH/1/").text
     assert not list(checks.run_integrity_checks())
 
+    # A job is queued to print the issue again; `asked` holds its arguments. Running it twice makes the files once.
     pages = Job.objects.get(kind=redaction.JOB).asked["pages"]
     for _again in range(2):
         redaction.reprint_newspaper_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
@@ -120,6 +125,7 @@ def test_withdrawn_consent_removes_a_helpers_name_from_the_thanks(world: World) 
 def test_public_copy_of_a_photo_is_deleted_with_it(world: World) -> None:
     publish_article_with_photo(world)
     thread = Photo.objects.get().article.thread
+    # A copy is recognised by its hash. The red image has the same bytes as the article's photo.
     _copy, other_attachment = (
         attachments.create_attachment(
             thread, build_jpeg(colour, (900, 600)), role="after", audience=Attachment.PUBLIC, now=NOON

@@ -1,4 +1,9 @@
-"""Street signs: correct when they are put up, and listed when they have become outdated."""
+"""Street signs: correct when they are put up, and listed when they have become outdated.
+
+The map has a street from west to east, with the market (桂花菜场) at 400 m, the canteen at 450 m, the pharmacy up some
+stairs at 620 m, and the clinic at 1500 m. A sign's `heading` is the way its reader faces: 0 is north and 90 east.
+An arrow's `turn` is in degrees clockwise from straight ahead. `step_free` is "yes", "no", or "" if it is not known.
+"""
 
 from __future__ import annotations
 
@@ -42,10 +47,10 @@ def test_the_arrow_the_minutes_and_the_steps_are_those_of_the_walk(street: World
     assert (arrows["market"].turn, arrows["clinic"].turn) == (180, 0)  # the market lies behind, the clinic ahead
     assert arrows["pharmacy"].step_free == "no"  # up the stairs
     assert arrows["canteen"].step_free == "no"  # a step at its door
-    assert arrows["market"].minutes < arrows["clinic"].minutes
+    assert arrows["market"].minutes < arrows["clinic"].minutes  # 300 m against 800 m
 
     turns_facing_north = {arrow.need: arrow.turn for arrow in plan_sign(street, heading=0).printed}
-    assert (turns_facing_north["market"], turns_facing_north["clinic"]) == (270, 90)
+    assert (turns_facing_north["market"], turns_facing_north["clinic"]) == (270, 90)  # to the left and to the right
 
 
 def test_step_free_route_is_marked(street: World) -> None:
@@ -84,10 +89,12 @@ def test_a_change_elsewhere_makes_no_sign_wrong(street: World) -> None:
 
 
 @pytest.mark.parametrize("kind", ["post", "map"])
-def test_both_kinds_are_drawn_with_the_minutes_of_today(street: World, kind: str) -> None:
+def test_both_kinds_are_drawn_completely_and_alike_after_reloading(street: World, kind: str) -> None:
     panel = draw_sign_panel(plan_sign(street, kind=kind), NOON)
-    assert not panel.missing
-    assert panel.svg() == draw_sign_panel(Sign.objects.get(), NOON).svg()
+    panel_of_reloaded_sign = draw_sign_panel(Sign.objects.get(), NOON)
+
+    assert not panel.missing  # the characters that no font has
+    assert panel.svg() == panel_of_reloaded_sign.svg()
 
 
 def test_invalid_sign_is_refused_with_a_message(street: World) -> None:

@@ -1,4 +1,11 @@
-"""工作法: written, published, copied by another community, and carried to another installation."""
+"""工作法: written, published, copied by another community, and carried to another installation.
+
+A `Method` has a `card` with its text. For a copy, `came_from` is the method that was copied, and `original` is that
+method's card on the day of copying. `whose` names the community that a method belongs to. `based_on` is the revision
+that an edit starts from; it begins at 1 and rises with each edit.
+
+`world.gh` is 桂花新村社区 and `world.yx` is 银杏里社区, where `world.stranger` works. Both are in 百果街道.
+"""
 
 from __future__ import annotations
 
@@ -107,6 +114,7 @@ def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
     create_held_meeting(world, days_ago=3)
     create_held_meeting(world, days_ago=400)
 
+    # CARD cites one figure, the number of meetings held. It covers the 365 days up to yesterday, and is cached.
     assert list_statistic_values(method) == ["1"]
 
     cache.clear()
@@ -188,8 +196,10 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
     assert imported_method.original == copy.original
     assert imported_method.whose == "百果街道银杏里社区"
     assert imported_method.came_from is not None
+    # An imported method's figures are not counted here; they are the values that the file brought.
     assert list_statistic_values(imported_method.came_from) == ["1"]
 
+    # It is at revision 2, after one adaptation. An imported method cannot be edited, only copied.
     with pytest.raises(Refusal, match="其他单位的工作法"):
         working_methods.update_working_method(
             number=imported_method.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON

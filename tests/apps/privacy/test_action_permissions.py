@@ -1,4 +1,10 @@
-"""Who may call each action of privacy."""
+"""Who may call each action of privacy.
+
+`who_may` gives each action a rule. `s.do` first tries the call as other viewers and rolls it back, then makes it as
+`by`; the test fails if anybody is accepted or refused against the rule. "rules.set anywhere" means holding that
+permission at any place. `s.party("author", viewer)` tells the scene who the rule's "author" is, and "but not author"
+means that this viewer is refused even with every permission.
+"""
 
 from __future__ import annotations
 

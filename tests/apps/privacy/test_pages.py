@@ -70,11 +70,13 @@ def test_a_returned_sheet_waits_for_its_author_until_it_is_submitted_again():
         assert get_prefilled_subject(author, resubmit_url) == subject
     assert get_prefilled_subject(author, f"{new_url}?from=nothing") is None
 
+    # A sheet on a subject that was used before replaces only the returned sheet on that subject.
     submit(author, "课程报名")
     assert get_returned_subjects() == {"门禁照片"}
     assert get_prefilled_subject(author, new_url) == "门禁照片"
 
-    # The last returned sheet is settled even by a sheet with another subject.
+    # The author may have been asked to change the subject. So a sheet on a new subject replaces any of the author's
+    # sheets that were returned before it.
     submit(author, "门禁的人脸照片")
     assert get_returned_subjects() == set()
     assert get_prefilled_subject(author, new_url) is None

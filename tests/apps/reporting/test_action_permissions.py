@@ -1,4 +1,10 @@
-"""Who may call each action of mandatory reporting."""
+"""Who may call each action of mandatory reporting.
+
+`who_may` gives each action a rule. `s.do` first tries the call as other viewers and rolls it back, then makes it as
+`by`; the test fails if anybody is accepted or refused against the rule. In a rule, "care.work" is a permission, and
+"witness" and "family" are the viewers that `s.party` adds under those names. Everybody after "but not" is refused even
+with every permission, so "care.work or witness but not family" means (care.work or witness) and not family.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +29,10 @@ def test_a_report(s: Scene) -> None:
         "by": s.world.callback,
     }
     first_report = s.do(actions.create_mandatory_report, **report_args)
+    # The second report is only there to be dismissed, so it is made without trying other viewers.
     second_report = actions.create_mandatory_report(**report_args, now=s.now)
-    s.party("witness", s.world.callback)
-    s.party("family", s.person("王小芳", s.world.door))
+    s.party("witness", s.world.callback)  # who made the reports
+    s.party("family", s.person("王小芳", s.world.door))  # joins the household of 王桂芳, whom they are about
 
     s.do(
         actions.record_report_to_authority,

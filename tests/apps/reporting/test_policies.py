@@ -1,4 +1,16 @@
-"""Who sees a mandatory report."""
+"""Who sees a mandatory report.
+
+The test function returns named reports, and `access_table` tries every role on each of them. A heading asks whether
+the report is among those listed for a purpose (`visible:`) or whether an action on it is allowed (`may:`); `|` joins
+questions that have the same answers. Each line below gives a report, or "any other", and the roles that get a yes.
+Every other role must get a no.
+
+STAFF are the community's `worker` and `secretary` and the sub-district's `office`; `other_worker` works in another
+community. The former worker's role ended yesterday. A helper is a volunteer, and holds no staff role.
+
+Staff see their community's reports, except what others noted about them or their household. An author also sees their
+own report, unless they noted it in a staff role at that place and have since left the role.
+"""
 
 from mulin.apps.reporting.models import Report
 from mulin.core.access.models import RoleGrant

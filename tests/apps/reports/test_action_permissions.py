@@ -1,4 +1,9 @@
-"""Who may call each action of reports."""
+"""Who may call each action of reports.
+
+`who_may` gives each action a rule. `s.do` first tries the call as other viewers and rolls it back, then makes it as
+`by`; the test fails if anybody is accepted or refused against the rule. In a rule, a word with a dot is a permission,
+"author" is the viewer that `s.party` adds under that name, and "and" binds closer than "or".
+"""
 
 from __future__ import annotations
 
