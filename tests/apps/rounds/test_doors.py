@@ -1,4 +1,9 @@
-"""Going from door to door: one knock serves every open round, and the answers have consequences."""
+"""Going from door to door: one knock serves every open round, and the answers have consequences.
+
+`street` starts at `NOW`, 28 December 2026. In its building 3幢, 高立群 lives at door 101, 贺敏 at 102, 段建军 at 103
+and 程嘉敏 at 201. A round has a stop for each resident or place that it covers. `list_walk` returns the doors that a
+worker has still to go to, and `read_columns` a resident's tags and extra columns on the roll.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +59,7 @@ def press_correction(door: Page, label: str) -> Page:
 
 
 def test_a_cold_wave_round_starts_in_three_presses(street: NewStreet) -> None:
+    """A new round is a welfare round for a cold wave by default, and its answers are kept for three months."""
     mark_as_alone("高立群", "钱美芳")
 
     table = street.open("/desk/rounds/", "worker").follow("新建任务").press("创建任务")
@@ -207,6 +213,7 @@ def test_a_building_is_inspected_and_the_round_repeated_with_a_new_one(street: N
 
 @pytest.mark.parametrize(("button", "phone"), [("保留档案", "13900139000"), ("采用回答", "13800138000")])
 def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str, phone: str) -> None:
+    # Both rounds ask for the phone number, and one decision must still settle the conflict for the worker.
     for title in ("信息核对", "年底核对"):
         start_round(street, "check", "高立群", title=title)
     stale_door = open_stop_door(street, "高立群")
@@ -222,6 +229,7 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
     press_correction(open_stop_door(street, "高立群"), button)
     assert read_phone(street, "高立群") == phone
     assert "核实上门记录" not in street.open("/desk/", "worker").text
+    # An answer keeps a phone number only encrypted; its plain `value` is masked.
     assert not Answer.objects.filter(value__contains="13800138000").exists()
 
 
@@ -339,6 +347,7 @@ def test_answers_go_after_the_period_and_the_visit_stays(
 ) -> None:
     start_round(street, "welfare", "高立群")
     answer_door(open_stop_door(street, "高立群"), ALL_WELL)
+    # A welfare round is kept for three months, which here are 90 days, and is deleted after the following day.
     time_machine.move_to(NOW + timedelta(days=days))
 
     list(delete_all_expired(now=timezone.now()))

@@ -1,4 +1,20 @@
-"""A list of residents becomes a round of visits, a call list or candidates for pairing, and is worked to its end."""
+"""A list of residents becomes a round of visits, a call list or candidates for pairing, and is worked to its end.
+
+`roll[key]` is one of these residents. All but "xu" live in the worker's community, `world.gh`; he lives in `roll.hb`.
+
+    key     name    born  building     tags on 30 June 2026
+    shen91  沈桂英  1935  BG/GH/XC/1/  alone, dibao
+    lu      陆阿根  1946  BG/GH/XC/1/  veteran
+    gu      顾秀珍  1946  BG/GH/XC/1/
+    zhou    周德明  1940  BG/GH/BY/2/  dibao
+    wu      吴月娥  1943  BG/GH/BY/2/  dibao, disabled
+    son     周建华  1970  BG/GH/BY/2/  dibao
+    shen68  沈桂英  1958  BG/GH/XC/3/  alone
+    jiang   蒋宝林  1932  BG/GH/XC/3/
+    xu      许文彬  1960               alone
+
+The roll's other three residents, of whom one has left, are not selected by any test here.
+"""
 
 from __future__ import annotations
 
@@ -80,7 +96,7 @@ def list_names(browser: Client, url: str) -> list[str]:
 def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
     world: World, roll: Roll, worker: Client
 ) -> None:
-    _first_grid, second_grid = build_grids(world.gh, roll)
+    _first_grid, second_grid = build_grids(world.gh, roll)  # the second is building 3, where 蒋宝林 lives
     worker_login = Login.objects.get(username="worker-gh")
     Grid.objects.filter(pk=second_grid.pk).update(worker=f"login:{worker_login.uuid}")
     url = create_round(worker, "visit", "age=85..&on=2026-06-30")
@@ -88,6 +104,7 @@ def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
         assert list_names(worker, url) == ["周德明", "沈桂英", "蒋宝林"]
     assert list_tasks() == [("周德明", False), ("沈桂英", False), ("蒋宝林", True)]
 
+    # A stop that was reached stays reached, so the later "missed" changes nothing for zhou. Only "missed" stays a task.
     for key, outcome in (("zhou", "reached"), ("shen91", "missed"), ("jiang", "skipped"), ("zhou", "missed")):
         post_outcome(worker, url, roll[key], outcome)
     assert list_tasks() == [("沈桂英", False)]
@@ -110,10 +127,11 @@ def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
 def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) -> None:
     url = create_round(worker, "call", f"do=call&id={roll['lu'].uuid}&id={roll['gu'].uuid}&id={roll['xu'].uuid}")
 
+    # The worker cannot select xu, who lives in another community.
     assert list_tasks() == [("陆阿根", True), ("顾秀珍", True)]
 
     post_outcome(worker, url, roll["lu"], "reached")
-    assert list_names(worker, "/desk/people/?last_visit=within-30") == []
+    assert list_names(worker, "/desk/people/?last_visit=within-30") == []  # a call is no visit
 
     sheet = read_rows(worker.get(f"{url}?print=1").text)
     assert [row[0] for row in sheet] == ["102 顾秀珍 13800000003"]
@@ -140,7 +158,7 @@ def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client)
 
 
 def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Client) -> None:
-    url = create_round(worker, "pairing", "mark=alone&on=2026-06-30")
+    url = create_round(worker, "pairing", "mark=alone&on=2026-06-30")  # selects shen91 and shen68, both called 沈桂英
     assess_url = f"{url}?assess={Stop.objects.get(person=roll['shen91']).uuid}"
     expires_on = to_local_date(timezone.now()) + timedelta(days=90)
     need = {"needs": "company", "risk": 3, "every": 7, "expires_on": expires_on}
@@ -153,6 +171,7 @@ def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Cli
     stop_states = [row[2] for row in read_rows(worker.get(url).text)]
     assert stop_states == ["已评估", "待评估"]
 
+    # The only outcome that a pairing round accepts is "skipped", for no care needed. So shen68 stays a task.
     post_outcome(worker, url, roll["shen68"], "reached")
     assert list_tasks() == [("沈桂英", True)]
 
@@ -164,6 +183,7 @@ def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Cli
 def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll: Roll, worker: Client) -> None:
     now = timezone.now()
     duplicate = people.add_person(name="周德明", place=roll["zhou"].place, by=SYSTEM, now=now)
+    # The round covers zhou, his duplicate, wu and son in one building, and shen91, lu and gu in the other.
     url = create_round(worker, "visit", "building=BG/GH/BY/2/&building=BG/GH/XC/1/")
     post_outcome(worker, url, duplicate, "reached")
     people.merge_people(keep=roll["zhou"], other=duplicate, by=SYSTEM, now=now)
@@ -171,6 +191,7 @@ def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll
     Person.objects.filter(pk=roll["son"].pk).update(place=roll.hb, place_path=roll.hb.path, household=None)
     erase_person(person=roll["gu"], by=SYSTEM, now=now)
 
+    # The kept 周德明 takes over the duplicate's result, so he is listed but is no task.
     assert [name for name, _is_mine in list_tasks()] == ["沈桂英", "陆阿根"]
     assert list_names(worker, url) == ["周德明", "沈桂英", "陆阿根"]
 

@@ -1,4 +1,9 @@
-"""A round on paper: the printed sheet, and typing it into the table later."""
+"""A round on paper: the printed sheet, and typing it into the table later.
+
+`street` starts at `NOW`, 28 December 2026. 高立群 lives at door 101, 贺敏 at 102, 段建军 at 103, 程嘉敏 at 201,
+陆文华 at 202 and 钱美芳 at 302. A "welfare" round asks two questions, "well" (身体还好) and "heating" (取暖). A "check"
+round asks for the phone number, whether the resident lives alone (独居), and an emergency contact.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +23,7 @@ from tests.round_pages import answer_door, list_walk, open_stop_door, read_table
 __all__ = ["street"]
 
 
-def test_the_sheet_is_in_walking_order_and_names_no_round_or_tag(street: NewStreet) -> None:
+def test_the_sheet_is_in_walking_order_and_reveals_neither_a_rounds_title_nor_who_is_tagged(street: NewStreet) -> None:
     mark_as_alone("钱美芳")
     start_round(street, "check", "钱美芳", "贺敏", title="低保户核对")
     start_round(street, "welfare", "钱美芳", "高立群")
@@ -31,10 +36,12 @@ def test_the_sheet_is_in_walking_order_and_names_no_round_or_tag(street: NewStre
     assert names == ["高立群", "贺敏", "钱美芳"]
 
     welfare_line, *check_lines = lines
+    # Only the question that 高立群 has not answered yet is printed.
     assert welfare_line == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 无人在家"
+    # The question is blank for 钱美芳, who is tagged as living alone, just as for 贺敏, who is not.
     for line in check_lines:
         assert "独居 □ 是 □ 否 □ 不愿回答" in line
-    assert "低保" not in sheet.text
+    assert "低保" not in sheet.text  # from the first round's title
 
 
 def test_cells_finish_a_stop_and_can_be_emptied_again(street: NewStreet) -> None:
@@ -106,5 +113,7 @@ def test_the_table_counts_each_grid_and_each_state(street: NewStreet) -> None:
 
     text = table.open(table.url).text
 
+    # The grid of the colleague, 李娜, has 高立群, who is done, and 贺敏. The other three are in no grid.
     assert "第1网格 · 李娜 1 / 2 人 未划入网格 0 / 3 人" in text
+    # The two who were not reached (未联系上) are among the four still to do (待完成).
     assert "全部 5 待完成 4 未联系上 2 已完成 1" in text

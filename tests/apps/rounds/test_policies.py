@@ -1,4 +1,13 @@
-"""Who sees rounds, their stops and residents' replies."""
+"""Who sees rounds, their stops and residents' replies.
+
+`access_table` turns a function that returns named rows into a test of the table above it. A heading asks questions:
+`visible` whether a row is shown for each of these purposes, and `may` whether each of these verbs is allowed on it.
+Each line below a heading names a returned row, or "any" for all of them, and then the roles that get a yes. Every
+other role of `tests.access.town` must get a no.
+
+STAFF are the community's worker and secretary, and the sub-district office. "resident" is `town.resident`, and
+"housemate" lives in her household.
+"""
 
 from mulin.apps.rounds.models import Reply, Round, Stop
 from tests.access.tables import access_table

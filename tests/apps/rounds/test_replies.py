@@ -1,4 +1,8 @@
-"""A resident saves the knock by answering with her card or through the group's link."""
+"""A resident saves the knock by answering with her card or through the group's link.
+
+In `street`, 高立群 lives at door 101 of building 3, and 贺敏 at 102. `list_walk` returns the doors that a worker has
+still to go to, and `read_columns` a resident's tags and extra columns on the roll.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,7 @@ def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStre
     table.open(table.url).follow("去确认").press("确认")
     assert read_columns("高立群") == {"contact": "高小明"}
     assert list_walk(street) == []
-    assert read_last_visit(street, "高立群") == "无走访记录"
+    assert read_last_visit(street, "高立群") == "无走访记录"  # a reply is recorded as a message, and not as a visit
 
 
 def test_resident_reads_their_own_answers_and_nobody_elses(street: NewStreet) -> None:

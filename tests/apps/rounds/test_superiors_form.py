@@ -67,9 +67,11 @@ def test_four_grid_workers_complete_the_offices_own_file(
     street: NewStreet, form: Page, time_machine: TimeMachineFixture
 ) -> None:
     start_page = form.follow("上门补齐")
+    # The roll lacks the last four columns for everybody, and the phone number of 蒋宝林.
     assert "共 4 人、12 列：7 列无需询问，5 列有缺项" in start_page.text
 
     url = start_page.submit().url
+    # A second round at the same door adds two questions. They are answered at the same knock, and stay out of the file.
     start_round(street, "welfare", "周德明", handler="")
 
     time_machine.move_to(NOW + timedelta(days=3))
@@ -83,7 +85,7 @@ def test_four_grid_workers_complete_the_offices_own_file(
         {"紧急联系人": "没有", "是否安装": "否", "取暖方式": "无", "助餐需求": "不愿回答"},
     )
     answer_door(open_stop_door(street, "蒋宝林", "secretary"), ANSWERS | {"紧急联系人": "蒋丽", "电话": "13700137003"})
-    # The office types its resident's four missing columns into the table.
+    # The office types its resident's answers into the table. The five questions are c1 to c5, and c1 is the phone.
     for column, value in (("c2", "顾伟"), ("c3", "是"), ("c4", "电暖器"), ("c5", "=1+1")):
         type_cell(street.open(url, "office"), "顾秀珍", column, value)
 

@@ -1,4 +1,8 @@
-"""What earlier versions stored of visits becomes attempts and contacts."""
+"""What earlier versions stored of visits becomes attempts and contacts.
+
+In `street`, 高立群 lives at door 101 of building 3, 贺敏 at 102, 段建军 at 103 and 程嘉敏 at 201. `list_walk` returns
+the doors at which a worker has not tried yet.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,7 @@ __all__ = ["street"]
 
 def test_the_results_of_an_earlier_round_stay_and_can_be_taken_back(street: NewStreet) -> None:
     now = timezone.now()
-    mark_as_alone("贺敏")
+    mark_as_alone("贺敏")  # missing somebody who lives alone is normally urgent, but the migration raises no alarm
     round_ = Round.objects.create(kind="visit", title="春节走访", place_path="BG/GH/", due_on=now.date(), made_at=now)
     for name, outcome in (("高立群", "reached"), ("贺敏", "missed"), ("段建军", "skipped")):
         Stop.objects.create(round=round_, person=get_person(name), outcome=outcome, noted_at=now)
@@ -33,15 +37,16 @@ def test_the_results_of_an_earlier_round_stay_and_can_be_taken_back(street: NewS
     migration.write_attempts(apps, connection.schema_editor())
 
     table = street.open(f"/desk/rounds/{round_.uuid}/")
-    expected_states = ("已见到", "未见到", "无需上", "未登记")
+    expected_states = ("已见到", "未见到", "无需上门", "未登记")
     for row, expected_state in zip(read_table(table).values(), expected_states, strict=True):
         _door, state, *_other_cells = row.split()
         assert state.startswith(expected_state)
     assert read_last_visit(street, "高立群") == "今天"
     assert read_last_visit(street, "贺敏") == "无走访记录"
-    assert list_walk(street) == ["201"]
+    assert list_walk(street) == ["201"]  # only 程嘉敏 has no outcome
     assert list_urgent_tasks(street) == []
 
+    # The first row is that of 高立群.
     first_withdrawal_url = table.main.xpath('.//button[starts-with(normalize-space(), "撤回")]/@formaction')[0]
     table.client.post(first_withdrawal_url)
     assert list_walk(street) == ["101", "201"]
@@ -49,6 +54,7 @@ def test_the_results_of_an_earlier_round_stay_and_can_be_taken_back(street: NewS
 
 
 def test_an_earlier_note_counts_for_its_author_only(street: NewStreet) -> None:
+    """The migration reads no text, so any note at a door counts as a visit, even one that says nobody answered."""
     street.open("/desk/diary/note/", "worker").submit(text="敲门没人应", door="3-101")
     mark_as_alone("高立群")
 

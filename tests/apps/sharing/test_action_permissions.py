@@ -1,4 +1,11 @@
-"""Who may call each action of sharing."""
+"""Who may call each action of sharing.
+
+`who_may` takes a line for each action that says who may call it. A word with a dot is a permission, and any other is a
+party whom the test adds with `s.party`. Whoever is named after "but not" is refused, whatever permissions they hold.
+
+`s.do` first tries a call as each party and as staff with too few permissions, rolling each try back, and then makes it
+as `by`. The test fails if an outcome disagrees with the line. `allowed` replaces the line for one call.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +32,8 @@ from tests.actions.scenarios import Scene, who_may
 from tests.apps.sharing.station_setup import create_facility
 
 KEEPERS = "things.lend or keeper"
+# Actions that check nobody themselves, for `tests/actions/test_every_action_has_a_line.py`. Each is a step of the named
+# action, which checks first. `through` is the module that makes the call, where that is not the named action's own.
 UNCHECKED = {
     response_deadlines.notify_of_deadline: Step(waiting_list.request_book),
     date_notices.notify_reservation_date_outcomes: Step(reservations.decline_reservation, through=notices),
@@ -34,7 +43,10 @@ UNCHECKED = {
 
 
 def open_station(s: Scene) -> Station:
-    """Open a station kept by a team; neither its current nor its former officer has any permission."""
+    """Open a station that a team keeps, and add its current and its former officer as parties.
+
+    Neither holds a permission. The "keeper" may run this station through holding the office; the former one may not.
+    """
     team = create_group(key="GH:readers", kind="team", name="书屋小组", place=s.world.gh, **s.system)
     keeper = s.person("周守书")
     former = s.person("老组长")

@@ -1,4 +1,8 @@
-"""Waiting lists, rules, boxes, stocktaking, home delivery, and forgetting borrowers."""
+"""Waiting lists, rules, boxes, stocktaking, home delivery, and forgetting borrowers.
+
+`town.city` is a station in 桂花新村 (`world.gh`), where Wang (王桂芳) lives, and `town.add_item` adds to it by default.
+`town.village` is a station in 银杏里 (`world.yx`). It is kept by `town.keeper`, 周守书, who lives there.
+"""
 
 from __future__ import annotations
 
@@ -227,6 +231,7 @@ def test_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
     forgotten_after_31_days = retention.delete_expired_batch(category, now=town.now + 31 * DAY)
     assert forgotten_after_31_days == 2
     assert list_loan_states() == [(None, "back"), (None, "back"), ("王桂芳", "out")]
+    # To share a tool fairly, a `Turn` records who used it this year once the loan names nobody. A book leaves none.
     assert [turn.item for turn in Turn.objects.all()] == [ladder.item]
 
     personal_data.find_personal_data_store("sharing").erase(town.world.wang, town.world.clerk, town.now)
@@ -244,6 +249,7 @@ def test_yearly_totals_show_only_sums_of_ten_and_more(town: Town) -> None:
 
     totals = yearly_totals.compute_annual_lending_totals(to_local_date(town.now).year)
 
+    # The keeper's ten loans went from 桂花新村 to 银杏里, which is a village here.
     # The columns are own, lent, borrowed and missed. Wang's nine loans at home are too few to show.
     assert totals.by_community == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
     # The columns are "to village" and "to city".

@@ -23,6 +23,7 @@ def loan(town: Town, monkeypatch: pytest.MonkeyPatch) -> Loan:
 def press_borrower_button(loan: Loan, button: str) -> str:
     """Press a button as the borrower and return the page that follows."""
     borrower = sign_in_with_card(loan.person)
+    # The keepers' buttons post to the same URL. The hidden field "own" says that the post comes from the borrower.
     return borrower.post(reverse("sharing:loan", args=[loan.uuid]), {"own": "1", "do": button}, follow=True).text
 
 

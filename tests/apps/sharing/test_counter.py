@@ -1,4 +1,8 @@
-"""The lending counter and the catalogue, as a keeper with a neighbour card uses them."""
+"""The lending counter and the catalogue, as a keeper with a neighbour card uses them.
+
+`town.keeper` keeps the station `town.village`, which is called 银杏书屋 and lies in the community `world.yx`.
+`town.city` is another community's station, and `town.add_item` adds to it unless a station is given.
+"""
 
 from __future__ import annotations
 
@@ -161,7 +165,7 @@ def test_a_barcode_printed_twice_shows_both(town: Town, desk: Desk) -> None:
     assert set(get_borrowers_by_title()) == {"乙书"}
 
 
-def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: Town, desk: Desk) -> None:
+def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_is_not_filled_in(town: Town, desk: Desk) -> None:
     path = reverse("sharing:add", args=[town.village.uuid])
 
     response = desk.client.post(path, {"code": "7-02-000220-X"})
@@ -170,6 +174,7 @@ def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: To
     book_form = {"title": "红楼梦", "year": "１９９６年", "call_number": "文学", "isbn": ISBN, "count": "1"}
     desk.client.post(f"{path}?what=book", book_form)
     desk.client.post(path, {"photo": photograph_barcode(ISBN, "EAN13")})
+    # A subject's name is stored as its class in the Chinese Library Classification, where literature (文学) is I.
     assert list(Copy.objects.values_list("item__year", "item__call_number")) == [(1996, "I")] * 2
 
     response = desk.client.post(path, {"code": "9787020002208"})  # a wrong check digit
@@ -212,11 +217,12 @@ def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(
     worker_sheet = extract_pdf_text(worker.get(path).content)
     assert wang.phone in worker_sheet
     assert list(Look.objects.order_by("pk").values_list("subject", "field")) == [
-        (wang.uuid, "loans"),
-        (wang.uuid, "phone"),
+        (wang.uuid, "loans"),  # logged for the keeper's sheet
+        (wang.uuid, "phone"),  # logged for the worker's sheet
     ]
 
-    open_tasks = tasks.list_open_tasks(town.world.stranger, now=town.now)
+    worker_of_the_stations_community = town.world.stranger
+    open_tasks = tasks.list_open_tasks(worker_of_the_stations_community, now=town.now)
     assert [task.text for task in open_tasks if "sharing" in task.kind.name] == ["银杏书屋"]
 
     neighbour = sign_in_with_card(town.world.li)

@@ -1,4 +1,12 @@
-"""The pages of a station open for its keepers only, although they ask for no verb."""
+"""The pages of a station open for its keepers only, although they ask for no verb.
+
+`access_table` turns a function that returns named rows into a test of the table above it. The words after "check:" name
+its keyword arguments, each of which opens a page for a row. The line below names a returned row and then the roles for
+which those pages open. For every other role of `tests.access.town` they must not.
+
+STAFF are the community's worker and secretary, and the sub-district office. "leader" holds an office in `town.club`,
+and "unit" is a member of staff of `town.unit`.
+"""
 
 from mulin.apps.sharing.models import Box, Copy, Item, Loan, Station
 from tests.access.tables import access_table
