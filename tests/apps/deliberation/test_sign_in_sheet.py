@@ -23,6 +23,8 @@ BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
         ("离场：20:15", "", "20:15"),
         ("20:15走 19:05来", "19:05", "20:15"),
         ("19:05 离开20:15", "19:05", "20:15"),
+        ("19:05 离开 20:15", "19:05", "20:15"),
+        ("20:15 离开 19:05 到", "19:05", "20:15"),
     ],
 )
 def test_arrival_and_departure_times_are_parsed(written: str, came: str, went: str) -> None:

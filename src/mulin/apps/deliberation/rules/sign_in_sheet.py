@@ -28,11 +28,12 @@ _AFTER_WHOLE_DOOR = r"(?:(?<=\d{3} )|(?<=[号室] ))"
 # 2029 are never a time, since they may be a year of birth.
 _BARE_TIME = rf"{_AFTER_WHOLE_DOOR}(?:\d{{1,2}}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号])"
 _CLOCK = rf"(?:{parsing.DAY_PART_PATTERN})?(?:{_COLON_TIME}|{_SPOKEN_TIME}|{_BARE_TIME})(?: ?[ap]m)?"
-# A leaving word marks the time after it if it starts a word and touches that time: in "18:55 离开20:30" it marks 20:30.
-_LEAVING_BEFORE = rf"(?P<leaving_before>(?<!\S)(?:{_LEAVING_WORDS}):?(?=\S))"
-# It marks the time before it, as in "20:30走" or "20:30 离开", unless it touches the digits of another time.
-_LEAVING_AFTER = rf"(?P<leaving_after>{_LEAVING_WORDS})(?!:?\d)"
-_ARRIVING_WORDS = "签到|[来到至]"  # matched only to remove them from the line
+_ARRIVING_WORDS = "签到|[来到至]"
+# A leaving word that starts a word marks the time after it: in "18:55 离开20:30" and "18:55 离开 20:30" it marks 20:30.
+_LEAVING_BEFORE = rf"(?P<leaving_before>(?<!\S)(?:{_LEAVING_WORDS}):? ?)"
+_MARKED_DEPARTURE = rf"(?<= )(?:{_LEAVING_WORDS}):? (?>{_CLOCK})(?! ?(?:{_ARRIVING_WORDS}))"  # 离开 20:30
+# Otherwise it marks the time before it, as in "20:30走", "20:30 离开" or "20:30 离开 18:55到".
+_LEAVING_AFTER = rf"(?!{_MARKED_DEPARTURE})(?P<leaving_after>{_LEAVING_WORDS})(?!:?\d)"
 _RANGE_DASH = r"[-–—~～ ]*"  # as in 18:55-20:30
 # Finds a possible time and the words around it; `parsing` reads the time.
 _TIME = re.compile(
