@@ -140,6 +140,20 @@ def test_returner_is_entered_again_before_the_list_closes_and_waits_after_it(wor
     assert is_told_of_the_draw == missed_the_draw
 
 
+def test_returner_who_missed_the_draw_and_is_offered_a_place_is_not_told_to_wait(world, people):
+    course = Class(world.gh, seats=2)
+    course.sign_up(*people[:4])
+    mark_departed(world, people[0], at_day_hour(0, 10))
+    course.draw()
+    for person in people[1:4]:  # everybody else leaves, so places are free
+        mark_departed(world, person)
+
+    messages = undo_mark_departed(world, people[0])
+
+    assert SignUp.objects.get(person=people[0]).state == "offered"
+    assert "列入候补" not in read_pending_notices(people[0]) + "".join(messages)
+
+
 def test_returner_keeps_their_rank_in_a_draw_held_while_they_were_marked_departed(world, people):
     course = Class(world.gh, seats=2)
     course.sign_up(*people[:4])

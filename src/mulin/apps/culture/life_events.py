@@ -160,7 +160,7 @@ def _report_restored_sign_up(
     is_still_cancelled = sign_up.state == State.GONE
     is_first_in_line = sign_up.state == State.WAITING and sign_up.rank == SignUp.FIRST_IN_LINE
     was_place_given_away = is_first_in_line and former_state != State.WAITING
-    missed_draw = awaited_draw and not was_in_draw and sign_up.state not in (State.ENTERED, State.IN)
+    missed_draw = awaited_draw and not was_in_draw and sign_up.state == State.WAITING
     was_decided_meanwhile = awaited_draw and sign_up.state in (State.IN, State.WAITING)
 
     details = {"title": locked.activity.title}
