@@ -5,9 +5,12 @@ from __future__ import annotations
 import re
 
 import pytest
+from django.utils import timezone
 
 from mulin.apps.care.models import FollowUp
 from mulin.apps.diary.visit_results import infer_visit_result
+from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import undo_departure
 from mulin.core.people.models import ContactRecord, Person
 from tests.browsing import Page
 from tests.contact_pages import add_resident, list_urgent_tasks, mark_as_alone, read_last_visit
@@ -162,6 +165,17 @@ def test_a_search_goes_up_to_the_secretary_and_may_end_in_a_death(street: NewStr
     page.follow_main_button().submit(result="died").submit()
     assert get_person("钱美芳").died
     assert list_urgent_tasks(street) == []
+
+
+def test_a_search_goes_on_when_the_death_that_ended_it_is_undone(street: NewStreet) -> None:
+    mark_as_alone("钱美芳")
+    note_visit(street, "钱美芳", result="missed")
+    page = street.open(f"/desk/care/follow-ups/{FollowUp.objects.get().uuid}/", "worker")
+    page.follow_main_button().submit(result="died").submit()
+
+    undo_departure(person=get_person("钱美芳"), by=SYSTEM, now=timezone.now())
+
+    assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
 
 
 def test_a_call_for_help_is_urgent_for_anybody_and_a_later_visit_does_not_end_it(street: NewStreet) -> None:

@@ -176,7 +176,8 @@ def _on_departure_undone(event: PersonStayed) -> None:
     """Restore care pairs ended by a wrongly recorded move or death, and their visits if the helper is free."""
     # A worker who is looking for a resident may close that urgent follow-up with the result DIED. If the death was
     # a mistake, the resident is still unaccounted for, so the follow-up is opened again.
-    closed_follow_ups = FollowUp.objects.filter(pair__person__uuid=event.person, result=FollowUp.Result.DIED)
+    is_about_person = Q(pair__person__uuid=event.person) | Q(contact__person__uuid=event.person)
+    closed_follow_ups = FollowUp.objects.filter(is_about_person, result=FollowUp.Result.DIED)
     closed_follow_ups.update(done_at=None, done_by="", result="")
 
     involves_person = Q(person__uuid=event.person) | Q(helper__person__uuid=event.person)
