@@ -183,3 +183,12 @@ def test_a_call_for_help_is_urgent_for_anybody_and_a_later_visit_does_not_end_it
     note_visit(street, "孙国平", result="seen")
 
     assert list_urgent_tasks(street) == [("孙国平", "需要帮助")]
+
+
+def test_a_households_call_for_help_names_the_eldest_whose_age_is_known(street: NewStreet) -> None:
+    add_resident(street, "祁望山", number="101", birth_year=1943)
+    Person.objects.filter(name="高立群").update(birth_year=None, birth_date=None)
+
+    open_door(street, "101").follow("登记走访").submit(result="help", text="家里断粮了")
+
+    assert list_urgent_tasks(street) == [("祁望山", "需要帮助")]

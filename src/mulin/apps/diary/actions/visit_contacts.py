@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from django.db.models import F
+
 from mulin.apps.diary.models import DiaryEntry, VisitResult
 from mulin.core.people.contacts import Channel, Finding, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
@@ -36,14 +38,14 @@ def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
 def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
     """Write a contact for everybody whom a visit tags. Colleagues learn who, when and the result, never the words.
 
-    The finding NEEDS_HELP raises an alarm, and a household should raise only one. So the first person by year of
-    birth gets that finding, and the others count as reached.
+    The finding NEEDS_HELP raises an alarm, and a household should raise only one. So the eldest person whose age is
+    known gets that finding, and the others count as reached.
     """
     records = []
     if entry.visit_result:
         channel, visit_finding = CONTACTS[entry.visit_result]
         finding_for_others = Finding.REACHED if visit_finding == Finding.NEEDS_HELP else visit_finding
-        oldest_first = entry.people.order_by("birth_year", "pk")
+        oldest_first = entry.people.order_by(F("birth_year").asc(nulls_last=True), "pk")
         for index, person in enumerate(oldest_first):
             records.append(
                 ContactRecord(
