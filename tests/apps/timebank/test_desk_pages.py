@@ -8,6 +8,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin import canon
+from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Account, Clearing, Help, Holder
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
@@ -49,6 +50,19 @@ def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(wor
 
     colleague.post(f"{address}?do=next", {"do": "approve"})
     assert Help.objects.get().state == "credited"
+
+
+def test_help_entered_afterwards_shows_no_offer_in_its_history(world: World) -> None:
+    past = PastHelp(
+        service="activity", helpers=[world.li], began=later(hours=1), ended=later(hours=2), place_path=world.gh.path
+    )
+    [help_session] = record_past_help(past=past, by=world.worker, now=later(days=1))
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    page = worker.get(reverse("timebank:help", args=[help_session.uuid])).text
+
+    assert "服务结束" in page
+    assert "志愿报名" not in page
 
 
 def test_the_list_follows_its_search(world: World) -> None:

@@ -80,8 +80,9 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
 
     items = []
     # Help that a worker arranged directly was created and planned at the same moment, without a request or an offer.
+    # Help that was entered afterwards (`unbooked`) had none either.
     was_arranged_directly = help_session.asked_at == help_session.planned_at
-    if not was_arranged_directly:
+    if not was_arranged_directly and not help_session.unbooked:
         title = _("登记需求") if help_session.requested else _("志愿报名")
         items.append(TimelineItem(help_session.asked_at, title, icon="inbox"))
 
