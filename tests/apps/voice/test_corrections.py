@@ -304,6 +304,20 @@ def test_raised_urgency_counts_from_now_and_brings_the_promise_forward(world: Wo
     assert_verifies()
 
 
+def test_urgency_lowered_in_two_steps_keeps_the_promised_day(world: World) -> None:
+    number = open_matter(world)
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 20), by=world.unit, now=NOON)
+    arguments = {"number": number, "reason": "点错了", "by": world.worker}
+    matter_corrections.correct_matter_urgency(klass="danger", now=later(hours=1), **arguments)
+    matter_corrections.correct_matter_urgency(klass="utility", now=later(hours=2), **arguments)
+
+    matter = matter_corrections.correct_matter_urgency(klass="ordinary", now=later(hours=3), **arguments)
+
+    assert Commitment.objects.get().due_on == date(2026, 3, 20)
+    assert matter.due_at == end_of_day(date(2026, 3, 20))
+    assert_verifies()
+
+
 @pytest.mark.parametrize(
     ("hours", "was_late", "answer_due"),
     [(1, False, SEVEN_DAYS), (3, True, NOON + timedelta(hours=2))],

@@ -76,12 +76,16 @@ def _compute_lowered_deadlines(
 
     Before anything is promised, the new class is counted from the matter's start. A promised day does not depend on
     the class, but raising the urgency may have brought it forward. So the days that the last correction replaced are
-    put back. In both cases the matter's own deadline never moves earlier.
+    put back. In both cases no deadline moves earlier.
     """
     due_before_correction, days_before_correction = _read_deadlines_before_correction(state, due, last_correction)
     has_promised_day = state.phase in {Phase.PROMISED, Phase.PLANNED}
     if has_promised_day:
-        return max(due, due_before_correction), days_before_correction
+        present_days = {commitment.id: commitment.due for commitment in state.open_commitments}
+        later_days = {
+            promise_id: day for promise_id, day in days_before_correction.items() if day > present_days[promise_id]
+        }
+        return max(due, due_before_correction), later_days
 
     paused_time = timedelta(days=state.paused_days)
     due_in_new_class = deadlines.compute_response_deadline(response_class, state.clock_start) + paused_time
