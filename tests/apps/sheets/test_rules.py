@@ -8,7 +8,7 @@ from functools import partial
 import pytest
 
 from mulin.apps.sheets.queries.initial_setup import propose_reference_date
-from mulin.apps.sheets.rules import headings, labels, value_formats
+from mulin.apps.sheets.rules import headings, labels, titles, value_formats
 from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import Word
 from mulin.core.people import facts
@@ -177,3 +177,15 @@ def test_reference_date_proposed_on_3_august(named, last, expected):
 
 def test_an_age_finds_its_band_among_choices_without_a_unit():
     assert labels.find_age_band(83, ["60-69", "70-79", "80以上"]) == "80以上"
+
+
+@pytest.mark.parametrize(
+    ("title", "expected"),
+    [
+        ("名册（截至2026年12月31日）", "名册（截至2027年1月31日）"),
+        ("名册-2026年12月.xlsx", "名册-2027年1月.xlsx"),
+        ("2026年1至12月名册", "2026年1至12月名册"),
+    ],
+)
+def test_a_title_moved_to_january_gets_the_new_year_unless_it_names_a_range(title, expected):
+    assert titles.move_title_to_month(title, date(2027, 1, 1)) == expected

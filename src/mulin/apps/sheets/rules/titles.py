@@ -12,9 +12,9 @@ _NUMERALS = ("一", "二", "三", "四", "五", "六", "七", "八", "九", "十
 _MAX_MONTHS_AHEAD = 2  # how far in advance a title without a year may name a month
 _YEAR = r"(?:(?P<year>20\d\d) ?年度? ?)?"
 # One month, perhaps with its year and day. The lookarounds leave out ranges such as 1-9月, and the end of a longer
-# number. The year is optional, so the lookbehind stands both before the year and before the month.
+# number. A year may follow a dash or 至, as in 截至2026年12月.
 _MONTH = re.compile(
-    rf"(?<![-~至—\d十]){_YEAR}(?<![-~至—\d十])(?P<month>1[0-2]|0?[1-9]|十[一二]?|[一二三四五六七八九]) ?月(?![-~至—])"
+    rf"(?<!\d){_YEAR}(?<![-~至—\d十])(?P<month>1[0-2]|0?[1-9]|十[一二]?|[一二三四五六七八九]) ?月(?![-~至—])"
     r"(?:(?P<day>\d{1,2})日)?"
 )
 _YEAR_MONTH_IN_DIGITS = re.compile(r"(?<!\d)(?P<year>20\d\d)[-._]?(?P<month>1[0-2]|0[1-9])(?![-.]?\d)")
