@@ -200,6 +200,23 @@ def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating)
     assert [candidate.checked for candidate in poll.state.candidates.values()] == [True, True]
 
 
+@pytest.mark.parametrize(
+    "nominee",
+    [
+        {"do": "nominate", "who": "丁一 不在册", "posts": "head", "woman": "no"},
+        {"do": "several", "head1": "丁一 不在册", "head1_woman": "no"},
+    ],
+    ids=["one", "several"],
+)
+def test_voters_can_nominate_jointly_where_candidates_are_found_by_vote(nominating, world, nominee):
+    poll = nominating("vote")
+    office = signed_in("office-1", "office", world.street)
+
+    office.post(f"/desk/elections/{poll.number}/candidates/", nominee | {"proposer": "voters", "proposers": 10})
+
+    assert list(poll.row.candidates.values_list("name", "proposers")) == [("丁一", 10)]
+
+
 def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
     poll = nominating("self")
     with pytest.raises(Refusal, match="请选择提名方式"):

@@ -231,9 +231,10 @@ class NominationForm(_CandidateForm):
             "proposer", [(proposer.value, proposer.label) for proposer in list_allowed_nominator_types(rules)]
         )
         # `checker` is who found the nominee eligible, and `proposers` is how many people signed the nomination.
-        # Neither is asked for if the candidates are only chosen after a recommendation vote.
-        if rules.recommends:
-            del self.fields["checker"], self.fields["proposers"]
+        if rules.recommends:  # the candidates are only chosen and checked after the recommendation vote
+            del self.fields["checker"]
+        if rules.party:  # it has no joint nomination by voters
+            del self.fields["proposers"]
 
 
 class NominationsForm(StepForm):
@@ -253,7 +254,9 @@ class NominationsForm(StepForm):
             "proposer", [(proposer.value, proposer.label) for proposer in list_allowed_nominator_types(state.rules)]
         )
         if state.rules.recommends:  # the candidates are only chosen and checked after the recommendation vote
-            del self.fields["checker"], self.fields["proposers"]
+            del self.fields["checker"]
+        if state.rules.party:  # it has no joint nomination by voters
+            del self.fields["proposers"]
 
         self.common = list(self.fields)  # the fields that apply to all nominees
         self.lines: dict[str, str] = {}  # the post of each name field
