@@ -79,6 +79,31 @@ def load_only_matter() -> Matter:
     return Matter.objects.get()
 
 
+def merge_and_deliver_two_matters(world: World) -> tuple[str, str]:
+    """Merge Li's matter into Wang's, which then waits to be evaluated; return Wang's number and Li's."""
+    [wangs] = create_matter_of_speakers(world, [Speaker(person=world.wang)], done=False)
+    [lis] = create_matter_of_speakers(world, [Speaker(person=world.li)], done=False)
+    matter_merging.merge_matters(number=lis, into=wangs, reason="同一件事", by=world.worker, now=later(hours=1))
+    promise_and_deliver(world, wangs)
+    return wangs, lis
+
+
+def test_speaker_of_a_merged_matter_is_awaited_once(world: World) -> None:
+    wangs, lis = merge_and_deliver_two_matters(world)
+
+    awaiting_voices = voices.list_voices_awaiting_evaluation(world.callback)
+
+    assert [voice.thread.number for voice in awaiting_voices] == [wangs, lis]
+
+
+def test_speaker_of_a_merged_matter_is_not_awaited_after_evaluating(world: World) -> None:
+    wangs, lis = merge_and_deliver_two_matters(world)
+
+    evaluate_voice(lis)
+
+    assert [voice.thread.number for voice in voices.list_voices_awaiting_evaluation(world.callback)] == [wangs]
+
+
 def test_speaker_with_three_voices_evaluates_once_and_all_slips_show_it(world: World) -> None:
     wang = Speaker(person=world.wang)
     li = Speaker(person=world.li)

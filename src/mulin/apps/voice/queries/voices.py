@@ -426,14 +426,14 @@ def _get_unevaluated_voices_queryset() -> QuerySet[Voice]:
     """Return the voices whose speaker is still to be asked for an evaluation, the earliest end of a window first.
 
     A speaker is asked once, through their first voice in the matter, whose link has no `same_as`. A link without
-    `judges` belongs to a mere follower, who is not asked. Each `filter()` joins `links` anew, so the conditions are
-    about the same link only for a voice that has just one.
+    `judges` belongs to a mere follower, who is not asked. Each `filter()` joins `links` anew, so all conditions on
+    the link are in one call.
     """
+    is_asked = Q(links__undone_at=None, links__matter__phase__in=[*JUDGING], links__same_as=None, links__judges=True)
+    has_evaluated = _match_speaker_already_evaluated(matter_field="links__matter", first_voice_field="pk")
     return (
-        Voice.objects.filter(links__undone_at__isnull=True, links__matter__phase__in=[*JUDGING])
-        .filter(links__same_as=None, links__judges=True, speaker__left_on=None)
+        Voice.objects.filter(is_asked, ~has_evaluated, speaker__left_on=None)
         .exclude(state__in=Voice.GONE)
-        .filter(~_match_speaker_already_evaluated(matter_field="links__matter", first_voice_field="pk"))
         .alias(given_digits=Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE_NUMBER_DIGITS))
         .filter(~_match_departed_speaker())
         # The call list searches this name; a confidential caller must not be found by it.
