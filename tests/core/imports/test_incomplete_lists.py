@@ -77,6 +77,11 @@ def test_a_door_that_names_its_building_gets_its_entrance(door, address):
     assert join_address_cells(ImportRow({"unit": "2单元", "door": door})) == address
 
 
+@pytest.mark.parametrize(("door", "address"), [("3-201", "3-2-201"), ("3幢201", "3-2-201"), ("3-2-201", "3-2-201")])
+def test_a_door_that_repeats_its_building_keeps_its_entrance(door, address):
+    assert join_address_cells(ImportRow({"building": "3", "unit": "2", "door": door})) == address
+
+
 def test_one_answer_gives_rows_without_a_door_the_door_above():
     text = "姓名,楼栋,房号\n甄大海,5,701\n禹春兰,,\n甄小河,5,\n郦水根,6,\n"
     draft = prepare_draft("people", text, {"door:empty": "above"})

@@ -333,12 +333,14 @@ def join_address_cells(row: ImportRow) -> str:
         return _join_entrance_without_building(row)
 
     # The door cell may repeat the building, as in building "3幢" and door "3-2-201". It is then taken as the whole
-    # address within the estate, and neither the building cell nor the entrance cell is put before it.
+    # address within the estate, and only an entrance that it lacks is added.
     parsed_address = address.parse_address(door) if row.text("building") else None
     if parsed_address and parsed_address.door:
         building_digits = re.sub(r"\D", "", row.text("building"))
         building_number = address.normalize_address_number(building_digits or "0")  # a name such as 东楼 counts as 0
         if parsed_address.building == building_number:
+            if row.text("unit") and not parsed_address.unit:
+                return _insert_entrance(row, parsed_address)
             parts_before_door = [row.text("compound")] if row.text("compound") else []
 
     text = ""
@@ -360,13 +362,21 @@ def _join_entrance_without_building(row: ImportRow) -> str:
     if in_door_cell is None or not in_door_cell.door:
         raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
 
-    entrance = address.normalize_address_number(row.text("unit").removesuffix("单元"))
     if in_door_cell.unit:  # the door cell has its own entrance, so at most the estate is missing
         return door_cell if in_door_cell.compound else row.text("compound") + door_cell
 
     # With entrance "2", the door "2-701" may mean building 2, or may only repeat the entrance.
-    if in_door_cell.building == entrance and "-" in door_cell:
+    if in_door_cell.building == _read_entrance(row) and "-" in door_cell:
         raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
 
+    return _insert_entrance(row, in_door_cell)
+
+
+def _read_entrance(row: ImportRow) -> str:
+    return address.normalize_address_number(row.text("unit").removesuffix("单元"))
+
+
+def _insert_entrance(row: ImportRow, in_door_cell: address.Address) -> str:
+    """Return the address in a row's door cell with the row's entrance between building and door."""
     estate = in_door_cell.compound or row.text("compound")
-    return f"{estate}{in_door_cell.building}-{entrance}-{in_door_cell.door}"
+    return f"{estate}{in_door_cell.building}-{_read_entrance(row)}-{in_door_cell.door}"
