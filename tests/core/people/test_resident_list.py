@@ -86,6 +86,15 @@ def test_who_lives_alone_in_a_grid_is_listed_logged_and_saved(world: World, roll
     assert list(saved_selection.run(world.worker, timezone.now()).people) == [roll["shen68"]]
 
 
+def test_a_further_grid_condition_narrows_the_ticked_grids(world: World, roll: Roll, worker: Client) -> None:
+    first_grid, second_grid = build_grids(world.gh, roll)
+    both_grids = f"grid={first_grid.uuid}&grid={second_grid.uuid}"
+
+    names = list_names(worker, f"mark=alone&on=2026-06-30&{both_grids}&also=grid:{second_grid.uuid}")
+
+    assert names == ["沈桂英"]
+
+
 @pytest.mark.parametrize(
     ("query", "names"),
     [

@@ -99,8 +99,8 @@ class ResidentQuery:
         other_conditions = []
         for condition in self.result.conditions:
             # A second grid condition can come from the parameter `ALSO`, as in "?grid=A&also=grid:B". The grid filter
-            # knows only the ticked grids, so a condition that names any other grid stays here.
-            is_left_to_grid_filter = condition.fact.key == GRID and ticked_grids.issuperset(condition.values)
+            # knows only the ticked grids, so a condition that names more, fewer or other grids stays here.
+            is_left_to_grid_filter = condition.fact.key == GRID and set(condition.values) == ticked_grids
             if not is_left_to_grid_filter:
                 other_conditions.append(condition)
         return replace(self.result, conditions=other_conditions).people
