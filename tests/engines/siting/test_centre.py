@@ -3,7 +3,7 @@ from dataclasses import replace
 import pytest
 
 from mulin.engines import siting
-from tests.engines.siting.sample_problems import find_least_score, generate_walk_times
+from tests.engines.siting.sample_problems import find_least_score, generate_street_matrix, generate_walk_times
 
 
 @pytest.mark.parametrize("seed", range(15))
@@ -36,3 +36,12 @@ def test_a_bound_without_proof_is_not_believed():
     plan_for_four = siting.p_centre(cost, p=4)
     overstated_plan = replace(plan_for_four, lower_bound=plan_for_four.value + 1)
     assert not siting.verify_centre(cost, p=4, siting=overstated_plan)
+
+
+def test_the_node_limit_holds_without_the_kernel():
+    cost = generate_street_matrix(seed=8, n=20)  # its proof takes 15 nodes
+
+    plan = siting.p_centre(cost, p=4, max_nodes=1, kernel=False)
+
+    assert plan.nodes <= 3  # the root and its two branches
+    assert plan.certificate is None

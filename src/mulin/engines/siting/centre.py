@@ -80,7 +80,7 @@ def p_centre(
         How many branch-and-bound nodes the proof may take. If they do not suffice, the plan has no certificate, and
         only the solver vouches for it (`solver_bound`).
     kernel
-        False uses NumPy instead of the compiled C library, and then allows the proof 100 nodes.
+        False uses NumPy instead of the compiled C library, and then allows the proof 100 nodes at most.
 
     Raises
     ------
@@ -192,7 +192,7 @@ def _prove_covering_radius_minimal(
     coverage_problem = _build_radius_coverage_problem(problem, value)
     # The search starts from these multipliers. They are whole numbers, in units of 1 / `_PRICE_SCALE` of the cost.
     root = compute_root_lagrange_multipliers(coverage_problem, upper=1, scale=_PRICE_SCALE, kernel=kernel)
-    node_limit = max_nodes if kernel else _MAX_NODES_WITHOUT_KERNEL
+    node_limit = max_nodes if kernel else min(max_nodes, _MAX_NODES_WITHOUT_KERNEL)
     proof = run_branch_and_bound(coverage_problem, root, _PRICE_SCALE, node_limit, deadline=None, kernel=kernel)
     leaves_somebody_uncovered = proof.lower >= 1
     certificate = proof.certificate if leaves_somebody_uncovered else None
