@@ -159,6 +159,27 @@ def test_what_is_in_the_way_is_named(net, walker, kind, words):
     assert WEST <= route.obstacle.lon7 <= WEST + 30_000
 
 
+def test_a_slope_too_steep_for_a_wheelchair_is_named():
+    # A rise of 10 m in every 96 m is more than one in twelve.
+    rows = [{"id": i, "lon7": WEST + 10_000 * i, "lat7": SOUTH, "height_cm": 1000 * i} for i in range(4)]
+    net = reach.build(reach.from_tables(rows, [{"points": [0, 1, 2, 3]}]))
+
+    route = explain_route(net, "wheelchair")
+
+    assert (route.obstacle.kind, route.obstacle.sentence) == ("steep", "有一段坡太陡")
+
+
+def test_a_what_if_closure_is_named_as_works():
+    net = build_street(flags=(PATH, PATH, PATH))
+    cost = reach.closed(reach.costs(net, WALKERS["wheelchair"]), edges=[0])
+    door = reach.snap(net, [WEST], [SOUTH])
+    shop = reach.snap(net, [WEST + 30_000], [SOUTH])
+
+    route = reach.explain(reach.nearest(cost, {"a": shop}), door, "a")
+
+    assert route.obstacle.kind == "works"
+
+
 def test_distance_is_not_blamed_on_an_obstacle():
     route = explain_route(build_street(), "wheelchair", limit=60)
 

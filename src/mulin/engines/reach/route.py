@@ -444,10 +444,9 @@ def _describe_blocked_segment(cost: Costs, seg: int) -> tuple[str, str]:
     if flags & Way.NO_WHEELS and is_on_wheels:
         return "unfit", "有一段轮椅、婴儿车无法通行"
 
-    # One direction is known to cost `BLOCKED`, so equal costs mean that both do. A what-if closure blocks both
-    # directions without setting `Way.CLOSED`, so any such segment is reported as closed.
-    is_blocked_both_ways = cost.ahead[seg] == cost.back[seg]
-    if flags & Way.CLOSED or is_blocked_both_ways:
+    # A what-if closure does not set `Way.CLOSED`. Unlike a slope, it is gone when the costs are computed anew.
+    is_what_if_closure = costs(cost.net, cost.walker).ahead[seg] < BLOCKED
+    if flags & Way.CLOSED or is_what_if_closure:
         return "works", "有一段路封闭了"
     return "steep", "有一段坡太陡"
 
