@@ -350,6 +350,18 @@ def test_column_rules_are_read_from_heads_comments_and_notes() -> None:
     assert [name for name, column in by_name.items() if not column.writable] == ["本人签字"]
 
 
+@pytest.mark.parametrize(("sample", "pattern"), [("1950-07-01", ""), ("1950年7月1日", ""), ("19500701", "YYYYMMDD")])
+def test_a_column_formatted_as_dates_takes_text_only_for_bare_digits(sample: str, pattern: str) -> None:
+    def format_as_date(sheet: Any) -> None:
+        sheet["B2"].number_format = 'yyyy"年"m"月"d"日"'
+
+    form_file = draw_workbook(f"#姓名|出生日期（如{sample}）", "#|", then=format_as_date)
+
+    _name_column, birth_date_column = read_layout(form_file).columns
+
+    assert birth_date_column.date_pattern == pattern
+
+
 def test_a_count_table_with_a_row_for_each_community() -> None:
     layout = read_layout(
         draw_workbook(

@@ -214,7 +214,7 @@ class _ColumnDescriber:
         if column.date_format:
             # A pattern makes dates be written as text. Cells that are formatted as dates get real dates instead,
             # unless the form asks for a spelling without the punctuation of an ordinary date, such as YYYYMMDD.
-            has_no_punctuation = pattern.isalpha()
+            has_no_punctuation = pattern.isascii() and pattern.isalpha()  # 年, 月 and 日 count as punctuation
             return pattern if has_no_punctuation else ""
         if not pattern and column.heading.endswith("年月"):
             return "YYYY年MM月"
