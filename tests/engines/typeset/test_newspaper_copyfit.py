@@ -86,6 +86,14 @@ def test_columns_hold_all_in_order_with_text_below_every_heading(runs, column_he
         next_free_row = row + len(run.lines)
 
 
+def test_a_continued_paragraph_does_not_open_again_when_it_spans_columns():
+    continued = LineBlock("text", ("一", "二", "三"), opens=False)
+
+    placements = flow_into_columns([continued], rooms=[2, 2])
+
+    assert [part.opens for _column, _row, part in placements] == [False, False]
+
+
 def break_headline(title, *, width, max_lines):
     """Return the cost and the lines, or None if the title does not fit; `width` is in thousandths of an em."""
     break_costs = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])

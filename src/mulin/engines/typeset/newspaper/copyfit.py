@@ -301,9 +301,9 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
                 block_index += 1
                 lines_placed = 0
             else:  # this column takes what fits, and the next one goes on with the same block
-                is_first_part = not lines_placed
+                opens_paragraph = block.opens and not lines_placed
                 fitting_lines = block.lines[lines_placed : lines_placed + free_rows]
-                part = replace(block, lines=fitting_lines, opens=is_first_part, closes=False)
+                part = replace(block, lines=fitting_lines, opens=opens_paragraph, closes=False)
                 lines_placed += free_rows
 
             placed_blocks.append((column, row, part))
