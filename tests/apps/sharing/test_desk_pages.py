@@ -1,4 +1,8 @@
-"""The lists and records of a station, as its keepers use them."""
+"""The lists and records of a station, as its keepers use them.
+
+`town` has two lending stations, `city` and `village`. `town.keeper` is the resident who keeps the second. `add_item`
+puts a copy in the city's station unless it is given another.
+"""
 
 from __future__ import annotations
 
@@ -61,17 +65,19 @@ def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
     city_keeper = signed_in("gh-worker", "worker", town.world.gh)
     village_keeper = sign_in_with_card(town.keeper)
     boxes_url = reverse("sharing:boxes", args=[town.city.uuid])
+    # `fill` is the number of books to be packed automatically, so this box begins empty.
     address = city_keeper.post(boxes_url, {"target": town.village.uuid, "fill": 0}).url
     city_keeper.post(address, {"do": "pack", "code": f"{book.barcode}\n{unpacked_book.barcode}"})
     city_keeper.post(address, {"do": "unpack", "code": unpacked_book.barcode})
 
     assert village_keeper.get(address).context["action_menu"].primary is None
 
+    # "move" sends the box when the sender posts it, and takes it in when the receiver does.
     city_keeper.post(address, {"do": "move"})
     assert village_keeper.get(address).context["action_menu"].primary.label == "签收书箱"
 
     village_keeper.post(address, {"do": "move"})
-    assert Box.objects.get().sent_at is None
+    assert Box.objects.get().sent_at is None  # it is set only while the box is on its way
     assert list(Copy.objects.filter(station=town.village)) == [book]
     assert is_register_consistent()
 
@@ -100,7 +106,7 @@ def test_no_list_sends_a_query_per_row(town: Town) -> None:
 
 
 def test_the_history_of_rules_gives_the_terms_on_one_line(town: Town) -> None:
-    town.set_rule("2027-03-05", least_age=6)
+    town.set_rule("2027-03-05", most=5, days=30, renewals=2, least_age=6, source="居委会定的")
 
     office = signed_in("office-1", "office", town.world.street)
     page = office.get(reverse("sharing:rules", args=[town.city.uuid]))

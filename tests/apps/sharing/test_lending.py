@@ -1,4 +1,9 @@
-"""Lending and renewing at the desk, tested on both sides of each limit."""
+"""Lending and renewing at the desk, tested on both sides of each limit.
+
+By default a person may have 5 books for 30 days, 3 tools for 7 days and 1 vehicle for 2 days, counting the day of
+lending. `town.lend` is a keeper's scan of a copy for a person, and `town.how` holds the `by` and `now` of a staff
+member's action. `town.due_days` returns the deadlines of the staff's open tasks of one kind.
+"""
 
 from __future__ import annotations
 
@@ -91,6 +96,8 @@ def test_a_tool_is_lent_from_14_and_a_vehicle_from_18(town: Town) -> None:
 
 
 def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
+    # If a copy that is out is scanned for somebody else, it is normally returned first and then lent. Within five
+    # seconds the two are taken to want it at the same time: the second joins a book's queue, and is refused a tool.
     book = town.add_item("老街")
     ladder = town.add_item("梯子", kind="tool")
     for copy in (book, ladder):
@@ -244,7 +251,7 @@ def test_the_limit_does_not_hold_back_what_was_promised(town: Town) -> None:
     promised_vehicle = town.add_item("三轮车", kind="vehicle")
     other_vehicle = town.add_item("板车", kind="vehicle")
     town.reserve_and_approve(promised_vehicle, town.world.wang, "2027-03-01")
-    town.lend(other_vehicle, town.world.wang)
+    town.lend(other_vehicle, town.world.wang)  # this brings her to the limit of one vehicle
     loan = town.lend(promised_vehicle, town.world.wang).loan
 
     assert (loan.due_on, loan.overruled) == (day("2027-03-01"), False)
@@ -347,8 +354,8 @@ def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
 
 
 def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within_14_days(town: Town) -> None:
-    town.lend(town.add_item("老街"), town.world.wang)
-    town.set_clock("2027-03-03 10:00").lend(town.add_item("渡口"), town.world.li)
+    town.lend(town.add_item("老街"), town.world.wang)  # due on 30 March
+    town.set_clock("2027-03-03 10:00").lend(town.add_item("渡口"), town.world.li)  # due on 1 April
 
     def list_late_borrowers(on: str) -> list[str]:
         late_loans = Loan.objects.filter(loans.build_overdue_filter(day(on)))
@@ -356,6 +363,8 @@ def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within
 
     assert list_late_borrowers("2027-03-30") == []
     assert list_late_borrowers("2027-03-31") == ["王桂芳"]
+
+    # A station has one task for all its late loans, which is due 14 days after the earliest of their due days.
     assert town.set_clock("2027-03-30 23:59").due_days("sharing.late") == []
     assert town.set_clock("2027-03-31 00:00").due_days("sharing.late") == ["2027-04-13"]
     assert town.set_clock("2027-04-20 10:00").due_days("sharing.late") == ["2027-04-13"]

@@ -77,12 +77,13 @@ def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
 
 def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> None:
     room = town.add_room("活动室")
-    team = town.village.group
+    team = town.village.group  # it is called 书屋小组, and `town.keeper` holds its only office
     friday = day("2027-03-05")
     wish = reservations.RequestedPeriod(first=friday, last=friday, begins=time(9), ends=time(11))
     reservations.reserve_item(item=room.item, person=town.world.wang, group=team, wish=wish, **town.how)
     record_departure(person=town.world.wang, **town.how)
 
+    # The group's office holders are told. A `Vacancy` is a task for the staff to find a successor.
     assert "预约已取消" in Notification.objects.get(person=town.keeper).text
     assert Vacancy.objects.get().title == "书屋小组借用“活动室”的经办人"
 

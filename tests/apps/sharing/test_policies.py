@@ -1,4 +1,17 @@
-"""The catalogue is public. A loan is seen by the borrower and by the keepers of its station."""
+"""The catalogue is public. A loan is seen by the borrower and by the keepers of its station.
+
+Each test returns named rows, and `access_table` asserts that exactly the roles beside a row's name get a yes to the
+questions in the heading above it. "any" and "any other" stand for the rows without a line of their own.
+
+- `visible`: is the row shown for this purpose?
+- `may`: is this action on the row allowed?
+- `query`: is the row among those that the function passed under this keyword returns for the viewer?
+- `check`: does the function passed under this keyword give a true value for the viewer and the row, and no 404?
+
+A row lies in the resident's community unless it is placed in the other one, `town.there`. STAFF are the worker and
+the secretary of her community and the sub-district's `office`; OTHER_STAFF are the worker and the secretary of the
+other. `leader` holds an office in the club, `unit` works for `town.unit`, and `system` is Mulin's own jobs.
+"""
 
 from mulin.apps.sharing.models import Box, Copy, Item, Loan, Rule, Station
 from mulin.apps.sharing.queries import stations

@@ -1,4 +1,10 @@
-"""Opening days, reminders, and changes to what a loan depends on. 1 March 2027 is a Monday."""
+"""Opening days, reminders, and changes to what a loan depends on. 1 March 2027 is a Monday.
+
+A book is lent for 30 days and a tool for 7, counting the first day, and a renewal starts that period anew. Lent on
+1 March, a book is therefore due on 30 March and a tool on 7 March. A requested book is held for 10 days after the
+reader has been told. A deadline on which the station is shut moves to its next open day. The stations are always open
+unless a test sets their hours. 3 to 5 April are public holidays ("PH").
+"""
 
 from __future__ import annotations
 
@@ -57,12 +63,12 @@ def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
     book_loan = town.lend(town.add_item("book", kind="book"), town.world.wang).loan
     ladder_loan = town.lend(town.add_item("tool", kind="tool"), town.world.wang).loan
 
-    assert book_loan.due_on == date(2027, 4, 7)
-    assert ladder_loan.due_on == date(2027, 3, 13)
+    assert book_loan.due_on == date(2027, 4, 7)  # its 30th day is Sunday 4 April
+    assert ladder_loan.due_on == date(2027, 3, 13)  # its 7th day is Friday 12 March
 
     town.set_clock("2027-03-11 10:00")
     renewed_loan = lending.renew_loan(loan=ladder_loan, **town.how)
-    assert renewed_loan.due_on == date(2027, 3, 17)
+    assert renewed_loan.due_on == date(2027, 3, 17)  # the 7th day from the renewal is a Wednesday
 
 
 def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town: Town) -> None:
@@ -127,6 +133,8 @@ def test_new_hours_and_a_new_holiday_move_the_dates_and_notify_borrowers(town: T
     deliver_pending_notifications(li, town.now)
     set_facility(town.city, hours=TWICE_A_WEEK)
 
+    # The books were due on Tuesday 30 March, and the held one was to be fetched by Thursday 11 March. The ladder is
+    # wanted on Tuesday 9 March, so it is fetched on the open day before and returned on the one after.
     assert tick_and_deliver(town, wang) == [
         "您在桂花图书室借的2本书，因原定日期不开放，改为3月31日到期，请在当天关门前归还。"
     ]
@@ -158,18 +166,19 @@ def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_ren
     book = town.add_item("老街")
     loan = town.lend(book, wang).loan
 
+    # The first reminder comes three days before the due day.
     assert tick_and_deliver(town, wang, "2027-03-26 23:59") == []
     assert tick_and_deliver(town, wang, "2027-03-27 00:00") == [
         "您在桂花图书室借的1本书，3月30日到期，请在当天关门前归还。"
     ]
     assert tick_and_deliver(town, wang, "2027-03-30 23:59") == []
 
-    lending.renew_loan(loan=loan, **town.how)
+    lending.renew_loan(loan=loan, **town.how)  # on 30 March, so the 30th day is 28 April
     assert "4月28日到期，请" in tick_and_deliver(town, wang, "2027-04-25 09:00")[0]
     assert "已于4月28日到期，请尽快归还" in tick_and_deliver(town, wang, "2027-04-29 09:00")[0]
     assert tick_and_deliver(town, wang, "2027-05-12 09:00") == []
 
-    # A reminder that is still undelivered is withdrawn by the return.
+    # Another reminder comes once the book is more than 14 days late. While undelivered, it is withdrawn by the return.
     town.set_clock("2027-05-13 09:00")
     run_minute_tick(town.now)
     assert len(list_pending_texts(wang, town.now)) == 1
@@ -190,6 +199,7 @@ def test_held_book_waits_until_the_reader_has_been_told(town: Town) -> None:
     loan = town.request_book(book, wang)
     town.return_copy(book)
 
+    # The book has been ready since 1 March, but the message reaches her only now, and her 10 days begin with it.
     assert tick_and_deliver(town, wang, "2027-04-12 09:00") == ["您预约的书已在桂花图书室留好，请在4月22日前领取。"]
 
     run_minute_tick(town.set_clock("2027-04-22 23:59").now)
@@ -238,6 +248,7 @@ def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(tow
     open_loan = town.lend(book, town.world.li).loan
     town.request_book(book, wang)
 
+    # The book is due on 30 March, and the next reader is told once it is more than three days late.
     assert tick_and_deliver(town, wang, "2027-04-02 09:00") == []
     assert "上一位读者逾期未还" in tick_and_deliver(town, wang, "2027-04-03 09:00")[0]
 
@@ -271,6 +282,8 @@ def test_next_borrower_is_warned_when_the_previous_one_is_late(town: Town) -> No
     town.reserve_and_approve(ladder, li, "2027-03-15")
     deliver_pending_notifications(li, town.now)
 
+    # The ladder was due on 7 March. A late thing is expected to stay out for two more working days: from Wednesday
+    # the 10th that is Friday, but from Thursday the 11th it is Monday the 15th, which is Li's day.
     assert tick_and_deliver(town, li, "2027-03-10 09:00") == []
 
     texts = tick_and_deliver(town, li, "2027-03-11 09:00")
@@ -345,6 +358,9 @@ def test_weekly_reservation_lapses_only_after_the_borrower_was_asked(town: Town)
     wang = town.world.wang
     town.reserve_and_approve(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)
     deliver_pending_notifications(wang, town.now)
+
+    # A weekly reservation must be confirmed within 91 days, by 31 May, and the question is queued 14 days before that.
+    # It reaches her only on 5 July, so she has 14 days from then.
     run_minute_tick(town.set_clock("2027-05-17 09:00").now)
 
     assert "请在7月19日前告知桂花图书室" in tick_and_deliver(town, wang, "2027-07-05 09:00")[0]

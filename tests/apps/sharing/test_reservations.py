@@ -263,10 +263,18 @@ def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town:
     town.set_clock("2027-03-01 07:00").reserve(ladder, town.world.wang, "2027-03-10", weeks=3)
     town.set_clock("2027-03-04 07:00").reserve(ladder, town.world.li, "2027-03-11")
 
+    # A station has one task for all its requests, which is due the day after the earliest.
     assert town.due_days("sharing.asked") == ["2027-03-02"]
 
     sizes = {name: size for name, _title, size in loans.count_loans_per_tab(town.city, day("2027-03-04"))}
-    assert sizes == {"asked": 2, "held": 0, "late": 0, "agreed": 0, "waiting": 1, "out": 1}
+    assert sizes == {
+        "asked": 2,  # Wang's and Li's requests for the ladder
+        "waiting": 1,  # Wang, in the queue for the book
+        "out": 1,  # the book
+        "held": 0,
+        "late": 0,
+        "agreed": 0,
+    }
 
     requests = loans.group_loans_by_request(loans.list_open_loans(ladder.item))
     assert [date_count for _loan, date_count in requests] == [3, 1]
@@ -277,6 +285,8 @@ def count_reminders() -> int:
 
 
 def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(town: Town) -> None:
+    # `confirm_by` is 91 days after the approval on 1 March. Only later dates need confirming, so the first one is
+    # booked on that very day to show that it is kept.
     reserved_loans = town.reserve_and_approve(town.add_room("礼堂"), town.world.wang, "2027-05-31", weeks=3)
 
     assert {reload_loan(loan).confirm_by for loan in reserved_loans} == {day("2027-05-31")}

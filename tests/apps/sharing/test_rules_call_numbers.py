@@ -46,8 +46,9 @@ def test_shelf_order_is_by_class_characters_and_then_by_numeric_value() -> None:
 
 
 def test_shelf_keys_stay_as_they_are_stored() -> None:
-    # A character becomes two digits, counted from the space; a book number is padded with zeros.
+    # The dot is dropped, the slash becomes a space, and the book number after it is padded to five digits. Then each
+    # character becomes two digits: its code less that of the space.
     assert compute_shelf_sort_key("") == ""
     assert compute_shelf_sort_key("I") == "41"
-    assert compute_shelf_sort_key("I2.5/12") == "411821001616161718"
+    assert compute_shelf_sort_key("I2.5/12") == "411821001616161718"  # "I25 00012": 41 18 21 00 16 16 16 17 18
     assert len(compute_shelf_sort_key("I/" + "1A" * 19)) == 160, "a longer key is cut"

@@ -17,6 +17,8 @@ def test_barcode_has_three_to_forty_characters() -> None:
 
 
 def test_a_label_is_station_serial_and_check_digit() -> None:
+    # The check digit is EAN-13's: weigh the digits by 3 and 1 in turn from the right, and fill the sum up to a multiple
+    # of ten. For example, 101 000001 has three ones of weight 3, and 9 lacks 1.
     assert codes.format_label_barcode(station=101, serial=1) == "1010000011"
     assert codes.format_label_barcode(station=101, serial=4) == "1010000042"
     assert codes.format_label_barcode(station=101, serial=8) == "1010000080"
@@ -30,6 +32,7 @@ def test_an_isbn_becomes_thirteen_digits() -> None:
         "isbn-10: 0-306-40615-2": "9780306406157",
         "1-4028-9462-7": "9781402894626",
         "979-10-90636-07-1": "9791090636071",
+        # A scanner appends the two or five digits of the small barcode beside the ISBN.
         "978702000220701": "9787020002207",
         "978702000220705970": "9787020002207",
     }

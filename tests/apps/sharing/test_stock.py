@@ -1,4 +1,9 @@
-"""Labels, the catalogue, boxes and stocktaking, on both sides of each figure."""
+"""Labels, the catalogue, boxes and stocktaking, on both sides of each figure.
+
+`town` has two stations, `city` and `village`; `add_item` puts a copy in the first unless it is given another.
+`town.how` holds the `by` and `now` of a staff member's action, and its clock stands still until it is set.
+`town.due_days` returns the deadlines of the staff's open tasks of one kind.
+"""
 
 from __future__ import annotations
 
@@ -106,7 +111,7 @@ def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Tow
     assert refused_copies == []
     assert refusal_of(boxes.pack_book_box, box=box, copies=[extra_copy], **town.how) == "每个书箱最多装 200 册。"
 
-    boxes.pack_book_box(box=box, copies=all_copies[:3], out=True, **town.how)
+    boxes.pack_book_box(box=box, copies=all_copies[:3], out=True, **town.how)  # takes three out again
     assert town.due_days("sharing.box") == []
 
     _box, sent_count = boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)
@@ -123,13 +128,16 @@ def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Tow
 def test_a_book_leaves_its_box_when_it_is_scanned_elsewhere_or_on_the_way(town: Town) -> None:
     first_copy, second_copy, _third = (town.add_item(title) for title in "甲乙丙")
     box = boxes.create_book_box(station=town.city, target=town.village, fill=3, **town.how)
+
+    # `return_copy` scans a copy at a station. A scan at the sender's station leaves it in a box that is still there.
     town.return_copy(first_copy, town.village)
-    town.return_copy(second_copy)
+    town.return_copy(second_copy, town.city)
 
     assert list_box_titles(box) == ["丙", "乙"]
 
+    # Once the box has been sent, the same scan shows that the copy did not go with it.
     boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)
-    town.return_copy(second_copy)
+    town.return_copy(second_copy, town.city)
     assert list_box_titles(box) == ["丙"]
 
 
@@ -155,6 +163,8 @@ def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
     refusal = refusal_of(stocktaking.finish_stocktake, station=town.city, write_off=True, **town.how)
     assert "未盘数量多于已盘数量" in refusal
 
+    # A fourth copy makes it two seen and two missing, which is just allowed. The clock has not moved, so that copy
+    # does not count as shelved after the stocktake began.
     town.add_item("乙")
     stocktaking.record_stocktake_scans(station=town.city, scans=[second_barcode], **town.how)
     finished_stocktake = stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
