@@ -1,4 +1,15 @@
-"""Briefs: every figure matches its rows, nobody is quoted without consent, and a deputy can do nothing else."""
+"""Briefs: every figure matches its rows, nobody is quoted without consent, and a deputy can do nothing else.
+
+A brief is a people's deputy's proposal, backed by matters. A matter is opened from a resident's report (a voice), and
+each attempt to solve it is a round. `later(days=n)` is noon on day n, counted from 2 March 2026.
+
+`create_published_brief` publishes a brief on day 8 with two matters. Both are opened on day 0 in 桂花新村社区 (BG/GH/),
+in the category "shared", and each has one voice from a registered resident:
+
+- The first has the words `QUOTED`, which may be published. The unit answers at once with a promise for day 3, and
+  delivers late, on day 5. On day 6 the resident judges it solved and is satisfied.
+- The second has the words `PRIVATE`. The unit never answers, and by day 8 its answer is overdue.
+"""
 
 from __future__ import annotations
 
@@ -67,13 +78,31 @@ def test_figures_are_counted_from_the_rows(world: World) -> None:
     published_brief, _numbers = create_published_brief(world)
     evidence = compute_brief_evidence(published_brief, now=later(days=8))
 
-    assert evidence.figures == published_brief.counted["figures"] == {
-        "matters": 2, "voices": 2, "people": 2, "nameless": 0, "promised": 1, "delivered": 1, "late": 1, "dropped": 0,
-        "solved": 1, "not_solved": 0, "unjudged": 0, "running": 1,
-    }  # fmt: skip
+    expected_figures = {
+        "matters": 2,
+        "voices": 2,
+        "people": 2,
+        "nameless": 0,  # voices with no registered speaker
+        # The first matter's one promise.
+        "promised": 1,
+        "delivered": 1,
+        "late": 1,
+        "dropped": 0,
+        # The rounds: the first matter's is solved, and the second's is still running.
+        "solved": 1,
+        "not_solved": 0,
+        "unjudged": 0,
+        "running": 1,
+    }
+    assert evidence.figures == expected_figures
+    assert published_brief.counted["figures"] == expected_figures  # as stored at publication
     assert [event.kind for event in evidence.events] == ["heard", "promised", "delivered", "judged"]
-    # Answered in time, solved, satisfied.
-    assert [(rate.good, rate.n, rate.silent) for rate in evidence.rates] == [(1, 2, 1), (1, 1, 0), (1, 1, 0)]
+
+    # A rate is `good` rounds out of `n`, and `silent` counts those that got no answer or no evaluation.
+    answered_in_time, solved, satisfied = [(rate.good, rate.n, rate.silent) for rate in evidence.rates]
+    assert answered_in_time == (1, 2, 1)  # the second matter was never answered
+    assert solved == (1, 1, 0)  # only the first has been judged
+    assert satisfied == (1, 1, 0)
     assert [(name, count) for _path, name, count in evidence.places] == [("桂花新村社区", 2)]
 
 
@@ -96,6 +125,7 @@ def test_a_round_that_was_explained_or_broke_again_counts_as_not_solved(world: W
 
 def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
     published_brief, numbers = create_published_brief(world)
+    # Of two further anonymous voices, only the one that is linked to a matter of the brief may count.
     intake.record_voice(by=world.worker, now=later(), words="也不亮", channel="box", place=world.gh)
     anonymous_slip = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
     linking.link_voice_to_matter(
@@ -103,7 +133,9 @@ def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
     )
     evidence = compute_brief_evidence(published_brief, now=later(days=9))
 
-    assert (evidence.figures["voices"], evidence.figures["people"], evidence.figures["nameless"]) == (3, 2, 1)
+    assert evidence.figures["voices"] == 3  # the two residents' and the linked one
+    assert evidence.figures["people"] == 2
+    assert evidence.figures["nameless"] == 1
 
     for name in COUNTS:
         assert list_records_behind_brief_figure(published_brief, name).count() == evidence.figures[name], name
@@ -301,6 +333,7 @@ def test_brief_is_answered_once_with_a_valid_date(world: World) -> None:
     published_brief, _numbers = create_published_brief(world)
     number = published_brief.thread.number
     day = to_local_date(later(days=9))
+    # The answer is recorded on day 10. It cannot be dated before the publication on day 8, or in the future.
     for invalid_day in (to_local_date(later(days=7)), to_local_date(later(days=12))):
         with pytest.raises(Refusal):
             brief.record_brief_answer(

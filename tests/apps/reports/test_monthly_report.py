@@ -1,4 +1,11 @@
-"""The monthly report: every figure is exactly its rows, on the page, in the document, in the files and on the map."""
+"""The monthly report: every figure is exactly its rows, on the page, in the document, in the files and on the map.
+
+A voice is a resident's report, and a matter is the case that is opened from it. `later(days=n)` is noon on day n,
+counted from 2 March 2026. The communities are `world.gh` (桂花新村社区, BG/GH/) and `world.yx` (银杏里社区, BG/YX/).
+
+`create_two_matters` hears two voices at the counter in `world.gh` on day 0, and opens a matter in the category "shared"
+from each. The first is promised, delivered and judged solved by day 6. The second is never answered, and becomes late.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +51,11 @@ LINK = re.compile(r'href="(/office/month/2026-03/rows/[^"]+)">(\d+)<')  # the ad
 
 @pytest.fixture
 def office(world: World) -> Client:
+    """Sign in as the office, after a March with two matters and four voices.
+
+    Two voices are the matters' own. One, from the box in `world.yx`, belongs to no matter. One comes by telephone in
+    `world.gh` and is linked to the second matter.
+    """
     _first_matter, second_matter = create_two_matters(world)
     intake.record_voice(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
     repeat_slip = intake.record_voice(
@@ -73,6 +85,7 @@ def test_what_happened_is_counted(world: World, office: Client) -> None:
     figures = counting.get_month_figures(MARCH, now=later(days=20))
     counts = {figure_name: figures.get_count(figure_name) for figure_name in counting.FIGURE_TYPES}
 
+    # "heard" counts all voices, and "about" those that are linked to a matter. "opened" and "late" count matters.
     assert counts == {
         "heard": 4, "about": 3, "opened": 2, "promised": 1, "delivered": 1, "solved": 1, "not_solved": 0, "unjudged": 0,
         "reopened": 0, "late": 1, "raised": 0, "meetings": 0, "urged": 0, "watched": 0, "decided": 0,
@@ -295,12 +308,14 @@ def test_the_map_and_its_table_say_the_same(world: World, office: Client) -> Non
     world.gh.save(update_fields=["shape"])
     page = office.get("/office/map/?month=2026-03&category=shared").content.decode()
 
+    # The outline begins at its westernmost corner, which lies on the map's left margin of 10.
     assert '<polygon points="10,' in page
 
     _head, from_main = page.split("<main", 1)
     main, _end_tag, _footer = from_main.partition("</main")
     assert "style=" not in main
 
+    # Both count the matters opened in the category, not their voices.
     map_counts = re.findall(r'aria-label="桂花新村社区 (\d+)"', page)
     table_counts = re.findall(
         r'place=BG%2FGH%2F&amp;key=shared"><span class="bars__label">[^<]+</span>.*?<b>(\d+)', page
@@ -441,9 +456,11 @@ def test_each_figure_of_a_community_is_compared(office: Client) -> None:
 
 def test_a_month_not_yet_counted_sends_no_query_per_row(office: Client) -> None:
     cache.clear()
-    office.get("/office/month/2026-07/")  # what all pages share; other months than those compared below
+    # Fill the caches that do not depend on the month. July's report counts neither March nor the months that March is
+    # compared with, so those figures are still to be computed.
+    office.get("/office/month/2026-07/")
     office.get("/office/month/2026-03/rows/heard/")
-    categories.get_category_name("repair")
+    categories.get_category_name("repair")  # asking for any one name caches all the categories
     with no_query_per_row():
         assert office.get("/office/month/2026-03/").status_code == 200
 

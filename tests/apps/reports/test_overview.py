@@ -1,4 +1,13 @@
-"""The overview: every figure is exactly its rows, the files say the same, a fixed number of queries."""
+"""The overview: every figure is exactly its rows, the files say the same, a fixed number of queries.
+
+A voice is a resident's report, and a matter is the case that is opened from it. `later(days=n)` is noon on day n,
+counted from Monday 2 March 2026. The shared helpers do the following, whatever the current time is:
+
+- `create_matter` hears a voice at the counter on 2 March, from a door in building 3 of `world.gh` (BG/GH/3/). It opens
+  a matter in the category "shared", which has the same number as the voice, and returns that number.
+- `deliver_and_evaluate` promises the work for 5 March, delivers it late on 7 March, and records the resident's verdict.
+- `create_two_matters` creates one matter that is delivered in that way and judged solved, and one that stays open.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +39,10 @@ LIST_URL_PREFIXES = ("/desk/matters/?", "/desk/voices/", "/office/rows/", "/offi
 
 @pytest.fixture
 def office(world: World, monkeypatch: pytest.MonkeyPatch) -> Client:
+    """Sign in as the office on 6 March, with four matters and one voice from the box that belongs to none.
+
+    One matter is solved. Of the three that are still running, one is late and one is due this week.
+    """
     now = later(days=4)
     monkeypatch.setattr("django.utils.timezone.now", lambda: now)
     create_two_matters(world)
@@ -96,11 +109,11 @@ def test_every_figure_of_the_office_leads_to_exactly_its_rows(office: Client) ->
     assert figures["/desk/matters/?state=late"] == "1"
     assert figures["/desk/matters/?state=week"] == "1"
     assert figures["/desk/matters/?state=running&place=BG%2FGH%2F"] == "3"
-    assert figures["/desk/matters/?from=2025-04-01&to=2026-03-31"] == "4"
-    assert figures["/office/month/2026-03/rows/heard/?place=&key=counter"] == "4"
+    assert figures["/desk/matters/?from=2025-04-01&to=2026-03-31"] == "4"  # opened in the last twelve months
+    assert figures["/office/month/2026-03/rows/heard/?place=&key=counter"] == "4"  # each matter's own voice
     assert figures["/office/month/2026-03/rows/heard/?place=&key=box"] == "1"
-    assert figures["/desk/voices/"] == "1"
-    assert len(figures) > 55
+    assert figures["/desk/voices/"] == "1"  # the voice that still waits for a matter
+    assert len(figures) > 55  # only a lower bound, so that `check_figures` cannot pass by finding few links
 
 
 def test_secretary_sees_their_own_community_by_category(world: World, office: Client) -> None:
@@ -129,12 +142,16 @@ def test_secretary_sees_their_own_community_by_category(world: World, office: Cl
 
 
 def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=10))
+    monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=10))  # today is 12 March
     numbers = [create_matter(world, f"第 {index} 盏灯", Speaker(person=world.wang)) for index in range(6)]
     on_time, done_late, not_done, not_due, merged, _open = numbers
-    deliver_and_evaluate(world, on_time, on_time, solved=False)
-    Commitment.objects.update(due_on=later(days=5).date())
-    deliver_and_evaluate(world, done_late, done_late, solved=True)
+
+    # Both are promised for 5 March and delivered on 7 March. Moving one promise to 7 March puts that one on time.
+    deliver_and_evaluate(world, on_time, voice=on_time, solved=False)
+    Commitment.objects.filter(matter__thread__number=on_time).update(due_on=date(2026, 3, 7))
+    deliver_and_evaluate(world, done_late, voice=done_late, solved=True)
+
+    # Neither of these is delivered. The first promise has passed, and the second is still ahead.
     for number, due in ((not_done, date(2026, 3, 6)), (not_due, date(2026, 3, 20))):
         unit_actions.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=later(hours=3))
 
@@ -142,8 +159,11 @@ def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: py
     office = signed_in("office-1", "office", world.street)
     headline = read_headline(get_uncached_page(office))
 
+    # Matters opened: the six, less the merged one.
     assert headline["受理事项"] == ("5", "本月 5")
+    # Done in time: `on_time`, out of the three that were due (`on_time`, `done_late` and `not_done`).
     assert headline["按时办结率"] == ("1/3", "单位报告 1/3")
+    # Solved: `done_late`, out of the two that were judged (`on_time` and `done_late`).
     assert headline["解决率"] == ("1/2", "居民确认 1/2")
 
     missed_page = office.get("/office/rows/missed/").text
@@ -179,13 +199,16 @@ def test_pins_stand_on_buildings_and_personal_matters_have_none(world: World, of
     assert "map__pin" not in page
     assert dict(read_figures(page))["/office/rows/pinned/?building=BG%2FGH%2F3%2F"] == "3", "a table stands in"
 
+    # The building and the door get different coordinates. Doors are never drawn, so the building is the only point.
     Place.objects.filter(path="BG/GH/3/").update(lon_e7=1_201_000_000, lat_e7=301_000_000)
     Place.objects.filter(pk=world.door.pk).update(lon_e7=1_202_000_000, lat_e7=302_000_000)
     page = get_uncached_page(office)
     pin_corners_and_titles = re.findall(r'points="([^"]+)"><title>([^<]+)', page)
+    # A single point lies at the centre of the map, (250, 148). As one of its matters is late, the pin is a triangle
+    # around that point rather than a circle.
     assert pin_corners_and_titles == [("250,140 258,154 242,154", "桂花新村社区 3 幢：在办 3，逾期 1")]
 
-    Matter.objects.update(category="care")
+    Matter.objects.update(category="care")  # a personal category: a pin would show where somebody frail lives
     page = get_uncached_page(office)
     assert "在办 3" not in page
     assert count_rows(office, "/office/rows/pinned/?building=BG/GH/3/") == 0
@@ -213,12 +236,15 @@ def test_the_export_has_the_counts_behind_each_rate(office: Client) -> None:
 
     street_row = rows[-1]
     expected = {
+        # Opened, running and late matters.
         "社区 / 村": "全街道",
         "受理": "4",
         "在办": "3",
         "逾期": "1",
+        # The solved matter's promise is the only one that was due, and it was delivered late.
         "应办结": "1",
         "按时办结": "0",
+        # It is also the only matter that was judged.
         "有评价": "1",
         "居民确认解决": "1",
         "2026-03 受理": "4",
@@ -249,13 +275,10 @@ def test_the_files_hold_the_figures_of_the_page(office: Client) -> None:
 
 
 def test_overview_query_count_does_not_grow(world: World, office: Client) -> None:
-    # The second round counts the queries again with six more matters.
+    # `no_query_per_row` fails if any statement is sent more than a few times. It must pass with the fixture's four
+    # matters, and again with six more.
     for _round in range(2):
-        office.get("/office/")
-        rules_cache_key = "mulin.rate-rules"
-        cached_rules = cache.get(rules_cache_key)
-        get_uncached_page(office)
-        cache.set(rules_cache_key, cached_rules)
+        get_uncached_page(office)  # fills the cache afresh
         with no_query_per_row():
             office.get("/office/")
 

@@ -1,4 +1,8 @@
-"""A month's report says the same whenever it is read: later events do not change it."""
+"""A month's report says the same whenever it is read: later events do not change it.
+
+`later(days=n)` is noon on day n, counted from 2 March 2026. `create_matter` opens a matter on day 0 and asks a unit to
+answer within days, so one that nobody deals with is late by the end of March.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +69,7 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
 
     report_before = read_march_report(world)
     late_figures = {row["what"]: row["n"] for row in report_before.figures if row["section"] == "late"}
-    assert late_figures == {"late": "4"}
+    assert late_figures == {"late": "4"}  # all but `solved_matter`: one broken promise, and three never answered
 
     # In April every matter and voice of March is touched, and a paper from March is typed in.
     in_april = later(days=35)
@@ -98,7 +102,7 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     # Each figure of the rates still leads to as many rows as it shows.
     page = signed_in("office-1", "office", world.street).get("/office/month/2026-03/").content.decode()
     links = re.findall(r'href="(/rates/rows/[^"]+)">\D*(\d+)', page)
-    assert len(links) == 9
+    assert len(links) == 9  # three rates, each with three counts: good, all, and unanswered or unjudged
     for link, count in links:
         rows_page = Client().get(link.replace("&amp;", "&")).content.decode()
         assert rows_page.count('<th scope="row">') == int(count), link

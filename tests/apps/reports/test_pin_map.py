@@ -1,4 +1,8 @@
-"""The overview's map: true to scale, inside the drawing, and drawn from whatever coordinates there are."""
+"""The overview's map: true to scale, inside the drawing, and drawn from whatever coordinates there are.
+
+The drawing is 500 wide and 296 high, and y grows downwards. Its contents are centred and scaled to fit within a margin
+of 12. A pin's radius is 4 for one running matter and grows by 1 for each further one, up to 8.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,11 @@ def test_a_square_on_the_ground_is_a_square_with_north_up() -> None:
     drawing = lay_out_pin_map([region], [Pin((120.03, 60.005), "1幢", running=2, late=0)])
 
     assert drawing is not None
-    assert drawing.outlines == [("114,284 386,284 386,12 114,12", True)]
+    # The square fills the height, from 12 to 284. Its side is 272, so it runs from 250 - 136 to 250 + 136 across.
+    [(corners, is_rural)] = drawing.outlines
+    assert corners == "114,284 386,284 386,12 114,12"
+    assert is_rural is True
+    # The pin is three quarters of a side, or 204, east and north of the corner (114, 284).
     assert drawing.pins == [DrawnPin(x=318, y=80, radius=5, title="1幢", late=False)]
 
 
@@ -30,6 +38,7 @@ def test_overdue_pins_lie_on_top() -> None:
     drawing = lay_out_pin_map([], pins)
 
     assert drawing is not None
+    # Pins are drawn in this order, so the last one lies on top.
     assert [(pin.title, pin.radius) for pin in drawing.pins] == [("在办", 8), ("逾期", 4)]
 
 

@@ -1,4 +1,12 @@
-"""Who sees briefs and hot topics."""
+"""Who sees briefs and hot topics.
+
+`access_table` makes the assertions. The function under it returns database rows by name, and the table says which roles
+get a yes for each row; every other role must get a no. A heading names the questions. "visible: list read" asks whether
+the row is in the querysets for the purposes "list" and "read", and "may: read" whether the action "read" is permitted.
+Each line below gives a row's name and the roles. "any" is every row, and "any other" every row without its own line.
+
+"office" is the sub-district office, and "deputy" a people's deputy. `town.ref(role)` identifies that role's login.
+"""
 
 from mulin.apps.reports.models import Brief, Topic
 from tests.access.tables import access_table
@@ -18,12 +26,14 @@ from tests.access.tables import access_table
     """,
 )
 def test_brief(town):
+    """A brief is public once it is published. Only the office and its author, while still a deputy, may work on it."""
+    former_deputy = town.ref("neighbour")  # stands for any login without the permission to write briefs
     return {
         "the deputy's draft": town.make(Brief, state="draft", made_by=town.ref("deputy")),
         "published": town.make(Brief, state="published", made_by=town.ref("deputy")),
         "answered": town.make(Brief, state="answered", made_by=town.ref("deputy")),
         "the office's draft": town.make(Brief, state="draft", made_by=town.ref("office")),
-        "draft of a former deputy": town.make(Brief, state="draft", made_by=town.ref("neighbour")),
+        "draft of a former deputy": town.make(Brief, state="draft", made_by=former_deputy),
     }
 
 
@@ -37,4 +47,5 @@ def test_brief(town):
     """,
 )
 def test_topic(town):
+    """Only the office sees hot topics, and nobody may change one."""
     return {"topic": town.make(Topic)}

@@ -1,4 +1,8 @@
-"""The office urges and watches: who hears of it, what the register keeps, and what the month's report says."""
+"""The office urges and watches: who hears of it, what the register keeps, and what the month's report says.
+
+`later(days=n)` is noon on day n, counted from 2 March 2026. `create_matter` opens a matter on day 0 and gives it to the
+property company (`world.property`, signed in as `world.unit`). Unless that answers, it is late by the end of March.
+"""
 
 from __future__ import annotations
 
@@ -92,6 +96,8 @@ def test_past_month_report_names_who_held_a_late_matter_then(world: World) -> No
     reminder_args = build_reminder_args(world, days=10)
     reminders.remind_responsible_unit(**reminder_args, by=world.clerk)
     reminders.supervise_matter(**reminder_args, by=world.clerk)
+
+    # In April the supervision ends, and the matter is urged again and goes to another unit. March must show none of it.
     april = later(days=35)
     reminders.end_matter_supervision(number=reminder_args["number"], text="换人办", by=world.clerk, now=april)
     reminders.remind_responsible_unit(**reminder_args | {"now": april, "due": date(2026, 4, 20)}, by=world.clerk)
@@ -104,7 +110,7 @@ def test_past_month_report_names_who_held_a_late_matter_then(world: World) -> No
 
     sentences = build_summary_sentences(march_report, "百果街道")
     first_sentence, *_middle, holders_sentence, last_sentence = sentences
-    assert len(sentences) == 10
+    assert len(sentences) == 10  # every summary has the same ten sentences
     assert first_sentence == "2026年3月，百果街道收到诉求1条。"
     assert f"{world.property.name}1件" in holders_sentence
     assert last_sentence == "街道催办1次，督办1件。"

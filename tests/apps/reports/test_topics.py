@@ -118,7 +118,7 @@ def test_only_the_office_sees_them_and_asks_for_new_ones(world: World) -> None:
 
 
 def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: World, time_machine) -> None:
-    time_machine.move_to(later(hours=1).timestamp())
+    time_machine.move_to(later(hours=1).timestamp())  # on 2 March 2026; only the current month's report lists topics
     first_number, second_number, third_number = [voice.thread.number for voice in record_topic_voices(world)]
     run_topics_job()
     office = signed_in("office-1", "office", world.street)
@@ -136,11 +136,14 @@ def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: Wo
 
     texts = read_reports()
     assert [name for name, text in texts.items() if "垃圾站" in text] == []
+    # While its voices have no matter, the topic has no public title. The document and the page show a placeholder,
+    # and the data files leave the title empty.
     assert [name for name, text in texts.items() if "尚未受理的问题" in text] == ["docx", "page"]
 
     facts = {"description": "请保洁来看", "category": "other", "klass": "ordinary", "by": world.worker, "now": NOON}
     matters.open_matter(number=first_number, title="加装纱窗", **facts)
     matters.open_matter(number=second_number, title="清运点除味", together=[third_number], **facts)
+    # The topic takes the title of the matter that has most of its voices, here two of the three.
     assert annotate_public_title(Topic.objects.all()).get().public_title == "清运点除味"
     for name, text in read_reports().items():
         assert "清运点除味" in text, name

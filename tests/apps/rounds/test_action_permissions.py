@@ -1,4 +1,9 @@
-"""Who may call each action of rounds."""
+"""Who may call each action of rounds.
+
+The assertions are made by `who_may`, whose table names the permission that each action needs. `s.do(action, by=viewer)`
+first tries the call as people who lack it and rolls that back, and then makes it for real as `by`. The test fails if
+anybody else is accepted, or if an action of the table is never called.
+"""
 
 from __future__ import annotations
 
@@ -71,6 +76,8 @@ def test_answering(s: Scene) -> None:
     do(attempts.record_stop_outcomes, stops=[stop], outcome="missed")
     do(corrections.withdraw_attempt, attempt=Attempt.objects.get())
 
+    # `shown_digest` stands for the value in the resident's record that the form showed. As it does not match the
+    # record, the answer is not copied there but is held as a conflict, which gives `resolve_answer` something to do.
     stale_input = StopInput(stop.uuid, answers={"contact": AnswerInput("王小明", shown_digest="an older value")})
     visit = DoorVisit(time=VisitTime(at=s.now, known_at=s.now), stops=[stale_input])
     do(attempts.record_door_visit, visit=visit)
@@ -94,5 +101,6 @@ def test_replying(s: Scene) -> None:
     for name, heating in ((s.world.wang.name, "需要帮助"), ("路人", "正常")):
         replies.receive_reply(round_=round_, name=name, door="", answers={"heating": AnswerInput(heating)}, now=s.now)
     do(replies.assign_reply, reply=Reply.objects.get(needs_help=True), target=build_target(s))
+    # Confirming turns Wang's reply into answers and deletes it, which leaves only the passer-by's.
     do(replies.confirm_reply, reply=Reply.objects.get(needs_help=True))
     do(replies.discard_reply, reply=Reply.objects.get())
