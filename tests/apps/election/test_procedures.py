@@ -1,4 +1,11 @@
-"""The rules of elections in the table, pages and form of the procedures."""
+"""The rules of elections in the table, pages and form of the procedures.
+
+Mulin comes with rules for each kind of election (`SHIPPED`). The sub-district office may change them for the whole
+street, and a community's secretary for that community (GH or YX). Each change names its authority in "source".
+
+The shipped rules for "residents" post the voter list 20 days ahead (`list_days`) and allow 5 days for objections
+(`objection_days`), both under article 17 (第 17 条) of the law. They let one voter hold 3 `proxies`.
+"""
 
 from __future__ import annotations
 
@@ -60,17 +67,31 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     assert get_rules_in_force("residents", running_poll.today, world.yx.path).list_days == 20
 
     page = Client().get("/procedures/residents/?place=GH").text
+    # The community's `list_days` is shown with its own source, followed by the article that still sets the minimum.
     assert "居民会议 · 《城市居民委员会组织法》第 17 条" in page
+    # It keeps that law's start date too, so the page does not say "date of effect not checked".
     assert "施行日期未核对" not in page
 
 
 def test_what_the_office_has_set_binds_a_community(world, office):
+    """A rule binds a community if the law or the office has set it, and the community may then only tighten it.
+
+    `two_posts` says what counts when a ballot chooses one person for two posts. Its choices have no order of
+    strictness, so any value other than a binding one counts as looser.
+    """
     secretary = signed_in("gh-worker", "secretary", world.gh)
     post_rule_change(secretary, COMMUNITY_RULES_URL, two_posts="down")
     post_rule_change(office, STREET_RULES_URL, proxies=2, two_posts="void")
 
+    # A community's value lapses once it is looser than a binding one, even if the community set it first.
     assert get_rules_in_force("residents", timezone.localdate(), world.gh.path).two_posts == "void"
-    for figures in ({"proxies": 3}, {"two_posts": "higher"}, {"objection_days": 4}):
+
+    looser_figures = (
+        {"proxies": 3},  # more than the office's 2
+        {"two_posts": "higher"},  # not the office's "void"
+        {"objection_days": 4},  # fewer than the law's 5
+    )
+    for figures in looser_figures:
         response = post_rule_change(secretary, COMMUNITY_RULES_URL, **figures)
         assert "不得放宽" in response.text
 
@@ -79,9 +100,11 @@ def test_what_the_office_has_set_binds_a_community(world, office):
 
 
 def test_no_meeting_follows_the_rules_of_an_election(office):
+    """The rules of elections and the procedures of meetings are stored in one table, but must not be mixed up."""
     today = timezone.localdate()
     procedures_before = list_procedures_in_force(today)
     post_rule_change(office, STREET_RULES_URL, proxies=2)
+    # This runs after every migration to update the meetings' procedures, and must leave the changed rules alone.
     procedure_upgrade.install_shipped_procedures(using="default")
 
     assert list_procedures_in_force(today) == procedures_before
@@ -91,6 +114,7 @@ def test_no_meeting_follows_the_rules_of_an_election(office):
     with pytest.raises(Refusal, match="该议事规程不存在"):
         get_procedure_in_force("residents", today)
     assert 'href="/procedures/residents/"' in Client().get("/procedures/").text
+    # A meeting procedure's page links to a new meeting under it, with "?way=<code>". These rules have no such link.
     assert "?way=" not in office.get("/procedures/residents/").text
 
 
@@ -153,6 +177,7 @@ def test_stored_versions_move_to_the_procedures_and_back():
 
 @pytest.mark.parametrize(("margin", "is_blocked"), [("total", False), ("each", True)])
 def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin, is_blocked):
+    """Six stand for five seats, but only one for head. With the margin "each", every post needs a spare candidate."""
     post_rule_change(office, "/desk/procedures/representatives/", margin=margin)
     poll = Poll(world.committee).nominate("丁一", "head")
     for name in ("王二", "冯三", "刘四", "李五", "陈六"):
@@ -165,7 +190,9 @@ def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin,
 def test_where_relatives_have_to_agree_the_offices_wait(world, office):
     post_rule_change(office, "/desk/procedures/representatives/", relatives="agree")
     poll = Poll(world.committee).list_representatives(listed=3, came=3).nominate_seven()
+    # Candidates are numbered as nominated: 丁一 and 王二 for head, then 冯三, 刘四, 李五, 陈六 and 黄七 for member.
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **poll.how)  # 刘四 is related to 丁一
+    # A ballot has a mark for each of them in that order: "o" is a vote in favour and "-" a blank.
     poll.vote(["o-oooo-"] * 3)
 
     assert {"丁一", "刘四"} < set(poll.elected)

@@ -1,4 +1,9 @@
-"""Random elections with every kind of setting aside, worked out again from the public entries alone."""
+"""Random elections with every kind of setting aside, worked out again from the public entries alone.
+
+Twelve representatives elect one head and four members from `SEVEN`, which maps seven names to the post that each
+stands for. A vote is valid if at least nine take part. Entries and ballots identify a candidate by a key, not by name.
+`poll.file` loads the election afresh, with its candidates' names, and `poll.state` is short for `poll.file.state`.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +20,7 @@ from mulin.core.groups.queries import list_office_holders
 from mulin.core.records import checks
 from tests.apps.election.election_setup import SEVEN, Poll, make_photo
 
-# What may happen between two votes; `perform_step` carries each out.
+# What may happen between two votes; `perform_step` carries each out. Beginning the offices is tried twice.
 STEPS = ("recount", "annul", "object", "void", "too few", "offices", "offices")
 
 
@@ -50,10 +55,11 @@ def recompute_elected(entries):
         elif verb == "offices_begun":
             in_office = True
         elif verb == "recount_ordered":
-            # That vote and all later ones are set aside, and the recount is a new vote.
-            standing_votes = votes[: fact["vote"] - 1]
-            set_aside_count = len(votes) - len(standing_votes)
-            votes = standing_votes + [None] * set_aside_count + [None]
+            # That vote and all later ones are set aside, and the recount is a new vote. Entries refer to a vote by its
+            # position, counted from 1, so the votes that are set aside keep their places in the list.
+            for vote_index in range(fact["vote"] - 1, len(votes)):
+                votes[vote_index] = None
+            votes.append(None)
             in_office = False
         elif verb == "election_annulled":
             votes = [None] * len(votes)
@@ -77,7 +83,11 @@ def elect_from_votes(votes, seats):
 
 
 def draw_paper(vote, rng):
-    """Pick as many names as each post has seats, and mark each of them four times out of five."""
+    """Return a random ballot paper, with one character for each line of the ballot: "o" in favour, "-" blank.
+
+    For each post it picks as many candidates as there are seats, and marks each four times out of five. Despite its
+    name, `post.names` holds the candidates' keys.
+    """
     marked_keys = set()
     for post in vote.posts:
         picked_keys = rng.sample(post.names, post.seats)
@@ -109,12 +119,28 @@ def can_begin_offices(state):
     return state.may_leave_vacant or not state.open_seats
 
 
-def perform_step(poll, step, rng):
-    """Take the step if the election allows it now; otherwise hold a vote if one is due.
-
-    "void" and "too few" are votes that end without a result.
-    """
+def hold_vote_if_due(poll, step, rng):
+    """Hold a vote if seats are open. It ends without a result if `step` is "void" or "too few"."""
     state = poll.state
+    if not state.open_seats or state.is_over:
+        return
+
+    poll.print_ballots()
+    if step == "void":
+        ballot_boxes.declare_running_vote_void(reason="印错了", **poll.how)
+    elif step == "too few":
+        poll.open(issued=3)  # only three take a ballot, so beginning the count makes the vote void
+        ballot_boxes.begin_ballot_count(mixed=True, **poll.how)  # `mixed` confirms that the ballots were shuffled
+    else:
+        poll.open(issued=rng.randint(9, 12))
+        count_at_random(poll, rng)
+
+
+def perform_step(poll, step, rng):
+    """Carry out one of `STEPS`, or "vote". A step that the election does not allow now becomes an ordinary vote."""
+    state = poll.state
+    # `counted_votes` are the votes whose published totals still stand. `decided_votes` leaves out rounds that only
+    # recommend candidates; this election has none, so the two are the same.
     if step == "recount" and state.counted_votes:
         result_objections.order_recount(vote=rng.choice(state.counted_votes).number, reason="念错", **poll.how)
         count_at_random(poll, rng)
@@ -127,28 +153,22 @@ def perform_step(poll, step, rng):
         )
     elif step == "offices" and can_begin_offices(state):
         poll.conclude(vacant=True)
-    elif state.open_seats and not state.is_over:
-        poll.print_ballots()
-        if step == "void":
-            ballot_boxes.declare_running_vote_void(reason="印错了", **poll.how)
-        elif step == "too few":
-            poll.open(issued=3)
-            ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
-        else:
-            poll.open(issued=rng.randint(9, 12))
-            count_at_random(poll, rng)
+    else:  # "vote", "void", "too few", or a step that is not allowed now
+        hold_vote_if_due(poll, step, rng)
 
 
 @pytest.mark.parametrize("seed", range(4))
 def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
     rng = random.Random(seed)
     poll = Poll(world.committee).list_representatives(listed=12, came=12)
-    for name, post in SEVEN.items():  # all women, so that no seat is kept
+    # If no woman is elected, the last seat is reserved for one. `recompute_elected` does not know that rule, so all
+    # the candidates are women.
+    for name, post in SEVEN.items():
         candidates.nominate_candidate(
             who=name, posts=[post], woman=True, proposer="party", checker="选举委员会", **poll.how
         )
 
-    # Every step comes once, in random order, after a vote if one is due.
+    # Each item of `STEPS` is taken in random order, after a vote if one is due.
     steps = []
     for shuffled_step in rng.sample(STEPS, len(STEPS)):
         steps += ["vote", shuffled_step]

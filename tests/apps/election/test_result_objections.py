@@ -1,4 +1,11 @@
-"""Objections to a result, recounts, annulments, and a further vote to which too few come."""
+"""Objections to a result, recounts, annulments, and a further vote to which too few come.
+
+The fixture `hall` is an election in which 41 representatives fill five seats: one head (主任) and four members (委员).
+A vote is valid if at least 28 take part. `nominate_seven` nominates 丁一 and 王二 for head, and 冯三, 刘四, 李五, 陈六
+and 黄七 for member. A ballot has one mark for each, in that order: "o" is a vote in favour and "-" a blank.
+
+`conclude` puts the winners in office. `hall.how` holds the arguments that the actions take: `number`, `by` and `now`.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +30,7 @@ from tests.apps.election.election_setup import FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button
 
-# The first two marks are those of 丁一 and 王二, who stand for head; "o" is a vote in favour.
+# A winner needs 21 of the 41 ballots. Both lists elect 冯三, 刘四, 李五 and 陈六 as members.
 DING_WINS = ["o-oooo-"] * 21 + ["-ooooo-"] * 20
 WANG_WINS = ["o-oooo-"] * 20 + ["-ooooo-"] * 21
 
@@ -138,11 +145,12 @@ def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkey
         sent_texts.extend([text] * len(people))
 
     monkeypatch.setattr(audience, "notify_recipients", record_notifications)
+    # `hall` keeps no running clock, so each of its copies of the time is moved on. All that follows happens on `day`.
     hall.now += timedelta(days=days)
     hall.how["now"] = hall.now
+    day = hall.today + timedelta(days=days)
     result_objections.annul_election(reason="查实贿选", **hall.how)
 
-    day = hall.today + timedelta(days=days)
     old_office.refresh_from_db()
     assert list_holder_titles(world, day) == [str(old_office)]
     expected_end = term["ends_on"] if days < 10 else None  # a term that has run out is restored without an end
@@ -168,10 +176,12 @@ def test_result_cannot_be_annulled_after_a_later_election(hall, world):
 
 
 def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vacant(hall, world):
+    # These ballots elect the head and three members. The last seat may stay vacant only after a further vote was tried.
     hall.nominate_seven().vote(FOUR_WIN)
     with pytest.raises(Refusal, match="请先另行选举"):
         hall.conclude(vacant=True)
 
+    # Only 12 of the 41 take a ballot, so the further vote is void as its count begins. It still counts as tried.
     hall.print_ballots().open(issued=12)
     ballot_boxes.begin_ballot_count(mixed=True, **hall.how)
     office = signed_in("office-1", "office", world.street)

@@ -1,5 +1,9 @@
 """The figures in the sentences that say why a vote is valid or void, and why a name is elected or not.
 
+The elections have 20 voters, of whom more than half must take part. In `build_ready_state`, candidates A and B stand
+for head, and W, C and D for two seats as members. `begin_count` prints the ballots and opens the box, and makes the
+vote void if its figures are faulty.
+
 A ballot paper is written with one character for each of its lines: "o" is a vote for, "-" a blank.
 """
 
@@ -24,11 +28,14 @@ from tests.apps.election.states import (
 
 
 def test_votes_are_numbered_without_the_recommendation():
+    # A party branch's election begins with a round that only recommends candidates. All five are then approved.
     state = hold_vote(build_ready_state("party"), ["o-oo-"])
     for key in "ABWCD":
         state = apply_entry(state, "candidate_checked", key=key)
 
-    state = print_ballots(begin_count(state, issued=15))
+    # A branch needs four fifths to take part, that is 16, so the first vote is void. Printing again begins the second.
+    state = begin_count(state, issued=15)
+    state = print_ballots(state)
 
     assert [result_text.format_vote_title(state, vote) for vote in state.votes] == [
         "民主推荐",
@@ -42,10 +49,12 @@ def test_votes_are_numbered_without_the_recommendation():
 @pytest.mark.parametrize(
     ("build_state", "expected_start"),
     [
+        # By default, those who take part are counted by the ballots returned.
         (
             lambda: begin_count(build_ready_state(), issued=14, returned=10),
             "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。",
         ),
+        # With `base="entitled"`, they are counted by who is present, which is everybody who was issued a ballot.
         (
             lambda: begin_count(build_ready_state(base="entitled"), issued=10, returned=7),
             "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。",
@@ -58,6 +67,7 @@ def test_votes_are_numbered_without_the_recommendation():
             lambda: apply_entry(print_ballots(build_ready_state()), "ballots_voided", reason="印错了"),
             "宣布作废：印错了",
         ),
+        # Without B and D, three candidates are left for three seats, and there must be more candidates than seats.
         (lambda: withdraw_candidates(print_ballots(build_ready_state()), "BD"), "有候选人退出，候选人数不足"),
     ],
 )
@@ -76,6 +86,7 @@ def test_more_issued_than_voters_is_said_before_the_count_begins():
 
 
 def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
+    # The first vote had 12 ballots and left one seat open. In the second, 13 ballots choose between C and D.
     state = hold_vote(build_state_with_open_seat(), ["o-"] * 13)
     first_vote, second_vote = state.votes
 
@@ -83,7 +94,9 @@ def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
     _turnout, second_majority = result_text.describe_valid_vote(state, second_vote)
 
     assert turnout.startswith("本次投票有效：20 人中至少需 11 人参加，即有选举权的人员过半数")
+    # A first vote needs more than half of its ballots: 7 of 12.
     assert first_majority.startswith("当选至少需 7 票：参加投票人员过半数赞成")
+    # A further vote needs a third of its ballots, rounded up: 5 of 13.
     assert second_majority.startswith("当选至少需 5 票：得票较多者再次投票")
 
 

@@ -1,4 +1,7 @@
-"""The calendar of an election on 20 December 2026, reckoned back from that day."""
+"""The calendar of an election on 20 December 2026, reckoned back from that day.
+
+The election is a village's unless "party" is given, which is that of a party branch.
+"""
 
 from __future__ import annotations
 
@@ -19,35 +22,47 @@ from tests.apps.election.states import (
 
 
 def build_state_with_objection():
+    """The voter list was posted on 25 November, five days early, and somebody has objected to it."""
     return apply_entry(post_notice(build_opened_state(), "list", "2026-11-25"), "list_objected", on="2026-11-26")
 
 
 def build_state_with_proxy(**figures):
+    """One voter has appointed a proxy. `figures` replace the election's default rules."""
     return apply_entry(build_opened_state(**figures), "proxy_changed", by=1, on="2026-12-01")
 
 
 @pytest.mark.parametrize(
     ("build_state", "title", "day"),
     [
+        # The voter list is due 20 days before the election, and the notice of election day 10 days before the list.
         (build_opened_state, "选举日公告", "2026-11-20"),
         (build_opened_state, "选民名单", "2026-11-30"),
+        # Objections may be made for 5 days after the list. With no objection, there are no rulings to post.
         (build_opened_state, "选民名单申诉截止", "2026-12-05"),
         (build_opened_state, "申诉处理结果", None),
+        # The candidates are announced 5 days before the election, and the notice of voting is due 3 days before.
         (build_opened_state, "候选人公告", "2026-12-15"),
         (build_opened_state, "投票公告", "2026-12-17"),
+        # Proxies may be appointed until `proxy_days` before, by default 1. With no proxy, there is no list of them.
         (build_opened_state, "委托投票办理截止", "2026-12-19"),
         (build_opened_state, "委托投票名单", None),
+        # The vote and its result fall on election day, and the handover is due 10 days later.
         (build_opened_state, "投票并当场计票", "2026-12-20"),
         (build_opened_state, "选举结果公告", "2026-12-20"),
         (build_opened_state, "工作移交截止", "2026-12-30"),
+        # Once the list is posted, the 5 days run from that day, 25 November. The rulings are due 3 days later.
         (build_state_with_objection, "选民名单申诉截止", "2026-11-30"),
         (build_state_with_objection, "申诉处理结果", "2026-12-03"),
+        # The list of proxies is posted on the eve of the election, however early appointing them ends.
         (build_state_with_proxy, "委托投票名单", "2026-12-19"),
         (lambda: build_state_with_proxy(proxy_days=5), "委托投票名单", "2026-12-19"),
         (lambda: build_state_with_proxy(proxy_days=5), "委托投票办理截止", "2026-12-15"),
+        # If they may still be appointed on election day, the list waits for that day.
         (lambda: build_state_with_proxy(proxy_days=0), "委托投票名单", "2026-12-20"),
+        # A branch posts its list only 3 days before, and the notice of election day 10 days before that.
         (lambda: build_opened_state("party"), "选举日公告", "2026-12-07"),
         (lambda: build_opened_state("party"), "选民名单", "2026-12-17"),
+        # It has no period for objections, no proxies and no handover.
         (lambda: build_opened_state("party"), "选民名单申诉截止", None),
         (lambda: build_opened_state("party"), "委托投票办理截止", None),
         (lambda: build_opened_state("party"), "工作移交截止", None),
@@ -80,8 +95,12 @@ def test_a_notice_is_named_as_missing_from_its_day(title, day_before, due):
 
 def test_no_notice_is_missing_once_a_box_is_open():
     with_ballots = print_ballots(build_ready_state())
+    # The notices of election day, of the candidates and of voting were never posted.
     assert len(schedule.list_overdue_notices(with_ballots, iso("2026-12-20"))) == 3
 
     with_open_box = open_box(seal_box(with_ballots), papers=(12, 0, 13, 12))  # issued, spoiled, left, returned
-    for state in (with_open_box, build_state_with_open_seat()):
-        assert schedule.list_overdue_notices(state, iso("2026-12-20")) == []
+    assert schedule.list_overdue_notices(with_open_box, iso("2026-12-20")) == []
+
+    # They do not come back when the box has been counted and a further vote is still to be held.
+    after_first_vote = build_state_with_open_seat()
+    assert schedule.list_overdue_notices(after_first_vote, iso("2026-12-20")) == []

@@ -1,4 +1,8 @@
-"""The workbench pages of an election: the next step, the lists and their exports."""
+"""The workbench pages of an election: the next step, the lists and their exports.
+
+A `Poll` drives an election through its actions. `register` registers twelve voters, named 选民00 to 选民11, and the
+fixture `town` is a `Poll` that has done so. A page offers the next step on its one filled (primary) button.
+"""
 
 from __future__ import annotations
 
@@ -55,9 +59,10 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
     poll.open(issued=12, seal="7")
 
     assert read_next_step() == "确认票数"
-    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)  # `mixed` confirms that the ballots were shuffled
 
     assert read_next_step() == "设置计票桌"
+    # A ballot has a mark for each of the seven candidates, "o" in favour and "-" blank. These fill all five seats.
     poll.count(["o-oooo-"] * 12)
 
     assert read_next_step() == "公布票数"

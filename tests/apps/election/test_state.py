@@ -1,4 +1,11 @@
-"""What follows from an election's entries: its phase, its open seats and its next deadline."""
+"""What follows from an election's entries: its phase, its open seats and its next deadline.
+
+Election day (`DAY`) is 20 December 2026. Twenty voters fill three seats, and more than half of them must take part.
+In `build_elected_state` the candidates A, W and C have won the seats; in `build_state_with_open_seat` only A and W.
+
+By default, the voter list is due 20 days before the election. Objections to it may be made for 5 days after it is
+posted, and each must be ruled on within 3 days. The handover is due 10 days after election day.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +33,7 @@ from tests.apps.election.states import (
 
 
 def build_state_with_objections(*days):
+    """Post the voter list, and record an objection on each of the days; they are numbered from 1 in that order."""
     state = post_notice(build_opened_state(), "list", "2026-11-30")
     for day in days:
         state = apply_entry(state, "list_objected", on=day)
@@ -59,9 +67,11 @@ def test_the_phase_and_the_open_seats_follow_from_the_entries(build_state, phase
         pytest.param(lambda: build_opened_state(list_days=25), "2026-11-25", id="or as the place says"),
         pytest.param(lambda: build_opened_state("party"), "2026-12-20", id="a branch posts no list"),
         pytest.param(build_state_with_objections, "2026-12-20", id="then comes election day"),
+        # The earlier objection is of 1 December, and its ruling is due 3 days later.
         pytest.param(
             lambda: build_state_with_objections("2026-12-04", "2026-12-01"), "2026-12-04", id="the oldest objection"
         ),
+        # With that one (number 2) ruled on, the objection of 4 December is left, again plus 3 days.
         pytest.param(
             lambda: apply_entry(
                 build_state_with_objections("2026-12-04", "2026-12-01"), "list_ruled", order=2, upheld=False
@@ -96,9 +106,9 @@ def test_objections_run_from_the_first_day_that_the_list_hung():
     state = post_notice(build_opened_state(), "day", "2026-11-01")
     state = post_notice(state, "list", "2026-11-30")
     state = post_notice(state, "list", "2026-12-10")
-    assert state.objections_until == iso("2026-12-05")
-    assert post_notice(state, "list", "2026-11-28").objections_until == iso("2026-12-03")
-    assert post_notice(build_opened_state("party"), "list").objections_until is None
+    assert state.objections_until == iso("2026-12-05")  # 30 November plus 5 days
+    assert post_notice(state, "list", "2026-11-28").objections_until == iso("2026-12-03")  # 28 November plus 5 days
+    assert post_notice(build_opened_state("party"), "list").objections_until is None  # a branch has no such period
 
 
 def test_a_fold_takes_every_entry_after_the_first_and_passes_over_others():

@@ -1,4 +1,9 @@
-"""The guards where offices begin, and the ways onto the ballot: 公推直选, nomination by vote, 自荐直选."""
+"""The guards where offices begin, and the ways onto the ballot: 公推直选, nomination by vote, 自荐直选.
+
+The fixture `hall` is an election in which 41 representatives fill five seats: one head and four members. `conclude`
+puts the winners in office. A ballot lists the candidates for head and then those for member, each in the stroke order
+of their names, which is: 丁一, 王二, 冯三, 刘四, 李五, 陈六, 黄七. Its marks are "o" in favour and "-" blank.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +43,10 @@ def build_write_in_ballot(marks, **names):
 
 
 def nominate_slate(hall, head):
-    """Nominate one person for the head's seat and five for the members' four."""
+    """Nominate one person for the head's seat and five for the members' four.
+
+    The marks "oooo--" then choose the head, 冯三, 刘四 and 李五, and leave one seat for a name that is written in.
+    """
     hall.nominate(head, "head")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         hall.nominate(name)
@@ -46,6 +54,7 @@ def nominate_slate(hall, head):
 
 
 def test_a_wife_who_is_written_in_gives_way_to_her_husband(hall, world):
+    """People at one door count as near relatives. If both win, the one with the higher post is elected."""
     add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)  # at his door
     nominate_slate(hall, head=world.li)
     hall.vote([build_write_in_ballot("oooo--", member="赵秀英")] * 41)
@@ -121,7 +130,8 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
         assert office.get(href).status_code == 200
         return href
 
-    # The recommendation is made on papers without names.
+    # The recommendation is made on papers without names. Only the branch's 5 members vote, but any resident may
+    # recommend, so 10 papers are issued in this round.
     assert poll.row.voters.count() == 5
     office.post(expect_next_step("确定推荐票"), {"printed": 12})
     letterhead = ElectionLetterhead(poll.file, link="", counting_url="", day=poll.today, day_code="")
@@ -141,6 +151,7 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     assert "丁一 · 书记 · 6 票" in office.get(expect_next_step("确定正式候选人")).text
     office.post(expect_next_step("确定正式候选人"), {"orders": [1, 2, 3, 4, 5], "checker": "街道党工委"})
     expect_next_step("确定选票")
+    # The ballot has 丁一 and 王二 for head, and 冯三, 刘四 and 李五 for member. 丁一, 冯三 and 刘四 are elected.
     poll.vote(["o-oo-"] * 5)
 
     # They take office only with an approval.
@@ -165,7 +176,8 @@ def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):
     poll.vote([build_write_in_ballot("", head="丁一", member="冯三 刘四"), build_write_in_ballot("", head="王二")])
     candidates.confirm_several_candidates(orders=[1, 2, 3, 4], checker="街道党工委", **poll.how)
 
-    # In the vote, all five write in an outsider for head; she becomes the fifth candidate.
+    # The ballot has 丁一 and 王二 for head, and 冯三 and 刘四 for member. All five voters choose the two members and
+    # write in an outsider for head; she becomes the fifth candidate.
     poll.vote([build_write_in_ballot("--oo", head=world.wang.name)] * 5)
     candidates.confirm_candidate_eligible(order=5, checker="街道党工委", **poll.how)
 

@@ -1,6 +1,8 @@
 """The register, objections, proxies, stations and mobile boxes.
 
 `register(hung=...)` registers twelve voters and posts their list that many days ago; with None it is not posted.
+They are named 选民00 to 选民11; `people` holds their records and `lines` the UUIDs of their lines in the register.
+The fixture `town` is an election (a `Poll`) of 桂花新村居委会 that has registered them and posted the list.
 """
 
 from __future__ import annotations
@@ -40,6 +42,7 @@ def record_proxy(poll, giver, holder):
 
 
 def test_nobody_is_on_two_registers(town, world):
+    """`register_voters` returns a message for each person whom it leaves out, and refuses if that is everybody."""
     other_poll = Poll(Group.objects.get(key="YX:committee"), "residents", days=30)
     for poll in (town, other_poll):
         with pytest.raises(Refusal, match=f"已列入桂花新村居委会换届选举（{town.number}）"):
@@ -111,7 +114,7 @@ def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     as_wang = poll.how | {"by": as_resident(world.wang)}
     voters.object_to_voter_list(person=world.wang, text="漏了我", **as_wang)
 
-    assert poll.file.row.due_on == poll.today + timedelta(days=3)
+    assert poll.file.row.due_on == poll.today + timedelta(days=3)  # an objection must be ruled on within 3 days
 
     with pytest.raises(Refusal, match="1 件申诉未处理"):
         poll.print_ballots()
@@ -122,6 +125,7 @@ def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
         poll.print_ballots()
 
     poll.post_notice("rulings").post_notice("list", photo=build_jpeg()).print_ballots()
+    # The posted list names voters, so its photo is not public.
     assert not gate.filter_visible(poll.row.thread.attachments.all(), ANONYMOUS, "read").exists()
 
     with pytest.raises(Refusal, match="尚未到选举日"):
@@ -189,6 +193,7 @@ def test_stations_and_a_mobile_box(town, world):
         ballot_boxes.begin_ballot_count(mixed=False, **town.how)
 
     ballot_boxes.begin_ballot_count(mixed=True, **town.how)
+    # A ballot has a mark for each of the seven candidates, "o" in favour and "-" blank. These fill all five seats.
     town.count(["o-oooo-"] * 12)
     results.announce_vote_result(**town.how)
     town.conclude()
