@@ -1,4 +1,18 @@
-"""Who may call each action of voice."""
+"""Who may call each action of voice.
+
+The assertions are in `s.do`. It first calls the action as other people, and checks that exactly those whom the
+action's line in the `who_may` table allows get through. Then it calls the action for real as `by`. `allowed` replaces
+the table's line for one call.
+
+In a line, a word with a dot is a permission, and any other name is a party: somebody whom `s.party` has given that
+name. Every party tries every later call, until the name is given to somebody else. "and" binds closer than "or", and
+the parties after "but not" are refused whatever permissions they hold. For example, "a.x and b.y or caller but not
+unit" admits the holder of both permissions and admits the caller, but never the unit. The party "other unit" is there
+from the start; it works for the water works, `s.world.water`.
+
+A voice is a resident's report, and its slip is the receipt that lets the holder act on it. A matter is opened from a
+voice, keeps its number, and is answered by a unit.
+"""
 
 from __future__ import annotations
 
@@ -95,8 +109,9 @@ def record_voice_at(s: Scene, place: Place) -> str:
 
 
 def record_voice_with_parties(s: Scene, speaker: Person | None = None) -> str:
-    """Record a voice and return its number; the parties `speaker` and `slip` become its speaker and its slip's
-    holder.
+    """Record a voice and return its number.
+
+    From now on the parties "speaker" and "slip" belong to this voice; the slip opens no earlier one.
     """
     number = record_voice(s, speaker).voice.thread.number
     s.party("speaker", speaker or s.world.wang)
@@ -105,7 +120,7 @@ def record_voice_with_parties(s: Scene, speaker: Person | None = None) -> str:
 
 
 def open_matter(s: Scene, speaker: Person | None = None) -> str:
-    """The number of a new matter that the property unit has to answer."""
+    """Return the number of a new matter that the property unit ("unit") has to answer; its voice is a new one too."""
     number = record_voice_with_parties(s, speaker)
     s.party("unit", s.world.unit)
     matters.open_matter(number=number, ask=s.world.property, by=s.worker, now=s.now, **WORDING)
@@ -303,7 +318,8 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     do(unit_actions.propose_commitment_date, due=day + timedelta(days=2), text="灯没到")
     do(matters.decide_extension_request, agreed=False, by=s.worker)
 
-    # A colleague who enters a request for the unit may not decide on it.
+    # A colleague who enters a request for the unit may not decide on it. As a party she belongs to no group, so that
+    # only having entered the request can be the cause of her refusal.
     unit_actions.propose_commitment_date(
         number=number, due=day + timedelta(days=2), text="来电话说灯没到", by=s.colleague, now=s.now
     )
@@ -345,6 +361,7 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     do(referrals.refer_matter_outside, number=referred_number, where="区城管局", due=day, by=s.worker)
 
     do(unit_actions.propose_matter_handover, number=returned_number, unit=s.world.water, text="是水管")
+    # "other unit" works for the water works, which is now asked to take over and so is no outsider any more.
     s.dismiss("other unit")
     do(
         unit_actions.accept_or_refuse_handover,
@@ -368,6 +385,7 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     }
 )
 def test_who_may_evaluate_a_matter(s: Scene) -> None:
+    # `number` is recorded last, so "speaker" (Wang) and "slip" belong to it, and not to Li's `other_number`.
     other_number = record_voice_with_parties(s, s.world.li)
     number = open_matter(s)
     callback = s.world.callback
@@ -376,6 +394,7 @@ def test_who_may_evaluate_a_matter(s: Scene) -> None:
         number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now
     )
 
+    # The worker recorded the voices. As a party she belongs to no group, so that nothing else can cause her refusal.
     s.party("recorder", replace(s.worker, groups=frozenset()))
     s.party("caller", callback)
     officer = s.person("物业经理")
@@ -477,8 +496,9 @@ def test_who_may_correct_voices_and_matters(s: Scene) -> None:
     finishing.finish_matter(
         number=matter_number, text="好了", photos=[], without_photo=True, by=s.world.unit, now=s.now
     )
-    do_on_matter(matter_corrections.correct_unit_report, report="delivered_0", text="换好了", reason="写错了")
-    do_on_matter(matter_corrections.take_back_unit_result, report="delivered_0", reason="报错了")
+    first_result = "delivered_0"  # a report is named by its verb and its position among those with that verb, from 0
+    do_on_matter(matter_corrections.correct_unit_report, report=first_result, text="换好了", reason="写错了")
+    do_on_matter(matter_corrections.take_back_unit_result, report=first_result, reason="报错了")
 
     do_on_matter(assistance.add_assisting_unit, unit=s.world.water, text="查水管")
     second_unit = s.party("second unit", s.world.water_unit)

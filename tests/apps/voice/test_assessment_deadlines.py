@@ -37,6 +37,7 @@ from tests.world import NOON, World, later
 WINDOW_ENDS = end_of_day(date(2026, 3, 9))  # seven days after the unit's report
 LATEST = end_of_day(date(2026, 6, 7))  # ninety days after that
 SECOND = timedelta(seconds=1)
+STILL_OPEN_KIND = "voice.kept_say"  # the notification that tells a speaker that a closed matter can still be assessed
 STILL_OPEN_NOTICE = "您反映的“3 幢楼道灯不亮”，{}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
 
 
@@ -124,6 +125,7 @@ def test_a_message_that_the_gateway_refused_starts_nothing(world, monkeypatch):
         refused_messages.append(message)
         raise ConnectionRefusedError
 
+    # Pretend that a gateway is set up, and let it fail. `delivery` imports the function by name, so it is patched too.
     for module in (backends, delivery):
         monkeypatch.setattr(module, "find_channel_backend", lambda _way: object())
     monkeypatch.setattr(backends, "send_through_backend", refuse)
@@ -131,6 +133,7 @@ def test_a_message_that_the_gateway_refused_starts_nothing(world, monkeypatch):
     Wish.objects.create(person=world.wang, way="email", address="a@example.org", set_at=NOON)
     (slip,) = report_done(world)
 
+    # The delivery is a background job. This stands in for the runner, which gives a job its clock and its steps.
     job_context = SimpleNamespace(now=lambda: later(hours=4), step=lambda **_at: nullcontext())
     delivery.deliver_notifications(job_context)
 
@@ -167,7 +170,7 @@ def test_speaker_who_declined_in_a_follow_up_call_is_not_asked_again(world):
     )
     close_evaluation_window()
 
-    assert not Notification.objects.filter(kind="voice.kept_say").exists()
+    assert not Notification.objects.filter(kind=STILL_OPEN_KIND).exists()
     assert not build_speaker_page(slip.voice, now=WINDOW_ENDS).may_judge
 
 
@@ -184,7 +187,7 @@ def test_speaker_with_two_voices_assesses_once(world):
     first_slip, second_slip = report_done(world, also=Speaker(person=world.wang))
     close_evaluation_window()
 
-    assert Notification.objects.filter(kind="voice.kept_say").count() == 1
+    assert Notification.objects.filter(kind=STILL_OPEN_KIND).count() == 1
 
     record_assessment(second_slip, later(days=10))
     assert not any("仍可评价" in text for text in list_pending_texts(world.wang, later(days=10)))
@@ -199,7 +202,7 @@ def test_late_rejection_reopens_a_matter_that_a_neighbour_called_solved(world):
     close_evaluation_window()
 
     assert Matter.objects.get().outcome == "solved"
-    assert [notification.person for notification in Notification.objects.filter(kind="voice.kept_say")] == [world.wang]
+    assert [notification.person for notification in Notification.objects.filter(kind=STILL_OPEN_KIND)] == [world.wang]
 
     matter = record_assessment(wang_slip, later(days=12), solved=False)
     first_round = matter.rounds.get(number=1)

@@ -1,4 +1,17 @@
-"""Bad input through every channel: the refusal is clear, typed text is kept, and a flood is shown as one row."""
+"""Bad input through every channel: the refusal is clear, typed text is kept, and a flood is shown as one row.
+
+A `Door` drives one way in which a report (a `Voice`) can arrive, such as the counter's form, the public form or the
+API. `door.say(words, name)` submits one. The answer's `taken` says whether it was accepted, and `said` is the page or
+message that came back. A door also describes its channel:
+
+- `longest`: the maximum length, as the refusal names it
+- `gives_back`: whether a refusal repeats the typed words
+- `lead`: what Mulin stores in front of the words; mostly nothing
+- `has_name`: whether the sender's name is asked for
+- `asks_back`: whether a person is there to be asked again, and not a program or a file
+- `bound`: the dotted path of the constant that limits one sender's submissions, or "" if there is no limit
+- `refused`: the words that refuse a sender who is over that limit
+"""
 
 from __future__ import annotations
 
@@ -20,6 +33,7 @@ PHONE_NUMBER = "138 0000 1234"
 LONG = "楼道灯不亮" * 10_000
 BROKEN = "\x00楼道灯\ud83d坏了\x00"
 FLOOD_SIZE = 6
+STACK_SIZE = 40  # more than the 30 a day that one resident may really send
 SENDER_LIMIT = 4
 
 
@@ -90,12 +104,14 @@ def test_unstorable_characters_are_dropped(door: Door) -> None:
 
 def test_flood_is_limited_per_sender_and_collapsed_into_one_row(door: Door, monkeypatch: pytest.MonkeyPatch) -> None:
     """A thousand in a minute, at the size of a test; staff who record for others are never limited."""
-    if door.bound:
+    has_sender_limit = bool(door.bound)
+    if has_sender_limit:
         monkeypatch.setattr(door.bound, SENDER_LIMIT)
 
-    sent_count = 40 if isinstance(door, Stack) else FLOOD_SIZE
+    # `Stack` is the form on which a worker types in a whole pile of paper notes.
+    sent_count = STACK_SIZE if isinstance(door, Stack) else FLOOD_SIZE
     answers = [door.say("楼下垃圾站太臭了") for _ in range(sent_count)]
-    accepted_count = SENDER_LIMIT if door.bound else sent_count
+    accepted_count = SENDER_LIMIT if has_sender_limit else sent_count
 
     assert all(answer.taken is True for answer in answers[:accepted_count])
     for refusal in answers[accepted_count:]:
@@ -104,6 +120,7 @@ def test_flood_is_limited_per_sender_and_collapsed_into_one_row(door: Door, monk
         if "textarea" in refusal.said:
             assert "楼下垃圾站太臭了" in html.unescape(refusal.said)
 
+    # The worker's list keeps one row for voices with identical words, and its `same` says how many there are.
     collapsed_voices = voices.collapse_identical_voices(voices.list_unhandled_voices(door.world.worker))
     assert list(collapsed_voices.values_list("same", flat=True)) == [accepted_count]
     assert list(checks.run_integrity_checks()) == []

@@ -54,6 +54,7 @@ def test_ticked_identical_voices_are_answered_together_and_the_sentence_is_saved
     strangers_page = stranger.post(f"{VOICES}?do=answer", {"n": ticked_numbers, "text": "不管"}, follow=True)
     assert "请先勾选" in strangers_page.text
 
+    # `from` is the query of the list to return to. "due" is an older name of the column, which is still understood.
     response = worker.post(
         f"{VOICES}?do=answer&from=sort%3Ddue", {"n": ticked_numbers, "text": "下午来水。", "keep": "on"}
     )
@@ -124,7 +125,9 @@ def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) 
         rows = worker.get(MATTERS, {"sort": sort}).context["table_rows"]
         assert [row.key for row in rows] == order
 
-    voice_y, voice_x, voice_z = record_voices(world, "y", "x😀𠮷\n\t#[" + "很长" * 400, "z")
+    # This voice is exported and printed below, so its text is awkward: rare characters, markup and a great length.
+    awkward_text = "x😀𠮷\n\t#[" + "很长" * 400
+    voice_y, voice_x, voice_z = record_voices(world, "y", awkward_text, "z")
     for sort, order in (("words", [voice_x, voice_y, voice_z]), ("-number", [voice_z, voice_x, voice_y])):
         rows = worker.get(VOICES, {"sort": sort}).context["table_rows"]
         assert [row.key for row in rows] == order
@@ -137,6 +140,7 @@ def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) 
         printout = worker.get(url, {"n": ticked_number, "do": "print"})
         assert printout.content.startswith(b"%PDF")
 
+    # By default a voice's slip (its receipt) is issued when it is recorded, so `voice_x` has one already.
     (unprinted_number,) = record_voices(world, "w", with_slip=False)
     slips_page = worker.get(VOICES, {"n": [voice_x, unprinted_number], "do": "slips"})
     assert slips_page.context["to_print"] == [unprinted_number]

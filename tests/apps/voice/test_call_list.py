@@ -1,4 +1,9 @@
-"""Follow-up calls: the phone number and the questions on one page, and each attempt's outcome in the list."""
+"""Follow-up calls: the phone number and the questions on one page, and each attempt's outcome in the list.
+
+`town.first` and `town.second` are the numbers of two residents' reports. Both belong to one matter that was reported
+done, so both residents are to be called. The posted field `rung` is the outcome of a call that gave no evaluation:
+"declined", or "later" for any other. "later" without a time to call again means that nobody answered (未接通).
+"""
 
 from __future__ import annotations
 
@@ -59,6 +64,7 @@ def test_phone_number_is_shown_with_the_questions(town: Town, caller: Client) ->
 
 
 def test_tries_are_counted_once_and_order_the_list(town: Town, caller: Client, time_machine) -> None:
+    """The order is: call-backs that are due, the ordinary calls by fewest tries, later call-backs, and refusals."""
     for _press in range(2):
         status = post_call_attempt(caller, town.first, key="a" * 32)
         assert status == 302
@@ -94,6 +100,7 @@ def test_attempts_are_counted_per_round(town: Town, caller: Client) -> None:
 def test_calling_in_turn_opens_the_next_number_and_lists_each_outcome(town: Town, caller: Client) -> None:
     assert caller.get("/desk/calls/").context["first"].thread.number == town.first
 
+    # back=next is carried through the forms, and leads from each saved call straight on to the next number.
     phone_page = caller.post(f"/desk/phone/{town.first}/", {"back": "next"})
     assert 'name="back" value="next"' in phone_page.text
 

@@ -33,6 +33,10 @@ def build_intake_fields(world: World, **more: str) -> dict[str, str]:
 
 
 def test_caller_leaves_a_number_and_is_called_back(world: World) -> None:
+    """`speaker.phone` is the number in a resident's record, and `speaker_phone` one left with this voice alone.
+
+    `telephone` is the number to call: `speaker_phone` if there is one, and otherwise the record's.
+    """
     client = signed_in("gh-worker", "worker", world.gh)
 
     refused_response = client.post("/desk/say/", build_intake_fields(world, phone="晚上打"))
@@ -94,6 +98,7 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
 def test_stranger_is_warned_that_joining_gives_no_right_to_assess(world: World) -> None:
     number = record_sample_voice(world, "三楼的楼道灯坏了").voice.thread.number
     open_sample_matter(world, number, title="三楼的楼道灯不亮")
+    # The receipt page looks for similar matters in an index that `keeper` holds in memory. Start from a current one.
     keeper.replace_snapshot(build_full_similarity_index(to_local_date(timezone.now())))
     fields = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint"}
     for key, client, warned in (("stranger", Client(), True), ("card", sign_in_by_card(world.li), False)):
@@ -106,7 +111,8 @@ def test_stranger_is_warned_that_joining_gives_no_right_to_assess(world: World) 
 
         voice = Voice.objects.latest("pk")
         client.post(reverse("voice:me_too", args=[voice.thread.number]), {"number": number})
-        assert voice.links.get().judges is not warned
+        may_assess = voice.links.get().judges
+        assert may_assess is (not warned)
 
 
 def test_voice_that_cannot_join_is_still_recorded(world: World) -> None:
@@ -126,6 +132,8 @@ def test_voice_that_cannot_join_is_still_recorded(world: World) -> None:
 
 
 def test_neighbours_behind_one_address_are_all_heard(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    # All test clients share one IP address. For senders who are not signed in, `DAILY_LIMIT` counts only the same words
+    # from that address, so one flood does not silence the neighbours. `DAILY_LIMIT_PER_IP` counts all its voices.
     monkeypatch.setattr("mulin.apps.voice.views.rate_limit.DAILY_LIMIT", 2)
     monkeypatch.setattr("mulin.apps.voice.views.rate_limit.DAILY_LIMIT_PER_IP", 6)
     fields = {"community": world.gh.pk, "kind": "complaint"}

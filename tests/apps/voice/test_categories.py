@@ -196,6 +196,7 @@ def test_old_versions_lose_their_model_data_but_keep_their_figures(world: World)
         run_training_job(later(days=day))
     versions = Learnt.objects.order_by("version").values_list("version", "forgotten_at")
 
+    # `VERSIONS_KEPT` is 5, so 8 versions were trained. The one in use and the 5 newest of the others keep their data.
     assert [version for version, forgotten_at in versions if forgotten_at is None] == [3, 4, 5, 6, 7, 8]
 
 
@@ -203,6 +204,7 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
     for module in ("training", "model"):
         monkeypatch.setattr(f"mulin.engines.text.{module}.MIN_EXAMPLES_TO_MEASURE", 20)
 
+    # Every text gets the same ending, which makes it longer and gives no hint of its category.
     padding = "，已经说过好几回了，请社区早点来看一看，老人孩子都不方便，等你们的回音，谢谢大家帮忙。"
     for matter in create_training_matters(world):
         words = matter.thread.voice.words
@@ -213,6 +215,7 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
     classifier = Learnt.objects.get()
     confusion_matrix = classifier_training.parse_confusion_matrix(classifier)
 
+    # `measured` is the number of examples on which the quality figures were taken.
     assert classifier.measured == sum(confusion_matrix.values()) == 24
     right_count = sum(count for (truth, prediction), count in confusion_matrix.items() if truth == prediction)
     assert classifier.right == round(1000 * right_count / 24)  # per mille
@@ -220,8 +223,12 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
     page = signed_in("office-1", "office", world.street).get("/desk/categories/").content.decode()
     assert classifier.right_share in page
     assert "24 件未参与训练的事项" in page
-    assert (classifier.sure, classifier.margin) == (0, None), "so few are measured, and nothing is chosen beforehand"
     assert "启用此版本" not in page
+
+    # A suggestion is sure if it leads the next one by `margin`, and `sure` is the share of those. With fewer than 200
+    # examples no margin is set, so no suggestion is ever sure.
+    assert classifier.margin is None
+    assert classifier.sure == 0
 
 
 def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readable(world: World) -> None:
@@ -249,15 +256,17 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
     def list_codes_on(day: date) -> list[str]:
         return [listed.code for listed in category_queries.list_categories_on_date(day)]
 
+    # The list goes by `order`, and the two edited categories have 5, so the first two defaults stay in front.
     assert list_codes_on(date(2026, 3, 3))[:2] == ["shared", "utilities"]
     assert "pets" in list_codes_on(date(2026, 3, 2))
     assert "culture" not in list_codes_on(date(2026, 3, 4))
     assert category_queries.get_category_name("culture") == "文体"
+    # This asks the real clock, which is past March 2026.
     assert "culture" not in category_queries.get_current_category_names()
 
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
     assert "文体" in page
-    assert Category.objects.filter(code="culture").count() == 2
+    assert Category.objects.filter(code="culture").count() == 2  # a change on a later day adds a row
 
 
 def test_category_pages_validate_input_and_are_only_for_the_office(world: World) -> None:
