@@ -1,4 +1,18 @@
-"""Who sees remembered forms, fills and collections."""
+"""Who sees remembered forms, fills and collections.
+
+A `Fill` is one filling-in of a form, and a `RememberedForm` a form's saved setup. A `Collection` is a form that the
+office sends to the communities, and an `Answer` is one community's reply to it.
+
+The test functions hold no assertions: each creates rows and returns them by name. `access_table` then puts every
+question of its table about every row to each role of `town`. A heading asks questions; each line under it names a row,
+or "any other" for the rest, and then exactly the roles that must get a yes.
+
+    visible: list read    Does `gate.filter_visible` keep the row, for the purpose "list" and for "read"?
+    may: change           Does `gate.has_permission` allow the viewer to "change" the row?
+
+A bar joins headings that have the same answers. Rows lie "here", in the community of `worker` and `secretary`, unless
+they are put `there`, where `other_worker` and `other_secretary` work. `office` serves the whole street.
+"""
 
 from mulin.apps.sheets.models import Answer, Collection, Fill, RememberedForm
 from tests.access.tables import access_table
@@ -14,7 +28,7 @@ from tests.access.town import NOW
         saved by the worker     worker office
     """,
 )
-def test_remembered_form(town):
+def test_all_staff_read_a_remembered_form_but_only_its_saver_and_the_office_forget_it(town):
     return {"saved by the worker": town.make(RememberedForm, saved_by=town.ref("worker"))}
 
 
@@ -24,17 +38,17 @@ def test_remembered_form(town):
     visible: list read | may: read
         draft                   worker
         done                    worker secretary office
-        of who has left         NOBODY
+        by a former worker      NOBODY
     may: change
-        of who has left         NOBODY
+        by a former worker      NOBODY
         any other               worker
     """,
 )
-def test_fill(town):
+def test_a_fill_is_private_until_it_is_done_and_is_changed_only_by_its_maker(town):
     return {
         "draft": town.make(Fill, made_by=town.ref("worker")),
         "done": town.make(Fill, made_by=town.ref("worker"), done_at=NOW),
-        "of who has left": town.make(Fill, made_by=town.ref("former_worker")),
+        "by a former worker": town.make(Fill, made_by=town.ref("former_worker")),
     }
 
 
@@ -45,7 +59,7 @@ def test_fill(town):
         of the street           office
     """,
 )
-def test_collection(town):
+def test_only_the_office_sees_and_steers_a_collection(town):
     return {"of the street": town.make(Collection, place_path=town.street.path)}
 
 
@@ -57,5 +71,5 @@ def test_collection(town):
         there                   other_worker other_secretary office
     """,
 )
-def test_answer(town):
+def test_an_answer_is_seen_and_given_by_the_staff_of_its_community_and_the_office(town):
     return {"here": town.make(Answer), "there": town.make(Answer, place=town.there)}

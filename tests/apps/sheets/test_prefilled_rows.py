@@ -1,5 +1,13 @@
-"""Sheets that come with rows: matching each row to a person, filling gaps, showing differences, and storing the
-file.
+"""Sheets that come with rows: matching each row to a person, filling gaps, showing differences, and storing the file.
+
+`worker.do(name, ...)` sends the form of that action on the open fill's page. The residents that matter here, by their
+keys in `roll`, with the last digits of their phone numbers 138000000__:
+
+    shen91  沈桂英  01  gets 低保        shen68  沈桂英  07
+    lu      陆阿根  02                   jiang   蒋宝林  08
+    gu      顾秀珍  03
+
+周德明, 吴月娥 and 周建华 also get 低保, the minimum living allowance.
 """
 
 from __future__ import annotations
@@ -22,7 +30,6 @@ from mulin.core.records import retention
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
 from tests.browsers import signed_in
 
-# The people are those of `tests.sample_residents`; their phone numbers end with their position in that table.
 CHECK = build_sheet(
     "待遇人员核对表",
     "姓名 身份证号 电话 核对结果",
@@ -39,6 +46,11 @@ CHECK = build_sheet(
     lists={"D": "在本社区居住,已迁出,查无此人"},
     note="统计到2026年6月30日。",
 )
+
+
+def map_phones_by_row(desk: Desk) -> dict[int, str]:
+    """Download the filled `CHECK` and return its phone numbers by row number; the first resident is in row 3."""
+    return dict(enumerate(list_phones(desk), start=3))
 
 
 def list_phones(desk: Desk) -> list[str]:
@@ -60,7 +72,11 @@ def test_only_empty_cells_of_certainly_matched_rows_are_filled(worker):
         "第 4 行 电话 表中：139****0000；档案：138****0002",
     ):
         assert message in page
-    assert list_phones(worker) == ["13800000007", "13900000000", "_", "_", "_", "_", "_", "_", "_"]
+    assert map_phones_by_row(worker) == {
+        3: "13800000007",  # filled in for `shen68`
+        4: "13900000000",  # as it came
+        **dict.fromkeys(range(5, 12), "_"),
+    }
 
 
 def test_workers_answers_resolve_unmatched_rows(worker, roll):
@@ -71,9 +87,15 @@ def test_workers_answers_resolve_unmatched_rows(worker, roll):
     page = worker.do("rows", **answers)
 
     assert "第 7 行 周德明 档案中无此人" in page
-    assert list_phones(worker) == ["13800000007", "13900000000", "_", "13800000003", "_", "13800000001", "_", "_", "_"]
-    filled_rows = read_rows(worker.download())
-    assert filled_rows[2] == "钱福生 990101194909099911 _ 查无此人"
+    assert map_phones_by_row(worker) == {
+        3: "13800000007",
+        4: "13900000000",
+        6: "13800000003",  # `gu`
+        8: "13800000001",  # `shen91`
+        **dict.fromkeys((5, 7, 9, 10, 11), "_"),
+    }
+    _row_3, _row_4, row_5, *_later_rows = read_rows(worker.download())
+    assert row_5 == "钱福生 990101194909099911 _ 查无此人"
 
     # A resident of another community cannot be chosen.
     response = worker.post("rows", row_8=roll["xu"].uuid)
@@ -96,12 +118,14 @@ def test_last_months_rows_are_compared_or_replaced(worker):
 
     assert "符合条件但未列入 共 3 人 周德明 吴月娥 周建华 已列入但不符合条件 共 1 人 顾秀珍" in page
 
+    # The action "who" says whom the sheet lists. Here today's recipients replace the rows that it came with.
     worker.do("who", replace_rows="on")
     names = [row.split()[1] for row in read_rows(worker.download())]
     assert names == ["沈桂英", "周德明", "吴月娥", "周建华"]
 
+    # The form is remembered without last month's people: either no row is left, or only the serial numbers are.
     remembered_rows = read_rows(bytes(RememberedForm.objects.get().blank))
-    assert remembered_rows in ([], ["1 _ _", "2 _ _"])  # none of last month's people
+    assert remembered_rows in ([], ["1 _ _", "2 _ _"])
 
 
 def test_a_file_with_people_opens_only_in_its_browser_and_goes_after_a_day(worker, world):
@@ -122,6 +146,7 @@ def test_a_file_with_people_opens_only_in_its_browser_and_goes_after_a_day(worke
     assert "该文件已无法打开" in other_browser.read()
     response = other_browser.client.post(worker.url, {"do": "download", "recipient": "某", "purpose": "某"})
     assert response.status_code == 200
+    # Every download of residents' data logs a `Handover`. The only one is that of the download above.
     assert Handover.objects.count() == 1
 
     # Later only the number of rows is left.

@@ -107,7 +107,7 @@ def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, e
         ("低保户数", ("mark.dibao:yes", True)),
         ("其中：男", ("sex:male", None)),
         ("党员数", ("party:yes", None)),
-        ("老人数", ("age:60..", None)),
+        ("老人数", ("age:60..", None)),  # read as 老人 and 数, so without 人数
         ("男女比例", None),
         ("老年人占比", None),
         ("低保金额", None),
@@ -116,7 +116,10 @@ def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, e
     ],
 )
 def test_count_label_is_parsed_into_conditions(catalogue, label, expected):
-    """`expected` is the conditions and whether households are counted, or None for a label that is not understood."""
+    """`expected` is the conditions and `households`, or None for a label that is not understood.
+
+    `households` is True if the label counts households (户数), False if people (人数), and None if it does not say.
+    """
     parsed_label = labels.parse_count_table_label(label, labels.build_condition_vocabulary(catalogue))
     summary = None
     if parsed_label is not None:
@@ -132,6 +135,7 @@ def test_count_label_is_parsed_into_conditions(catalogue, label, expected):
         (Word("汉族", ("汉",)), {"choices": ("汉族(01)", "其他(99)")}, ("汉族(01)", True)),
         (Word("第1网格"), {"choices": ("第一网格", "第二网格")}, ("第一网格", True)),
         (Word("二级"), {"choices": ("1级", "2级")}, ("2级", True)),
+        # The records say only "son", so a narrower spelling such as 长子 (eldest son) is never written.
         (Word("子", ("长子", "次子")), {"choices": ("长子", "次子")}, (None, True)),
         (Word("子", ("儿子", "长子")), {"choices": ("长子", "长女")}, (None, True)),
         (Word("女"), {"example": "2-女"}, ("2-女", True)),
@@ -141,7 +145,10 @@ def test_count_label_is_parsed_into_conditions(catalogue, label, expected):
     ],
 )
 def test_value_is_spelled_as_the_column_asks(value, column, expected):
-    """`expected` is the value as it is written, and whether the worker is asked about it."""
+    """`expected` is the value as it is written, and whether the worker is asked about it.
+
+    A `Word` is a value as the records spell it, followed by other spellings that forms use for it.
+    """
     spelling = value_formats.format_value_for_form_field(value, build_slot("某列", **column), SlotAssignment())
     assert (spelling.value, spelling.needs_confirmation) == expected
 
@@ -149,19 +156,24 @@ def test_value_is_spelled_as_the_column_asks(value, column, expected):
 @pytest.mark.parametrize(
     ("named", "last", "expected"),
     [
-        ("", "", "08-03"),
-        ("06-30", "", "06-30"),
-        ("06-30", "06-30 08-01", "06-30"),
-        ("06-30", "06-30 07-02", "07-31"),
-        ("05-31", "06-30 07-02", "07-31"),
-        ("07-15", "06-30 07-02", "07-15"),
-        ("12-31", "12-31 07-02", "12-31"),
-        ("", "06-25 07-02", "07-25"),
-        ("", "06-18 06-18", "08-03"),
+        ("", "", "08-03"),  # nothing to go by: today
+        ("06-30", "", "06-30"),  # the first fill takes the form's day
+        ("06-30", "06-30 08-01", "06-30"),  # last done two days ago, so no month has passed
+        ("06-30", "06-30 07-02", "07-31"),  # last done a month ago, and a month's end stays a month's end
+        ("05-31", "06-30 07-02", "07-31"),  # the form's day is older still
+        ("07-15", "06-30 07-02", "07-15"),  # the form names a newer day
+        ("12-31", "12-31 07-02", "12-31"),  # the form's day is yet to come
+        ("", "06-25 07-02", "07-25"),  # 25 June + one month
+        ("", "06-18 06-18", "08-03"),  # the last fill counted to the day on which it was done, so this one does too
     ],
 )
 def test_reference_date_proposed_on_3_august(named, last, expected):
-    """`last` is the day that the last fill counted to, and the day it was done."""
+    """The reference date is the day to which a form counts. All days are month and day of 2026.
+
+    `named` is the day printed on the form. `last` is the last fill's reference date, and the day on which it was done.
+    The form's day applies unless it is past and no later than that reference date. Otherwise the reference date moves
+    on by the months since the last fill was done.
+    """
 
     def read(text: str) -> date:
         return date.fromisoformat(f"2026-{text}")

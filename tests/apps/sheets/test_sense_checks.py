@@ -1,4 +1,11 @@
-"""A filled file is checked for plausibility before download, and the worker is asked about what is not understood."""
+"""A filled file is checked for plausibility before download, and the worker is asked about what is not understood.
+
+On the day that the note `JUNE` names, the community has 10 residents: 5 men and 5 women, and 5 aged 80 or more. Two
+live alone (独居), both named 沈桂英. Four get the allowance 低保: 2 men and 2 women, and 3 aged 80 or more. The only
+disabled resident is 吴月娥, who gets 低保 and lives in a household of three, whose head is 周德明.
+
+In rows, _ is an empty cell. 其中 means "of whom".
+"""
 
 from __future__ import annotations
 
@@ -22,8 +29,8 @@ pytestmark = pytest.mark.once
         (["社区 低保人数 其中：男 女 独居人数"], [], "桂花新村社区 4 2 2 2"),
         (["社区 总人口 男 女 低保人数 男 女"], [], "桂花新村社区 10 5 5 4 2 2"),
         (["社区 低保人数 其中 _", "_ _ 男 女"], ["A2:A3", "B2:B3", "C2:D2"], "桂花新村社区 4 2 2"),
-        (["社区 空巢老人数 其中：女 低保人数"], [], "桂花新村社区 _ _ 4"),
-        (["社区 低保人数 女"], [], "桂花新村社区 4 _"),
+        (["社区 空巢老人数 其中：女 低保人数"], [], "桂花新村社区 _ _ 4"),  # the records do not know who is 空巢
+        (["社区 低保人数 女"], [], "桂花新村社区 4 _"),  # without 其中 or a 男 beside it, 女 is not read as a part
     ],
 )
 def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges, figures):
@@ -96,7 +103,7 @@ def test_a_name_of_another_sheet_does_not_hide_the_drop_down(worker):
 
 def test_a_members_details_do_not_stand_beside_the_heads_name(worker):
     worker.upload(build_sheet("残疾人名单", "户主姓名 性别", note=JUNE))
-    page = worker.do("layout", mode="people")
+    page = worker.do("layout", mode="people")  # a row stands for a person, not for a household
 
     assert "性别：该列紧邻户主姓名，但对应的不是户主，未填写（吴月娥）" in page
     assert read_rows(worker.download()) == ["周德明 _"]
@@ -126,14 +133,20 @@ def test_a_form_left_empty_is_not_called_filled(worker):
 @pytest.mark.parametrize(
     ("headings", "row", "guess"),
     [
+        # The records have no employer (工作单位).
         ("姓名 工作单位 家庭住址 性别", "吴月娥 _ 桂花北院2幢201 女", ""),
         ("会员姓名 所属楼栋 行政村（社区）名称 是否享受低保待遇", "吴月娥 2幢 桂花新村社区 是", ""),
+        # Two kinds of people are named. The first is guessed to be the resident, and the second stays empty.
         ("残疾军人姓名 残疾军人性别 烈士姓名 烈士性别", "吴月娥 女 _ _", "残疾军人姓名 → 姓名"),
+        # A column after those of another person (her sponsor, her mother) is only guessed to be the resident's.
         ("姓名 入党介绍人 手机号码", "吴月娥 _ 13800000005", "手机号码 → 电话"),
         ("姓名 母亲姓名 母亲电话 家庭住址", "吴月娥 _ _ 桂花北院2幢201", "家庭住址 → 现住址"),
+        # Vague headings are guessed to be the date of birth, and her marks.
         ("姓名 年龄 年 月 日", "吴月娥 83 1943 1 20", "年 → 出生日期"),
         ("姓名 人员类型", "吴月娥 低保、残疾", "人员类型 → 标签"),
+        # Of the last three, only the size of the household is recognised.
         ("姓名 救助类别 家庭人口 60岁（含）以上", "吴月娥 _ 3 _", ""),
+        # The person who is helped (帮扶对象) is somebody else.
         ("党员姓名 帮扶对象姓名 对象电话", "吴月娥 _ _", ""),
     ],
 )
@@ -145,6 +158,7 @@ def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, h
         assert guess in page
     else:
         assert "无法确定" not in page
+    # `page` was read before the download. Downloading confirms the guesses, so the question is gone now.
     assert "无法确定" not in worker.read()
 
 

@@ -1,4 +1,12 @@
-"""Tables in Word files, forms for whole households, and workbooks of several sheets."""
+"""Tables in Word files, forms for whole households, and workbooks of several sheets.
+
+`JUNE` is a note that makes a form count to 30 June 2026. The community then has 10 residents. Two live alone (独居),
+both named 沈桂英. Four in two households get the allowance 低保: one of those two, and 周德明 with his wife 吴月娥 and
+their son 周建华. 吴月娥 is the only disabled resident, and 陆阿根 the first of the veterans.
+
+`build_workbook` has four sheets: the lists 独居 and 残疾 (disabled), the table 汇总, which counts 低保 and 独居, and
+the list 空巢 (empty nest), which the records cannot answer.
+"""
 
 from __future__ import annotations
 
@@ -58,6 +66,7 @@ def test_labels_with_a_blank_beside_each_are_counted(worker):
     assert "无法识别以下栏目的统计对象，已留空：老年人(失能)" in page
     assert read_document_rows(worker.download()) == expected
 
+    # The download has made Mulin remember the form. Its preview then says whom the remembered 其中：女 counts.
     second_page = worker.upload(document, "情况表.docx")
     assert "低保：是；性别：女" in second_page
 
@@ -123,7 +132,7 @@ def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
 
     rows = [[1, "沈桂英", "桂花新村社区"], [1, "吴月娥", "女"], ["桂花新村社区", 4, 2], [1, "陆阿根", "男"]]
     assert read_first_rows(worker.download()) == rows
-    assert Handover.objects.count() == 3
+    assert Handover.objects.count() == 3  # one is logged for each list of people, and none for the counts
 
     worker.follow(worker.press("再次填写", "/desk/sheets/"))
     response = worker.press("下载填好的表")
@@ -132,10 +141,17 @@ def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
 
 def test_a_sheet_can_be_left_out(worker):
     worker.upload(build_workbook())
-    worker.do("sheets", sheets=["汇总"])
+    worker.do("sheets", sheets=["汇总"])  # the sheets to fill besides the first
 
+    sheet_names = ("独居", "残疾", "汇总", "空巢")
     second_cells = [row[1] for row in read_first_rows(worker.download())]
-    assert second_cells == ["沈桂英", None, 4, None]
+    assert dict(zip(sheet_names, second_cells, strict=True)) == {
+        "独居": "沈桂英",
+        "残疾": None,
+        "汇总": 4,
+        "空巢": None,
+    }
+    # The number in the address counts only the sheets that are filled, which are two.
     assert worker.client.get(f"{worker.url}3/").status_code == 404
 
 

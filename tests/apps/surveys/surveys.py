@@ -116,13 +116,16 @@ def list_invitation_codes(survey: Survey) -> list[str]:
 
 
 def publish_small_survey(place: Place, by: Viewer) -> Survey:
-    """A second survey, answered by twelve households, closed and published."""
+    """Publish the survey of `close_small_survey`, whose conditions apply here too."""
     survey = close_small_survey(place, by)
     return lifecycle.publish_survey_results(number=survey.thread.number, by=by, now=later(days=4))
 
 
 def close_small_survey(place: Place, by: Viewer) -> Survey:
-    """A second survey, answered by twelve households and closed, but not yet published."""
+    """A survey that twelve households answered, closed but not yet published.
+
+    Call it after `create_households` and `open_sampled_survey`: its draw needs their households and daily checksum.
+    """
     survey = prepare_survey(place, by)
     number = survey.thread.number
     sampling.announce_sampling_method(number=number, seed="又一句", total=12, fixed=False, by=by, now=NOON)
@@ -139,17 +142,20 @@ def close_small_survey(place: Place, by: Viewer) -> Survey:
 
 
 def _build_filled_form(turn: int, ages: Sequence[str]) -> FilledForm:
-    """Answer `QUESTIONS` and `LONG`. The remainders of `turn` only spread the answers, the same way in every run."""
+    """Answer `QUESTIONS` and `LONG`; answers to questions that a survey lacks are ignored when they are recorded.
+
+    The remainders of `turn` only spread the answers, the same way in every run. Options are numbered from 1.
+    """
     return FilledForm(
         age=ages[turn * turn % 4],
         values={
-            "q1": [turn % 5 // 2 + 1],
-            "q2": [1, 2 + turn % 3],
-            "q3": [1 + turn % 5],
-            "q4": [turn % 4],
-            "q5": [1 + turn % 3],
-            "q8": [1, 2] if turn % 3 else [2, 3],
-            "q9": [1, 1 + turn % 2],
+            "q1": [turn % 5 // 2 + 1],  # the chosen option
+            "q2": [1, 2 + turn % 3],  # the ticked options
+            "q3": [1 + turn % 5],  # a point on the scale from 1 to 5
+            "q4": [turn % 4],  # the number of meals
+            "q5": [1 + turn % 3],  # the option that is ranked first
+            "q8": [1, 2] if turn % 3 else [2, 3],  # the ticked projects
+            "q9": [1, 1 + turn % 2],  # for each statement, 1 agrees and 2 disagrees
         },
         words={"q7": "想有个食堂"} if turn < 3 else {},
         adults=1 + turn % 3,

@@ -1,4 +1,12 @@
-"""Who may call each action of surveys."""
+"""Who may call each action of surveys.
+
+`@who_may` gives each action the permission that it needs. `s.do(action, by=...)` first tries the call as several people
+who lack that permission here, rolling each try back, and then makes it as `by`. The test fails if one of them is
+accepted, or if an action of the table is never called. An action that is called without `do` only prepares the next.
+
+"at street" needs the permission for the whole street, and "elsewhere" for the other community, `s.world.yx`.
+`allowed=` replaces the table's entry for one call.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +85,7 @@ def test_who_may_act_on_a_survey(s: Scene) -> None:
     convert_comment = partial(s.do, answers.convert_comment_to_voice, pk=comment.pk, speaker=ANONYMOUS)
     convert_comment(place=s.world.gh, by=s.worker)
     SurveyWords.objects.update(voice="")  # so that it can be converted again
+    # Turning the comment into a report in the other community needs the permission in both.
     convert_comment(place=s.world.yx, allowed="voice.record and voice.record elsewhere", by=s.clerk)
 
     do(lifecycle.close_survey)

@@ -1,4 +1,12 @@
-"""Wrong input to a survey gets a helpful message, and nothing that was typed is lost."""
+"""Wrong input to a survey gets a helpful message, and nothing that was typed is lost.
+
+The survey has these questions, whose options are answered by number:
+
+    q1  one     3 options, of which the first is 吃饭     q5  rank  3 options
+    q2  many    4 options, at most 2 of them              q6  one   asked only after option 1 of q1
+    q3  scale   1 to 5                                    q7  text
+    q4  number  in the unit 顿 (meals)
+"""
 
 from __future__ import annotations
 
@@ -22,6 +30,7 @@ from tests.browsers import signed_in
 from tests.world import World, build_world, later
 
 QUESTIONS = {question.kind: question for question in reversed(surveys.QUESTIONS)}  # the first of each kind
+TWELVE_OPTIONS = tuple("甲乙丙丁戊己庚辛壬癸子丑")
 FILLED = FilledForm("60-74", {"q1": [1]})
 
 
@@ -75,17 +84,25 @@ def test_invalid_answer_is_refused_with_a_helpful_message(kind: str, typed: str,
 
 @pytest.mark.parametrize(
     ("typed", "expected"),
-    [("13", [1, 3]), ("1 2", [1, 2]), ("12.", [12]), ("12。", [12]), ("十二", [12]), (["12"], [12]), ("11", [11])],
+    [
+        ("13", [1, 3]),  # there is no option 13
+        ("1 2", [1, 2]),
+        ("12.", [12]),  # a full stop marks a single number
+        ("12。", [12]),
+        ("十二", [12]),
+        (["12"], [12]),  # a list holds separate values, as checkboxes send them
+        ("11", [11]),  # option 1 cannot be ticked twice
+    ],
 )
 def test_run_together_ticks_are_parsed_where_some_options_have_two_digits(
     typed: str | list[str], expected: list[int]
 ) -> None:
-    question = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
+    question = Question("q1", MANY, "家里最需要什么", TWELVE_OPTIONS)
     assert parse_question_answer(question, typed) == expected
 
 
 def test_ticks_that_may_be_one_option_or_two_are_asked_about() -> None:
-    question = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
+    question = Question("q1", MANY, "家里最需要什么", TWELVE_OPTIONS)
     with pytest.raises(Refusal, match="无法判断“12”是 1 2 还是 12"):
         parse_question_answer(question, "12")
 

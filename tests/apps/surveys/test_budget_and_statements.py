@@ -1,4 +1,12 @@
-"""Questions that spend a sum, and statements to agree with."""
+"""Questions that spend a sum, and statements to agree with.
+
+`BUDGET` (q1) has 800 fen to spend on three projects that cost 500, 400 and 200. Under the rule "ticks", projects are
+chosen in the order of their ticks, each if it still fits. Under "shares", the Method of Equal Shares, every voter has
+an equal part of the money, and a project is paid from the parts of those who ticked it.
+
+`AGREE` (q2) has the statements 楼道不停车 and 停车该收费. Each is answered with a digit: 1 agrees, 2 disagrees, and 0
+is no answer. On the web they are the fields `q2_1` and `q2_2`; from paper the digits are typed in a row.
+"""
 
 from __future__ import annotations
 
@@ -105,6 +113,8 @@ def test_phone_and_paper_answers_reach_the_published_result(world: World) -> Non
     page = Client().get(address).text
     poster = Client().get(address + "results.pdf").content
     poster_text = "".join(extract_pdf_text(poster).split())
+    # The first and third projects leave 800 - 500 - 200 = 100 fen, so the second lacks 300. With 15 + 11 ticks it would
+    # have come before the first, which has 25.
     assert "再多 11 票即可入选。如用结余办理，还差 3 元" in page
     assert "再多11票" in poster_text
 
@@ -128,6 +138,7 @@ def build_budget_answer(ticks: list[int], weight: int = 0) -> results.CountedAns
 
 @pytest.mark.parametrize(("rule", "chosen"), [("ticks", ("1", "2")), ("shares", ("1", "3"))])
 def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[str, ...]) -> None:
+    """By ticks, the 18 get both their projects. By shares they have 18/30 of 800 = 480, and the 12 others have 320."""
     question = replace(BUDGET, costs=(400, 400, 300), rule=rule)
     light_answer = build_budget_answer([1, 2], weight=1)
     heavy_answer = build_budget_answer([3], weight=9)
@@ -135,10 +146,15 @@ def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[
 
     table = results.tabulate_question(question, counted_answers, {}, weighted=True)
     assert budget_results.parse_budget_outcome(question, table["budget"]).chosen == chosen
+    # Answers from outside the sample are tabulated without weights, and decide nothing about the money.
     assert "budget" not in results.tabulate_question(question, counted_answers, {}, weighted=False)
 
 
 def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None:
+    """The 18 have 240 of the 400, enough for 甲 but not for 乙 too. The 12 have 160, enough for 丙 but not for 丁 too.
+
+    That leaves 400 - 150 - 100 = 150, which would pay for 丁 but not for 乙.
+    """
     question = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
     counted_answers = [build_budget_answer([1, 2])] * 18 + [build_budget_answer([3, 4])] * 12
     table = results.tabulate_question(question, counted_answers, {}, weighted=True)
@@ -177,9 +193,9 @@ def test_statements_answered_on_paper_at_a_talk_are_published_without_weights(wo
     assert "共 2 条观点，已输入 1 位" in incomplete_form.errors["q1"][0]
 
     dissenter_code, *other_codes = list_invitation_codes(survey)
-    submit_answer(survey, dissenter_code, typed=True, q1="21")
+    submit_answer(survey, dissenter_code, typed=True, q1="21")  # disagrees with the first, agrees with the second
     for code in other_codes:
-        submit_answer(survey, code, typed=True, q1="10")
+        submit_answer(survey, code, typed=True, q1="10")  # agrees with the first, skips the second
 
     close_and_publish(survey, world)
     poster_text = extract_pdf_text(Client().get(f"/survey/{number}/results.pdf").content)

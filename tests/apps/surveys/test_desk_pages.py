@@ -77,6 +77,7 @@ def test_a_new_survey_is_led_from_its_first_question_to_the_fieldwork(office: Cl
 
 
 def test_a_question_is_deleted_only_after_its_page_has_named_it(world: World, office: Client) -> None:
+    """The prepared survey has the questions q1 to q7. The first is 家里最需要什么, and q6 follows from its answer."""
     survey = surveys.prepare_street_survey(world)
     url = f"/desk/survey/{survey.thread.number}/"
 

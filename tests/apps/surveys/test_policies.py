@@ -1,4 +1,19 @@
-"""Who sees surveys, their answers and the doors that were drawn."""
+"""Who sees surveys, their answers and the doors that were drawn.
+
+The test functions hold no assertions: each creates rows and returns them by name. `access_table` then puts every
+question of its table about every row to each role of `town`. A heading asks questions; each line under it names a row
+and then exactly the roles that must get a yes. "any" and "any other" stand for the rows without a line of their own.
+
+    visible: list read    Does `gate.filter_visible` keep the row, for the purpose "list" and for "read"?
+    may: survey.run       Does `gate.has_permission` grant this on the row?
+    check: words          Is the function passed as `words=` true for the viewer and the row?
+
+A bar joins headings that have the same answers.
+
+`town.street` is the sub-district, with the communities `town.here` and `town.there`. `town.make` puts a row here unless
+it is given a place. STAFF are the `worker` and the `secretary` here, and the sub-district's `office`. OTHER_STAFF work
+only there.
+"""
 
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWords
 from mulin.apps.surveys.queries import sampling_frame, surveys
@@ -51,7 +66,8 @@ def test_a_survey_is_public_once_it_is_no_draft_and_is_run_by_secretary_and_offi
         there   OTHER_STAFF office deputy
     """,
 )
-def test_who_works_in_one_building_goes_round_with_its_communitys_survey(town):
+def test_a_worker_of_one_building_sees_its_communitys_survey_at_the_desk(town):
+    """The `deputy` otherwise sees no survey at the desk. She is made the worker of one building in each community."""
     town.add_role("deputy", "worker", town.building)
     town.add_role("deputy", "worker", town.add_place("building", "1", town.there))
     return {"here": town.make(Survey, state="open"), "there": town.make(Survey, state="open", place=town.there)}
