@@ -121,8 +121,10 @@ def test_duties_due_before_a_late_entry_into_force_keep_their_days_after_the_pos
 
     actions.put_resolution_in_force(number=resolution_number, **as_system_on(date(2026, 12, 20)))
 
+    # Only a duty that is due before the entry into force on 20 December moves. Its new day is 20 December plus the
+    # days that it had after the posting's end on 11 December.
     assert {duty.what: duty.due_on for duty in posted_resolution.duties.all()} == {
-        "装灯": date(2026, 12, 20),  # was due before the posting ended
-        "补漆": date(2026, 12, 23),  # was due three days after it ended
-        "立牌子": date(2026, 12, 20),  # unchanged
+        "装灯": date(2026, 12, 20),  # was due before the posting ended, so 0 days
+        "补漆": date(2026, 12, 23),  # was due on 14 December, so 3 days
+        "立牌子": date(2026, 12, 20),  # was due on 20 December anyway
     }

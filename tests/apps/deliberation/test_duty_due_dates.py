@@ -1,4 +1,10 @@
-"""A duty is owed from the day its resolution is in force, and is called done only when it is."""
+"""A duty is owed from the day its resolution is in force, and is called done only when it is.
+
+A duty is a task that a resolution gives to a unit. A resolution is posted for 15 days before it can be put in force.
+In `story`, a council passed two resolutions 20 days ago. `story.resolution` is the number of the first, which is in
+force and gives `story.unit` a duty on `story.matter`. `story.waiting` is that of the second, which has no duties and
+is not posted yet.
+"""
 
 from __future__ import annotations
 
@@ -32,9 +38,11 @@ def action_args(story: Story) -> dict[str, Any]:
 def test_no_duty_falls_due_before_the_posting_ends(story: Story, action_args: dict[str, Any]) -> None:
     passed_on = to_local_date(Resolution.objects.get(thread__number=story.waiting).passed_at)
     today = to_local_date(action_args["now"])
+    # A duty cannot be due before the earliest possible end of the posting: `passed_on` + 15 days, which was 5 days ago.
     with pytest.raises(Refusal, match="公示最早于"):
         actions.add_resolution_duty(owner=story.unit, what="立牌子", due=passed_on + timedelta(days=1), **action_args)
 
+    # Any later day is accepted. Until the resolution is posted, a duty can also be struck out again.
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **action_args)
     keeper = signed_in("gh-worker", "secretary", story.place)
     mistaken_duty = Duty.objects.get(what="立牌子")
@@ -42,11 +50,12 @@ def test_no_duty_falls_due_before_the_posting_ends(story: Story, action_args: di
     response = keeper.post(f"/desk/resolutions/{story.waiting}/strike/", {"duty": mistaken_duty.uuid})
     assert response.status_code == 302
 
-    # A duty that would fall due during the posting is moved to its end.
+    # Posted today, the resolution hangs until today + 15 days. A duty that is due earlier is moved to that day.
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **action_args)
     posted_until = actions.post_resolution(where="北门", **action_args).posted_until
     assert Duty.objects.get(what="立牌子").due_on == posted_until
 
+    # Once it is posted, no duty can be struck out.
     with pytest.raises(Refusal, match="决议张贴后"):
         actions.delete_resolution_duty(duty=Duty.objects.get(what="立牌子").uuid, **action_args)
     assert not list_integrity_findings()

@@ -1,5 +1,6 @@
 from dataclasses import replace
 from datetime import timedelta
+from fractions import Fraction
 
 import pytest
 from hypothesis import given
@@ -9,6 +10,10 @@ from mulin.apps.deliberation.rules import vote_counts
 from mulin.core.meetings.rules import ChannelCount, MeetingPhase, Share
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.room_states import COUNCIL, OPENED, Rules, count_hands, make_seat_id
+
+# `Rules()` is an open meeting held in memory: two agenda items, and the seats 1 to 6 for its six members. Two thirds of
+# the members make a quorum, and a motion needs more than half of those present. `at=` is the minute after the opening
+# at 19:00. A seat's `conflicts` are the items from which its member is recused.
 
 
 def expect_refusal(message: str):
@@ -144,7 +149,10 @@ def test_recused_member_is_excluded_on_that_item_only() -> None:
     vote = rules.count_motion(first_motion, count_hands(yes=3, no=2)).vote
 
     assert vote is not None
-    assert (vote.entitled, vote.present, vote.conflicted, vote.needed, vote.of) == (6, 5, 0, 3, 5)
+    assert vote.entitled == 6
+    assert vote.present == 5
+    assert vote.conflicted == 0  # seat 5 is recused from item 2 only
+    assert (vote.needed, vote.of) == (3, 5)  # 3 of 5 votes are needed to pass
 
     other_motion = rules.move(1, "换灯", at=11, item=2)
     rules.apply_act("motion_seconded", at=11, motion=other_motion, seat=make_seat_id(2))
@@ -154,7 +162,9 @@ def test_recused_member_is_excluded_on_that_item_only() -> None:
 
     vote = rules.count_motion(other_motion, count_hands(yes=4), at=12).vote
     assert vote is not None
-    assert (vote.present, vote.conflicted, vote.counted) == (5, 1, 4)
+    assert vote.present == 5
+    assert vote.conflicted == 1
+    assert vote.counted == 4  # those present, less the one who is recused
 
 
 def test_ballots_and_hands_together_cannot_exceed_those_present() -> None:
@@ -225,6 +235,7 @@ def test_an_item_that_may_not_be_voted_takes_no_motion() -> None:
 
 
 def test_after_closing_only_remarks_from_before_the_end_are_accepted() -> None:
+    """The meeting ends at minute 60. `late=10` enters an act ten minutes after it happened, so after the end."""
     rules = Rules()
     ends = OPENED + timedelta(minutes=60)
     rules.meeting = replace(rules.meeting, phase=MeetingPhase.HELD, closed_at=ends)
@@ -238,6 +249,12 @@ def test_after_closing_only_remarks_from_before_the_end_are_accepted() -> None:
     rules.meeting = replace(rules.meeting, phase=MeetingPhase.MINUTES)
     with expect_refusal("未在进行中"):
         rules.apply_act("remark_noted", at=59, late=10, item=1, seat=make_seat_id(1), voice="GH-2026-000003-0", text="")
+
+
+def reaches_share(count: int, total: int, share: Share) -> bool:
+    """Return whether `count` is that share of `total`: at least 2/3 for `Share(2, 3)`, more with `strictly`."""
+    needed = Fraction(share.of, share.out_of) * total
+    return count > needed if share.strictly else count >= needed
 
 
 SHARES = st.sampled_from([Share(1, 2, strictly=True), Share(2, 3), Share(1, 3), Share(4, 5)])
@@ -278,8 +295,7 @@ def test_nobody_counts_twice_and_the_verdict_is_what_the_figures_say(
 
     voter_count = present - recused_count
     participant_count = sum(votes) + unreturned
-    quorum_margin = voter_count * quorum.out_of - quorum.of * entitled
-    has_quorum = quorum_margin > 0 if quorum.strictly else quorum_margin >= 0
+    has_quorum = reaches_share(voter_count, entitled, quorum)
     try:
         vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=1), (hands, secret))
     except Refusal:
@@ -291,6 +307,5 @@ def test_nobody_counts_twice_and_the_verdict_is_what_the_figures_say(
 
     yes_votes = hands.yes + secret.yes
     base_count = {"present": voter_count, "entitled": entitled, "cast": sum(votes)}[base]
-    margin = yes_votes * majority.out_of - majority.of * base_count
-    has_majority = margin > 0 if majority.strictly else margin >= 0
+    has_majority = reaches_share(yes_votes, base_count, majority)
     assert vote.passed == (base_count > 0 and has_majority)

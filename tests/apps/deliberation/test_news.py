@@ -1,4 +1,8 @@
-"""Newspaper stories about meetings give attendance, the vote and the duties, but no names."""
+"""Newspaper stories about meetings give attendance, the vote and the duties, but no names.
+
+In the fixture `story`, a talk was held 40 days ago and a council 20 days ago. The council voted, which gives its news
+story the greater weight. The news story with the key "coming" announces future meetings and is left out here.
+"""
 
 from __future__ import annotations
 
@@ -19,12 +23,14 @@ def test_news_story_reports_a_meeting_with_its_outcome(story: Story) -> None:
         if news_story.key != "coming"
     ]
 
-    assert len(news_stories) == 2
+    assert len(news_stories) == 2  # the talk and the council
 
     council_story = max(news_stories, key=lambda news_story: news_story.weight)
     text = "".join(council_story.text)
     assert "通过。" in text
-    assert set(council_story.about) - {council_story.number}, "its matters, by which the paper tells a story once"
+    # `about` lists the register numbers that a story covers, so that the newspaper does not report a matter twice.
+    covered_matters = set(council_story.about) - {council_story.number}
+    assert covered_matters
     assert "会议明确了分工和时限" in text
     for news_story in news_stories:
         story_text = "".join(news_story.text)

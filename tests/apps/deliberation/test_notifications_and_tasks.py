@@ -1,4 +1,16 @@
-"""Those concerned are notified of each step, and the next step appears as a task with a due date."""
+"""Those concerned are notified of each step, and the next step appears as a task with a due date.
+
+The fixture `story` has already played these steps; its attributes for meetings and resolutions are register numbers:
+
+- 王桂芳 raised a parking problem at a talk, and it became `story.matter`. 李志强 took no part.
+- `story.council` met at `story.start`, 20 days ago, with `story.unit` invited. Items 1 and 3 passed with the result
+  照动议办. Item 2, 晚上外来的车, was postponed (留待下次) to a new meeting that has yet to be called.
+- `story.resolution` (item 1) is posted and in force. It gives the unit two duties, of which one is on the matter. Both
+  are due 17 days after `story.start`.
+- `story.waiting` (item 3) is not posted yet. `post_second_resolution` gives it the duty 立牌子 and posts it.
+
+A task's `key` is the register number of its meeting or resolution.
+"""
 
 from __future__ import annotations
 
@@ -204,6 +216,8 @@ def test_residents_slip_shows_the_meeting_call_and_the_posting(story: Story, cli
 
 
 def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -> None:
+    """A council's notice must be posted 3 days before the meeting, and its material published 2 days before."""
+
     def days_before() -> int | None:
         """Return how many days before the meeting its preparation is due, if any is left to do."""
         task = get_open_tasks_by_kind(story.keeper).get("meetings.prepare")

@@ -1,4 +1,8 @@
-"""A posted resolution is objected to, and waits for the answers."""
+"""A posted resolution is objected to, and waits for the answers.
+
+In `story`, 王桂芳 raised `story.matter`, and `story.council` passed a resolution on it under the item 指路的牌子.
+`story.waiting` is the number of that resolution. Its news goes to her and to `story.unit`, which carries it out.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def action_args(story: Story) -> dict[str, Any]:
+    """Post the resolution, and act 20 days later. Its 15 days are over, but it stays posted until put in force."""
     post_second_resolution(story, timezone.now())
     return {"number": story.waiting, "by": story.keeper, "now": timezone.now() + timedelta(days=20)}
 
@@ -172,6 +177,7 @@ def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> 
     resolution = Resolution.objects.get(thread__number=story.waiting)
     original_last_day = resolution.posted_until
     for days in (4, 2):
+        # A correctable date is named after its register entry: here the first (0) with the verb "resolution_posted".
         correct_record_dates(
             row=resolution, days={"resolution_posted_0": now + days * day}, by=story.keeper, now=now + 6 * day
         )

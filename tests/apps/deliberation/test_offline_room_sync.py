@@ -1,4 +1,11 @@
-"""Two devices record one meeting, each offline for a while: nothing is lost and nothing is duplicated."""
+"""Two devices record one meeting, each offline for a while: nothing is lost and nothing is duplicated.
+
+`post_act` sends one act, such as "come" (sign in) or "say", as the room's page does. `act` is the uuid that the device
+gives it, by which a repetition is recognised. That of a sign-in also becomes the id of the new seat.
+
+With "say", `how` is the kind of contribution that the recorder chose, and `usual` the kind to use if none was chosen.
+A "remark" raises a problem, so it is also registered as a resident's report, a `Voice`.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +61,7 @@ def test_person_signed_in_on_both_devices_has_one_seat_and_keeps_all_notes():
     future_response = evening.post_act("say", seat=seat_id, item=1, words="钟快了", usual="speech", at=future_time)
     assert future_response["said"]
 
-    # A guest who is known only by name has one seat too.
+    # A guest has one seat too. `pick="name"` signs somebody in by the typed name, without looking for a resident.
     first_guest_response = evening.post_act("come", client=evening.keeper, who="过路的周老师", pick="name")
     second_guest_response = evening.post_act("come", client=other_device, who="过路的周老师", pick="name")
     assert first_guest_response["seat"] == second_guest_response["seat"]

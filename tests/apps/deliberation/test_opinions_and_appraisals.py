@@ -3,12 +3,16 @@ import pytest
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.room_states import Rules, make_seat_id
 
+# `Rules()` is an open meeting held in memory, with the seats 1 to 6. `rules.apply_act` applies one act `at` minutes
+# after the opening and returns the act's id, by which later acts refer to it. `rules.room` is the resulting state.
+
 
 def expect_refusal(message: str):
     return pytest.raises(Refusal, match=message)
 
 
 def give_opinion(rules: Rules, seat_number: int = 1) -> str:
+    """Give an opinion on item 1 and return its id. The register holds only a reference to the words, and their MAC."""
     return rules.apply_act(
         "opinion_given",
         at=1,

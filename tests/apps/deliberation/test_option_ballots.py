@@ -1,4 +1,7 @@
-"""Ranking spending options by paper ballots, and the motion that the result suggests."""
+"""Ranking spending options by paper ballots, and the motion that the result suggests.
+
+A ballot ("slip") is typed as a line with the numbers of the options that were ticked, and "x" is a void one.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +22,7 @@ from mulin.core.refusals import Refusal
 from tests.apps.deliberation.meeting_setup import NAMES, Evening, create_evening
 from tests.browsing import Page
 
+# 8,000 yuan to spend on a bench (1), a lamp (2) and a ramp (3), each with its cost. A ballot may tick two.
 OPTIONS_FORM = {"item": 1, "money": "八千元", "text": "长凳 5000\n路灯 4000\n坡道 2000", "most": 2}
 
 
@@ -53,8 +57,11 @@ def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening
     assert "暂无选项" in refusal_page
 
     evening.submit_form("options", **OPTIONS_FORM)
+    # One ballot is printed for each of the five attendees.
     assert evening.keeper.get(f"/meetings/{evening.number}/paper/options/").text.count("1. 长凳") == 5
 
+    # The bench gets 3 ticks, the lamp 2 and the ramp 1. In that order: the bench leaves 3,000 yuan, which is too little
+    # for the lamp, and the ramp then leaves 1,000.
     evening.submit_form("slips", item=1, text="12\n1 2\n1、3\nx")
     text = "安排 7,000 元用于：长凳（5,000 元）、坡道（2,000 元）。"
     assert f"{text}</textarea>" in evening.get_page()
@@ -73,6 +80,7 @@ def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening
     meeting_page = Client().get(f"/meetings/{evening.number}/").text
     result_poster = Client().get(f"/meetings/{evening.number}/paper/result/").text
     minutes = draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())
+    # The lamp lacks 4,000 - 1,000 = 3,000 yuan. With 2 more ticks it would have come before the bench.
     for output in (meeting_page, result_poster, minutes):
         for part in ("还差 3,000 元", "再多 2 票", "收回勾选票 4 张", "作废 1 张", "结余 1,000 元"):
             assert part in output
@@ -109,7 +117,6 @@ def test_mistakes_in_options_and_ballots_are_refused_or_corrected(evening: Eveni
     refusal_page = evening.submit_form("options", **OPTIONS_FORM | {"text": "长凳 5000\n路灯 800-900"})
     assert "路灯 800-900</textarea>" in refusal_page
 
-    # Ballots are typed a line each, with the numbers that were ticked.
     evening.submit_form("options", **OPTIONS_FORM)
     refusal_page = evening.submit_form("slips", item=1, text="1\n123")
     assert "超过 2 项" in refusal_page

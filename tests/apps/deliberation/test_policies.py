@@ -1,4 +1,15 @@
-"""Who sees what was said and decided at meetings."""
+"""Who sees what was said and decided at meetings.
+
+The test functions hold no assertions: each creates rows and returns them by name. `access_table` then puts every
+question of its table about every row to each role of `town`. A heading asks questions; each line under it names a row,
+or "any" for all of them, and then exactly the roles that must get a yes.
+
+    visible: list read    Does `gate.filter_visible` keep the row, for the purpose "list" and for "read"?
+    may: keep             Does `gate.has_permission` allow the viewer to manage ("keep") the row?
+
+A bar joins headings that have the same answers. STAFF are the community's `worker` and `secretary`, and the
+sub-district's `office`.
+"""
 
 from mulin.apps.deliberation.models import (
     Appraisal,
@@ -71,5 +82,6 @@ def test_who_sees_and_reports_on_a_duty(town):
 def test_who_sees_an_objection_to_a_resolution(town):
     return {
         "the resident's": town.make(ResolutionObjection, person=town.resident),
+        # `town.resident` is named "resident". Having the objector's name must not show her the objection.
         "by name only": town.make(ResolutionObjection, name="resident"),
     }

@@ -1,4 +1,9 @@
-"""After a meeting, at the desk: minutes from the record, opinions answered, who owes what, the next meeting."""
+"""After a meeting, at the desk: minutes from the record, opinions answered, who owes what, the next meeting.
+
+In `story`, a talk raised `story.matter`. `story.council` then met on three items about parking, chaired by 沈主任.
+Ten of its twelve members, 邻居01 to 邻居12, attended; the invited property company did not. It passed two resolutions:
+`story.resolution` is in force but not carried out, and `story.waiting` has no duties yet and is not posted.
+"""
 
 from __future__ import annotations
 
@@ -52,24 +57,31 @@ def test_drafted_minutes_have_the_customary_form(story: Story) -> None:
     ]
     assert f"赞成意见：{FOR}" in parsed_minutes.parts[0].paragraphs
     assert f"动议：{MOTION}" in parsed_minutes.parts[0].paragraphs
-    assert "邻居0" not in text
+    assert "邻居0" not in text  # members are counted, not named
 
     rewritten_text = minutes.format_minutes_text(parsed_minutes)
     assert "".join(rewritten_text.split()) == "".join(text.split()), "what is read is what was written"
 
 
 def test_minutes_that_two_corrected_show_the_differences_and_count_once(story: Story, keeper: Client) -> None:
+    """A `Page` keeps its form as it was opened. `send` posts the form; `submit` also asserts that it is accepted."""
     address = f"/desk/meetings/{story.council}/"
     opening = "桂花新村会议纪要\n时间：那天晚上\n地点：社区活动室\n一、小区里停车难的问题\n"
+
+    # The same form sent twice, as by a double click, makes one version.
     first_draft = Page(keeper, f"{address}?do=minutes")
     first_draft.submit(text=f"{opening}划线。")
     first_draft.submit(text=f"{opening}划线。")
 
+    # Two people open the correction form, and a third saves a correction before them.
     untouched = Page(keeper, f"{address}?do=correct")
     rewritten = Page(keeper, f"{address}?do=correct")
     Page(keeper, f"{address}?do=correct").submit(text=f"{opening}划线四十个。")
+
+    # The first has changed nothing, so the form stores nothing and has no conflict.
     untouched.submit()
 
+    # The second has changed the text, and is shown the difference. Sending the form again overrules the third.
     conflict = rewritten.send(text=f"{opening}先试三个月。")
     assert conflict.main.xpath(".//del/text() | .//ins/text()") == ["先试三个月。", "划线四十个。"]
 
@@ -211,8 +223,10 @@ def test_every_figure_of_a_year_leads_to_its_rows(story: Story, keeper: Client) 
     links = re.findall(r'href="(/office/meetings/(\w+)/\?year=\d+&amp;place=[^"]+)">(\d+)<', page)
     figures = {name: int(count) for _link, name, count in links}
 
+    # "residents", "power" (office holders and units) and "others" count attendees. The last four count matters.
     assert figures.keys() == {"held", "residents", "power", "others", "raised", "decided", "delivered", "solved"}
-    assert (figures["decided"], figures["solved"]) == (1, 0)
+    assert figures["decided"] == 1  # `story.matter`
+    assert figures["solved"] == 0
 
     for link, name, count in links:
         detail_page = get_page_text(link.replace("&amp;", "&"), keeper)

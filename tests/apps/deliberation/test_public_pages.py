@@ -1,4 +1,9 @@
-"""What everybody reads of meetings and resolutions: both sides, figures, who owes what; never who a resident is."""
+"""What everybody reads of meetings and resolutions: both sides, figures, who owes what; never who a resident is.
+
+`story` has three meetings: `story.talk`, `story.council`, and one still to be called for an item that the council
+postponed. Ten of the council's twelve members, 邻居01 to 邻居12, attended and voted. Its `story.resolution` is in
+force, with duties that are overdue.
+"""
 
 from __future__ import annotations
 
@@ -104,7 +109,7 @@ def test_meeting_list_query_count_does_not_grow(story: Story) -> None:
         query_counts.append(len(queries))
 
     assert query_counts[0] == query_counts[1]
-    assert "共 28 场会议" in text  # one of them for the item that was left over
+    assert "共 28 场会议" in text  # 25 + the story's 3
     assert "恳谈00" in get_page_text("/meetings/?page=2")
     assert "恳谈00" in get_page_text("/meetings/?page=99&state=wanted&place=BG/GH/")
     assert "暂无符合条件的会议" in get_page_text("/meetings/?state=cancelled")
@@ -126,6 +131,7 @@ def test_papers_of_the_room_are_for_those_who_keep_it(story: Story) -> None:
 
     assert "邻居07" in get_page_text(f"{address}sign-in/", keeper)
     assert get_page_text(f"{address}slips/?n=3", keeper).count("发言条") == 4  # and the title
+    # `n` is the number of copies. One of more than five digits is ignored, and the default of 12 slips is printed.
     assert get_page_text(f"{address}slips/?n=99999999999", keeper).count("按叫号顺序发言") == 12
     assert get_page_text(f"{address}ballots/", keeper).count("北门立一块牌子") == 10, "as many as are there with a vote"
 
@@ -159,7 +165,8 @@ def test_the_longest_texts_still_go_onto_paper(story: Story) -> None:
     assert build_minutes_printout(page.meeting, page.state, minutes_text, letterhead).content()
 
 
-def test_paper_in_english_is_no_longer_than_it_may_be(story: Story) -> None:
+def test_every_paper_can_be_built_in_english(story: Story) -> None:
+    """A printout refuses a field that is too long, so a long English translation would make its page fail."""
     keeper = signed_in("gh-colleague", "secretary", story.place)
     keeper.cookies["language"] = "en"
 

@@ -1,4 +1,8 @@
-"""The staff list and record of resolutions."""
+"""The staff list and record of resolutions.
+
+In `story`, the meeting `story.council` has passed two resolutions. `story.resolution` is the number of one that is in
+force and gives duties to `story.unit`. `story.waiting` is that of one that has only passed, and has no duties.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +58,8 @@ def test_a_meeting_that_was_held_asks_for_its_minutes_first(story: Story, keeper
     url = f"/desk/meetings/{story.council}/"
     assert read_filled_button(keeper.get(url).text) == ("公布纪要", f"{url}?do=minutes")
 
+    # `based_on` is the version of the minutes from which the text was written, and 0 means that there was none.
     keeper.post(url, {"do": "minutes", "text": "划线。", "based_on": 0})
     assert read_filled_button(keeper.get(url).text) == ("确认纪要", f"{url}?do=confirm")
+    # The form for the first minutes is no longer offered, so its address leads back to the meeting.
     assert keeper.get(f"{url}?do=minutes").url == url
