@@ -1,6 +1,12 @@
 """A survey's results: published once, weighted, with small cells hidden and without names.
 
-In the results, -1 stands for a figure that is hidden. Weights and unseen parts are in millionths.
+`publish_answered_survey` has all `total` sampled households answer, and 12 passers-by who were not drawn. In the
+results, "n" and "questions" are about the sample; "apart" and "others" are the same for the passers-by. A row's share
+("permille") and its interval ("low" to "high") are in thousandths, and "points" is its margin of error in percentage
+points. Counts below 10 are hidden, and -1 stands for a hidden figure.
+
+A stratum is a part of the population that is sampled separately. An answer's unseen part is the share of its stratum
+that did not answer. Weights and unseen parts are in millionths, and the weights average 1,000,000.
 """
 
 from __future__ import annotations
@@ -75,6 +81,7 @@ def test_margin_of_error_is_described_in_plain_words() -> None:
     reliable_row = {"label": "", "count": 99, "permille": 623, "points": 6, "low": 561, "high": 682, "sure": True}
     assert result_queries.describe_margin_of_error(reliable_row) == "误差 ±6 个百分点"
 
+    # 2% ± 6 points would reach below zero, so the interval is given instead: 0.8% rounded down, and 5.1% rounded up.
     rare_row = reliable_row | {"permille": 20, "low": 8, "high": 51}
     assert result_queries.describe_margin_of_error(rare_row) == "在 0% 到 6% 之间"
     assert "仅供参考" in result_queries.describe_margin_of_error(reliable_row | {"sure": False})
@@ -88,12 +95,18 @@ def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(pub
             "groups": ["18-34", "35-59", "75+"],
             "n": [12, 30, 18],
             "labels": ["吃饭", "看病", "有人说话"],
-            "cells": [[-1, 610, 0], [-1, 390, -1], [-1, 0, -1]],
+            # Shares in thousandths, with a row for each label and a column for each group.
+            "cells": [
+                [-1, 610, 0],
+                [-1, 390, -1],
+                [-1, 0, -1],
+            ],
         }
     }
     published_survey.results = json.dumps(results)
     cross = result_queries.list_question_results(published_survey)[0].cross_tables[0]
 
+    # A label or a group is shown only if it has a share above zero. The table gives per cent.
     assert cross.heads == [("35 到 59 岁", 30)]
     assert cross.rows == [("吃饭", [(61, "35 到 59 岁")]), ("看病", [(39, "35 到 59 岁")])]
     assert cross.has_omissions
@@ -108,6 +121,7 @@ def test_small_counts_are_hidden_in_a_question() -> None:
     ]
     tabulation = survey_results.tabulate_question(question, counted_answers, {}, weighted=True)
 
+    # 3 is below 10. The 12 is hidden with it, or the 3 could be worked out as 55 - 40 - 12.
     assert [row["count"] for row in tabulation["rows"]] == [40, -1, -1]
 
     tabulation_of_nine = survey_results.tabulate_question(question, counted_answers[:9], {}, weighted=True)
@@ -135,20 +149,25 @@ def test_person_survey_weights_an_answer_by_the_households_adults() -> None:
 
     weights, unseen = survey_results.compute_answer_weights(counted_answers, known_totals)
 
-    assert weights.weights == (500_000, 1_500_000)
-    assert unseen == [500_000, 833_334]  # half of the households answered, each by one of its adults: 1/2 and 5/6
+    assert weights.weights == (500_000, 1_500_000)  # 1 and 3 adults, over their mean of 2
+
+    # For each answer, all 4 households are assumed to have as many adults as its own, and 2 people answered.
+    # With 1 adult, 2 of 4 people are unseen. With 3 adults, 10 of 12 are, which is rounded up.
+    assert unseen == [500_000, 833_334]
 
 
 @pytest.mark.parametrize(
-    ("counting", "unit_note", "ages"),
+    ("counting", "unit_note", "age_group_count"),
     [("household", "百分比均为户数占比", 0), ("person", "百分比均为人数占比", 4)],
 )
 def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
-    world: World, counting: str, unit_note: str, ages: int
+    world: World, counting: str, unit_note: str, age_group_count: int
 ) -> None:
     survey = surveys.publish_answered_survey(world.street, world.clerk, total=60, counting=counting)
 
-    assert len({figure.age for figure in list_population_figures(survey) if figure.age}) == ages
+    # The helper stores each community's number of households, which has no age group, and its number of people
+    # aged 18-34, 35-59, 60-74 and 75+. A survey uses only the figures in its own unit.
+    assert len({figure.age for figure in list_population_figures(survey) if figure.age}) == age_group_count
     assert {figure.counting for figure in list_population_figures(survey)} == {counting}
 
     counted_answers, _weights = weight_sample_answers(survey)

@@ -99,6 +99,7 @@ def test_own_answer_replaces_a_proxy_answer_but_not_the_reverse(world: World, su
 def test_answer_to_a_skipped_question_is_not_stored(survey: Survey) -> None:
     code = surveys.list_invitation_codes(survey)[0]
 
+    # q6 is asked only of those who chose option 1 of q1.
     answer = record_answer(survey, code, filled=FilledForm(age="18-34", values={"q1": [2], "q6": [1]}))
 
     assert answer is not None
@@ -273,10 +274,15 @@ def test_search_by_number_leads_staff_to_the_desk_and_visitors_to_the_public_pag
     assert passer_by.get("/search/", {"q": number})["Location"] == f"/survey/{number}/"
 
 
-@pytest.mark.parametrize(("answered", "doors_after_a_year"), [(2, 0), (12, 24)], ids=["too few", "publishable"])
+@pytest.mark.parametrize(("answered", "invitations_after_a_year"), [(2, 0), (12, 24)], ids=["too few", "publishable"])
 def test_a_survey_that_was_never_published_expires_too(
-    world: World, survey: Survey, answered: int, doors_after_a_year: int
+    world: World, survey: Survey, answered: int, invitations_after_a_year: int
 ) -> None:
+    """The 24 invitations ("survey.doors") are kept for 365 days after closing on day 3, and the answers for 1096.
+
+    Results need at least 10 answers, and they count the invitations. So the invitations of an unpublished survey with
+    that many answers stay until the answers are deleted.
+    """
     for code in surveys.list_invitation_codes(survey)[:answered]:
         record_answer(survey, code)
     lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
@@ -296,7 +302,7 @@ def test_a_survey_that_was_never_published_expires_too(
 
     delete_expired_data(days=370)
     assert SurveyAnswer.objects.count() == answered
-    assert Invitation.objects.count() == doors_after_a_year
+    assert Invitation.objects.count() == invitations_after_a_year
 
     delete_expired_data(days=1110)
     assert SurveyAnswer.objects.count() == 0

@@ -50,6 +50,8 @@ def test_reopened_survey_accepts_unused_codes_and_refuses_used_ones(world: World
 
 def test_survey_cannot_be_reopened_after_its_results_were_seen(world: World) -> None:
     surveys.create_households(6)
+    # Opening a first survey records the daily checksum that every draw needs. The survey under test is a second one,
+    # which all of its 12 sampled households answer before it is closed.
     surveys.open_street_survey(world, total=12)
     survey = surveys.close_small_survey(world.street, world.clerk)
 
@@ -60,9 +62,11 @@ def test_survey_cannot_be_reopened_after_its_results_were_seen(world: World) -> 
     url = f"/desk/survey/{survey.thread.number}/"
     assert "撤销，继续回收" in office.get(f"{url}preview/", follow=True).text
 
+    # Looking at the results ("final") makes the closing final, and that erases the invitation codes.
     response = office.post(f"{url}do/final/", follow=True)
     assert "本题 12 份作答" in response.text
 
+    # So taking the closing "back" is refused.
     response = office.post(f"{url}do/back/", follow=True)
     assert "无法撤销" in response.text
     assert set(surveys.list_invitation_codes(survey)) == {""}

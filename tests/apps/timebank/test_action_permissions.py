@@ -1,7 +1,12 @@
 """Who may call each action of the time bank.
 
-`Scene.do` first makes each call as everybody whom its line does not allow, and asserts that they are refused. A line
-names verbs (they have a dot) and the parties that the scenario adds.
+`Scene.do` first tries each call as other viewers and rolls it back, then makes it as `by`. The test fails if anybody
+is accepted or refused against the action's line. A line names permissions (they have a dot) and the parties that the
+scenario adds. Every party after "but not" is refused even with all permissions: "hours.keep but not helper or served"
+excludes both the helper and the person served.
+
+`allowed=` replaces the line for one call whose arguments change who may make it. `succeeded=` tells from its result
+whether an action accepted the call, for actions that do not raise when they refuse.
 """
 
 from __future__ import annotations
@@ -133,10 +138,10 @@ def test_who_may_ask_for_and_give_help(scene: Scene) -> None:
     {
         claims.approve_help: NO_PART,
         claims.approve_help_batch: NO_PART,
-        claims.review_help_on_hold: f"{NO_PART} or approver",
+        claims.review_help_on_hold: "hours.keep but not helper or served or arranger or approver",
         claims.reject_help: NEITHER_SIDE,
-        corrections.correct_help_times: f"{NEITHER_SIDE} or approver",
-        corrections.correct_help_people: f"{NEITHER_SIDE} or right helper",
+        corrections.correct_help_times: "hours.keep but not helper or served or approver",
+        corrections.correct_help_people: "hours.keep but not helper or served or right helper",
         volunteer_system.mark_hours_reported: KEEPER,
         certificates.issue_hours_certificate: KEEPER_OR_HELPER,
     }
@@ -152,7 +157,7 @@ def test_who_may_decide_on_claims(scene: Scene) -> None:
     do(claims.approve_help_batch, uuids=[second_help.uuid], succeeded=lambda refused: not refused)
     scene.wait(days=1)
     do(certificates.issue_hours_certificate, person=scene.world.li, year=first_help.ended.year)
-    do(volunteer_system.mark_hours_reported, before=scene.today, succeeded=bool)
+    do(volunteer_system.mark_hours_reported, before=scene.today, succeeded=lambda marked_count: marked_count > 0)
 
     # Correcting help that is credited.
     do(
@@ -175,7 +180,12 @@ def test_who_may_decide_on_claims(scene: Scene) -> None:
     objected_help.recorder = recorder.ref.removeprefix("login:")
     objected_help.save()
     shorter_times = {"began": objected_help.began, "ended": objected_help.ended - timedelta(minutes=30)}
-    do(corrections.correct_help_times, row=objected_help, **shorter_times, allowed=f"{NEITHER_SIDE} or recorder")
+    do(
+        corrections.correct_help_times,
+        row=objected_help,
+        **shorter_times,
+        allowed="hours.keep but not helper or served or recorder",
+    )
 
     do(claims.reject_help, row=create_confirmed_help(scene), reason="没有去")
 
@@ -206,6 +216,7 @@ def test_who_may_act_on_a_card(scene: Scene) -> None:
     card = Holder.objects.get(person=li)
 
     do(accounts.freeze_or_thaw_account, row=card, kind="freeze")
+    # A worker may freeze their own card, but not thaw it.
     do(accounts.freeze_or_thaw_account, row=card, kind="thaw", allowed="hours.keep but not helper")
     do(accounts.replace_lost_card, row=card, lost=card.number)
     do(transfers.donate_minutes_to_public_pool, holder=card, minutes=10)
@@ -215,10 +226,12 @@ def test_who_may_act_on_a_card(scene: Scene) -> None:
     gift = {"person": li, "kind": "gift", "minutes": 10, "to": scene.person("李小强"), "relation": "child"}
     gift_application = do(applications.create_card_application, **gift)
     do(applications.approve_card_application, row=gift_application, by=scene.colleague)
+    # A holder may apply for a gift, but only a worker may apply to close a card.
     closing_application = do(applications.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
     do(applications.decline_card_application, row=closing_application, why="还在用", by=scene.colleague)
 
-    # Li has given some of his hours away, so taking the credit back leaves a debt.
+    # Li earned 120 minutes and gave 10 away. Correcting the help takes all 120 back, so he owes 10.
+    # The help is then rejected for good, and he earns new hours with which to repay.
     corrections.correct_help_times(
         row=first_help,
         began=first_help.began,

@@ -1,6 +1,10 @@
 """Changes to a card that need a second person: the pool, relatives, heirs, mistakes and settlements.
 
 The fixture `card` is Li's, and holds the 120 minutes that he earned by helping. Balances are in minutes.
+New hours are paid out of the account ISSUE, which therefore stands at -120.
+
+`world.worker` and `world.colleague` work in the community `world.gh`, `world.stranger` in `world.yx`, and
+`world.clerk` for the sub-district.
 """
 
 from __future__ import annotations
@@ -75,6 +79,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
 
     applications.decline_card_application(row=second_application, why="先用完上次的", by=world.worker, now=NOW)
     pool_year = totals.compute_public_pool_yearly_totals(2026)
+    # `surplus` is what flowed into the pool from cards above their cap. Fewer than ten recipients are not published.
     assert pool_year == totals.PoolYear(donated=90, surplus=0, granted=60, recipient_count=None)
 
     page = Client().get("/hours/?year=2026").content.decode()
@@ -85,6 +90,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
 
 def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world: World, card: Holder) -> None:  # noqa: F811
     arguments = {"person": world.li, "kind": "gift", "minutes": 40, "by": as_resident(world.li), "now": NOW}
+    # The relations are spouse, parent, child and grandparent. Any other is refused as if none had been filled in.
     with pytest.raises(Refusal, match="请填写接收人"):
         applications.create_card_application(**arguments, to=world.wang, relation="friend")
 
@@ -126,7 +132,7 @@ def test_recipient_may_pay_with_own_hours(world: World, card: Holder) -> None:  
     assert get_balance(ledger_store.ISSUE) == -120, "nothing new came into being"
     assert "接受邻居服务" in build_card_statement(card.account).lines[0].what
 
-    # Correcting the times takes the payment back.
+    # Any correction of the times reverses the whole payment, until the help is confirmed and approved again.
     claims.correct_help_times(
         row=help_session, began=help_session.began, ended=ended - timedelta(minutes=30), by=world.worker, now=ended
     )
@@ -199,8 +205,8 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     wang_card = Holder.objects.get(person=world.wang)
     transfers.donate_minutes_to_public_pool(holder=wang_card, minutes=90, by=world.worker, now=NOW, key="used")
 
-    # The gift is taken back, but not by the colleague who approved it. Wang now owes what she used.
-    # A line's `undo` is the number of its posting if that can be reversed, and otherwise 0.
+    # The gift is taken back by `world.worker`; `world.colleague` approved it, and so may not. Wang then owes the 90.
+    # A line's `reversible_number` is the number of its posting if that can be reversed, and otherwise 0.
     gift_number = next(
         line.reversible_number for line in build_card_statement(card.account).lines if line.reversible_number
     )
@@ -245,6 +251,7 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
         if community.open
     }
 
+    # `open` is positive for the community that gave the help and is owed, and negative for the one that owes.
     assert open_minutes == {world.yx.path: 120, world.gh.path: -120}
 
     with pytest.raises(Http404):

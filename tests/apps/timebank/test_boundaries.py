@@ -21,14 +21,22 @@ from tests.world import NOON, World
 pytestmark = pytest.mark.django_db
 
 
-def schedule_help(world: World, starts: str, minutes: int, helper: Person | None = None, **more: object) -> Help:
+def schedule_help(
+    world: World, starts: str, minutes: int, helper: Person | None = None, redemption: Help | None = None
+) -> Help:
+    """Plan Li's help for Wang, or another helper's; Wang's own help is for Li.
+
+    A `redemption` is the recipient's request for help that is to be paid from their card.
+    """
     helper = helper or world.li
     begins = moment(starts)
     recipient = world.li if helper == world.wang else world.wang
     help_plan = HelpPlan(
-        "visit", helper, recipient, begins, begins + timedelta(minutes=minutes), from_card="row" in more
+        "visit", helper, recipient, begins, begins + timedelta(minutes=minutes), from_card=redemption is not None
     )
-    return helping.schedule_help_session(plan=help_plan, place_path=world.gh.path, by=world.worker, now=NOON, **more)
+    return helping.schedule_help_session(
+        plan=help_plan, place_path=world.gh.path, row=redemption, by=world.worker, now=NOON
+    )
 
 
 def credit_help(world: World, help_session: Help, *, early: int = 0, late: int = 0) -> Help:
@@ -146,10 +154,10 @@ def test_a_card_covers_its_balance_less_what_is_promised(world: World, card: Hol
 def test_no_more_is_planned_or_paid_than_was_redeemed(world: World, card: Holder) -> None:
     redemption = redemptions.redeem_hours(holder=card, minutes=50, by=world.worker, now=moment("2026-03-05"))
 
-    refusal = refusal_of(schedule_help, world, "2026-03-06 09:00", minutes=51, helper=world.wang, row=redemption)
+    refusal = refusal_of(schedule_help, world, "2026-03-06 09:00", minutes=51, helper=world.wang, redemption=redemption)
     assert "只兑换了 50 分钟" in refusal
 
-    help_session = schedule_help(world, "2026-03-06 09:00", minutes=50, helper=world.wang, row=redemption)
+    help_session = schedule_help(world, "2026-03-06 09:00", minutes=50, helper=world.wang, redemption=redemption)
     credited_help = credit_help(world, help_session, late=10)
     assert credited_help.minutes == 50
 
@@ -225,21 +233,28 @@ def test_only_help_across_a_border_is_owed_between_communities(world: World, car
 
 
 def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_before(world: World) -> None:
-    def refusal_of_adopting(first_day: str, last_day: str = "2026-06-30") -> str:
+    def refusal_of_adopting(first_day: str, last_day: str) -> str:
         days = {"starts_on": day(first_day), "ends_on": day(last_day)}
         return refusal_of(
             rule_sets.adopt_time_bank_rule_pack, pack="nanjing", by=world.clerk, now=moment("2026-03-02 07:00"), **days
         )
 
-    assert "最早从明天起" in refusal_of_adopting("2026-03-02")
+    # Today is 2 March, and the initial rules have no end.
+    assert "最早从明天起" in refusal_of_adopting("2026-03-02", "2026-06-30")
     assert "结束日期不能早于开始日期" in refusal_of_adopting("2026-03-04", "2026-03-03")
-    assert refusal_of_adopting("2026-03-03") == ""
-    assert "生效日期须晚于该日" in refusal_of_adopting("2026-03-03")
-    assert "没有适用的规则" in refusal_of_adopting("2026-07-02", "2026-07-02")
-    assert refusal_of_adopting("2026-06-30") == ""
 
-    ends = RuleSet.objects.order_by("starts_on").values_list("ends_on", flat=True)
-    assert list(map(str, ends)) == ["2026-03-02", "2026-06-29", "2026-06-30"]
+    # The second rules run from 3 March to 30 June.
+    assert refusal_of_adopting("2026-03-03", "2026-06-30") == ""
+
+    # The third must begin after the second begin, and must not leave a day without rules, as 1 July would be.
+    assert "生效日期须晚于该日" in refusal_of_adopting("2026-03-03", "2026-06-30")
+    assert "没有适用的规则" in refusal_of_adopting("2026-07-02", "2026-07-02")
+    assert refusal_of_adopting("2026-06-30", "2026-06-30") == ""
+
+    initial_end, second_end, third_end = RuleSet.objects.order_by("starts_on").values_list("ends_on", flat=True)
+    assert initial_end == day("2026-03-02")
+    assert second_end == day("2026-06-29")
+    assert third_end == day("2026-06-30")
 
 
 def test_request_text_is_deleted_184_days_after_the_decision(world: World) -> None:

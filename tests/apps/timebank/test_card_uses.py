@@ -63,11 +63,13 @@ def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) ->
     for _ in range(2):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=by, now=now, key=key)
 
+    # Redeeming only asks for help that is to be paid from the card. The minutes stay on it until that help is given.
     transfers.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
 
-    assert get_balance(card.account) == 90, "redeemed hours stay until she is helped"
+    assert get_balance(card.account) == 90  # 120 - 30; the repeated donation counts once
     assert get_balance(ledger_store.POOL) == 30
 
+    # This refusal is the ledger's, which knows only the balance. Redeemed minutes are checked after it.
     with pytest.raises(Refusal, match="最多可用 1 小时 30 分钟"):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=91, by=by, now=now, key="more")
 
@@ -208,7 +210,8 @@ def test_ledger_is_append_only_and_tampering_without_triggers_is_detected(world:
 
 
 def test_expired_help_on_hold_is_not_credited(world: World, card: Holder) -> None:  # noqa: F811
-    # Wang helps Li in return, which puts the help on hold.
+    # Li earned his card by helping Wang. When two people help each other, the hours are held for a review,
+    # and they lapse if there is none within 30 days. These are held from day 4 to day 34.
     help_in_return = create_confirmed_help(
         world, hours=1, starts=in_march(5, hour=0), helper=world.wang, recipient=world.li
     )
