@@ -1,4 +1,8 @@
-"""The card of somebody who has died: nobody uses it, no earned hours are lost, and it is closed in the end."""
+"""The card of somebody who has died: nobody uses it, no earned hours are lost, and it is closed in the end.
+
+The time bank treats dying and moving away alike, so the death is recorded here as a plain departure. Balances are in
+minutes. A form's "key" is its one-time token, which may be any text.
+"""
 
 from __future__ import annotations
 
@@ -28,11 +32,12 @@ from tests.browsers import signed_in
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
-DIED = later(days=5)
+DIED = in_march(7, hour=12)
+DESK_HEARS = in_march(9, hour=12)
 
 
 class Town:
-    """Li had two hours on his card, his own neighbour card, and things arranged; then he died, and the desk knows."""
+    """Li (李志强) had two hours on his card, and three more visits to Wang of an hour each. Then he died."""
 
     def __init__(self, world: World, clock: list[datetime]) -> None:  # noqa: F811
         self.world = world
@@ -40,13 +45,10 @@ class Town:
         claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
         self.card = Holder.objects.select_related("person").get(person=world.li)
         self.phone = sign_in_by_card(world.li)
-        # Given before he died, not approved yet.
-        self.late = create_confirmed_help(world, hours=1, starts=in_march(5, hour=0))
-        # After the desk hears of his death.
-        self.ahead = create_planned_help(world, hours=1, starts=in_march(10, hour=12))
-        # After his death, before the desk hears.
-        self.slip = create_planned_help(world, hours=1, starts=in_march(8, hour=12))
-        clock[0] = later(days=7)  # the desk hears of it two days later
+        self.unapproved_help = create_confirmed_help(world, hours=1, starts=in_march(5, hour=0))
+        self.help_after_desk_hears = create_planned_help(world, hours=1, starts=in_march(10, hour=12))
+        self.help_before_desk_hears = create_planned_help(world, hours=1, starts=in_march(8, hour=12))
+        clock[0] = DESK_HEARS
         response = self.desk.post(
             reverse("people:left", args=[world.li.uuid]), {"on": f"{DIED:%Y-%m-%d}", "based_on": ""}
         )
@@ -71,7 +73,7 @@ class Town:
 
 @pytest.fixture
 def town(world: World, monkeypatch: pytest.MonkeyPatch) -> Town:  # noqa: F811
-    clock = [later(days=3)]
+    clock = [in_march(5, hour=12)]
     monkeypatch.setattr(timezone, "now", lambda: clock[0])
     return Town(world, clock)
 
@@ -113,8 +115,10 @@ def test_deceased_holder_cannot_receive_hours_or_be_scheduled(town: Town) -> Non
             person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker, now=DIED
         )
 
-    fields = {"day": f"{later(days=7):%Y-%m-%d}", "starts": "09:00", "ends": "10:00", "service": "visit", "key": "p"}
-    for people_fields in ({"helper": str(town.card.account), "served": world.wang.name}, {"helper": world.li.name}):
+    fields = {"day": f"{DESK_HEARS:%Y-%m-%d}", "starts": "09:00", "ends": "10:00", "service": "visit", "key": "p"}
+    helper_by_number = {"helper": str(town.card.account), "served": world.wang.name}
+    helper_by_name_without_recipient = {"helper": world.li.name}
+    for people_fields in (helper_by_number, helper_by_name_without_recipient):
         response = town.desk.post(reverse("timebank:plan"), fields | people_fields)
         assert response.status_code == 422
         assert "已迁出或去世" in response.content.decode()
@@ -122,17 +126,20 @@ def test_deceased_holder_cannot_receive_hours_or_be_scheduled(town: Town) -> Non
 
 
 def test_a_slip_of_a_day_after_his_death_does_not_count(town: Town) -> None:
-    planned_from = town.slip.planned_from
+    """A slip is the signed paper record of a session of help, which a worker types in afterwards."""
+    planned_from = town.help_before_desk_hears.planned_from
 
     assert planned_from
 
     times = {"day": f"{planned_from:%Y-%m-%d}", "starts": "12:00", "ends": "13:00", "do": "given", "signed": "yes"}
-    url = reverse("timebank:help", args=[town.slip.uuid])
+    url = reverse("timebank:help", args=[town.help_before_desk_hears.uuid])
     page = _post_refused_form(town.desk, url, times)
     assert "已不在此居住，此后的服务不能登记" in page
 
-    states = [Help.objects.get(pk=help_session.pk).state for help_session in (town.late, town.slip, town.ahead)]
-    assert states == ["confirmed", "planned", "dropped"], "what was still ahead is dropped"
+    states = dict(Help.objects.values_list("pk", "state"))
+    assert states[town.unapproved_help.pk] == "confirmed"
+    assert states[town.help_before_desk_hears.pk] == "planned"
+    assert states[town.help_after_desk_hears.pk] == "dropped", "what was still ahead is dropped"
     assert town.balance() == 120
 
 
@@ -154,7 +161,7 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     assert "还有 1 次服务待确认或审核" in early_response.content.decode()
     assert town.balance() == 120
 
-    claims.approve_help(row=town.late, by=create_third_worker(world), now=DIED)
+    claims.approve_help(row=town.unapproved_help, by=create_third_worker(world), now=DIED)
     assert town.balance() == 180
 
     response = colleague.post(application_url, {"do": "agree"})
@@ -206,7 +213,7 @@ def test_heir_who_has_left_gets_nothing(town: Town) -> None:
             now=DIED,
         )
 
-    claims.approve_help(row=town.late, by=create_third_worker(town.world), now=DIED)
+    claims.approve_help(row=town.unapproved_help, by=create_third_worker(town.world), now=DIED)
 
     heir_and_pool_minutes = account_closure.close_time_bank_card(row=town.card, by=town.world.worker, now=DIED)
     assert heir_and_pool_minutes == (0, 180)

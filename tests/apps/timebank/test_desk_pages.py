@@ -1,4 +1,8 @@
-"""The records of the time bank offer each step to whoever may take it."""
+"""The records of the time bank offer each step to whoever may take it.
+
+The `card` fixture is the time bank card of `world.li`, with a balance of 120 minutes. `create_planned_help` and
+`create_confirmed_help` make a visit by him to 王桂芳.
+"""
 
 from __future__ import annotations
 
@@ -77,14 +81,14 @@ def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card
     worker = signed_in("gh-worker", "worker", world.gh)
     address = reverse("timebank:account", args=[world.li.uuid])
     worker.post(f"{address}donate/", {"key": "k", "hours": 1, "minutes": 0})
-    line = worker.get(address).context["card"].lines[0]
+    line = worker.get(address).context["card"].lines[0]  # the newest line, which is the donation
     colleague = signed_in("office-1", "office", world.street)
 
     assert "捐给公益时间池" in colleague.get(address, {"do": "undo", "line": line.reversible_number}).text
 
     reversal = colleague.post(address, {"undo": line.reversible_number})
     assert reversal.status_code == 302
-    assert Account.objects.get(pk=card.account).posted == 120
+    assert Account.objects.get(pk=card.account).posted == 120  # the donated hour is back
 
     for _press in range(2):
         response = worker.post(address, {"lost": card.number})

@@ -111,15 +111,17 @@ def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> No
 
 
 def test_batch_approval_judges_each_help_separately(world: World) -> None:
-    valid_help = create_confirmed_help(world)
+    valid_help = create_confirmed_help(world)  # 3 March, 12:00 to 14:00
     overlapping_help = create_confirmed_help(
         world, hours=1, starts=in_march(3, hour=14), began=in_march(3, hour=13, minute=30)
     )
     full_day_help = create_confirmed_help(world, hours=8, starts=in_march(4, hour=12))
+    # A batch skips help that is not confirmed yet, without reporting it as refused.
     unrecorded_help = create_planned_help(world, hours=1, starts=in_march(6, hour=6))
+    # The colleague who approves the batch records this one below, and so may not approve it.
     own_help = create_planned_help(world, hours=1, starts=in_march(5, hour=12))
     approval_time = later(days=4)
-    over_limit_help = create_confirmed_help(world, hours=1, starts=in_march(4, hour=21))
+    over_limit_help = create_confirmed_help(world, hours=1, starts=in_march(4, hour=21))  # that day's ninth hour
     batch = [
         help_session.uuid
         for help_session in (valid_help, overlapping_help, full_day_help, over_limit_help, unrecorded_help, own_help)

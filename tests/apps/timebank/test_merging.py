@@ -23,10 +23,11 @@ pytestmark = pytest.mark.django_db
 LEDGER = {"timebank.Account", "timebank.Posting", "timebank.Head"}
 
 
-def earn_hours(world: World, starts: datetime = NOON_ON_3_MARCH) -> int:  # noqa: F811
-    """Credit two hours to whoever `world.li` is now, and return that person's account."""
-    claims.approve_help(row=create_confirmed_help(world, starts=starts), by=world.colleague, now=later(days=3))
-    return Holder.objects.get(person=world.li).account
+def earn_hours(world: World, helper: Person, starts: datetime = NOON_ON_3_MARCH) -> int:  # noqa: F811
+    """Credit the helper with two hours for a visit to Wang, and return the helper's account."""
+    help_session = create_confirmed_help(world, starts=starts, helper=helper, recipient=world.wang)
+    claims.approve_help(row=help_session, by=world.colleague, now=later(days=3))
+    return Holder.objects.get(person=helper).account
 
 
 def get_balance(account: int) -> int:
@@ -46,11 +47,10 @@ def undo_merge(world: World) -> None:  # noqa: F811
 
 
 def test_merging_moves_the_hours_and_undoing_returns_them(world: World) -> None:  # noqa: F811
-    first_account = earn_hours(world)
-    duplicate = add_neighbour(world, "李大爷")
     li = world.li
-    world.li = duplicate
-    second_account = earn_hours(world, starts=in_march(3, hour=18))
+    first_account = earn_hours(world, li)
+    duplicate = add_neighbour(world, "李大爷")
+    second_account = earn_hours(world, duplicate, starts=in_march(3, hour=18))
     rows_before = dump_tables_but_ledger()
     merge_records(world, li, duplicate)
 
@@ -73,7 +73,7 @@ def test_merging_moves_the_hours_and_undoing_returns_them(world: World) -> None:
 
 
 def test_card_moves_to_the_kept_record_if_only_the_other_has_one(world: World) -> None:  # noqa: F811
-    account = earn_hours(world)
+    account = earn_hours(world, world.li)
     duplicate = add_neighbour(world, "李大爷")
     posting_count = Posting.objects.count()
     merge_records(world, duplicate, world.li)
@@ -86,18 +86,17 @@ def test_card_moves_to_the_kept_record_if_only_the_other_has_one(world: World) -
 
 
 def test_records_with_help_between_them_cannot_be_merged(world: World) -> None:  # noqa: F811
-    earn_hours(world)
+    earn_hours(world, world.li)  # for a visit to Wang
     with pytest.raises(Refusal, match="两份档案之间有服务记录"):
         merge_records(world, world.li, world.wang)
 
 
 def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:  # noqa: F811
-    earn_hours(world)
-    li = world.li
-    world.li = add_neighbour(world, "李大爷")
-    earn_hours(world, starts=in_march(3, hour=18))
-    merge_records(world, li, world.li)
-    proof = certificates.issue_hours_certificate(person=li, year=2026, by=world.worker, now=later(days=5))
+    earn_hours(world, world.li)
+    duplicate = add_neighbour(world, "李大爷")
+    earn_hours(world, duplicate, starts=in_march(3, hour=18))
+    merge_records(world, keep=world.li, other=duplicate)
+    proof = certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=5))
 
     assert (proof.times, proof.minutes) == (2, 240)
 
@@ -105,11 +104,10 @@ def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:
 def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> None:  # noqa: F811
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
-    earn_hours(world)
-    li = world.li
-    world.li = add_neighbour(world, "李大爷")
-    earn_hours(world, starts=in_march(3, hour=18))
-    merge_records(world, li, world.li)
+    earn_hours(world, world.li)
+    duplicate = add_neighbour(world, "李大爷")
+    earn_hours(world, duplicate, starts=in_march(3, hour=18))
+    merge_records(world, keep=world.li, other=duplicate)
 
     [(listed_team, member_count, total)] = totals.compute_team_totals(2026, [team])
 

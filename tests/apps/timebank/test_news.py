@@ -24,9 +24,10 @@ def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
 
     assert read_news_text(world.street.path) == ""
 
+    # 李志强 (`world.li`) visits 王桂芳 for two hours.
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
     text = read_news_text(world.street.path)
-    assert "共2小时" in text or "新增2小时" in text
+    assert "共2小时" in text or "新增2小时" in text  # the story takes one of two wordings, by its place and day
     assert "李志强" not in text
 
     record_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))

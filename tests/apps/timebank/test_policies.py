@@ -1,4 +1,13 @@
-"""Who sees help, accounts and skills of the time bank."""
+"""Who sees help, accounts and skills of the time bank.
+
+`access_table` turns a function that returns named rows into a test of the table above it. A heading asks questions:
+`visible` whether a row is shown for each of these purposes, `may` whether each of these verbs is allowed on it, and
+`query` whether the function of that name returns it. Each line below a heading names a returned row, or "any" or "any
+other", and then the roles that get a yes. Every other role of `tests.access.town` must get a no.
+
+STAFF are the worker and secretary of the resident's community, and the sub-district "office". OTHER_STAFF are the
+worker and secretary of the other community, `town.there`.
+"""
 
 from mulin.apps.timebank.models import Application, Help, Holder, Signature, Skill
 from mulin.apps.timebank.queries import helps
@@ -16,12 +25,12 @@ from tests.access.tables import access_table
     visible: desk | may: hours.keep
         given there     OTHER_STAFF office
         any other       STAFF
-    query: given
+    query: in_state_given
         given           STAFF
         given there     OTHER_STAFF office
         any other       NOBODY
     """,
-    given=lambda viewer: helps.select_help_records_in_state(viewer, "given"),
+    in_state_given=lambda viewer: helps.select_help_records_in_state(viewer, "given"),
 )
 def test_help(town):
     resident = town.resident

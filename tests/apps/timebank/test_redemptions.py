@@ -1,4 +1,10 @@
-"""Hours buy help from a neighbour, whoever was helped can object, and a lost card loses nothing."""
+"""Hours buy help from a neighbour, whoever was helped can object, and a lost card loses nothing.
+
+The `card` fixture is the time bank card of 李志强 (`world.li`), with a balance of 120 minutes. A redemption is a
+request for help that is paid from the card. Requests, offers and the sessions that they become are all `Help` rows.
+
+`record_departure` records that somebody moved away or died, which the time bank treats alike.
+"""
 
 from __future__ import annotations
 
@@ -65,6 +71,7 @@ def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booke
     assert "钱师傅将于" in read_pending_news(world.li)
     assert accounts.get_account_balance(card.account) == 120
 
+    # The booked hour is still on the card, but it is reserved.
     with pytest.raises(Refusal, match="最多可用 1 小时"):
         redemptions.redeem_hours(holder=card, minutes=61, by=world.worker, now=NOW)
 
@@ -73,11 +80,12 @@ def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booke
     assert not list_findings()
 
 
-@pytest.mark.parametrize("dies", [False, True])
+@pytest.mark.parametrize("helper_departs", [False, True])
 def test_hours_stay_on_the_card_when_the_help_falls_through(
-    world: World, card: Holder, booked_help: Help, *, dies: bool
+    world: World, card: Holder, booked_help: Help, *, helper_departs: bool
 ) -> None:
-    if dies:
+    # When the helper drops out, the request stays open for another helper.
+    if helper_departs:
         record_departure(person=booked_help.helper, by=world.worker, now=NOW)
     else:
         helping.cancel_help(row=booked_help, by=build_card_viewer(booked_help.helper), now=NOW)
@@ -85,6 +93,7 @@ def test_hours_stay_on_the_card_when_the_help_falls_through(
     assert "会另行安排" in read_pending_news(world.li)
     assert list_tasks_of_kind(world.worker, "hours.asked")
 
+    # The worker then cancels the request itself, which frees the reserved hour.
     helping.cancel_help(row=booked_help, by=world.worker, now=NOW)
     assert "未能安排" in read_pending_news(world.li)
 
@@ -96,8 +105,15 @@ def test_hours_stay_on_the_card_when_the_help_falls_through(
 def test_objection_after_payment_returns_the_hours(
     world: World, card: Holder, booked_help: Help, next_task: str, *, counts: bool
 ) -> None:
+    """Disputed help is never paid from the card. If it `counts`, it is approved again as new hours for the helper.
+
+    If it does not count, the request is open again.
+    """
     claims.approve_help(row=record_signed_help(world, booked_help), by=world.colleague, now=HELP_ENDS)
-    objections.object_to_help(row=booked_help, objection="no", by=build_card_viewer(world.li), now=HELP_ENDS)
+    no_help_was_given = Help.Objection.NO
+    objections.object_to_help(
+        row=booked_help, objection=no_help_was_given, by=build_card_viewer(world.li), now=HELP_ENDS
+    )
     for involved in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="其他同事"):
             objections.answer_help_objection(row=booked_help, counts=True, why="没有错", by=involved, now=HELP_ENDS)
@@ -128,7 +144,7 @@ def test_objection_blocks_approval_until_the_times_are_corrected(world: World, c
     )
     helping.confirm_help(row=booked_help, by=build_card_viewer(world.li), now=HELP_ENDS)
     claims.approve_help(row=booked_help, by=world.colleague, now=HELP_ENDS)
-    assert accounts.get_account_balance(card.account) == 90
+    assert accounts.get_account_balance(card.account) == 90  # 120 less the corrected 30 minutes
 
 
 def test_a_lost_card_gets_one_new_number_and_keeps_its_savings(world: World, card: Holder) -> None:
@@ -184,6 +200,7 @@ def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder)
         plan=plan, row=offer, place_path=world.gh.path, by=world.worker, now=NOW
     )
 
+    # Wang's offer matches Li's open request, so the request's row becomes the session.
     assert help_session == redemption
     assert not list_tasks_of_kind(world.worker, "hours.asked")
 

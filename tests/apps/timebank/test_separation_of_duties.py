@@ -1,4 +1,9 @@
-"""Nobody checks their own work in the time bank, whatever their permissions."""
+"""Nobody checks their own work in the time bank, whatever their permissions.
+
+`world.worker` and `world.colleague` work in the community `world.gh`, and `world.stranger` in the second community,
+`world.yx` (银杏里). `world.clerk` works at the sub-district office. The `card` fixture credits `world.li` with a visit
+of two hours in `world.gh`.
+"""
 
 from __future__ import annotations
 
@@ -20,9 +25,11 @@ NOW = later(days=3)
 
 
 def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World) -> None:
+    help_arranged_by_worker = create_planned_help(world)
     plan = HelpPlan("visit", helper=world.li, recipient=world.wang, starts=later(hours=30), ends=later(hours=31))
+    # Scheduling with an existing `row` rearranges that help.
     help_session = helping.schedule_help_session(
-        plan=plan, row=create_planned_help(world), place_path=world.gh.path, by=world.colleague, now=NOON
+        plan=plan, row=help_arranged_by_worker, place_path=world.gh.path, by=world.colleague, now=NOON
     )
     helping.record_help_given(
         row=help_session, began=plan.starts, ended=plan.ends, by=build_card_viewer(world.li), now=NOW
@@ -54,22 +61,32 @@ def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> Non
 
 @pytest.mark.usefixtures("card")
 def test_each_community_signs_its_own_line(world: World) -> None:
+    """The office draws up a settlement, each community signs its own line, and the office then posts it.
+
+    Only a permission that was granted at a community itself lets somebody sign for it, so the office's does not.
+    """
+    # `home_path` is the helper's community. Help given in another one leaves a balance between the two,
+    # so each of them gets a line in the settlement.
     Help.objects.update(home_path=world.yx.path)
     settlement = settlements.create_settlement(by=world.clerk, now=NOW)
     second_clerk = replace(create_third_worker(world), grants=world.clerk.grants)
+    # The signer and the drawer get the permissions of both communities and the office, so only their part bars them.
     all_grants = world.worker.grants + world.stranger.grants + world.clerk.grants
     signer = replace(world.worker, grants=all_grants)
     drawer = replace(world.clerk, grants=all_grants)
     settlements.sign_settlement(row=settlement, path=world.gh.path, by=signer, now=NOW)
 
-    assert len(list_tasks_of_kind(world.worker, "hours.clearing")) == 0
-    assert len(list_tasks_of_kind(world.stranger, "hours.clearing")) == 1
-    assert len(list_tasks_of_kind(second_clerk, "hours.clearing")) == 1
+    assert len(list_tasks_of_kind(world.worker, "hours.clearing")) == 0  # has signed
+    assert len(list_tasks_of_kind(world.stranger, "hours.clearing")) == 1  # has yet to sign
+    assert len(list_tasks_of_kind(second_clerk, "hours.clearing")) == 1  # has yet to post it
 
-    # Nobody else signs for the second community: not even the first signer or the drawer, who have the permission.
-    for viewer, error in ((second_clerk, Http404), (world.colleague, Http404), (signer, Refusal), (drawer, Refusal)):
-        with pytest.raises(error):
-            settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer, now=NOW)
+    # Nobody else signs for the second community.
+    for viewer_without_permission in (second_clerk, world.colleague):
+        with pytest.raises(Http404):
+            settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer_without_permission, now=NOW)
+    for viewer_with_a_part in (signer, drawer):
+        with pytest.raises(Refusal):
+            settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer_with_a_part, now=NOW)
 
     # An objection is no signature.
     settlements.sign_settlement(row=settlement, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)

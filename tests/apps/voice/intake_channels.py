@@ -82,7 +82,7 @@ class Door(ABC):
 
 
 class Line(Door):
-    """The intake form at the counter, on which the worker chooses the channel."""
+    """The staff's form for typing in a single voice. Its channel is the counter, unless a subclass chooses another."""
 
     module = "apps.voice.desk.intake"
     channel = Channel.COUNTER
@@ -140,6 +140,8 @@ class PastedChat(Line):
 
 
 class Stack(Line):
+    """The same form for a stack of paper notes. The uuid in its address groups them, and any new one starts a stack."""
+
     channel = Channel.PAPER
     address = f"/desk/stack/{uuid4()}/"
 

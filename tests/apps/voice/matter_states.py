@@ -33,7 +33,11 @@ def build_opened_state(**more):
 
 
 def build_promised_state(*days: int, clock: str = "nearest"):
-    """One promise for each day of March, named after that day."""
+    """One promise for each day of March, named after that day.
+
+    An entry whose `clock` is "nearest" makes the nearest open promise the matter's deadline. With "", it is read as
+    an entry of an earlier release, in which the farthest one was.
+    """
     state = build_opened_state()
     for day in days:
         state = apply_entry(
