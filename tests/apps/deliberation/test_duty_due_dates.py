@@ -17,7 +17,8 @@ from django.utils import timezone
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.actions import notifying
-from mulin.apps.deliberation.models import Duty, Resolution
+from mulin.apps.deliberation.models import Duty, Resolution, ResolvedMatter
+from mulin.apps.deliberation.queries.resolutions import list_visible_resolutions
 from mulin.apps.voice.actions import evaluations, unit_actions
 from mulin.apps.voice.models import Commitment
 from mulin.core.dates import to_local_date
@@ -100,3 +101,19 @@ def test_duty_of_an_unsolvable_matter_is_not_marked_done(story: Story) -> None:
     notifying.send_due_duty_reminders(now=now + timedelta(days=400))
     assert Duty.objects.get(number=story.matter).reminded_at is None
     assert not list_integrity_findings()
+
+
+@pytest.mark.parametrize(("days_left", "is_late"), [(1, False), (-1, True)])
+def test_reopened_matter_makes_a_resolution_late_only_by_its_own_duty(
+    story: Story, days_left: int, *, is_late: bool
+) -> None:
+    now = timezone.now()
+    today = to_local_date(now)
+    # Both duties are done. The one without a matter was due yesterday, and the other's matter is reopened.
+    Duty.objects.update(done_at=now, due_on=today - timedelta(days=1))
+    Duty.objects.filter(number=story.matter).update(due_on=today + timedelta(days=days_left))
+    ResolvedMatter.objects.filter(number=story.matter).update(state="reopened")
+
+    late_resolutions = list_visible_resolutions(story.keeper, now=now, state="late")
+
+    assert late_resolutions.exists() == is_late

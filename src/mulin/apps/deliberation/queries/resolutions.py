@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import NamedTuple
 
-from django.db.models import Q, QuerySet, Sum
+from django.db.models import F, Q, QuerySet, Sum
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.entry_text import describe_deliberation_entry
@@ -75,8 +75,8 @@ def list_visible_resolutions(
         # that it settles. An "explained" matter was closed because it cannot be done, so its duties are not owed.
         explained_numbers = ResolvedMatter.objects.filter(state="explained").values("number")
         owed_duties = Duty.objects.filter(done_at=None).exclude(number__in=explained_numbers)
-        # A matter is "reopened" when residents find it unsolved. Then even a duty that is done counts as overdue.
-        is_unfinished = Q(duties__in=owed_duties) | Q(matters__state="reopened")
+        # A matter is "reopened" when residents find it unsolved. Then its duties are owed even if they are done.
+        is_unfinished = Q(duties__in=owed_duties) | Q(matters__state="reopened", matters__number=F("duties__number"))
         # The conditions are in one `filter()` call, so the duty that is owed must also be the one that is past due.
         resolutions = resolutions.filter(
             is_unfinished, duties__due_on__lt=to_local_date(now), state=State.IN_FORCE
