@@ -72,6 +72,7 @@ def make_promise(world: World, number: str, what: str, *, due_day: int, at: date
 
 
 def propose_day(world: World, number: str, *, due_day: int, at: datetime = NOON, what: str = "") -> Matter:
+    """Ask for another day for the promise `what`. Without `what`, the action takes the promise that is due last."""
     commitment_uuid = Commitment.objects.get(what=what).uuid if what else None
     return unit_actions.propose_commitment_date(
         number=number, due=get_day(due_day), text="砖没有到", by=world.unit, now=at, commitment=commitment_uuid
@@ -113,7 +114,7 @@ def is_late(number: str, now: datetime) -> bool:
 
 
 def test_a_later_day_for_one_promise_moves_no_other(world: World, two_promises: str) -> None:
-    propose_day(world, two_promises, due_day=55)
+    propose_day(world, two_promises, due_day=55)  # for BED, which is due last
     decide_extension(world, two_promises)
 
     assert read_due_days() == {FENCE: get_day(1), BED: get_day(55)}
@@ -330,15 +331,21 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
 def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
     world: World, number: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """Earlier releases took a matter's deadline from its farthest promise; now the nearest open one sets it.
+
+    Entries that follow the present rule carry `NEAREST_DEADLINE_MARKER`. Emptying it writes them as they once were.
+    """
     with monkeypatch.context() as earlier:
         earlier.setattr("mulin.apps.voice.actions.commitments.NEAREST_DEADLINE_MARKER", {})
         make_promise(world, number, FENCE, due_day=1)
         make_promise(world, number, BED, due_day=40)
     assert to_deadline_day(Matter.objects.get().due_at) == get_day(40)
 
+    # On day 1 the fence can still be delivered in time, so nothing changes.
     deadlines.escalate_overdue_matters(now=later(days=1))
     assert not is_late(number, later(days=1))
 
+    # Once a promise is missed, this job applies the present rule to the matter, which is then overdue.
     escalated_count = deadlines.escalate_overdue_matters(now=later(days=4))
     assert escalated_count == 1
     assert to_deadline_day(Matter.objects.get().due_at) == get_day(1)
@@ -358,15 +365,18 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
     proposal = build_entry("date_proposed", due="2026-05-01", text="")
     approval = build_entry("date_agreed", text="")
 
+    # None of these entries has `clock="nearest"`, so the old rule applies: the farthest promise sets the deadline.
     state_before = compute_matter_state_from_entries([opened_entry, first_promise, second_promise])
     assert state_before is not None
     assert to_deadline_day(state_before.due) == date(2026, 4, 11)
 
+    # An old approval names no promise. It moves them all, and does not remember their original days.
     state_after = compute_matter_state_from_entries([opened_entry, first_promise, second_promise, proposal, approval])
     assert state_after is not None
     assert {promise.due for promise in state_after.commitments} == {date(2026, 5, 1)}
     assert {promise.original_due for promise in state_after.commitments} == {None}
 
+    # A present-day approval moves only the promise with its `id`, and lets the nearest promise set the deadline.
     current_state = compute_matter_state_from_entries(
         [
             opened_entry,
@@ -417,6 +427,8 @@ def test_a_worker_who_is_of_the_unit_does_not_stop_its_clock(world: World, two_p
 
 
 def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two_promises: str) -> None:
+    """After a merge only the target's deadline counts, so a refusal asks for it to be made the other way round."""
+
     def merge(source: str, target: str) -> Matter:
         return matter_merging.merge_matters(
             number=source, into=target, by=world.worker, now=later(days=5), reason="同一件"
@@ -428,9 +440,13 @@ def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two_p
     sooner_number = open_matter_at(world, later(days=4))
     make_promise(world, sooner_number, "换长凳", due_day=9, at=later(days=4))
 
-    for source, target in ((two_promises, fresh_number), (sooner_number, promised_number)):
-        with pytest.raises(Refusal, match="请改为将"):
-            merge(source, target)
+    # The fence, promised for day 1, has been missed. The fresh matter is not late, and would hide that.
+    with pytest.raises(Refusal, match="请改为将"):
+        merge(source=two_promises, target=fresh_number)
 
-    merge(fresh_number, two_promises)
+    # The promise for day 9 would be put off to day 20.
+    with pytest.raises(Refusal, match="请改为将"):
+        merge(source=sooner_number, target=promised_number)
+
+    merge(source=fresh_number, target=two_promises)
     assert is_late(two_promises, later(days=5))

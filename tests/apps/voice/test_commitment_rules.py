@@ -1,7 +1,11 @@
 """Which day is a matter's deadline while promises are made, moved and kept, and while voices join it.
 
-`build_promised_state(20, 6)` has promises for 20 and 6 March, with the ids "20" and "6". A deadline is the midnight
-after its day, so that of 6 March is "07T00:00".
+A matter's state is computed by applying its log entries, and a voice is a resident's report that belongs to it. Moments
+are in March 2026: "02T12:00" is noon on the 2nd. A deadline is the midnight after its day, so that of 6 March is
+"07T00:00". `apply_entry` dates an entry "03T12:00" unless it is given another moment.
+
+`build_opened_state()` is a matter with the voice "a". Its clock started at "02T12:00", and it is due seven days later,
+at "10T00:00". `build_promised_state(20, 6)` adds promises for 20 and 6 March, with the ids "20" and "6".
 """
 
 from __future__ import annotations
@@ -13,6 +17,9 @@ import pytest
 from mulin.core.refusals import Refusal
 from tests.apps.voice.matter_states import apply_entry, build_march_moment, build_opened_state, build_promised_state
 
+# The nearest open promise sets a matter's deadline, but in earlier releases the farthest one did. Stored entries must
+# keep their meaning, so an entry that follows the present rule says so with this marker. `build_promised_state` puts it
+# on its promises, unless it is called with `clock=""`.
 NEAREST_DEADLINE_MARKER = {"clock": "nearest"}
 
 
@@ -36,8 +43,9 @@ def test_releasing_the_only_promise_sets_the_given_deadline():
     assert state.due == build_march_moment("30T00:00")
 
 
-def test_earlier_entries_went_by_the_farthest_promise_until_one_was_missed():
+def test_in_entries_of_earlier_releases_the_farthest_promise_counts_until_one_is_missed():
     state = build_promised_state(20, 6, clock="")
+    # A scheduled job writes this entry when such a matter has missed a promise.
     missed_state = apply_entry(state, "missed", **NEAREST_DEADLINE_MARKER)
 
     assert state.due == build_march_moment("21T00:00")
@@ -78,11 +86,20 @@ def test_a_later_day_counts_only_once_it_is_agreed(promise_fields, unchanged_day
 
 
 def test_a_day_that_was_asked_for_lapses_when_a_pause_reaches_it():
+    """A pause moves each open promise by calling its `with_due_date`."""
     (promise,) = apply_entry(build_promised_state(6), "date_proposed", id="6", due="2026-03-09").commitments
 
+    # The request for the 9th still stands if the promise moves to the 8th, but is needless if it moves to the 9th.
     assert promise.with_due_date(date(2026, 3, 8)).requested_due == date(2026, 3, 9)
     assert promise.with_due_date(date(2026, 3, 9)).requested_due is None
-    assert promise.with_due_date(date(2026, 3, 8)).with_due_date(date(2026, 3, 6)).original_due is None
+
+
+def test_a_promise_that_is_moved_back_to_its_first_day_no_longer_counts_as_moved():
+    (promise,) = apply_entry(build_promised_state(6), "date_proposed", id="6", due="2026-03-09").commitments
+
+    moved_back = promise.with_due_date(date(2026, 3, 8)).with_due_date(date(2026, 3, 6))
+
+    assert moved_back.original_due is None
 
 
 def test_milestone_beyond_the_units_own_limit_waits_for_approval():
@@ -130,13 +147,16 @@ def test_four_of_five_count_as_pleased(satisfied, pleased):
 
 
 def test_the_first_answer_is_measured_against_the_end_that_held_before_it():
+    # The promise is the unit's first answer. The progress report is a later answer, which must not replace it.
     (running_round,) = apply_entry(build_promised_state(20), "progress", at="05T12:00").rounds
 
     assert running_round.answered_at == build_march_moment("03T12:00")  # when the promise was made
+    # The promise moved the matter's deadline to 20 March, but the answer itself was due by the opening deadline.
     assert running_round.answer_due == build_march_moment("10T00:00")
 
 
 def link_voice(state, recorded_at, **payload):
+    """Add the voice "b", which was heard at `recorded_at`, to the matter."""
     return apply_entry(state, "linked", voice="b", recorded_at=build_march_moment(recorded_at), **payload)
 
 
@@ -144,14 +164,17 @@ def test_the_oldest_voice_starts_the_clock_and_never_makes_it_later():
     with_older_voice = link_voice(build_opened_state(), "01T12:00")
     with_newer_voice = link_voice(build_opened_state(), "03T09:00")
 
+    # A voice that is one day older brings both the start and the deadline forward by one day.
     assert with_older_voice.clock_start == build_march_moment("01T12:00")
     assert with_older_voice.due == build_march_moment("09T00:00")
     assert with_newer_voice.clock_start == build_march_moment("02T12:00")
     assert with_newer_voice.due == build_march_moment("10T00:00")
 
+    # A promised day is not moved.
     promised_state = link_voice(build_promised_state(6), "01T12:00")
     assert promised_state.due == build_march_moment("07T00:00")
 
+    # An entry may state the new deadline as `due`. It is taken as it is, provided that it is not after the old one.
     for due in (build_march_moment("08T00:00"), build_march_moment("10T00:00")):
         linked_state = link_voice(build_opened_state(), "01T12:00", due=due)
         assert linked_state.due == due
@@ -180,7 +203,7 @@ def test_taking_a_voice_out_never_starts_the_clock_earlier():
 
 
 def test_a_reopened_matter_has_a_new_clock_and_all_its_days_of_pause_again():
-    paused_state = apply_entry(build_promised_state(6), "paused", until="2026-03-05")
+    paused_state = apply_entry(build_promised_state(6), "paused", "03T12:00", until="2026-03-05")
     state = apply_entry(paused_state, "resumed", "06T00:00")
     reopened_state = apply_entry(
         deliver_promise(state, "6"),
@@ -191,7 +214,7 @@ def test_a_reopened_matter_has_a_new_clock_and_all_its_days_of_pause_again():
         due=build_march_moment("16T00:00"),
     )
 
-    assert state.paused_days == 3
+    assert state.paused_days == 3  # the 3rd, 4th and 5th
     assert reopened_state.paused_days == 0
     assert reopened_state.round == 2
     assert reopened_state.clock_start == build_march_moment("08T09:00")

@@ -90,13 +90,17 @@ def test_withdrawn_words_leave_a_cached_page_at_once(world: World, monkeypatch: 
     assert WORDS not in Client().get(url).content.decode()
 
 
-def test_a_page_says_the_same_whoever_opened_it_first(world: World) -> None:
+def test_a_page_loads_its_own_quotes_when_the_given_voices_may_be_cut_short(world: World) -> None:
+    """A caller may pass the voices that it has already loaded, which are at most `MAX_VOICES_SHOWN`.
+
+    A list of that length may have left out a public voice, so `build_matter_page` must not rely on it.
+    """
     public_voice = record_voice(world, world.wang, public=True)
     private_voice = record_voice(world, world.li, public=False)
     open_matter_and_list_quotes(world, public_voice)
     matter = public_voice.links.get().matter
-    # As many voices as the desk loads.
-    page = build_matter_page(matter, now=timezone.now(), voices=[private_voice] * MAX_VOICES_SHOWN)
+    full_list_without_public_voice = [private_voice] * MAX_VOICES_SHOWN
+    page = build_matter_page(matter, now=timezone.now(), voices=full_list_without_public_voice)
 
     assert [quote.text for quote in page.quotes] == [WORDS]
 

@@ -1,4 +1,8 @@
-"""The page 更正 of a voice or matter, the resident's own corrections, and the pages of an assisting unit."""
+"""The page 更正 of a voice or matter, the resident's own corrections, and the pages of an assisting unit.
+
+`record_report` records a resident's report (a voice) with the telephone number 13800000001, and `open_matter` also
+opens a matter from it. Both return its number. `report_result` has the unit finish a matter with the text 水管修好了.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Corrections of a voice or matter: the right version counts, the wrong one stays with staff, people are told again."""
+"""Corrections of a voice or matter: the right version counts, the wrong one stays with staff, people are told again.
+
+`NOON` is on 2 March 2026, and `later(...)` counts from it. A matter's urgency (`klass`) sets its time limit: 2 hours
+for "danger", 24 hours for "utility" and 7 days for "ordinary".
+
+The argument `report` names an entry in a matter's log by its kind and its position among those of that kind, counted
+from 0. So "delivered_0" is the first report that the work is done.
+"""
 
 from __future__ import annotations
 
@@ -153,6 +160,7 @@ def test_staff_must_give_a_reason(world: World) -> None:
 
 @pytest.mark.parametrize("heard", [False, True])
 def test_a_result_taken_back_restores_the_deadline(world: World, *, heard: bool) -> None:
+    """Everything that the result set off is undone. `heard` says whether the speaker had been told of it."""
     number = open_matter(world)
     report_result(world, number)
     if heard:
@@ -161,12 +169,17 @@ def test_a_result_taken_back_restores_the_deadline(world: World, *, heard: bool)
         number=number, report="delivered_0", reason="报到了别的事上", by=world.unit, now=later(days=3)
     )
 
+    # The matter waits for the unit again, and the period for evaluating it (`window_ends`) is gone.
     assert (matter.phase, matter.due_at, matter.window_ends) == ("asked", SEVEN_DAYS, None)
+    # The result had counted as the unit's first answer.
     assert Round.objects.values_list("answered_at", "answer_due").get() == (None, SEVEN_DAYS)
+    # Work that is done without a promise is stored as a commitment, which only this manager shows.
     assert not Commitment.with_unpromised.exists()
+    # Nobody is to be rung for an evaluation, and the result's photo and text are no longer public.
     assert not list_speakers_to_call(world.callback, now=later(days=3))
     assert not Attachment.objects.filter(audience="public").exists()
     assert "水管" not in read_pending(number) + read_public_history()
+    # Only a speaker who heard the result is told that it was wrong (有误).
     assert ("有误" in read_pending(number)) == heard
     assert_verifies()
 
@@ -291,6 +304,7 @@ def test_raised_urgency_counts_from_now_and_brings_the_promise_forward(world: Wo
         number=number, klass="danger", reason="漏电", by=world.worker, now=later(days=1)
     )
 
+    # The 2 hours of "danger" run from the correction, at noon on 3 March, and the promise moves to that day too.
     assert (matter.klass, matter.due_at) == ("danger", later(days=1, hours=2))
     assert Commitment.objects.get().due_on == date(2026, 3, 3)
     assert "有危险" in read_pending(ANY_UNIT)
@@ -326,6 +340,11 @@ def test_urgency_lowered_in_two_steps_keeps_the_promised_day(world: World) -> No
 def test_lowered_urgency_keeps_having_been_late(
     world: World, hours: int, *, was_late: bool, answer_due: datetime
 ) -> None:
+    """`Matter.due_at` is the current deadline, and `Round.answer_due` the one by which the unit's answer is rated.
+
+    Lowering the urgency always moves the first. It moves the second only if the 2 hours of "danger" had not run out,
+    so that a correction cannot turn a late answer into a timely one.
+    """
     number = open_matter(world, klass="danger")
     matter = matter_corrections.correct_matter_urgency(
         number=number, klass="ordinary", reason="只是灯", by=world.worker, now=later(hours=hours)

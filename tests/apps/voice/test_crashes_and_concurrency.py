@@ -25,7 +25,10 @@ NUMBER = re.compile(r"[A-Z]{2}-\d{4}-\d{6}-\d")
 
 
 def write(_word: str) -> None:
-    """In a process of its own: record one voice after another, and print each number once it is stored."""
+    """In a process of its own: record one voice after another, and print each number once it is stored.
+
+    `start_nursery` calls this with a string argument, for which it has no use.
+    """
     place = Place.objects.get(code="GH")
     while True:
         slip = intake.record_voice(by=SYSTEM, now=timezone.now(), words="话", channel="counter", place=place)
@@ -37,10 +40,13 @@ def check_killed_writers(times: int, home: Path) -> None:
     """Kill a writer `times` times in the middle of its work, then check that every acknowledged voice is stored."""
     build_world()
     acknowledged_numbers: list[str] = []
-    with start_nursery("apps.voice.test_crashes_and_concurrency", "write", home) as cradle:
+    # The nursery is a process that loads Django once, with `home` as Mulin's home folder, and forks a child to run
+    # `write` on each request. That saves starting Django again for every kill.
+    with start_nursery("apps.voice.test_crashes_and_concurrency", "write", home) as nursery:
         for index in range(times):
-            # Vary how far the writer gets, so that the kills fall on different steps of a write.
-            output_lines = cradle.killed_after("", lines=1 + index % 3, pause=0.0017 * (index % 23))
+            # The child gets SIGKILL `pause` seconds after it has printed `lines` lines. Both vary, so that the kills
+            # fall on different steps of a write.
+            output_lines = nursery.killed_after(word="", lines=1 + index % 3, pause=0.0017 * (index % 23))
             # The last line may be cut off.
             acknowledged_numbers += [number for number in output_lines if NUMBER.fullmatch(number)]
 

@@ -1,6 +1,9 @@
 """The arithmetic of clocks, with the days written out.
 
 A moment such as "02T23:30" is a day of March 2026 and a local time. 2 March is a Monday.
+
+A deadline in days is the midnight that ends its last day, so "10T00:00" means "by the end of the 9th". A deadline at
+any other time is taken to be one in hours.
 """
 
 from __future__ import annotations
@@ -16,19 +19,20 @@ from mulin.core.dates import to_deadline_day
 from mulin.core.records.workdays import WorkingCalendar
 from tests.apps.voice.matter_states import build_march_moment
 
-HOLIDAY = WorkingCalendar({date(2026, 3, 4): False})
+HOLIDAY = WorkingCalendar({date(2026, 3, 4): False})  # Monday to Friday, but Wednesday the 4th is not a working day
 
 
 @pytest.mark.parametrize(
     ("start", "allowance", "end"),
     [
         ("02T23:30", TimeAllowance(hours=2), "03T01:30"),
+        # The starting day is not counted, so seven days from any time on the 2nd are the 3rd to the 9th.
         ("02T00:00", TimeAllowance(days=7), "10T00:00"),
         ("02T23:59", TimeAllowance(days=7), "10T00:00"),
-        ("02T12:00", TimeAllowance(), "03T00:00"),
-        ("02T00:00", TimeAllowance(working_days=1), "04T00:00"),
-        ("02T12:00", TimeAllowance(working_days=2), "06T00:00"),
-        ("06T12:00", TimeAllowance(working_days=1), "10T00:00"),
+        ("02T12:00", TimeAllowance(), "03T00:00"),  # the end of the same day
+        ("02T00:00", TimeAllowance(working_days=1), "04T00:00"),  # the 3rd
+        ("02T12:00", TimeAllowance(working_days=2), "06T00:00"),  # the 3rd and, after the holiday, the 5th
+        ("06T12:00", TimeAllowance(working_days=1), "10T00:00"),  # from Friday to Monday the 9th
     ],
 )
 def test_allowance_is_added_to_the_start(start, allowance, end):
@@ -52,12 +56,16 @@ def test_pause_counts_its_first_and_last_day_but_not_the_day_it_is_broken_off():
 @pytest.mark.parametrize(
     ("end", "working", "paused", "resumed"),
     [
+        # By the exact time: 6 days and 12 hours for the whole pause, or 2 days and 21 hours until Friday at 9.
         pytest.param("03T18:00", None, "10T06:00", "06T15:00", id="hours"),
+        # By whole days from the 9th: 7 (the 3rd to the 9th) give the 16th, or 3 (the 3rd to the 5th) give the 12th.
         pytest.param("10T00:00", None, "17T00:00", "13T00:00", id="days"),
+        # By working days from the 9th: 4 (the 3rd, 5th, 6th, 9th) give the 13th, or 2 (the 3rd, 5th) give the 11th.
         pytest.param("10T00:00", HOLIDAY, "14T00:00", "12T00:00", id="working days"),
     ],
 )
 def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end, working, paused, resumed):
+    """The deadline `end` becomes `paused` when the pause begins, and `resumed` when it is broken off."""
     paused_at = build_march_moment("03T12:00")
 
     paused_deadline = deadlines.extend_deadline_for_pause(
@@ -72,12 +80,22 @@ def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end
 
 
 @pytest.mark.parametrize(
-    ("end", "old_start", "new_start", "expected"),
-    [("15T00:00", "12T00:00", "10T00:00", "13T00:00"), ("05T18:00", "03T12:00", "03T09:30", "05T15:30")],
+    ("end", "old_standard_end", "new_standard_end", "expected"),
+    [
+        ("15T00:00", "12T00:00", "10T00:00", "13T00:00"),  # 2 days earlier; the 3 days of pause are kept
+        ("05T18:00", "03T12:00", "03T09:30", "05T15:30"),  # 2.5 hours earlier; the 54 hours of pause are kept
+    ],
 )
-def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, old_start, new_start, expected):
+def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(
+    end, old_standard_end, new_standard_end, expected
+):
+    """A matter's clock runs from its oldest report (voice), so linking an older one gives it an earlier start.
+
+    A standard end is the deadline without any pause: `was` from the old start, and `now` from the new one. The actual
+    `end`, which pauses have put off, moves by their difference.
+    """
     shifted_end = deadlines.shift_deadline_to_new_start(
-        build_march_moment(end), was=build_march_moment(old_start), now=build_march_moment(new_start)
+        build_march_moment(end), was=build_march_moment(old_standard_end), now=build_march_moment(new_standard_end)
     )
     assert shifted_end == build_march_moment(expected)
 
