@@ -1,4 +1,11 @@
-"""Tools, vehicles and rooms by the day; skills."""
+"""Tools, vehicles and rooms by the day; skills.
+
+An item is at the station `town.city` unless it is added to `town.village`. Wang (王桂芳), Li and "gh-worker" belong to
+the city's community. `town.keeper`, 周守书, is a resident of the village and keeps its station.
+
+Each date of a request is a `Loan`. It is "asked" until it is approved and then "ready". It ends as "back" if it was
+used, as "missed" if it could not be granted, and as "dropped" if it was given up.
+"""
 
 from __future__ import annotations
 
@@ -51,12 +58,13 @@ def add_hall(town: Town) -> Copy:
 
 
 def call_meeting_in_hall(town: Town, days: int, hour: int) -> None:
+    """Call a meeting that books the hall for two hours."""
     number = meetings.create_meeting(kind="talk", title="停车", place=town.world.gh, **town.how).thread.number
     starts = datetime.combine(to_local_date(town.now) + days * DAY, time(hour), ZONE)
     meetings.call_meeting(number=number, starts_at=starts, room="礼堂", **town.how)
 
 
-def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> None:
+def test_meetings_and_borrowers_never_share_the_room(town: Town) -> None:
     room = add_hall(town)
 
     # The choir asks for days 3, 10, 17 and 24; a meeting already has the room on day 10.
@@ -66,7 +74,7 @@ def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> Non
     first_week, second_week, *_later_weeks = choir_loans
     assert first_week.state == "asked"
     assert "停车" not in first_week.answer
-    assert second_week.state == "missed"
+    assert second_week.state == "missed"  # a date that is taken is turned down at once
     assert "停车" in second_week.answer
 
     # Another meeting takes day 17 before the choir is approved.
@@ -128,22 +136,34 @@ def test_two_ladders_serve_two_people_and_a_reservation_shortens_a_desk_loan(tow
 
 
 def test_weekly_reservation_must_be_confirmed_each_quarter(town: Town) -> None:
+    """A weekly reservation holds for 91 days from its approval or last confirmation.
+
+    A reminder is due 14 days before that time ends, and the borrower has 14 days from its delivery to answer.
+    """
     loans = request_reservation(town, add_hall(town), town.world.wang, days=1, hours=(9, 11), weeks=40)
     approve_reservation(town, loans)
-    request_expiry.expire_loan_requests(now=town.advance_clock(days=80).now)
+    approved_at = town.now
 
+    def expire_requests_on(day_number: int) -> None:
+        town.now = approved_at + day_number * DAY
+        request_expiry.expire_loan_requests(now=town.now)
+
+    expire_requests_on(day_number=80)  # the reminder has been due since day 91 - 14 = 77
     assert Notification.objects.filter(text__contains="如需继续使用").count() == 1
 
-    # Once confirmed, it holds for another quarter.
+    # Confirmed on day 80, it outlasts the first quarter and holds until day 80 + 91 = 171.
     reservations.confirm_weekly_reservation(loan=loans[-1], by=as_resident(town.world.wang), now=town.now)
-    for days in (15, 65):
-        request_expiry.expire_loan_requests(now=town.advance_clock(days=days).now)
+    for day_number in (95, 160):
+        expire_requests_on(day_number)
         assert not Loan.objects.filter(state="dropped").exists()
 
-    # The next reminder is delivered but not answered.
+    # The next reminder is delivered on day 160, but not answered by day 174.
     deliver_all_notifications(town.now)
-    request_expiry.expire_loan_requests(now=town.advance_clock(days=15).now)
-    assert set(Loan.objects.values_list("state", "why")) == {("back", ""), ("dropped", "silent")}
+    expire_requests_on(day_number=175)
+    assert set(Loan.objects.values_list("state", "why")) == {
+        ("back", ""),  # the past dates: a reserved room counts as used
+        ("dropped", "silent"),  # the dates to come
+    }
 
 
 def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town: Town) -> None:
@@ -198,7 +218,7 @@ def test_skill_is_listed_with_consent_and_requested_as_ordinary_help(town: Town)
     keeper_client.post("/hours/skills/", fields | {"agreed": "on"})
     page = Client().get("/hours/skills/").content.decode()
     assert "修收音机" in page
-    assert "周守书" not in page
+    assert "周守书" not in page  # the keeper's real name; the page has only the name that he chose
 
     path = reverse("timebank:skill", args=[Skill.objects.get().uuid])
     wang_client = sign_in_with_card(town.world.wang)

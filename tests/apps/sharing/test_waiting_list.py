@@ -67,6 +67,7 @@ def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None
     loan = town.request_book(book, town.world.wang)
     town.set_clock("2027-03-09 10:00").lend(book, town.world.wang)
 
+    # A loan counts the day of lending as its first, so 9 March is day 1 and 7 April is day 30.
     assert read_state_and_due_date(loan) == ("out", "2027-04-07")
 
     request_expiry.expire_loan_requests(now=moment("2027-06-01"))

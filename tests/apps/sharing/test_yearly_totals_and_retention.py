@@ -1,4 +1,11 @@
-"""The published sums of a year, and how long loans keep their borrowers."""
+"""The published sums of a year, and how long loans keep their borrowers.
+
+A loan's `from_path` is the community that lends, and its `to_path` that of the borrower. `record_past_loans` writes one
+loan that was returned, unless `count` and `state` say otherwise. A sum below ten is published as None.
+
+Whoever has had a tool, vehicle or room less often this year goes first. So that this count outlives the anonymising of
+a loan, such a use leaves a `Turn`. The loan of a book leaves none.
+"""
 
 from __future__ import annotations
 
@@ -8,8 +15,8 @@ from mulin.core.records import figures, retention
 from tests.apps.sharing.station_setup import Town, reload_loan
 from tests.boundary_values import day, moment
 
-CITY = "BG/GH/"
-VILLAGE = "BG/YX/"
+CITY = "BG/GH/"  # 桂花新村社区
+VILLAGE = "BG/YX/"  # 银杏里社区
 JUNE = moment("2027-06-01")
 
 
@@ -26,16 +33,22 @@ def test_a_year_is_summed_by_community_and_by_direction(town: Town) -> None:
     town.record_past_loans(book, count=11, from_path=CITY, to_path=VILLAGE, out_at=JUNE)
     town.record_past_loans(book, count=12, from_path=CITY, to_path=VILLAGE, out_at=JUNE, state="lost")
     town.record_past_loans(ladder, count=13, from_path=VILLAGE, to_path=CITY, out_at=JUNE, state="out")
+    # A request that could not be granted ("missed") counts for the community of whoever asked.
     town.record_past_loans(ladder, count=14, from_path=CITY, to_path=VILLAGE, closed_at=JUNE, state="missed")
+    # Neither a request that was given up nor one of another year adds to those 14.
     town.record_past_loans(book, from_path=CITY, to_path=VILLAGE, closed_at=JUNE, state="dropped")
     town.record_past_loans(book, from_path=CITY, to_path=VILLAGE, closed_at=moment("2028-01-01"), state="missed")
+    # Two of these four lie within the year.
     for when in ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00"):
         town.record_past_loans(book, from_path=CITY, to_path=CITY, out_at=moment(when))
 
     assert yearly_totals.compute_annual_lending_totals(2027) == yearly_totals.AnnualLendingTotals(
-        # Borrowed at home (10 + 2 at the year's ends), lent out (11 + 12), borrowed from others, asked for in vain.
-        by_community=[("桂花新村社区", [12, 23, 13, None]), ("银杏里社区", [None, 13, 23, 14])],
-        # From city to village, and from village to city.
+        # The columns: borrowed at home, lent to others, borrowed from others, asked for in vain.
+        by_community=[
+            ("桂花新村社区", [12, 23, 13, None]),  # 10 + 2 books at home; 11 + 12 books lent; 13 ladders borrowed
+            ("银杏里社区", [None, 13, 23, 14]),
+        ],
+        # For books, tools, vehicles and rooms: from city to village, and from village to city.
         by_kind=[("图书", [23, None]), ("工具", [None, 13]), ("车辆", [None, None]), ("场地", [None, None])],
         lost_count=12,
     )
@@ -75,6 +88,8 @@ def test_anonymised_loan_leaves_a_turn_only_for_personal_use_this_year(town: Tow
     ladder = town.add_item("梯子", kind="tool")
     loan_fields = {"person": town.world.wang, "closed_at": moment("2027-01-03")}
     town.record_past_loans(ladder, count=2, starts_at=moment("2027-01-01 00:00"), **loan_fields)
+
+    # These leave no turn: a use of last year, a request that was not granted, and a use for a group.
     town.record_past_loans(ladder, starts_at=moment("2026-12-31 23:59"), **loan_fields)
     town.record_past_loans(ladder, starts_at=moment("2027-01-02"), state="missed", **loan_fields)
     town.record_past_loans(ladder, starts_at=moment("2027-01-02"), group=town.world.committee, **loan_fields)

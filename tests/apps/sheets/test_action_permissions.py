@@ -1,4 +1,12 @@
-"""Who may call each action of 填表."""
+"""Who may call each action of 填表 (filling in forms).
+
+`who_may` gives each action a rule. In a rule, a word with a dot is a permission at the row's place; "at street" asks
+for it over the whole sub-district, and with "anywhere" any place will do. Any other word is a party: a person whom the
+test has added under that name with `s.party`, until `s.dismiss` removes them. "and" binds closer than "or".
+
+`s.do(action, by=...)` is the assertion. It first tries the call as every party, and as staff who just lack the
+permission, checks each outcome against the rule and rolls it back. Then it makes the call for real as `by`.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +34,7 @@ def open_fill_as_arguments(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenFor
         fills.remember_form_setup: MAKER,
         fills.hand_over_filled_form: MAKER,
         fills.keep_fill_for_round: MAKER,
+        # Its maker, or the office, as long as they may edit residents somewhere.
         fills.delete_remembered_form: "maker and people.edit anywhere or people.edit anywhere and office.see anywhere",
     }
 )
@@ -64,7 +73,7 @@ def test_who_may_act_on_a_collection(s: Scene) -> None:
         note="",
         **open_fill_as_arguments(s, draft, s.clerk),
     )
-    s.dismiss("sender")
+    s.dismiss("sender")  # only the rule for sending names this party
 
     fill = s.do(collections.start_filling_requested_form, answer=Answer.objects.get(), by=s.worker)
     completed_sheet = build_sheet("高龄老人名单", "序号 姓名", "1 甄大海")

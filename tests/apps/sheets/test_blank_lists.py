@@ -1,6 +1,25 @@
 """Blank lists, filled through the pages.
 
-A row is written as its cells between blanks; _ is an empty cell.
+A row is written as its cells between blanks; _ is an empty cell. `build_sheet` puts the title in row 1 and the headings
+in row 2, and `read_rows` reads from row `first`, by default 3. `worker.do(page, ...)` sends one of the open fill's
+forms: "who" sets the conditions, "columns" what each column holds, and "layout" where the headings are.
+`worker.download()` names 街道民政办 as the recipient. In a title, 高龄 means 80 or older, and 老人 60 or older.
+
+The worker's community has ten residents, `roll[key]`. These are their ages on 30 June 2026:
+
+    shen91  沈桂英  woman  91  lives alone (独居), on the subsistence allowance (低保)
+    lu      陆阿根  man    80  veteran (退役军人), Party member (党员); his birthday is that day
+    gu      顾秀珍  woman  79  his wife, who turns 80 on 1 July
+    zhou    周德明  man    85  低保
+    wu      吴月娥  woman  83  his wife; 低保, disabled (残疾, 二级)
+    son     周建华  man    56  their son; 低保
+    shen68  沈桂英  woman  68  a namesake who also lives alone
+    jiang   蒋宝林  man    93  has no identity number on record
+    yang    杨小兰  woman  35  migrant (流动人口)
+    long    龙志强  man    37  her husband; migrant, veteran
+
+Lists are in this order, and the telephone numbers run from 13800000001 in it. Another community, `roll.hb`, has one
+resident: 许文彬, who is 65 and lives alone.
 """
 
 from __future__ import annotations
@@ -73,6 +92,7 @@ def test_download_is_recorded_as_a_handover_for_each_person(worker, roll):
 def test_refilling_next_month_lists_who_was_added_and_removed(worker, roll):
     worker.upload(build_sheet("高龄老人名单", "序号 姓名 年龄", note=JUNE))
     worker.download()
+    # The last fill was a month ago, so the next one moves the form's date on by a month. By then 顾秀珍 is 80.
     Fill.objects.update(done_at=timezone.now() - timedelta(days=30))
     Person.objects.filter(pk=roll["zhou"].pk).update(left_on=date(2026, 7, 2))
     page = worker.follow(worker.press("再次填写", "/desk/sheets/"))
@@ -103,6 +123,7 @@ def test_the_street_shares_columns_but_not_typed_values(worker, world, roll):
     assert "无法从标题判断填报对象" in page, "under another title, the columns alone are remembered"
     assert "B 几岁 年龄" in page
 
+    # What a heading means is remembered even for a form with other headings beside it.
     page = other_desk.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址"))
     assert "C 几岁 年龄" in page
 
@@ -116,6 +137,7 @@ def test_ticks_are_filled_and_examples_and_contact_columns_are_skipped(worker):
     merges = ("A2:A3", "B2:B3", "C2:D2", "E2:E3", "F2:G2")
     worker.upload(build_sheet("独居老年人摸排表", *rows, merges=merges, note=JUNE))
 
+    # The columns: number, name, lives alone, 低保, own telephone, and the emergency contact's name and telephone.
     assert read_rows(worker.download(), first=4) == ["1 沈桂英 √ √ 13800000001 _ _", "2 沈桂英 √ _ 13800000007 _ _"]
 
 
@@ -239,11 +261,13 @@ def test_a_protected_form_is_copied_when_its_rows_run_out(worker):
 
 
 def test_the_head_row_can_be_corrected(worker):
+    # Rows 2 and 3 both look like headings. The worker names row 2 at the upload, and then corrects that to row 3.
     worker.upload(build_sheet("独居人员名单", "姓名 性别 年龄", "人名 男女 几岁", note=JUNE), head_row=2)
 
     page = worker.do("layout", first=3, last=3)
     assert "B 男女 性别" in page
 
+    # Of the new headings only 男女 is recognised. The worker explains 人名 but not 几岁, which stays empty.
     worker.do("columns", **{"A 人名": "fact:name"})
     assert read_rows(worker.download(), first=4) == ["沈桂英 女 _", "沈桂英 女 _"]
 

@@ -1,4 +1,14 @@
-"""The office hands one form to the communities and gets one joined file."""
+"""The office hands one form to the communities and gets one joined file.
+
+The sub-district 百果街道 has four communities, of which two have residents:
+
+- 桂花新村社区 ("BG/GH/", the `worker`'s) has 10. Seven are elderly (老年人, 60 or older). Two of those live alone
+  (独居), and both are named 沈桂英; the younger is `roll["shen68"]`.
+- 河埠头社区 ("BG/HB/", the `other` worker's) has only 许文彬, who is elderly and lives alone.
+
+A row is written as its cells between blanks; _ is an empty cell. `free` is the number of empty rows below the given
+ones, and the note `JUNE` has ages counted to 30 June 2026. `download` names 街道民政办 as the recipient.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +21,7 @@ from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.core.dates import to_local_date
 from mulin.core.people.models import Handover, Mark
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
-from tests.apps.sheets.test_count_tables import BY_COMMUNITY, GH, HB, JUNE, QS
+from tests.apps.sheets.test_count_tables import BY_COMMUNITY, JUNE
 from tests.browsers import signed_in
 from tests.open_tasks import list_tasks_starting_with
 
@@ -60,8 +70,10 @@ def test_lists_are_joined_as_they_were_reported(office, worker, other, world, ro
     joined_rows = ["1 桂花新村社区 沈桂英 小王", "2 桂花新村社区 沈桂英 小王", "3 河埠头社区 许文彬 _"]
     assert read_rows(office.download("join")) == joined_rows
 
+    # Each community handed its rows to the sub-district, and the office handed all three on by downloading them.
     handovers = Handover.objects.order_by("pk").values_list("recipient", "count")
     assert list(handovers) == [("百果街道", 2), ("百果街道", 1), ("街道民政办", 3)]
+    # A submission is written into the office's own blank form, so the community's copy of the file is not kept.
     assert {bytes(fill.file) for fill in Fill.objects.filter(done_at__isnull=False)} == {b""}
     assert worker.client.get(office.url).status_code == 404
 
@@ -69,7 +81,12 @@ def test_lists_are_joined_as_they_were_reported(office, worker, other, world, ro
 @pytest.mark.parametrize(
     ("form", "joined"),
     [
-        (BY_COMMUNITY, [HB, GH, QS, "合计 11 8 4 3 5 3"]),
+        # The columns: residents, elderly, elderly women, aged 60 to 79, aged 80 or more, elderly who live alone.
+        (
+            BY_COMMUNITY,
+            ["河埠头 1 1 0 1 0 1", "桂花新村社区 10 7 4 2 5 2", "青石桥社区 _ _ _ _ _ _", "合计 11 8 4 3 5 3"],
+        ),
+        # 7 + 1 are elderly, and 2 + 1 live alone.
         (build_sheet("人口表", "指标 人数", "老年人 _", "独居 _", free=0, note=JUNE), ["老年人 8", "独居 3"]),
         (build_sheet("人口表", "序号 社区 总人口", note=JUNE), ["1 桂花新村社区 10", "2 河埠头社区 1"]),
         (
@@ -104,6 +121,7 @@ def test_returned_report_reopens_the_task_and_a_closed_collection_refuses_report
     refusal = worker.post("submit")
     assert "街道已结束收表" in read_text(refusal)
 
+    # A new deadline reopens the collection. As that deadline is today, the office is also asked to join the answers.
     office.do("deadline", due_on=to_local_date(timezone.now()))
     assert list_tasks(world.worker) == ["sheets.answer"]
     assert list_tasks(world.clerk) == ["sheets.join"]

@@ -1,6 +1,12 @@
 """A community submits its completed file, and the office joins it with the others.
 
-A row is written as its cells between blanks; _ is an empty cell.
+A row is written as its cells between blanks; _ is an empty cell. A form has its title in row 1 and its headings in
+row 2, so `type_into(form, C3=...)` types into the third column of the first row of data. `free` is the number of empty
+rows below the given ones. A cell that the community leaves empty is filled from the roll of residents where possible.
+
+In the `worker`'s community, 桂花新村社区, four residents receive the subsistence allowance (低保): 沈桂英, 周德明
+(`roll["zhou"]`), 吴月娥 and 周建华. 外来客 is no resident. The `other` worker's community, 河埠头社区, has only 许文彬,
+who lives alone.
 """
 
 from __future__ import annotations
@@ -40,7 +46,7 @@ def submit_completed(desk: Desk, path: str, data: bytes) -> None:
 @pytest.fixture
 def submitted(office, worker) -> None:
     send_form_to_communities(office, DIBAO)
-    completed_file = type_into(
+    completed_file = type_into(  # C is the name, D the monthly income and E the cause of hardship
         DIBAO, C3="周德明", D3=820.5, E3="因病", C4="吴月娥", D4=date(2026, 1, 2), C5="外来客", D5=0
     )
     submit_completed(worker, "BG/GH/", completed_file)
@@ -52,7 +58,9 @@ def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, o
     other.do("submit")
 
     page = office.read()
+    # The first submission lacks 外来客's community and two causes, and does not list 沈桂英 and 周建华.
     assert "社区：空 1 格 困难原因：空 2 格 符合条件但未列入：2 人" in page
+    # The second comes from the roll, which knows neither 许文彬's income nor a cause.
     assert "月收入：空 1 格 困难原因：空 1 格" in page
     assert read_rows(office.download("join")) == [
         "1 桂花新村社区 周德明 820.5 因病",
@@ -117,6 +125,7 @@ def test_a_file_that_cannot_be_joined_is_refused_with_the_cause(office, worker, 
 def test_list_unrelated_to_residents_is_collected(office, worker):
     shops = build_sheet("沿街商铺台账", "序号 店名 面积")
     send_form_to_communities(office, shops)
+    # The first shop's name is a formula, which must not keep the file from being joined.
     submit_completed(worker, "BG/GH/", type_into(shops, A3=1, B3="=1+1", C3=30, A4=2, B4="老张面馆", C4=45))
 
     assert read_rows(office.download("join"))[1] == "2 老张面馆 45"
@@ -129,6 +138,7 @@ def test_typed_figures_are_added_up_and_stay_in_their_communitys_row(office, wor
     submit_completed(worker, "BG/GH/", type_into(counts, C3=500.5, C5=500.5))
     submit_completed(other, "BG/HB/", type_into(counts, B4=1, C4=200, B5=1, C5=200))
 
+    # B3 was left empty, so it gets the roll's count of 4. Each community's own total in row 5 is not added again.
     assert read_rows(office.download("join")) == ["桂花新村社区 4 500.5", "河埠头社区 1 200", "合计 5 700.5"]
 
 
@@ -137,4 +147,4 @@ def test_a_count_table_without_named_rows_gets_each_communitys_own(office, worke
     send_form_to_communities(office, counts)
     submit_completed(worker, "BG/GH/", type_into(counts, A3="桂花新村社区", C3=7))
 
-    assert read_rows(office.download("join")) == ["桂花新村社区 4 7"]
+    assert read_rows(office.download("join")) == ["桂花新村社区 4 7"]  # the 4 in B3 is counted from the roll

@@ -1,6 +1,20 @@
 """Count tables, filled through the pages.
 
-A row is written as its cells between blanks; _ is an empty cell.
+A row is written as its cells between blanks; _ is an empty cell. `build_sheet` puts the title in row 1, the headings
+from row 2 on, and `free` empty rows below the given ones. `read_rows` reads from row `first`, by default 3.
+`worker.do(page, ...)` sends one of the open fill's forms: "who" sets the conditions, "columns" what is counted.
+
+The worker's community, 桂花新村社区, has ten residents in two grids (网格). On 30 June 2026 its households are:
+
+    grid 1  沈桂英 (woman, 91), who lives alone (独居) on the subsistence allowance (低保)
+            陆阿根 (man, 80, Party member 党员) and 顾秀珍 (woman, 79)
+            周德明 (man, 85), 吴月娥 (woman, 83) and 周建华 (man, 56), all on 低保
+    grid 2  another 沈桂英 (woman, 68), who lives alone
+            蒋宝林 (man, 93)
+            杨小兰 (woman, 35) and 龙志强 (man, 37), who are migrants (流动人口)
+
+So seven are elderly (老年人, 60 or older), four of them women. 河埠头 has only `roll["xu"]`, a man of 65 who lives
+alone, and 青石桥社区 has nobody.
 """
 
 from __future__ import annotations
@@ -27,6 +41,7 @@ BY_COMMUNITY = build_sheet(
     merges=("A2:A3", "B2:B3", "C2:F2"),
     note=JUNE,
 )
+# The columns: residents, elderly, elderly women, aged 60 to 79, aged 80 or more, elderly who live alone.
 HB = "河埠头 1 1 0 1 0 1"
 GH = "桂花新村社区 10 7 4 2 5 2"
 QS = "青石桥社区 _ _ _ _ _ _"
@@ -63,6 +78,7 @@ def test_figures_run_downwards_by_grid(worker):
         "沿街商铺 家 _ _ _",
     ]
 
+    # The roll knows no shops (沿街商铺, in row 9). The worker has that row count those who live alone instead.
     worker.do("columns", **{"9 沿街商铺": "count:mark.alone=yes"})
     assert read_rows(worker.download())[-1] == "沿街商铺 家 1 1 _"
 
@@ -100,6 +116,7 @@ def test_last_months_figures_are_compared_or_replaced(worker):
     form = build_sheet("统计表", "指标 人数", ["老年人", 6], ["党员", 1], "独居 _", free=0, note=JUNE)
     page = worker.upload(form)
 
+    # In row 3 the file has 6 elderly and the roll 7. No other difference follows before the next panel, 缺项.
     assert "第 3 行 人数 表中：6；档案：7 老年人 缺项" in page
     assert read_rows(worker.download()) == ["老年人 6", "党员 1", "独居 2"]
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == ["老年人 _", "党员 _", "独居 _"]
@@ -111,9 +128,13 @@ def test_last_months_figures_are_compared_or_replaced(worker):
 @pytest.mark.parametrize(
     ("title", "rows", "expected"),
     [
+        # Age bands exclude each other, so they are added up.
         ("统计表", ("年龄段 合计 男", "60-79岁 _ _", "80岁以上 _ _", "合计 _ _"), ["2 0", "5 3", "7 3"]),
+        # The title limits every column to the elderly, of whom 4 are women.
         ("老年人统计表", ("社区 合计 女 90岁以上", "桂花新村 _ _ _"), ["7 4 2"]),
+        # Beside the whole population (总人口) and a column of its own for the elderly, all 5 women are counted.
         ("老年人口统计表", ("社区 总人口 女 老年人", "桂花新村 _ _ _"), ["10 5 7"]),
+        # One person can be in both rows, so their total is left empty.
         ("统计表", ("类别 人数", "独居 _", "低保 _", "合计 _"), ["2", "4", "_"]),
     ],
     ids=["bands", "title", "whole population", "marks"],

@@ -1,7 +1,19 @@
 """Forms in several parts, and labels whose brackets change the answer, filled through the pages.
 
 A form is drawn a line for each row, with bars between its cells. A line that begins with # is ruled; a cell < is
-merged with the one to its left, a cell ^ with the one above.
+merged with the one to its left, a cell ^ with the one above. Rows that are read back have no trailing empty cells.
+
+The worker's community, 桂花新村, has ten residents in two grids (网格). On 30 June 2026 its households are:
+
+    grid 1  沈桂英 (woman, 91), who lives alone (独居) on the subsistence allowance (低保)
+            陆阿根 (man, 80 that day, Party member 党员) and 顾秀珍 (woman, 79)
+            周德明 (man, 85), his wife 吴月娥 (83, disabled 残疾) and 周建华 (man, 56), all on 低保
+    grid 2  another 沈桂英 (woman, 68), who lives alone
+            蒋宝林 (man, 93)
+            杨小兰 (woman, 35) and 龙志强 (man, 37)
+
+Lists are in this order. 河埠头 has one resident, aged 65, and 青石桥 has none. In a title or label, 高龄 means 80 or
+older, and 老年人 60 or older.
 """
 
 from __future__ import annotations
@@ -17,7 +29,7 @@ JUNE = "说明：统计到2026年6月30日。"
 
 
 def fill_form(desk, *lines: str, first: int = 3) -> list[str]:
-    """Return the rows between the heads and the closing note."""
+    """Return the rows from the sheet's row `first`, which is the one below the heads, up to the closing note."""
     desk.upload(draw_workbook(*lines, JUNE))
     return read_sheet_lines(desk.download(), first)[:-1]
 
@@ -112,21 +124,21 @@ def test_each_half_of_a_count_table_has_its_own_labels(office):
     rows = ("#总户数||总人口|", "#党员||低保户数|", "#残疾人||楼栋数|")
     office.upload(draw_workbook("基本情况统计表", "#项目|数量|项目|数量", *rows, JUNE))
     lines = read_sheet_lines(office.download(), first=3)
-    assert lines[1:3] == ["党员|1|低保户数|2", "残疾人|1|楼栋数"]
+    assert lines[1:3] == ["党员|1|低保户数|2", "残疾人|1|楼栋数"]  # buildings (楼栋) are no count of residents
 
 
 @pytest.mark.parametrize(
     ("label", "expected"),
     [
-        ("老年人（不含低保）", ""),
+        ("老年人（不含低保）", ""),  # a condition in brackets that is not understood leaves the cell empty
         ("残疾人（一、二级）", ""),
         ("老年人（独居的）", "2"),
-        ("独居老人数（人）", "2"),
-        ("79岁以下（含79岁）", "5"),
+        ("独居老人数（人）", "2"),  # only a unit
+        ("79岁以下（含79岁）", "5"),  # aged 35, 37, 56, 68 and 79
         ("79岁以下（不含79岁）", "4"),
-        ("80岁以上（不含80岁）", "4"),
+        ("80岁以上（不含80岁）", "4"),  # aged 83, 85, 91 and 93
         ("60（含）-80（不含）周岁", "2"),
-        ("党员（1=2+3）", "1"),
+        ("党员（1=2+3）", "1"),  # only a formula for checking the columns
     ],
 )
 def test_brackets_narrow_a_count_or_leave_it_empty(worker, label, expected):
@@ -170,10 +182,11 @@ def test_another_sheet_lists_other_people(worker):
     buffer = io.BytesIO()
     book.save(buffer)
 
+    # In the second month the form is known, and what was remembered of one sheet must not be applied to the other.
     for _month in range(2):
         worker.upload(buffer.getvalue())
         first_download = worker.download()
-        worker.upload(first_download)
+        worker.upload(first_download)  # to fill the second sheet of the same file
         *people_rows, _note = read_sheet_lines(first_download, first=3)
         assert people_rows == ["陆阿根|80", "周德明|85", "吴月娥|83"]
 
@@ -192,10 +205,12 @@ def test_divided_columns_get_ticks_and_date_parts(worker):
 
 def test_brackets_that_ask_for_another_value_or_a_code(worker):
     heads = "#姓名|年龄（虚岁）|身份证号（后六位）|是否独居（是填1，否填0）|性别（填1或2，1为男，2为女）"
+    # The traditional age (虚岁) and the last six digits are not on offer, so they stay empty. The codes are filled in.
     assert fill_form(worker, "独居人员名单", heads, "#||||") == ["沈桂英|||1|2"] * 2
 
 
 def test_a_wifes_disability_is_not_written_beside_the_head(worker):
+    # 周德明 heads the household of 吴月娥, who is disabled. The third cell of his row stays empty.
     assert fill_form(worker, "低保家庭名册", "#户主姓名|性别|是否残疾", "#||") == ["沈桂英|女", "周德明|男"]
 
 

@@ -1,4 +1,12 @@
-"""Last month's file is brought up to date, and keeps what the worker typed into it."""
+"""Last month's file is brought up to date, and keeps what the worker typed into it.
+
+The list is of those aged 80 or more (高龄). On 10 June these are 沈桂英 (91), 周德明 (85), 吴月娥 (83) and 蒋宝林 (93),
+in that order. 陆阿根 turns 80 on 30 June and 顾秀珍 on 1 July. There is a second 沈桂英, aged 68. 周建华 is 56,
+孙阿娣 has moved away, and 外来客 is no resident.
+
+A row is written as its cells between blanks; _ is an empty cell. The first person stands in the sheet's row 3.
+`worker.do("who")` sets the conditions of the list, and `worker.do("rows")` answers questions about rows by that number.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +60,7 @@ def test_next_months_file_is_one_press_after_its_upload(world, roll, worker):
     roll["wu"].identity_number.delete()
 
     page = worker.upload(june_file, "6月津贴.xlsx")
-    worker.do("rows", row_3=str(roll["shen91"].uuid))
+    worker.do("rows", row_3=str(roll["shen91"].uuid))  # says which of the two 沈桂英 the first person is
     response = worker.press("下载填好的表")
 
     assert "新增 共 2 人 陆阿根 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
@@ -110,6 +118,7 @@ OWN_LIST = build_sheet(
 def test_unknown_file_is_updated_in_one_action_that_can_be_undone(worker):
     worker.upload(OWN_LIST)
     page = worker.follow(worker.press("按档案更新名单"))
+    # 周建华 is known to be too young. 外来客 matches no resident, so the roll has no ground to remove that row.
     assert "周建华 (不再符合条件)" in page
     assert read_rows(worker.download())[:3] == ["1 外来客 88 620002", "2 蒋宝林 93岁 620003", "3 沈桂英 91 _"]
 
@@ -120,7 +129,7 @@ def test_unknown_file_is_updated_in_one_action_that_can_be_undone(worker):
 def test_worker_can_keep_or_remove_each_row(worker):
     worker.upload(OWN_LIST)
     worker.do("who", age_from=93)
-    worker.do("rows", fate_3="keep", fate_4="remove")
+    worker.do("rows", fate_3="keep", fate_4="remove")  # 周建华 and 外来客, each against the default
 
     assert read_rows(worker.download()) == ["1 周建华 56 620001", "2 蒋宝林 93岁 620003"]
 

@@ -1,4 +1,7 @@
-"""Forms in the old Office formats are converted by LibreOffice, where it is installed."""
+"""Forms in the old Office formats are converted by LibreOffice, where it is installed.
+
+The forms ask for the disabled residents (残疾人). The `worker`'s community has one, a woman named 吴月娥.
+"""
 
 from __future__ import annotations
 
