@@ -1,5 +1,9 @@
 """Deadlines: days end at local midnight, matters keep the rules they were opened under, pauses end, and lateness is
 escalated.
+
+`NOON` is Monday 2 March 2026, and `later` counts from it. The class sets a matter's deadline: the end of the 7th day
+after the report for "ordinary", 24 hours for "utility" and 2 hours for "danger". A late ordinary matter is reported
+upwards in three steps, after 24, 72 and 168 hours.
 """
 
 from __future__ import annotations
@@ -223,6 +227,7 @@ def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
 
 
 def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
+    # Opened on 4 March, the matter is due on the 11th. A voice of 2 March starts its clock two days earlier.
     old_receipt = intake.record_voice(by=world.worker, now=NOON, words="早说了", channel="counter", place=world.door)
     number = open_matter(world, now=later(days=2, hours=5))
     linking.link_voice_to_matter(
@@ -240,6 +245,7 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
 
     assert ResponseClass.objects.get(code="utility").pause_days == 7
 
+    # A pause includes its first and last day, so seven days from 2 March end on the 8th.
     with pytest.raises(Refusal, match="最晚可挂起至 2026-03-08"):
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=NOON
@@ -254,6 +260,7 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
     assert load_matter(number).due_at == later(days=3)  # 24 hours, and two days of pause
 
+    # It is 4 March. Two of the seven days are used, and the other five reach to the 8th.
     with pytest.raises(Refusal, match="剩余 5 天"):
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=2)
@@ -262,6 +269,7 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     deadlines.pause_matter_clock(
         number=number, reason="party", until=date(2026, 3, 8), text="", by=world.worker, now=later(days=2)
     )
+    # At noon on 8 March the pause still runs. On the 9th it is ended, and a second run finds nothing more.
     for day, expected_count in ((6, 0), (7, 1), (7, 0)):
         resumed_count = deadlines.resume_expired_pauses(now=later(days=day))
         assert resumed_count == expected_count, day
@@ -312,6 +320,8 @@ def test_late_matter_is_escalated_one_step_at_a_time_and_never_twice(world: Worl
     ]
     assert load_matter(number).holder == world.property  # escalating does not change who is responsible
 
+    # `told` counts the steps of escalation. A promise made after the deadline counts as a request for an extension,
+    # and only its approval starts the count anew.
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 20), by=world.unit, now=after_a_week)
     matter = load_matter(number)
     assert (matter.told, matter.due_at) == (3, end), "a promise alone does not end being late"

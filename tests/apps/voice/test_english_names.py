@@ -57,6 +57,8 @@ def test_history_is_shown_in_english_but_hashed_in_chinese(number: str) -> None:
 @pytest.mark.django_db
 @pytest.mark.full
 def test_what_is_done_in_english_is_hashed_in_chinese() -> None:
+    # `WORLD` holds the functions that create the sample rows for the page tests, in all apps. Running them in English
+    # writes entries of many kinds; the three verbs below only prove that they did.
     with override("en"):
         for make in WORLD:
             make()

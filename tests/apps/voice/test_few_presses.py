@@ -109,6 +109,8 @@ def test_the_unit_finishes_again_after_not_solved(world: World) -> None:
     unit.fill("text", "换了灯座")
     unit.press("办结")
 
+    # "Not solved" escalates the matter to the committee, but the unit that did the work may still finish it. It does so
+    # without a promise, and `Commitment.objects` hides such work.
     matter = Matter.objects.get()
     assert (matter.phase, matter.round, matter.holder) == ("done", 2, world.committee)
     assert Commitment.with_unpromised.get(round=2).owner == world.property
@@ -232,12 +234,12 @@ def test_with_a_committee_but_no_office_a_report_is_accepted_and_assigned(world:
 def test_the_title_is_printed_once_and_the_picture_says_what_was_done(world: World, description: str) -> None:
     number = record_sample_voice(world).voice.thread.number
     open_sample_matter(world, number, title="楼道灯不亮", description=description)
-    finish_as_unit(world, number)
+    finish_as_unit(world, number, text="已更换灯泡")
     matter = record_evaluation(world, number, solved=True)
     passer_by = Finger(Client())
 
     passer_by.open(f"/t/{number}/")
-    [post] = build_group_chat_posts(matter.thread, later(hours=7))
+    [post] = build_group_chat_posts(matter.thread, later(hours=7))  # the content of the picture for a group chat
 
     header_text = passer_by.main.xpath("string(.//h1/..)")
     assert header_text.count("楼道灯不亮") == 1
@@ -257,5 +259,6 @@ def test_speaker_is_not_notified_of_a_verdict_just_given(world: World, *, solved
 
     record_evaluation(world, second_number, solved=solved)
 
+    # `about` is the matter, which has the first voice's number, and `number` is the recipient's own voice.
     pending_notifications = Notification.objects.filter(about=first_number, done_at=None)
     assert list(pending_notifications.values_list("number", flat=True)) == [first_number]

@@ -1,4 +1,9 @@
-"""A unit finishes from any open state, and the steps that it skipped are not invented."""
+"""A unit finishes from any open state, and the steps that it skipped are not invented.
+
+Work that is finished without a promise is stored as a `Commitment` too. `Commitment.objects` hides those rows, and
+`Commitment.with_unpromised` includes them. When a worker enters a unit's report, `RelayedAnswer` says who in the unit
+gave it ("duty" is whoever was on duty) and when.
+"""
 
 from __future__ import annotations
 
@@ -71,6 +76,7 @@ def test_the_unit_that_finished_unasked_is_barred_from_judging() -> None:
         window_ends=matter_states.build_march_moment("11T00:00"),
     )
 
+    # The staff of `involved_units` may not evaluate the matter. Merely holding it does not put a unit there.
     assert state.involved_units == {"物业"}
 
 

@@ -1,4 +1,8 @@
-"""The hotline's return sheet, filled through the pages of 填表."""
+"""The hotline's return sheet, filled through the pages of 填表 (filling in forms).
+
+A sheet is drawn as text, with a line for each row and bars between its cells. A leading "#" gives the row borders, "<"
+merges a cell with the one to its left, and "^" with the one above. Lines that are read back omit trailing empty cells.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,8 @@ DONE = "3月2日受理。3月2日交桂花新村物业办理。3月3日办结：
 
 @pytest.fixture
 def desk(world: World) -> Desk:
-    deadline = build_march_time(day=6)
+    """Two tickets are accepted on 2 March. The first is repaired on 3 March ("井盖已更换。") and judged solved."""
+    deadline = build_march_time(day=6)  # midnight at the start of 6 March, so the sheet shows the last day as 5 March
     first_number = accept_ticket(world, record_ticket(world, "0260302000100017", deadline))
     second_number = accept_ticket(world, record_ticket(world, "DH02", deadline))
     deliver_repair(world, first_number)
@@ -41,8 +46,9 @@ def desk(world: World) -> Desk:
 def test_a_blank_sheet_gets_the_tickets_of_a_period_and_a_long_reply_is_reported(desk: Desk) -> None:
     desk.upload(draw_workbook(*HEADS, "#|||||||", "分管领导签字："))
 
+    # The step "who" chooses the rows to fill in; here, the tickets of March.
     page = desk.do("who", first_day="2026-03-01", day="2026-03-31")
-    assert "E5 的内容有 301 个字" in page
+    assert "E5 的内容有 301 个字" in page  # the second ticket's reply, under a heading that allows 300 characters
 
     filled_file = desk.download()
     assert read_sheet_lines(filled_file, first=4) == [
@@ -64,6 +70,8 @@ def test_the_hotlines_own_rows_are_filled_by_their_numbers(desk: Desk) -> None:
 
 
 def test_other_headings_in_another_order_are_filled(desk: Desk) -> None:
+    # The last three headings resemble known ones but ask for something else: a number of days, the unit's own view, and
+    # a choice of two words. Their cells must stay empty.
     heads = "#市民是否满意|办理情况说明|12345工单号|办理时限（天）|是否解决（自评）|办理结果（已解决/未解决）"
     desk.upload(draw_workbook("工单反馈表", heads, "#||0260302000100017|||"))
     assert read_sheet_lines(desk.download(), first=3) == [f"满意|{DONE}|0260302000100017"]

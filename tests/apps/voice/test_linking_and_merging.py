@@ -52,7 +52,10 @@ def split_off_voices(world: World, number: str, moving_numbers: list[str], **mor
 
 
 def open_matter_of_three_voices(world: World) -> tuple[str, str, str]:
-    """A matter of three voices; the second was recorded first."""
+    """Return the numbers of a matter's three voices.
+
+    The matter is opened from `first` and has its number. `second` is the oldest voice, recorded at `NOON`.
+    """
     second = record_sample_voice(world, "门关不上").voice.thread.number
     first = record_sample_voice(world, now=later(hours=5), speaker=Speaker(person=world.li)).voice.thread.number
     third = record_sample_voice(world, "单元门坏了", now=later(hours=6), speaker=Speaker()).voice.thread.number
@@ -257,6 +260,7 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
     record_evaluation(target_slip, later(days=1), solved=True)
     record_evaluation(linked_slip, later(days=1), solved=True)
 
+    # Somebody who has evaluated cannot be split off. Only undoing a merge takes an evaluation out of the count.
     with pytest.raises(Refusal, match="请取消合并"):
         split_off_voices(world, target_number, [linked_slip.voice.thread.number])
 
@@ -267,7 +271,8 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
 
     assert (unmerged_matter.phase, unmerged_matter.voice_count, unmerged_matter.judged_count) == (Phase.ASKED, 1, 0)
     assert (target_matter.phase, target_matter.voice_count) == (Phase.DONE, 3)
-    assert (target_matter.judged_yes, target_matter.judged_count) == (2, 2)
+    assert target_matter.judged_count == 2  # the leaver's "not solved" no longer counts
+    assert target_matter.judged_yes == 2
     assert Evaluation.objects.count() == 3, "what was said stays"
 
     matter_merging.merge_matters(
@@ -278,6 +283,7 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
     with pytest.raises(Refusal, match="本轮已评价"):
         record_evaluation(leavers_slip, later(days=2), solved=True)
 
+    # Without the leaver, the last speaker completes the round, and two of three say that it is solved.
     matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(days=2), reason="是两盏灯")
     record_evaluation(last_slip, later(days=3), solved=False)
     target_matter.refresh_from_db()
@@ -286,11 +292,13 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
 
 
 # One verdict for each of the four speakers; None is silence, and the first speaker leaves with the unmerged matter.
+# Expected are the phase, the outcome and the number of evaluations of the matter that the other three stay in.
 @pytest.mark.parametrize(
     ("verdicts", "expected"),
     [
         ((True, None, None, None), ("closed", "unjudged", 0)),
         ((True, True, True, False), ("closed", "solved", 3)),
+        # A tie is left, which is not solved. The matter reopens for a new round, which has no evaluations yet.
         ((True, True, False, None), ("open", "", 0)),
     ],
 )

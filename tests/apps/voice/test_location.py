@@ -55,6 +55,7 @@ def test_migration_moves_old_matters_from_the_door_to_the_building(world: World)
     Round.objects.update(place_path=world.door.path)
     Thread.objects.filter(number=number).update(place_path=world.door.path)
 
+    # The suggestions never print a matter's `place`, so they do not give the door away even before the migration.
     assert not DOOR.search(fetch_similar_matters(world))
 
     migration = import_module("mulin.apps.voice.migrations.0017_matters_without_doors")
@@ -67,7 +68,7 @@ def test_migration_moves_old_matters_from_the_door_to_the_building(world: World)
     assert set(Round.objects.values_list("place_path", flat=True)) == {"BG/GH/3/"}
 
     voice_thread.refresh_from_db()
-    assert voice_thread.place_path == world.door.path, "a voice is read by nobody but those who hear her"
+    assert voice_thread.place_path == world.door.path, "a voice that is no matter is not public, so it keeps its door"
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -82,6 +83,7 @@ def test_a_thing_on_the_map_is_spoken_about_from_its_own_page(world: World) -> N
     assert 'value="香樟树下的长凳"' in page
     assert f'value="{world.gh.pk}" selected' in page
 
+    # A report gets the bench's coordinates only if `where` still contains the bench's prefilled name.
     fields = {"community": world.gh.pk, "words": "断了一根", "kind": "complaint"}
     client.post(report_url, fields | {"where": "香樟树下的长凳，靠河那头", "key": "1"})
     client.post(report_url, fields | {"where": "菜场门口", "key": "2"})

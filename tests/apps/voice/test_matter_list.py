@@ -55,6 +55,8 @@ def list_titles(client: Client, query: str) -> list[str]:
 
 def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
     # "a" is not assigned, "b" is a hotline ticket, "c" was solved late, and "d" is new and of the other community.
+    # The first three date from `NOON`, 2 March 2026. The page uses the real clock, by which "a" and "b" are overdue.
+    # "c" was promised for 5 March, finished on the 6th and closed by its evaluation on the 7th.
     open_matter(world, "a", NOON)
     hotline_number = open_matter(world, "b", NOON, world.water, channel="phone")
     Voice.objects.filter(thread__number=hotline_number).update(ticket="12345-7")
@@ -107,17 +109,18 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
         "逾期": 2,
         "热线工单": 1,
         "已办结，待回访": 0,
+        # Only the tabs of matters that are not closed show a count.
         "已解决": None,
         "全部": None,
     }
 
 
 def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_view(world: World) -> None:
-    month_ends = to_local_date(timezone.now()).replace(day=1) - timedelta(days=1)
-    last_month = start_of_day(month_ends.replace(day=1)) + timedelta(hours=9)
-    older_number = open_matter(world, "更早的", last_month - timedelta(days=1), world.property)
-    last_months_number = open_matter(world, "上月的", last_month, world.property)
-    other_units_number = open_matter(world, "别家的", last_month, world.water)
+    last_day_of_last_month = to_local_date(timezone.now()).replace(day=1) - timedelta(days=1)
+    first_morning_of_last_month = start_of_day(last_day_of_last_month.replace(day=1)) + timedelta(hours=9)
+    older_number = open_matter(world, "更早的", first_morning_of_last_month - timedelta(days=1), world.property)
+    last_months_number = open_matter(world, "上月的", first_morning_of_last_month, world.property)
+    other_units_number = open_matter(world, "别家的", first_morning_of_last_month, world.water)
     office = signed_in("office-1", "office", world.street)
 
     figures_by_unit = dict(office.get(LIST, {"state": "late"}).context["overdue"])
@@ -130,8 +133,9 @@ def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_
     download = re.search(r'href="([^"]+)" download>导出 1 件', last_month_page)
     assert download is not None
 
-    csv_query = html.unescape(download[1]).replace("xlsx", "csv").removeprefix(LIST)
-    csv_text = office.get(LIST + csv_query).text
+    # The link downloads an Excel file. The same query is asked for as CSV, whose text can be searched.
+    excel_query = html.unescape(download[1]).removeprefix(LIST)
+    csv_text = office.get(LIST + excel_query.replace("xlsx", "csv")).text
     assert last_months_number in csv_text
     assert older_number not in csv_text
     assert other_units_number not in csv_text
