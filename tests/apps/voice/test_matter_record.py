@@ -95,6 +95,7 @@ def test_silence_does_not_tick_the_last_step(world: World) -> None:
 
 
 def test_the_office_urges_a_late_unit(world: World) -> None:
+    # The pages use the real clock. NOON is 2 March 2026, so a matter opened then is long overdue.
     number = open_matter(world, "灯", NOON, world.property)
     desk_url = f"/desk/matter/{number}/"
     office = signed_in("office-1", "office", world.street)
@@ -141,6 +142,8 @@ def test_intake_form_opened_from_a_residents_page_records_for_that_resident(worl
 def test_what_the_committee_holds_is_its_workers_own_turn(world: World) -> None:
     number = open_matter(world, "灯", timezone.now(), world.committee)
     desk_url = f"/desk/matter/{number}/"
+    # This login belongs to no group, and here it is given the worker's role in `world.gh`. That role is enough to act
+    # for the community's committee; `gh-worker` would not show this, as it is also a member of the committee.
     worker = signed_in("yx-worker", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
 

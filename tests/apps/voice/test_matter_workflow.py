@@ -1,8 +1,12 @@
-"""The main job through the actions: said, made a matter, promised, delivered, judged, reopened one level higher."""
+"""The main job through the actions: said, made a matter, promised, delivered, judged, reopened one level higher.
+
+NOON is 12:00 on 2 March 2026 in Shanghai, and `later` counts from it. `world.unit` is a login of the property company.
+"""
 
 from __future__ import annotations
 
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
+from zoneinfo import ZoneInfo
 
 import pytest
 from django.http import Http404
@@ -212,7 +216,7 @@ def test_declined_goes_to_the_office_the_same_moment(world: World) -> None:
     assert (matter.holder, matter.phase, matter.level) == (world.water, "asked", 0)
 
 
-def test_postponing_a_promise_needs_somebody_elses_approval(world: World) -> None:
+def test_approved_postponement_moves_the_promise_and_the_matters_deadline(world: World) -> None:
     number = record_sample_voice(world).voice.thread.number
     open_sample_matter(world, number)
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
@@ -227,8 +231,8 @@ def test_postponing_a_promise_needs_somebody_elses_approval(world: World) -> Non
     matter = matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
 
     assert Commitment.objects.get().due_on == date(2026, 3, 9)
-    next_midnight = NOON.replace(hour=16)  # 16:00 UTC is midnight in Shanghai
-    assert matter.due_at == next_midnight + timedelta(days=7)
+    end_of_9_march = datetime(2026, 3, 10, tzinfo=ZoneInfo("Asia/Shanghai"))
+    assert matter.due_at == end_of_9_march
     assert is_register_intact()
 
 

@@ -187,6 +187,7 @@ def test_a_stack_of_forty_slips_survives_an_interruption_and_is_printed_in_one_r
             assert f'value="{yesterday}"' in page
             assert 'value="paper" selected' in page
 
+    # The browser keeps what is typed under the name "line-<stack>". After a save, this attribute tells it to forget it.
     stack_id = stack_url.strip("/").split("/")[-1]
     assert f'data-draft-done="line-{stack_id}"' in worker.get(stack_url).content.decode()
 
@@ -197,6 +198,8 @@ def test_a_stack_of_forty_slips_survives_an_interruption_and_is_printed_in_one_r
     voice = Voice.objects.first()
     assert voice is not None
     assert to_local_date(voice.heard_at).isoformat() == yesterday
+
+    # A worker has 24 hours to respond, counted from when the voice was recorded and not from when it was heard.
     assert voice.due_at == voice.recorded_at + timedelta(hours=24)
 
 

@@ -1,5 +1,11 @@
 """A speaker's appraisal of a delivered promise at a meeting counts as an evaluation of the matter, under the same
 rules.
+
+`later` counts from noon on 2 March 2026. In `create_matter`, `world.worker` records the voice and assigns the matter
+to `world.property`. `deliver_matter` delivers it on 7 March, so the default appraisal, on 8 March, is in time.
+
+In the event, `person` is the appraiser's resident record, or "" if they have none, and `logins` are the appraiser's
+own logins. `by` is the member of staff who enters the appraisal, and `groups` are that member's units.
 """
 
 from __future__ import annotations
@@ -71,7 +77,7 @@ def test_ineligible_appraisal_is_ignored(world: World, number: str) -> None:
         "no matter": {"number": "GH-2026-000901-2"},
         "not on the register": {"person": ""},
         "did not speak of it": {"person": str(world.li.uuid)},
-        "entered by who recorded her voice": {"by": world.worker.ref},
+        "entered by the worker who recorded the voice": {"by": world.worker.ref},
         "entered by the unit's staff": {"groups": (str(world.property.uuid),)},
         "after the last day": {"at": WINDOW_ENDS},
     }
@@ -120,6 +126,9 @@ def test_author_of_the_units_answer_can_neither_record_nor_give_an_appraisal(wor
         number=number, commitment=Commitment.objects.get().uuid, text="换了", photos=[unit_actions.Photo(build_jpeg())],
         by=writer, now=later(days=5),
     )  # fmt: skip
+
+    # The appraiser is no resident, so this would be no evaluation anyway. It is refused all the same, both when the
+    # writer enters it and when the writer is the appraiser.
     with pytest.raises(Refusal, match="请由其他同事登记回访"):
         publish_appraisal(world, number, by=writer.ref, person="")
 

@@ -1,4 +1,10 @@
-"""What voices tell in the newspaper: the story of a matter, promises with how they were kept, and no private word."""
+"""What voices tell in the newspaper: the story of a matter, promises with how they were kept, and no private word.
+
+NOON is on 2 March. `create_matter` opens a matter 楼道灯, described as 灯不亮, and assigns it to `world.property`.
+In `deliver_and_evaluate` that unit promises 换灯 by 5 March and reports 换了 on 7 March, two days late; the speaker
+evaluates it on 8 March. `create_two_matters` makes two matters from the words QUOTED and PRIVATE. The first is
+delivered in this way and evaluated as solved, and the second stays open.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""解决了 and 没解决 in one press: what is left out stays unknown, and a mistaken press leaves nothing behind."""
+"""解决了 and 没解决 in one press: what is left out stays unknown, and a mistaken press leaves nothing behind.
+
+When the last speaker of a matter has answered, the verdict falls. The matter is solved if more than half say 解决了;
+otherwise, also on a tie, it is reopened. 选错了，重新评价 takes back one's own answer, and the verdict with it.
+"""
 
 from __future__ import annotations
 
@@ -146,18 +150,23 @@ def test_a_mistaken_press_is_undone(world: World, wrong_label: str, right_label:
 
 
 def test_whoever_was_told_the_wrong_verdict_is_told_again(world: World) -> None:
-    (neighbour, phone), numbers = start_judging(world, speakers=2)
+    (neighbour, phone), (neighbours_number, _own_number) = start_judging(world, speakers=2)
+
+    # The tie reopens the matter. Only the neighbour is sent that news: a speaker whose answer brings about the verdict
+    # that they chose knows it already.
     neighbour.press("解决了")
     phone.press("没解决")
     Notification.objects.filter(done_at=None).update(done_at=timezone.now(), outcome="told")
     phone.press("选错了，重新评价")
 
     corrections = Notification.objects.filter(done_at=None, text__contains="请忽略上一条通知")
-    assert list(corrections.values_list("number", flat=True)) == [numbers[0]]
+    assert list(corrections.values_list("number", flat=True)) == [neighbours_number]
 
 
 def test_undoing_keeps_the_answer_of_the_neighbour_who_decided(world: World) -> None:
     (first_phone, second_phone), numbers = start_judging(world, speakers=2)
+
+    # The second answer is the last, so it brings about the verdict. It stays when the first is taken back.
     first_phone.press("没解决")
     second_phone.press("解决了")
     second_phone.press("发送补充", satisfied="5")

@@ -1,4 +1,8 @@
-"""我反映的事: few presses, a phone that remembers, and no private words for whoever picks it up next."""
+"""我反映的事: few presses, a phone that remembers, and no private words for whoever picks it up next.
+
+`Phone.report` sends the private WORDS, 楼上老刘家天天半夜剁肉; a page that shows them contains "剁肉".
+`accept_and_assign` opens a matter with the public TITLE, and `finish_with_photo` reports its result as 已上门劝说.
+"""
 
 from __future__ import annotations
 

@@ -173,7 +173,7 @@ def test_scanned_code_leads_to_the_page_for_that_visitor(world: World) -> None:
     assert worker.get(f"/p/{voice_form.code}/").headers["Location"] == f"/desk/paper/{voice_form.code}/"
 
 
-def test_a_judgement_on_paper_is_typed_in_by_a_colleague_never_by_the_recorder(world: World) -> None:
+def test_recorder_cannot_type_in_a_paper_judgement_and_the_form_stays_open_for_a_colleague(world: World) -> None:
     number = create_delivered_matter(world)
     (sheet,) = create_forms(world, Sheet.Form.JUDGE, voice=Voice.objects.get())
     fields = {"number": number, "solved": "no", "heard": "yes", "satisfied": "2", "comment": "还是不亮", "key": "a"}
@@ -191,6 +191,8 @@ def test_a_judgement_on_paper_is_typed_in_by_a_colleague_never_by_the_recorder(w
     caller = signed_in("callback", "callback", world.street)
     assert caller.get(f"/desk/paper/{sheet.code}/").status_code == 404  # the caller does not type in paper forms
 
+    # The form is still unused. `act` is the action that records a form's content; it returns the register number,
+    # which is stored on the sheet. This stand-in records nothing.
     paper_forms.process_paper_form_once(
         code=sheet.code,
         by=world.colleague,
@@ -242,6 +244,8 @@ def test_speaker_adds_confirms_and_withdraws_at_the_counter(world: World) -> Non
     empty_addition_response = client.post(url, {"what": "more", "text": "", "key": "2"})
     assert empty_addition_response.status_code == 422
 
+    # "more" adds to the words, which the register calls "corrected". "show" and "hide" give and withdraw the consent
+    # to publish them.
     for action, text in (("more", "是三楼"), ("show", ""), ("hide", ""), ("withdraw", "")):
         response = client.post(url, {"what": action, "text": text, "key": action})
         assert response.status_code == 302, action
@@ -251,9 +255,12 @@ def test_speaker_adds_confirms_and_withdraws_at_the_counter(world: World) -> Non
     assert [entry.verb for entry in entries] == verbs
     assert {entry.on_behalf_of for entry in entries} == {str(world.wang.uuid)}  # both names are kept
     assert all(entry.actor.startswith("login:") for entry in entries)
+
+    # The entry does not hold the added words, but a reference to them with a keyed hash ("mac").
     correction_entry = entries[verbs.index("corrected")]
     assert json.loads(correction_entry.payload)["words"]["mac"]
 
+    # "again" reopens a closed matter whose problem is back. This voice is withdrawn, and never became a matter.
     recurrence_response = client.post(url, {"what": "again", "text": "又坏了", "key": "z"})
     assert recurrence_response.status_code == 422
 
