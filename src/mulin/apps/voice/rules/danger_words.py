@@ -581,8 +581,8 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
             ),
             20,
         ),
-        # A request to look for a dependant: 帮忙找奶奶 (not 帮忙找奶奶的书; 孩 and 妈 also match in 孩子的 and 妈妈的)
-        _then(_any("帮忙?我?们?找[找一]?下?"), _DEPENDANT + "(?![子爸妈]?的(?!下落))", 3),
+        # A request to look for a dependant: 帮忙找奶奶 (not 帮忙找奶奶的书)
+        _then(_any("帮忙?我?们?找[找一]?下?"), _DEPENDANT + "(?!的)", 3),
         # No sign of a dependant for days: 老人三天不开门
         _then(_DEPENDANT, _any("[几两三四五2-9]天.{0,12}(?:没有?[拿取动开]|不开门|没有?人[应接开])"), 8),
         # The verb comes first: 找不到孩子了
