@@ -35,6 +35,7 @@ def list_numbers(similar_items: list[SimilarItem]) -> list[str]:
 
 
 def test_shared_words_are_where_the_other_text_says_them() -> None:
+    # Words that occur in a large share of the indexed texts are ignored. These texts make 我们小区 that common.
     index = Index()
     for number in range(40):
         index.add(str(number), f"我们小区第{number}件事情")
@@ -102,13 +103,21 @@ def test_what_is_over_drops_out_and_what_is_undone_comes_back(world: World) -> N
 def test_matter_of_another_community_is_shown_only_if_very_similar(world: World) -> None:
     number = record_sample_voice(world).voice.thread.number
     open_sample_matter(world, number)
+    # Only the first clause is like the matter. That is enough if the text is reported in the matter's own community.
+    # The community is given by `path`, not by the viewer, who is the same both times.
     arguments = {"text": "楼道灯不亮，还有公交站改到了菜市场北门，老人走不动", "viewer": world.stranger}
 
-    assert list_numbers(find_similar(world, **arguments)) == [number]
+    assert list_numbers(find_similar(world, path=world.door.path, **arguments)) == [number]
     assert not find_similar(world, path=world.yx.path, **arguments)
 
 
-def test_index_is_rebuilt_for_another_register_or_another_day(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_index_is_rebuilt_daily_for_another_register_and_in_a_thread_when_large(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The index is a snapshot in `_memory`, which follows the register, the append-only log of all actions.
+
+    The snapshot's `seq` and `head` are the position and the hash of the last entry that it has seen.
+    """
     keeper = similarity_index.OpenTextIndex()
     next_day = NOON + timedelta(days=1)
 
@@ -126,7 +135,8 @@ def test_index_is_rebuilt_for_another_register_or_another_day(world: World, monk
     count_similar(next_day)
     assert keeper._memory is not first_memory
 
-    # It is rebuilt for another register.
+    # If the entry at that position has a different hash, the snapshot was made from another register, as it would be
+    # after a backup was restored. Position 1 exists here, so that only the hash is wrong.
     keeper._memory.seq = 1
     keeper._memory.head = "another register"
     assert count_similar(next_day) == 1

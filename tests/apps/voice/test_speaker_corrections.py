@@ -1,4 +1,8 @@
-"""What was written down for the wrong person is put right, and what hangs on it follows."""
+"""What was written down for the wrong person is put right, and what hangs on it follows.
+
+A voice is a resident's report, and its speaker gets a slip with a secret that opens it. `slip_mac` is the HMAC of that
+secret, so emptying it stops the slip from working. Times are hours after `NOON`, when the voices are recorded.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +44,7 @@ def create_namesake(world: World) -> Person:
 def reassign_speaker(
     world: World, number: str, person: Person, hours: float = 31, by: Viewer | None = None, **more: bool
 ) -> Voice:
+    """Name another person as the voice's speaker, by default an hour after `evaluate_voice`, which acts at hour 30."""
     arguments = {"by": by or world.worker, "now": later(hours=hours)}
     return speaker_corrections.reassign_voice_speaker(number=number, person=person, **arguments, **more)
 
@@ -81,7 +86,9 @@ def test_reassigning_the_speaker_removes_an_evaluation_given_by_phone(world: Wor
     namesake = create_namesake(world)
     first_number, _second = create_matter_of_speakers(world, [Speaker(person=wang), Speaker(person=li)])
     evaluate_voice(first_number, solved=False, how="phone", by=world.callback)
-    with pytest.raises(Refusal, match="不是您登记的"):  # a bad evaluation must not be removable in passing
+    # So that a bad evaluation cannot be removed in passing, only its recorder (`world.callback`) or the sub-district
+    # office (`world.clerk`) may make a correction that deletes it. The community's worker is refused.
+    with pytest.raises(Refusal, match="不是您登记的"):
         reassign_speaker(world, first_number, namesake)
 
     reassign_speaker(world, first_number, namesake, by=world.clerk)

@@ -1,4 +1,9 @@
-"""Why it is not solved, what was added later and photos reach the unit; what was promised to be private stays so."""
+"""Why it is not solved, what was added later and photos reach the unit; what was promised to be private stays so.
+
+`record_sample_voice` records a resident's report (a voice) from the door 3 幢 201 (`world.door`) in 桂花新村社区
+(`world.gh`). Its speaker is 王桂芳 unless another is given. `world.stranger` is a worker of the other community,
+银杏里社区 (`world.yx`).
+"""
 
 from __future__ import annotations
 
@@ -69,6 +74,7 @@ def test_speakers_reason_comes_first_on_the_units_page_and_is_answered(world: Wo
         number=number, words=MORE, for_unit=True, by=world.worker, now=later(hours=4), photos=build_photos(1), key="m"
     )
 
+    # "Not solved" reopens the matter one level higher, with the community. The unit must still get to read the reason.
     matter = record_evaluation(world, number, for_unit=True, photos=build_photos(2))
     assert matter.level == 1
 
@@ -200,6 +206,7 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
 
     voice = Voice.objects.select_related("thread").get(thread__number=number)
     assert (voice.place, voice.due_at, voice.thread.place_path) == (world.yx, due, "BG/YX/")
+    # The voice's place is no longer the door that it came from, so that door is kept as text.
     assert (voice.address, voice.spot) == ("桂花新村社区 3 幢 201", None), "3幢 of another community is another house"
     assert worker.get(f"/desk/voice/{number}/").status_code == 404
     assert signed_in("yx-worker", "worker", world.yx).get(f"/desk/voice/{number}/").status_code == 200

@@ -1,4 +1,8 @@
-"""Where the counter cannot be sure who spoke, it asks, and no answer is preselected."""
+"""Where the counter cannot be sure who spoke, it asks, and no answer is preselected.
+
+By default, `build_intake_fields` posts the name 王桂芳 and the door 3-201. That is the resident `world.wang`,
+born in 1944. `world.li` is 李志强 at 3-202. The field "person" holds the answer to the question who is meant.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,7 @@ def test_nobody_is_preselected_and_enter_alone_decides_nothing(world: World, doo
         page = response.content.decode()
         assert response.status_code == 422
 
+        # The name is known, but the door is missing or is not hers. The choice is between her and a new person.
         first_radio, second_radio = list_person_radios(page)
         assert " checked" not in first_radio
         assert " checked" not in second_radio
@@ -81,7 +86,8 @@ def test_a_paper_sheet_asks_the_same_and_takes_the_answer(world: World) -> None:
 
 def test_a_mother_speaks_for_her_son(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    fields = build_intake_fields(world, for_whom="王小明", phone="13900001111")
+    # "name" is whoever came to the counter, and "for_whom" the person they speak for, who is recorded as the speaker.
+    fields = build_intake_fields(world, name="王桂芳", for_whom="王小明", phone="13900001111")
 
     response = worker.post("/desk/say/", fields)
 

@@ -61,7 +61,9 @@ def test_worker_who_asked_for_an_extension_cannot_approve_it(world: World, numbe
 
 
 def test_a_week_of_holidays_does_not_use_up_the_time_to_judge(world: World, number: str) -> None:
+    """The time to judge is 7 days or 5 working days, whichever ends later, and it ends at midnight."""
     matter = unit_actions.explain_why_matter_unsolvable(
         number=number, text="没有电源", ground="现场情况", by=world.unit, now=moment("2026-09-30 10:00")
     )
+    # 1 to 7 October are holidays and Saturday the 10th is worked, so the five are the 8th, 9th, 10th, 12th and 13th.
     assert matter.window_ends == moment("2026-10-14 00:00")

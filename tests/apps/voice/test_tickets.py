@@ -1,4 +1,8 @@
-"""A hotline's tickets: the earlier deadline rules, secrecy is kept, and the reply comes from the record."""
+"""A hotline's tickets: the earlier deadline rules, secrecy is kept, and the reply comes from the record.
+
+`NOON` is on 2 March 2026, and `later(...)` counts from it. `build_march_time(4)` is the midnight at which 4 March
+begins, so as a deadline it means "by the end of 3 March".
+"""
 
 from __future__ import annotations
 
@@ -132,6 +136,7 @@ def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered
     assert get_due(number) == build_march_time(6)
 
     tickets.mark_ticket_replied(number=number, by=world.worker, now=NOON)
+    # The matter's own deadline returns: the agreed 12 March plus the pause of 2 and 3 March is the end of the 14th.
     assert get_due(number) == build_march_time(15)
     assert list_tasks(world.unit, "voice.unit_deliver") == [date(2026, 3, 14)]
 
@@ -189,6 +194,10 @@ def test_hotline_deadline_follows_its_ticket_through_links_splits_and_merges(wor
 def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(
     world: World, day: int, *, still_applies: bool
 ) -> None:
+    """A ticket is a task of its own ("voice.ticket_reply") only while no running matter carries its deadline.
+
+    A delivered matter carries none. When it is reopened, it takes the deadline up again unless that has passed.
+    """
     number = accept_ticket(world, record_ticket(world, due=build_march_time(day)))
     deliver_repair(world, number)
 
@@ -328,4 +337,5 @@ def test_marking_confidential_later_detaches_the_voice_from_person_and_door(worl
     voice = tickets.correct_hotline_ticket(number=number, ticket=ticket, by=world.worker, now=NOON)
 
     assert voice.shown_words == "***说楼上搭建"
-    assert (voice.speaker, voice.place, voice.words_public, voice.telephone) == (None, world.gh, False, "00000001001")
+    assert (voice.speaker, voice.place, voice.words_public) == (None, world.gh, False)
+    assert voice.telephone == "00000001001"  # `world.wang`'s number, which stays on the voice

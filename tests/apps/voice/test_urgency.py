@@ -1,4 +1,8 @@
-"""Urgent reports, unheard recordings and later words, from the resident's press to the worker's."""
+"""Urgent reports, unheard recordings and later words, from the resident's press to the worker's.
+
+Reports (voices) are made in the community `world.gh`, where `world.worker` works. `world.stranger` is a worker of the
+other community, `world.yx`, and `world.clerk` works at the sub-district office above both.
+"""
 
 from __future__ import annotations
 
@@ -131,6 +135,11 @@ def test_gas_stands_first_and_is_proposed_as_a_danger(world: World, worker: Clie
     ("words", "expected"), [(GAS, "燃气服务站"), ("整幢楼停电了", "街道办事处"), ("水管漏水", "自来水营业所")]
 )
 def test_gas_and_power_are_not_proposed_to_the_waterworks(world: World, words: str, expected: str) -> None:
+    """Water, power and gas share one category, and so one route, which here leads to the waterworks (自来水营业所).
+
+    A report about another utility goes to the unit whose name shows that it supplies it, as 燃气 does for gas. There
+    is no such unit for power, so that report goes to the sub-district office (街道办事处).
+    """
     gas_company = Group.objects.create(key="gas", kind=GroupKind.UNIT, name="燃气服务站", place=world.street)
     add_assignment_route(
         place=world.street,
@@ -241,7 +250,7 @@ def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> Non
         number=number, community=world.yx, text="", by=world.worker, now=timezone.now()
     )
 
-    assert Job.objects.filter(kind=alarms.JOB).count() == 2
+    assert Job.objects.filter(kind=alarms.JOB).count() == 2  # one alarm when it was recorded, and one on the transfer
     assert list_tasks(world.worker) == []
     assert list_tasks(world.stranger) == ["voice.danger"]
 
