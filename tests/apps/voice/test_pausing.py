@@ -1,6 +1,10 @@
 """How long a matter's clock may be paused, how its deadline moves, and when it is escalated as late.
 
 A moment is a day of March and a time, such as `03T12:00`. An opened matter is due at `10T00:00`.
+
+The action that writes a "paused" or "resumed" entry computes the matter's new deadline and passes it as `due`, and the
+rules here check it. If the entry also has `days`, the new dates of the promises, then the end of the nearest of those
+becomes the deadline instead.
 """
 
 from __future__ import annotations
@@ -43,7 +47,7 @@ def test_all_pauses_together_keep_to_the_limit_of_the_class():
             pause_clock(used_state, until=20, at="12T12:00")
 
 
-def test_a_pause_never_brings_the_end_forward():
+def test_a_pause_never_brings_the_deadline_forward():
     for due in ("10T00:00", "13T00:00"):
         state = pause_clock(build_opened_state(), until=5, due=build_march_moment(due))
         assert state.due == build_march_moment(due)
@@ -54,7 +58,7 @@ def test_a_pause_never_brings_the_end_forward():
         pause_clock(build_opened_state(), until=5, due=build_march_moment("09T23:59:59"))
 
 
-def test_a_pause_broken_off_counts_the_days_it_took_and_ends_between_both_ends():
+def test_a_pause_broken_off_counts_the_days_it_took_and_leaves_a_deadline_between_the_old_and_the_extended_one():
     state = pause_clock(build_opened_state(), until=9, due=build_march_moment("17T00:00"))
     for accepted_due, refused_due in (("10T00:00", "09T23:59:59"), ("17T00:00", "17T00:00:01")):
         resumed_state = apply_entry(state, "resumed", "05T09:00", due=build_march_moment(accepted_due))
@@ -64,7 +68,8 @@ def test_a_pause_broken_off_counts_the_days_it_took_and_ends_between_both_ends()
             apply_entry(state, "resumed", "05T09:00", due=build_march_moment(refused_due))
 
 
-def test_a_pause_that_ran_out_keeps_its_end_and_all_its_days():
+def test_a_pause_that_ran_out_keeps_the_extended_deadline_and_all_its_days():
+    """Only a resumption before the pause is over can shorten the deadline, so this one's `due` is ignored."""
     paused_state = pause_clock(build_opened_state(), until=9, due=build_march_moment("17T00:00"))
 
     resumed_state = apply_entry(paused_state, "resumed", "10T00:00", due=build_march_moment("12T00:00"))
@@ -72,7 +77,7 @@ def test_a_pause_that_ran_out_keeps_its_end_and_all_its_days():
     assert (resumed_state.due, resumed_state.paused_days) == (build_march_moment("17T00:00"), 7)
 
 
-def test_entries_without_an_end_move_the_clock_by_the_time_itself():
+def test_entries_without_a_deadline_move_the_clock_by_the_time_itself():
     state = pause_clock(build_opened_state(), until=5)
     assert state.due == build_march_moment("12T12:00")  # paused for two and a half days
 
@@ -84,13 +89,15 @@ def test_a_pause_moves_each_promise_and_remembers_its_day():
     promised_state = build_promised_state(6, 20)  # promises for 6 and 20 March, whose ids are their days
     moved_days = {"6": "2026-03-09", "20": "2026-03-23"}
 
+    # `due` is only checked not to be earlier than the present deadline, which is the end of 6 March.
     state = pause_clock(promised_state, until=5, due=build_march_moment("07T00:00"), days=moved_days)
 
-    assert state.due == build_march_moment("10T00:00")
+    assert state.due == build_march_moment("10T00:00")  # the end of 9 March
     assert [promise.unpaused_due for promise in state.commitments] == [date(2026, 3, 6), date(2026, 3, 20)]
 
+    # An empty `due` sets nothing. The promise that `days` does not name keeps its moved date.
     resumed_state = apply_entry(state, "resumed", "04T12:00", due=None, days={"6": "2026-03-07"})
-    assert resumed_state.due == build_march_moment("08T00:00")
+    assert resumed_state.due == build_march_moment("08T00:00")  # the end of 7 March
     assert [(promise.due.day, promise.unpaused_due) for promise in resumed_state.commitments] == [(7, None), (23, None)]
 
 
@@ -115,6 +122,9 @@ def test_lateness_is_escalated_after_the_deadline_one_step_at_a_time():
 
 def test_the_clock_of_a_matter_that_waits_for_a_meeting_is_not_paused():
     explained_state = apply_entry(build_promised_state(6), "explained", window_ends=build_march_moment("11T00:00"))
-    waiting_state = apply_entry(explained_state, "reopened", level=3, holder="街道", due=build_march_moment("30T00:00"))
+    meeting_level = 3  # a matter that is reopened at this highest level has to be taken up by a meeting
+    waiting_state = apply_entry(
+        explained_state, "reopened", level=meeting_level, holder="街道", due=build_march_moment("30T00:00")
+    )
     with pytest.raises(Refusal, match="未在计时"):
         pause_clock(waiting_state, until=20)

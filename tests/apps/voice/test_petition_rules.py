@@ -1,4 +1,9 @@
-"""The deadlines of a petition (信访) that was received on 2 March 2026."""
+"""The deadlines of a petition (信访) that was received on 2 March 2026.
+
+Under `petition.STATUTORY`, the petitioner must be told within 15 days of receipt whether it is accepted, which is by
+17 March. The answer is due 60 days after acceptance, so an acceptance on 10 March gives 9 May. That may be extended by
+30 days in all, to 8 June. Each step is a letter, and the next deadline applies only once that letter is served.
+"""
 
 from __future__ import annotations
 
@@ -64,6 +69,7 @@ def test_a_deadline_stands_until_its_letter_is_served(entries, due_on):
 
 
 def test_extensions_come_before_the_end_and_make_thirty_days_together():
+    # The first 20 days move the answer from 9 May to 29 May, and leave 10.
     extended_once = (*ACCEPTED_AND_SERVED, build_entry(EXTENDED, "05-01", days=20), build_served_entry("05-01"))
 
     state = compute_state(*extended_once, build_entry(EXTENDED, "05-29", days=10))

@@ -1,4 +1,15 @@
-"""Who sees voices, matters, printed forms and petitions."""
+"""Who sees voices, matters, printed forms and petitions.
+
+`access_table` turns a function that returns named rows into a test of the table above it. A heading asks questions:
+`visible` whether a row is shown for each of these purposes, `may` whether each of these verbs is allowed on it, `query`
+whether the function of that name returns it, and `check` whether that function accepts it. Each line below a heading
+names a returned row, or "any" or "any other", and then the roles that get a yes. Every other role of
+`tests.access.town` must get a no.
+
+STAFF are the "worker" and "secretary" of the resident's community, and the sub-district "office". OTHER_STAFF are the
+worker and secretary of the other community, `town.there`. The "slip_holder" has the receipt with the number `SLIP`, and
+the "caller" rings speakers to ask for their evaluations.
+"""
 
 from mulin.apps.voice.models import (
     CallRequest,
@@ -58,6 +69,7 @@ from tests.access.town import HOUR, NOW, SLIP
 def test_a_voice_is_for_its_speaker_and_the_staff_it_does_not_complain_about(town):
     def complain(state):
         voice = town.make(Voice, speaker=town.resident, state=state)
+        # `aside` lists the logins that are barred from a complaint. The other community's worker has no access anyway.
         set_aside_logins = f"{town.ref('other_worker')} {town.ref('secretary')}"
         town.make(Petition, voice=voice, aside=set_aside_logins)
         return voice
@@ -79,23 +91,29 @@ def test_a_voice_is_for_its_speaker_and_the_staff_it_does_not_complain_about(tow
     Voice,
     """
     visible: list read | may: read
-        to be asked                         STAFF caller
-        judged with the caller, still open  STAFF caller
-        judged with her today, now closed   STAFF caller
-        the speaker has left                STAFF moved_away
-        any other                           STAFF
+        to be asked                             STAFF caller
+        judged by caller yesterday, still open  STAFF caller
+        judged by caller today, closed          STAFF caller
+        the speaker has left                    STAFF moved_away
+        any other                               STAFF
     query: to_ring
-        to be asked                         STAFF caller
-        any other                           NOBODY
+        to be asked                             STAFF caller
+        any other                               NOBODY
     query: judged_today
-        judged with her today, now closed   caller
-        judged with the worker today        worker
-        any other                           NOBODY
+        judged by caller today, closed          caller
+        judged by worker today                  worker
+        any other                               NOBODY
     """,
     to_ring=lambda viewer: call_list.list_speakers_to_call(viewer, now=NOW),
     judged_today=lambda viewer: [row.voice for row in call_list.list_evaluations_recorded_today(viewer, now=NOW)],
 )
 def test_caller_sees_only_the_speakers_to_call(town):
+    """A matter in the phase "done" is open for evaluations. "Judged by" names who recorded the speaker's evaluation.
+
+    The caller sees a voice that is still to be evaluated. After recording an evaluation, the caller sees the voice for
+    the rest of that day, and for as long as the matter is open, during which the evaluation can be removed.
+    """
+
     def link(phase, speaker=None, **more):
         voice = town.make(Voice, state="linked", speaker=speaker or town.add_person())
         return town.make(VoiceLink, voice=voice, matter=town.make(Matter, phase=phase, round=1), **more)
@@ -112,10 +130,10 @@ def test_caller_sees_only_the_speakers_to_call(town):
         "to be asked": link("done").voice,
         "taken out of the matter": link("done", undone_at=NOW).voice,
         "the speaker has left": link("done", town.people["moved_away"]).voice,
-        "judged with the worker today": judge("done", "worker", NOW),
-        "judged with the caller, still open": judge("done", "caller", midnight - HOUR),
-        "judged with her today, now closed": judge("closed", "caller", midnight),
-        "judged with her yesterday, now closed": judge("closed", "caller", midnight - HOUR),
+        "judged by worker today": judge("done", "worker", NOW),
+        "judged by caller yesterday, still open": judge("done", "caller", midnight - HOUR),
+        "judged by caller today, closed": judge("closed", "caller", midnight),
+        "judged by caller yesterday, closed": judge("closed", "caller", midnight - HOUR),
     }
 
 
@@ -144,35 +162,44 @@ def test_staff_who_live_here_still_see_their_own_voices(town):
     Matter,
     """
     visible: list read search export print | may: read
-        any                             EVERYBODY
+        any                                     EVERYBODY
     may: answer
-        any                             STAFF unit
+        any                                     STAFF unit
     may: owe finish
-        the other unit promised a part  STAFF unit other_unit
-        any other                       STAFF unit
+        the other unit promised a part          STAFF unit other_unit
+        any other                               STAFF unit
     may: take
-        offered to the other unit       STAFF other_unit
-        any other                       NOBODY
+        offered to the other unit               STAFF other_unit
+        any other                               NOBODY
     may: reply
-        the unit's                      STAFF unit
-        offered to the other unit       STAFF unit
-        it was asked and kept silent    STAFF unit
-        a third group promised          STAFF unit
-        a third group answered          STAFF unit
-        any other                       STAFF unit other_unit
+        the other unit promised a part          STAFF unit other_unit
+        the other unit delivered its part       STAFF unit other_unit
+        the other unit's part was dropped       STAFF unit other_unit
+        the other unit answered earlier         STAFF unit other_unit
+        any other                               STAFF unit
     may: work
-        the unit's                      STAFF unit
-        it was asked and kept silent    STAFF unit
-        a third group promised          STAFF unit
-        a third group answered          STAFF unit
-        any other                       STAFF unit other_unit
+        offered to the other unit               STAFF unit other_unit
+        the other unit promised a part          STAFF unit other_unit
+        the other unit delivered its part       STAFF unit other_unit
+        the other unit's part was dropped       STAFF unit other_unit
+        the other unit answered earlier         STAFF unit other_unit
+        any other                               STAFF unit
     may: matter.open voice.record
-        any                             STAFF
+        any                                     STAFF
     may: matter.steer
-        any                             office
+        any                                     office
     """,
 )
 def test_everybody_reads_a_matter_and_only_staff_and_the_units_involved_act_on_it(town):
+    """`town.unit` is responsible for every matter here. The staff may act for a unit, and the verbs mean:
+
+    - answer: act as the unit that is responsible.
+    - owe, finish: deliver a promise, and report the matter as finished. A unit with an open promise may do so too.
+    - take: answer an offer to take the matter over.
+    - reply: reply on the matter, which any unit may that has ever promised or answered in it.
+    - work: open the matter's working page, which everybody may who can take it or reply.
+    """
+
     def promise(owner=town.other_unit, **more):
         matter = town.make(Matter, holder=town.unit)
         town.make(Commitment, matter=matter, owner=owner, **more)
@@ -187,10 +214,10 @@ def test_everybody_reads_a_matter_and_only_staff_and_the_units_involved_act_on_i
         "the unit's": town.make(Matter, holder=town.unit),
         "offered to the other unit": town.make(Matter, holder=town.unit, handover=str(town.other_unit.uuid)),
         "the other unit promised a part": promise(),
-        "it delivered its part": promise(delivered_at=NOW),
-        "its part was dropped": promise(dropped_at=NOW),
-        "it answered in an earlier round": ask(answered_at=NOW),
-        "it was asked and kept silent": ask(),
+        "the other unit delivered its part": promise(delivered_at=NOW),
+        "the other unit's part was dropped": promise(dropped_at=NOW),
+        "the other unit answered earlier": ask(answered_at=NOW),
+        "the other unit was asked and kept silent": ask(),
         "a third group promised": promise(town.club),
         "a third group answered": ask(town.club, answered_at=NOW),
     }

@@ -49,13 +49,17 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
 
 
 def test_the_public_title_is_proposed_from_listed_words_only() -> None:
+    """A title is public and the resident's words are not, so they only choose from a fixed list of things and troubles.
+
+    If they name no listed thing, the title is that of the suggested category, or else empty.
+    """
     world = build_world()
     worker = signed_in("gh-worker", "worker", world.gh)
     titles = {
-        "我们楼下的垃圾没人收": "垃圾未清运",
-        "儿子拿走存折还动手打人，别让他知道": "",
-        "隔壁老李家的狗天天叫": "邻里与噪音问题",
-        "我住3幢，菜场的路灯坏了": "路灯损坏",
+        "我们楼下的垃圾没人收": "垃圾未清运",  # 没人收 chooses the listed trouble 未清运
+        "儿子拿走存折还动手打人，别让他知道": "",  # no listed thing, and no clear category
+        "隔壁老李家的狗天天叫": "邻里与噪音问题",  # the category's name
+        "我住3幢，菜场的路灯坏了": "路灯损坏",  # without 3幢, which is the speaker's home
     }
     for words, title in titles.items():
         receipt = intake.record_voice(by=world.worker, now=later(), words=words, channel="counter", place=world.door)
@@ -83,7 +87,7 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
 def test_promise_and_result_stand_above_the_question(client) -> None:
     town = populate_town()
     now = timezone.now()
-    promise = Commitment.objects.get()
+    promise = Commitment.objects.get(what="换灯")  # made by `populate_town` for the matter `town.first`
     photos = [unit_actions.Photo(build_jpeg())]
     unit_actions.deliver_commitment(
         number=town.first, commitment=promise.uuid, text="装了声控灯", photos=photos, by=town.world.unit, now=now

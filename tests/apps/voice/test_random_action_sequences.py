@@ -400,6 +400,8 @@ def audit_tables() -> None:
     states = Counter(Voice.objects.values_list("state", flat=True))
     assert sum(states.values()) == Entry.objects.filter(verb="heard").count(), "a voice is lost"
 
+    # When a voice turns out to be somebody else's, the evaluation given for it was the wrong person's and is deleted.
+    # A "speakers_marked" entry lists those voices under "unjudged".
     marking_payloads = Entry.objects.filter(verb="speakers_marked").values_list("payload", flat=True)
     removed_count = sum(len(json.loads(text).get("unjudged", ())) for text in marking_payloads)
     assert Evaluation.objects.count() == Entry.objects.filter(verb="judged").count() - removed_count
@@ -421,6 +423,11 @@ def audit_tables() -> None:
 
 
 def simulate_street(seed: int, steps: int) -> tuple[Street, Days, People]:
+    """Try random actions, and return the street with the two auditors that followed it.
+
+    `Days` keeps its own account of the promised dates, and `People` of who may evaluate and what they said. Their
+    `follow` reads the register's new entries and asserts that the tables agree with that account.
+    """
     street = Street(build_world(), seed)
     days = Days()
     people = People()
@@ -446,7 +453,14 @@ def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
 
     assert never_succeeded == [], "moves that never succeeded are not tested"
     assert days.later, "no later day was ever agreed to"
-    for situation in ("same", "gone", "judge", "follow", "said"):
+    # `people.met` counts how often the auditor came across each situation.
+    for situation in (
+        "same",  # two voices of a matter have the same speaker
+        "gone",  # a voice no longer counts, as when it is withdrawn
+        "judge",  # somebody who only followed a matter becomes entitled to evaluate it
+        "follow",  # a voice only follows a matter and cannot evaluate it
+        "said",  # a verdict has been given
+    ):
         assert people.met[situation] > 0, people.met
 
 

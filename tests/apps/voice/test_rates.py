@@ -1,4 +1,8 @@
-"""The three rates: only those who spoke count, silence is never solved, each round counts, every figure is its rows."""
+"""The three rates: only those who spoke count, silence is never solved, each round counts, every figure is its rows.
+
+A round is one attempt at a matter, and each reopening starts another. The matters here are of the class "ordinary",
+which must be answered within seven days. `later(...)` is a time after `NOON`, 2 March 2026.
+"""
 
 from __future__ import annotations
 
@@ -116,6 +120,12 @@ def street(world: World) -> Street:
 
 
 class Counts(NamedTuple):
+    """The rounds behind one rate, which is `good` out of `total`.
+
+    For the answered rate, `silent` rounds are overdue without any answer, and are part of `total`. For the solved and
+    satisfied rates, they are rounds that nobody evaluated, and are left out of `total`.
+    """
+
     good: int
     total: int
     silent: int
@@ -162,6 +172,7 @@ def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
 
 
 def test_paused_days_do_not_make_an_answer_late(street: Street, world: World) -> None:
+    """Without the pause from day 1 to day 12, the answer would be overdue on day 14 and late on day 15."""
     number, _voices = street.open_matter()
     deadlines.pause_matter_clock(
         number=number, reason="party", until=to_local_date(later(days=12)), text="", by=world.worker, now=later(days=1)
@@ -185,6 +196,7 @@ def test_silence_is_non_response_and_never_solved(street: Street) -> None:
 
 
 def test_each_round_counts_and_a_recurrence_undoes_solved(street: Street, world: World) -> None:
+    """A score of 4 or 5 is satisfied, and a round is good if more than half of those who gave a score are satisfied."""
     number, (first_voice, second_voice) = street.open_matter(voices=2)
     street.make_commitment(number, later(hours=1))
     street.deliver_commitment(number, later(hours=2))
@@ -210,6 +222,7 @@ def test_each_round_counts_and_a_recurrence_undoes_solved(street: Street, world:
     assert counts.answered == Counts(good=2, total=2, silent=0)
     assert counts.solved == Counts(good=0, total=2, silent=0)
     assert counts.satisfied == Counts(good=1, total=2, silent=0)
+    # The third round is still running, so its result is empty.
     assert [matter_round.result for matter_round in Round.objects.order_by("number")] == ["not_solved", "again", ""]
     assert not list(checks.run_integrity_checks())
 
@@ -248,12 +261,15 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
         number, voices = street.open_matter(
             start, voices=dice.choice([1, 1, 3]), category=dice.choice(["shared", "noise"])
         )
-        if dice.random() < 0.85:
-            street.make_commitment(number, start + timedelta(days=dice.choice([1, 2, 9])))
+        is_answered = dice.random() < 0.85
+        if is_answered:
+            days_to_answer = dice.choice([1, 2, 9])  # nine days are too late
+            street.make_commitment(number, start + timedelta(days=days_to_answer))
             street.deliver_commitment(number, start + timedelta(days=10))
             evaluator_count = dice.choice([0, 1, 3])
             for voice in voices[:evaluator_count]:
-                if Matter.objects.get(thread__number=number).phase == "done":
+                awaits_evaluations = Matter.objects.get(thread__number=number).phase == "done"
+                if awaits_evaluations:
                     street.record_evaluation(
                         voice, solved=dice.random() < 0.7, satisfied=dice.randint(1, 5), now=start + timedelta(days=11)
                     )
@@ -271,16 +287,20 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
     ]
     for scope in scopes:
         overall_rates = rates.compute_performance_rates(scope, now=end, least=1)
+        # Each figure links to a list of rounds. The `PARTS` are "all", "good", "rest" (all but the good) and "silent".
         for kind, rate in overall_rates.list_rates_with_kinds():
             counts = {part: rates.list_rounds_counted_in_rate(kind, part, scope, now=end).count() for part in PARTS}
             assert (rate.good, rate.n, rate.silent) == (counts["good"], counts["all"], counts["silent"])
             assert counts["good"] + counts["rest"] == counts["all"]
 
+        # The groups by community, unit, category or month add up to the whole, in each of the three rates.
         for grouping in GROUPINGS:
-            group_rates = rates.compute_rates_by_group(grouping, scope, now=end, least=1).values()
-            for rate_index, overall_rate in enumerate(overall_rates):
-                assert sum(group[rate_index].n for group in group_rates) == overall_rate.n
-                assert sum(group[rate_index].good for group in group_rates) == overall_rate.good
+            rates_of_groups = rates.compute_rates_by_group(grouping, scope, now=end, least=1).values()
+            for rate_name in ("answered", "solved", "satisfied"):
+                overall_rate = getattr(overall_rates, rate_name)
+                group_rates = [getattr(rates_of_group, rate_name) for rates_of_group in rates_of_groups]
+                assert sum(rate.n for rate in group_rates) == overall_rate.n
+                assert sum(rate.good for rate in group_rates) == overall_rate.good
     assert not list(checks.run_integrity_checks())
 
 

@@ -54,10 +54,12 @@ def test_slips_are_printed_in_walking_order_and_anonymous_ones_can_be_left_out(w
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_words(world: World) -> None:
+    """`_unset_paper` replaces a PDF by the `repr` of its data, in which `about` is the subject on the outside."""
     cases = [  # the speaker's words, the matter's title, what the outside says
         ("儿子拿走存折还动手打人，千万别让他知道我来过", "", "反映问题"),
         ("查出来是肺癌晚期，想问问有什么补助", "", "反映问题"),
         ("楼道灯坏了三天，我不敢下楼", "楼道照明维修", "楼道照明维修"),
+        # A title that quotes the speaker is withheld too, whatever its spacing, punctuation or character width.
         ("媳妇把房产证藏起来了，怎么办", "媳妇把房产证藏起来了", "反映问题"),
         ("女婿欠了3万，天天有人来敲门", "女婿欠了 ３ 万！", "反映问题"),
     ]

@@ -157,7 +157,9 @@ def test_two_recordings_are_not_taken_for_the_same_words(world: World) -> None:
 
 
 def test_unit_cannot_hear_any_of_the_speakers_recordings(world: World) -> None:
-    slip = record_sample_voice(world, recording=build_wav(), words_public=True)
+    slip = record_sample_voice(
+        world, speaker=intake.Speaker(person=world.wang), recording=build_wav(), words_public=True
+    )
     number = slip.voice.thread.number
     open_sample_matter(world, number)
     promise_and_deliver(world, number)
@@ -169,6 +171,7 @@ def test_unit_cannot_hear_any_of_the_speakers_recordings(world: World) -> None:
     response = speaker_client.post(f"/slip/{number}/more/", addition)
     assert response.status_code == 302
 
+    # `for_unit` says that she knows that the unit reads her typed comment. Even so, it must not hear her recording.
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "for_unit": True}
     evaluations.record_evaluation(
         voice=number, recording=build_wav(seconds=3), by=build_slip_holder(slip), now=later(hours=5), **verdict
@@ -211,7 +214,7 @@ def test_recurrence_can_be_reported_by_recording(world: World) -> None:
 
     reopened_matter = evaluations.reopen_closed_matter(voice=number, text="", recording=build_wav(), **as_speaker)
 
-    assert reopened_matter.level == 1
+    assert reopened_matter.level == 1  # reopening moves a matter one level up, from the 0 at which it was opened
     worker = signed_in("gh-worker", "worker", world.gh)
     page = worker.get(f"/desk/matter/{number}/").text
     assert len(list_sources(page)) == 1

@@ -1,4 +1,8 @@
-"""Residents are told who did what and what they can do now, in sentences of their own."""
+"""Residents are told who did what and what they can do now, in sentences of their own.
+
+`create_matter` records the given words and opens a matter with the title 楼道灯, assigned to 桂花新村物业, for
+which `world.unit` works.
+"""
 
 from __future__ import annotations
 
