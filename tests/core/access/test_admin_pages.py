@@ -1,4 +1,9 @@
-"""The steward's pages, and who may open which page of access."""
+"""The steward's pages, and who may open which page of access.
+
+`town.steward` administers the logins of the whole sub-district, and `town.worker` (小李) works in the community
+`town.here`, where `town.wang` lives. `town.by` and `town.at_counter` are the viewers of the steward and of the worker.
+Both are built anew from the database each time that they are read.
+"""
 
 from __future__ import annotations
 
@@ -66,7 +71,7 @@ def test_resident_worker_is_one_person_but_the_card_has_no_roles(steward, town):
     response = steward.post(steward_url, {"resident": town.wang.name})
     assert "已有账号" in response.content.decode()
 
-    # The card opens the resident's pages but not the desk, and outlasts the link.
+    # A sign-in by card after the linking still opens the resident's pages but not the desk, and outlasts the link.
     phone.post("/card/", card)
     assert phone.get("/hours/mine/").status_code == 200
     assert phone.get("/desk/hours/").status_code == 404
@@ -96,9 +101,10 @@ def test_card_login_is_not_named_in_the_register_and_outlasts_the_staff_login(to
     assert f"login:{card_login.uuid}" not in get_public_actor_names(references)
 
 
-def test_resident_worker_can_hand_over_roles(town):
+def test_worker_who_is_linked_to_a_resident_can_open_the_stand_in_page(town):
+    """On that page, staff name a stand-in for an absence and lend them their role. It answers 404 without a role."""
     actions.link_login_to_resident(town.worker, person=town.wang, by=SYSTEM, now=timezone.now())
-    desk = browsers.signed_in(town.worker.username, None, town.wang.place)
+    desk = browsers.signed_in(town.worker.username, role=None, place=town.wang.place)  # she already has her role
     assert desk.get(reverse("access:away")).status_code == 200
 
 

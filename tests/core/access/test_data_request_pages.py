@@ -123,6 +123,7 @@ def test_delegate_is_offered_only_while_the_delegation_holds(town, wang, worker)
 
 def test_correction_request_keeps_its_text_when_refused_and_is_applied_when_valid(wang, worker):
     url = f"/desk/people/{wang.uuid}/rights/"
+    # The form is invalid because it says that a delegate is asking, but names none.
     form = {"kind": "correction", "key": "k", "proof": "delegate", "channel": "paper", "field": "phone"}
     response = worker.post(url, {**form, "right_text": "139 0000 4321"})
 

@@ -1,4 +1,9 @@
-"""Opening and closing logins, giving and taking roles."""
+"""Opening and closing logins, giving and taking roles.
+
+`town.steward` is the sub-district's only administrator, and `town.worker` (小李, "xiaoli") works in the community
+`town.here`. `town.by` and `town.at_counter` are the viewers of the steward and of the worker. Both are built anew from
+the database each time that they are read.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +54,7 @@ def test_the_same_form_twice_opens_one_login(town, now):
     assert Login.objects.filter(username="li").count() == 1
 
 
+# A name has 2 to 40 characters and no slash. "person-" and "unit-" begin the generated logins of residents and units.
 @pytest.mark.parametrize("username", ["x", "a b/c", "person-1", "unit-9", "名" * 41])
 def test_bad_names_are_refused(town, now, username):
     with pytest.raises(refusals.BadLogin):
@@ -153,11 +159,12 @@ def test_the_last_steward_stays(town, now):
     with pytest.raises(refusals.LastSteward):
         actions.disable_login(town.steward, by=SYSTEM, now=now)
 
-    by = town.by
-    actions.grant_role(town.worker, role="steward", place=town.street, by=by, now=now)
-    actions.revoke_role(grant, by=by, now=now)
+    # Once there is a second steward, the first can give up the role.
+    viewer_while_steward = town.by
+    actions.grant_role(town.worker, role="steward", place=town.street, by=viewer_while_steward, now=now)
+    actions.revoke_role(grant, by=viewer_while_steward, now=now)
 
-    assert not town.by.can_somewhere("access.manage")
+    assert not town.viewer(town.steward).can_somewhere("access.manage")
 
 
 def test_disabling_is_undone_by_enabling(town, now):

@@ -1,4 +1,8 @@
-"""Neighbour cards."""
+"""Neighbour cards.
+
+`town.at_counter` is a worker of the community where `town.wang` lives, and may issue and unlock her cards.
+`town.by` is the steward, who administers logins but has no permission for cards.
+"""
 
 from __future__ import annotations
 

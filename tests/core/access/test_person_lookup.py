@@ -146,8 +146,8 @@ def test_counter_form_accepts_initials_and_cards(world: World, worker: Client) -
     # Initials without a door are asked about.
     response = worker.post("/desk/say/", {**common_fields, "door": "", "name": "wgf", "words": "门响", "key": "3"})
     assert response.status_code == 422
-    assert len(find_radio_inputs(response.content.decode(), "person")) == 2
-    assert Person.objects.count() == 2
+    assert len(find_radio_inputs(response.content.decode(), "person")) == 2  # Wang, and "none of them"
+    assert Person.objects.count() == 2  # still only Wang and Li: no resident called "wgf" was registered
 
 
 def test_savings_card_search_uses_the_same_lookup(world: World, worker: Client) -> None:

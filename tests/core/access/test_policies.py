@@ -1,4 +1,18 @@
-"""Who sees logins, grants, cards, keys and the access log."""
+"""Who sees logins, grants, cards, keys and the access log.
+
+Each test function returns named rows, and `access_table` tries every role on each of them. A heading asks questions:
+`visible:` whether the row is among those listed for a purpose, `may:` whether an action on it is allowed, and `query:`
+whether the function of that keyword returns it. `|` joins questions that have the same answers. Each line below gives
+a row (or "any", or "any other") and the roles that get a yes; every other role must get a no.
+
+"Here" and "there" are the two communities of the sub-district. The roles are:
+
+- STAFF: `worker` and `secretary`, who work here, and the sub-district's `office`.
+- OTHER_STAFF: `other_worker` and `other_secretary`, who work there.
+- STEWARDS: `steward`, who administers the whole sub-district, and `local_steward`, who administers only here.
+- `caller` and `deputy` hold other staff roles for the whole sub-district.
+- `resident` lives here, and `unit` is a company here. `other_unit` serves the whole sub-district.
+"""
 
 from mulin.core.access import queries
 from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant
@@ -34,6 +48,11 @@ from tests.access.tables import access_table
     """,
 )
 def test_who_sees_changes_and_may_name_a_login(town):
+    """A staff login belongs to its own place, a unit's to the place of the unit, and a resident's to their home.
+
+    The last two rows have their other ties here, to show that these do not count. The purpose "name" is for naming
+    a colleague: anybody with a role gets all active staff logins.
+    """
     return {
         "the worker's": town.logins["worker"],
         "the other worker's": town.logins["other_worker"],

@@ -247,6 +247,7 @@ def test_sign_in_page_carries_the_idle_limit_and_the_signed_in_login(client, wor
     assert "data-idle" not in client.get("/in/").content.decode()
 
     page = sign_in(client, worker).get("/in/").content.decode()
+    # The time of the last request may be recorded up to a minute late, so the page promises 30 - 1 = 29 minutes.
     assert 'data-idle="1740" data-door="/in/"' in page
     assert f'data-draft-owner="{worker.uuid}"' in page
 
@@ -334,6 +335,10 @@ def test_reading_does_not_write_to_the_session(client, worker, clock):
 
 @pytest.mark.parametrize("forgery", ["another session's", "made up", "none"])
 def test_a_foreign_or_forged_cookie_does_not_help(client, worker, clock, forgery):
+    """The idle limit of 30 minutes is measured from the cookie "seen", which holds the time of the last request.
+
+    It is signed and tied to its session, so `client`, idle for 31 minutes, cannot use any other value.
+    """
     sign_in(client, worker)
     clock(minutes=29)
     other_client = sign_in(Client(), worker)

@@ -1,4 +1,8 @@
-"""One-time links of units."""
+"""One-time links of units.
+
+`town.at_counter` is a worker of the unit's community, and may create its links. `town.by` is the steward, who
+administers logins but has no permission for links. A unit `answers` if it handles matters.
+"""
 
 from __future__ import annotations
 
@@ -67,7 +71,7 @@ def test_unknown_links_open_nothing_and_no_token_is_stored(town, now):
 
 
 @db
-def test_only_units_that_answer_get_one_and_once_per_form(town, now):
+def test_link_is_made_once_per_form_only_for_a_unit_that_answers_and_not_by_the_steward(town, now):
     actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now, key="l")
     with pytest.raises(refusals.ShownOnce):
         actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now, key="l")
