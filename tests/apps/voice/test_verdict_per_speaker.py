@@ -1,4 +1,9 @@
-"""The verdict counts people: each speaker evaluates once, and followers, staff and withdrawn voices do not count."""
+"""The verdict counts people: each speaker evaluates once, and followers, staff and withdrawn voices do not count.
+
+A voice is one report, and a matter gathers the voices about one problem. `voice_count` counts its voices, and
+`speaker_count` the different people behind those that may evaluate. A voice that joined anonymously only follows the
+matter, and is in `follower_count` instead. `world.worker` records the voices, unless a test says otherwise.
+"""
 
 from __future__ import annotations
 
@@ -209,6 +214,7 @@ def test_withdrawn_voice_stops_counting_and_the_remaining_speakers_decide(world:
 
 
 def test_involved_worker_cannot_remove_an_evaluation_by_withdrawing_the_voice(world: World) -> None:
+    """Whoever recorded a voice may not withdraw it for its speaker during the evaluation; a colleague may."""
     numbers = create_matter_of_speakers(world, [Speaker(), Speaker()])
     evaluate_voice(numbers[0], solved=False)
     with pytest.raises(Refusal, match="不能代本人撤回"):
@@ -380,13 +386,17 @@ def test_followers_and_speakers_stay_what_they_are_when_matters_merge_and_split(
     )
     target_matter = Matter.objects.get(thread__number=other_number)
 
-    assert (target_matter.speaker_count, target_matter.follower_count, target_matter.voice_count) == (1, 1, 4)
+    # Wang spoke three times, and somebody follows.
+    assert target_matter.speaker_count == 1
+    assert target_matter.follower_count == 1
+    assert target_matter.voice_count == 4
 
     # A follower who is promoted while the matters are merged stays a speaker once they are unmerged.
     speakers.promote_follower_to_evaluator(number=follower_number, by=world.worker, now=later(hours=4))
     matter_merging.unmerge_matter(number=first_number, by=world.worker, now=later(hours=5), reason="两盏")
     unmerged_matter = Matter.objects.get(thread__number=first_number)
-    assert (unmerged_matter.speaker_count, unmerged_matter.follower_count) == (2, 0)
+    assert unmerged_matter.speaker_count == 2  # Wang and the former follower
+    assert unmerged_matter.follower_count == 0
 
     # A split takes a speaker and a follower along as they are.
     late_follower_number = join_anonymously(world, first_number).voice.thread.number
@@ -401,7 +411,8 @@ def test_followers_and_speakers_stay_what_they_are_when_matters_merge_and_split(
         by=world.worker,
         now=later(hours=6),
     )
-    assert (split_off_matter.speaker_count, split_off_matter.follower_count) == (1, 1)
+    assert split_off_matter.speaker_count == 1  # Wang, by her second voice
+    assert split_off_matter.follower_count == 1
     assert is_register_intact()
 
 

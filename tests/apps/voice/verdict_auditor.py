@@ -2,6 +2,18 @@
 
 It shares no code with the rules. Of a matter that is not settled it also asks the tables who really spoke: as many must
 have a say as the entries count.
+
+A voice is one report, named by its number. To judge is to evaluate whether the matter is solved. An entry's payload
+(`fact`) may say the following of voices. A "linked" entry is about the one voice in its "voice", so it has own forms.
+
+    In other entries            In "linked"         Meaning
+    "same": {voice: other}      "same_as": other    The same person spoke both voices.
+    "gone": [voices]            "gone": true        The voice was withdrawn, or entered by mistake.
+    "follow": [voices]          "follows": true     The voice only follows the matter, and has no say.
+    "judge": [voices]                               A follower has been given a say.
+    "unjudged": [voices]                            The verdict is struck out: it was not given by the voice's speaker.
+
+"share" holds the three figures of `Crowd.count_verdicts`.
 """
 
 from __future__ import annotations
@@ -35,7 +47,7 @@ class Crowd:
     people: list[set[str]] = field(default_factory=list)
     here: set[str] = field(default_factory=set)  # the voices that are linked to the matter
     gone: set[str] = field(default_factory=set)  # the voices that no longer count, such as withdrawn ones
-    follow: set[str] = field(default_factory=set)  # the voices that only follow and cannot evaluate
+    followers: set[str] = field(default_factory=set)  # the voices that only follow and cannot evaluate
     said: dict[str, bool] = field(default_factory=dict)  # solved or not, by voice, in the order of evaluating
     again: bool = False  # somebody said of a closed matter that it is broken again
 
@@ -60,7 +72,7 @@ class Crowd:
     @property
     def with_a_say(self) -> set[str]:
         """The voices that may evaluate."""
-        return self.here - self.gone - self.follow
+        return self.here - self.gone - self.followers
 
     def count_verdicts(self) -> tuple[int, int, int]:
         """How many say solved, how many said anything, how many have a say."""
@@ -78,11 +90,12 @@ class Crowd:
 
 @dataclass
 class People:
-    """The crowds behind all matters; `follow` reads on and compares what was touched."""
+    """The crowds behind all matters; `follow` reads the new entries and compares the matters that they touched."""
 
     seen: int = 0  # the sequence number of the last entry read
     crowds: dict[str, Crowd] = field(default_factory=dict)
-    met: Counter[str] = field(default_factory=Counter)  # how often each situation occurred in this run
+    # Above zero for each situation that occurred, so that the test can tell that its random run covered them all.
+    met: Counter[str] = field(default_factory=Counter)
 
     def follow(self) -> None:
         """Read the entries since the last time, and compare."""
@@ -115,7 +128,7 @@ class People:
                 crowd.set_apart(voice)
                 crowd.here.add(voice)
                 crowd.gone.discard(voice)
-                crowd.follow.discard(voice)
+                crowd.followers.discard(voice)
         elif verb == "unlinked":
             crowd.here.discard(fact["voice"])
         elif verb == "judged":
@@ -125,7 +138,15 @@ class People:
         elif verb in {"settled", "recounted"}:
             self._check_outcome(crowd, fact)
 
-        self._mark(verb, crowd, fact)
+        regrouped_count = self._regroup_speakers(verb, crowd, fact)
+        self._mark_voices(verb, crowd, fact)
+        self.met += Counter(
+            same=regrouped_count,
+            gone=len(crowd.gone),
+            judge=len(fact.get("judge", [])),
+            follow=len(crowd.followers),
+            said=len(crowd.said),
+        )
 
     @staticmethod
     def _check_outcome(crowd: Crowd, fact: dict[str, Any]) -> None:
@@ -136,8 +157,9 @@ class People:
         if fact["outcome"] == "unjudged":
             assert judged_count == 0
 
-    def _mark(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
-        """What new entries say of who spoke."""
+    @staticmethod
+    def _regroup_speakers(verb: str, crowd: Crowd, fact: dict[str, Any]) -> int:
+        """Apply an entry's "same" or "same_as"; return how many voices were joined to another one's speaker."""
         same_speaker = fact.get("same", {}) if verb in {"opened", "speakers_marked"} else {}
         if verb == "speakers_marked" and "same" in fact:
             crowd.people = [{voice} for person in crowd.people for voice in person]  # "same" replaces all grouping
@@ -146,27 +168,25 @@ class People:
 
         for voice, other in same_speaker.items():
             crowd.join_speaker(voice, other)
+        return len(same_speaker)
 
+    @staticmethod
+    def _mark_voices(verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
+        """Apply what an entry says of struck verdicts, withdrawn voices and followers."""
         for voice in fact.get("unjudged", []):
-            del crowd.said[voice]  # somebody else had been asked
+            del crowd.said[voice]
 
         if verb == "linked":
             if fact.get("gone"):
                 crowd.gone.add(fact.get("voice"))
             if fact.get("follows"):
-                crowd.follow.add(fact.get("voice"))
+                crowd.followers.add(fact.get("voice"))
         else:
             crowd.gone.update(fact.get("gone", []))
-            crowd.follow.update(fact.get("follow", []))
-        crowd.follow -= set(fact.get("judge", []))
+            crowd.followers.update(fact.get("follow", []))
 
-        self.met += Counter(
-            same=len(same_speaker),
-            gone=len(crowd.gone),
-            judge=len(fact.get("judge", [])),
-            follow=len(crowd.follow),
-            said=len(crowd.said),
-        )
+        promoted_followers = set(fact.get("judge", []))
+        crowd.followers -= promoted_followers
 
     @staticmethod
     def _compare(matter: Matter, crowd: Crowd) -> None:
@@ -174,22 +194,25 @@ class People:
         _yes_count, judged_count, speaker_count = share
 
         assert (matter.judged_yes, matter.judged_count, matter.speaker_count) == share, matter
-        assert matter.follower_count == len((crowd.here & crowd.follow) - crowd.gone)
+        assert matter.follower_count == len((crowd.here & crowd.followers) - crowd.gone)
 
         if matter.phase in {"closed", "merged"}:
             return  # a settled verdict is not recounted
-        if matter.phase in {"done", "explained"}:
-            assert judged_count < speaker_count or speaker_count == 0, "everybody has judged, and nothing follows"
-        assert speaker_count == len(find_actual_speakers(matter, crowd.follow)), "the tables know other people"
+
+        awaits_verdicts = matter.phase in {"done", "explained"}
+        if awaits_verdicts:
+            # The last verdict closes or reopens a matter, so one that still waits must lack somebody's.
+            assert judged_count < speaker_count or speaker_count == 0, "still waiting, though everybody has judged"
+        assert speaker_count == len(find_actual_speakers(matter, crowd.followers)), "the tables know other people"
 
 
-def find_actual_speakers(matter: Matter, follow: set[str]) -> set[object]:
+def find_actual_speakers(matter: Matter, followers: set[str]) -> set[object]:
     """Who spoke of a matter and did not take it back, as the tables have it; without those who only follow."""
     links = VoiceLink.objects.filter(matter=matter, undone_at=None).exclude(voice__state="withdrawn")
     speakers: set[object] = set()
     rows = links.values_list("voice__thread__number", "voice__speaker", "voice__speaker_name", "voice__speaker_phone")
     for number, linked_person, name, phone in rows:
-        if number in follow:
+        if number in followers:
             continue
 
         person = linked_person

@@ -50,6 +50,11 @@ def town(transactional_db: None) -> Iterator[World]:
 
 @pytest.fixture(params=["json", "xml"])
 def client_of(request: pytest.FixtureRequest, live_server: LiveServer, town: World) -> Callable[..., Client]:
+    """A factory of Open311 clients; a test that uses it runs once with JSON and once with XML.
+
+    `way` is the endpoint's path below /open311/, "v2" or "test/v2", and `form` is the format of the answers.
+    """
+
     def make(api_key: str = "", way: str = "v2", form: str = request.param) -> Client:
         return Client(f"{live_server.url}/open311/{way}", form, api_key)
 

@@ -61,6 +61,7 @@ def test_invalid_field_is_named_in_the_error(
 
 def test_all_errors_are_reported_at_once(client_of: MakeClient) -> None:
     answer = client_of(create_api_token()).post(service_code="utilities", lat="x", long="y")
+    # One error is for both coordinates, and one for the missing `attribute[supply]` that this service requires.
     assert len(answer.get_valid_body("errors")) == 2
 
 
@@ -110,22 +111,26 @@ def test_attributes_without_a_description_become_a_voice(client_of: MakeClient) 
 @pytest.mark.parametrize(
     ("query", "status"),
     [
-        ({"start_date": "gestern"}, 400),
-        ({"start_date": "2026-01-01"}, 400),
-        ({"start_date": "2026-01-01T00:00:00Z", "end_date": "2026-06-01T00:00:00Z"}, 400),
-        ({"start_date": "0001-01-01T00:00:00+14:00"}, 400),
-        ({"start_date": "2026-01-01T00:00:00Z", "end_date": "2026-03-01T00:00:00Z"}, 200),
-        ({"status": "solved"}, 400),
-        ({"status": "open,closed"}, 200),
-        ({"service_code": "no-such"}, 404),
-        ({"page": "0"}, 400),
-        ({"page_size": "1001"}, 400),
-        ({"page_size": "0000000019999"}, 400),
-        ({"page": "²"}, 400),
-        ({"jurisdiction_id": "BG"}, 200),
-        ({"jurisdiction_id": ""}, 200),
-        ({"service_request_id": "no,such,\x00numbers"}, 200),
-        ({"service_request_id": ",".join(["x"] * 1001)}, 400),
+        pytest.param({"start_date": "gestern"}, 400, id="no_date"),
+        pytest.param({"start_date": "2026-01-01"}, 400, id="no_time_zone"),
+        pytest.param(
+            {"start_date": "2026-01-01T00:00:00Z", "end_date": "2026-06-01T00:00:00Z"}, 400, id="over_90_days"
+        ),
+        pytest.param({"start_date": "0001-01-01T00:00:00+14:00"}, 400, id="before_year_1_in_utc"),
+        pytest.param(
+            {"start_date": "2026-01-01T00:00:00Z", "end_date": "2026-03-01T00:00:00Z"}, 200, id="within_90_days"
+        ),
+        pytest.param({"status": "solved"}, 400, id="unknown_status"),
+        pytest.param({"status": "open,closed"}, 200, id="both_statuses"),
+        pytest.param({"service_code": "no-such"}, 404, id="unknown_service"),
+        pytest.param({"page": "0"}, 400, id="page_below_1"),
+        pytest.param({"page_size": "1001"}, 400, id="page_size_over_1000"),
+        pytest.param({"page_size": "0000000019999"}, 400, id="page_size_over_1000_behind_leading_zeros"),
+        pytest.param({"page": "²"}, 400, id="superscript_digit"),
+        pytest.param({"jurisdiction_id": "BG"}, 200, id="own_jurisdiction"),
+        pytest.param({"jurisdiction_id": ""}, 200, id="empty_jurisdiction"),
+        pytest.param({"service_request_id": "no,such,\x00numbers"}, 200, id="unknown_numbers"),
+        pytest.param({"service_request_id": ",".join(["x"] * 1001)}, 400, id="over_1000_numbers"),
     ],
 )
 def test_query_parameters_are_validated(client_of: MakeClient, query: dict[str, str], status: int) -> None:

@@ -1,4 +1,8 @@
-"""Open311 GeoReport v2 over a real connection, with a client made from the specification, in XML and in JSON."""
+"""Open311 GeoReport v2 over a real connection, with a client made from the specification, in XML and in JSON.
+
+`INSIDE` is latitude 31.105 and longitude 121.105, the centre of the community 桂花新村社区 ("BG/GH/"). `OUTSIDE` is
+Paris, at latitude 48.8566. Coordinates are stored as degrees times 10**7. The services are the 16 default categories.
+"""
 
 from __future__ import annotations
 
@@ -174,7 +178,8 @@ def test_posted_request_is_followed_to_its_evaluated_result(client_of: MakeClien
     assert client.get("requests", status="open").value == []
 
     public_bodies = client.get("requests").body + client.get(f"requests/{number}").body
-    for private_text in (WORDS, "赵小满", "00000002002", "a@example.org", "example.org/a.jpg", "3 幢"):
+    building_name = "3 幢"  # as stored for the place that the posted "3幢" was matched to
+    for private_text in (WORDS, "赵小满", "00000002002", "a@example.org", "example.org/a.jpg", building_name):
         assert private_text.encode() not in public_bodies
     assert list(checks.run_integrity_checks()) == []
 

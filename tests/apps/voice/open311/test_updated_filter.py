@@ -20,6 +20,10 @@ def list_request_numbers(**moments: datetime) -> set[str]:
 
 
 def test_only_what_changed_is_listed_however_old_it_is(time_machine) -> None:
+    """Both requests are created on day 0; one changes on day 200, and the queries are made on day 201.
+
+    `start_date` filters on creation. A query without any date covers only what was created in the last 90 days.
+    """
     street = Street(build_world())
     (changed_number, _voices) = street.open_matter()
     unchanged_number = street.record_voice()

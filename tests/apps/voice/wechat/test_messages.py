@@ -116,21 +116,25 @@ def test_follow_up_messages_are_added_until_the_sender_or_the_worker_moves_on(wo
     assert list_supplements() == ["在三号门"]
 
 
+# "BG/" is the whole sub-district, for a report whose community is unknown. 银杏里社区 is "BG/YX/".
+# The compound 藤花里 lies in 桂花新村社区, "BG/GH/". A text that is only a community's name makes no report,
+# and one that begins with 另外 ("besides") starts a new one.
 @pytest.mark.parametrize(
     ("texts", "paths"),
     [
-        (["桂花树倒了"], ["BG/"]),
-        (["银杏里社区门口积水"], ["BG/YX/"]),
-        (["藤花里水压小"], ["BG/GH/"]),
-        (["银杏里社区和桂花新村社区之间的路"], ["BG/"]),
-        (["银杏里。", "路灯坏了"], ["BG/YX/"]),
-        (["银杏里", "另外藤花里水压小", "另外灯也坏了"], ["BG/GH/", "BG/GH/"]),
-        (["路灯坏了", "银杏里社区", "另外井盖松了"], ["BG/YX/", "BG/YX/"]),
+        pytest.param(["桂花树倒了"], ["BG/"], id="part_of_a_name"),
+        pytest.param(["银杏里社区门口积水"], ["BG/YX/"], id="community"),
+        pytest.param(["藤花里水压小"], ["BG/GH/"], id="compound"),
+        pytest.param(["银杏里社区和桂花新村社区之间的路"], ["BG/"], id="two_communities"),
+        pytest.param(["银杏里。", "路灯坏了"], ["BG/YX/"], id="named_beforehand"),
+        pytest.param(["银杏里", "另外藤花里水压小", "另外灯也坏了"], ["BG/GH/", "BG/GH/"], id="last_named_place_holds"),
+        pytest.param(["路灯坏了", "银杏里社区", "另外井盖松了"], ["BG/YX/", "BG/YX/"], id="named_afterwards"),
     ],
 )
 def test_community_of_an_unknown_sender_is_read_from_the_messages(world, texts, paths):
     Place.objects.create(kind="compound", code="TH", name="藤花里", parent=world.gh, path="BG/GH/TH/")
-    replies = [Phone().write(text) for text in texts]
+    phone = Phone()
+    replies = [phone.write(text) for text in texts]
 
     assert list(Voice.objects.order_by("pk").values_list("place_path", flat=True)) == paths
     asks_for_community = "请再发一条消息" in replies[-1]
@@ -217,23 +221,31 @@ def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
     assert list(checks.run_integrity_checks()) == []
 
 
+# `media` are the files that the fake WeChat has. `troubles` replace its next answers about them, one for each of the
+# job's five attempts: None is a broken connection, a dict an error, and b"" an empty file.
 @pytest.mark.parametrize(
     ("media", "troubles", "cause"),
     [
-        ({}, [], "微信没有给出这个文件"),
-        ({"one": b"no photo"}, [], "照片"),
-        ({"one": b"never given"}, [None, {"errcode": -1}, None, b"", None], "几次都没能从微信取回"),
+        pytest.param({}, [], "微信没有给出这个文件", id="unknown_file"),
+        pytest.param({"one": b"no photo"}, [], "照片", id="not_a_photo"),
+        pytest.param(
+            {"one": b"never given"},
+            [None, {"errcode": -1}, None, b"", None],
+            "几次都没能从微信取回",
+            id="every_attempt_fails",
+        ),
     ],
 )
 def test_a_photo_that_does_not_come_is_told_to_the_worker(world, api, media, troubles, cause):
     api.media = media
     api.troubles = list(troubles)
     Phone().send("image", "one")
-    for hours in range(6):
+    for hours in range(6):  # a failed attempt is retried within the hour, so this leaves time for all five
         run_jobs(hours)
 
     (note,) = list_supplements()
 
+    # Every such note opens with words that include 照片 (photo), so the cause is looked for after them.
     assert cause in note.removeprefix("（系统提示：从公众号发来的照片没有收到，")
     assert "从公众号发来的照片没有收到" in read_desk(world)
     assert Attachment.objects.count() == 0

@@ -1,4 +1,7 @@
-"""The server address takes only what WeChat signed, and does not exist without its settings."""
+"""The server address takes only what WeChat signed, and does not exist without its settings.
+
+An autouse fixture sets up the official account for every test: `MULIN_WECHAT` is "official", with all credentials.
+"""
 
 from __future__ import annotations
 
@@ -62,6 +65,7 @@ def test_the_address_is_verified_by_an_echo(phone):
 def test_only_a_fresh_signature_with_our_token_counts(phone):
     body = phone.compose("text", Content="路灯坏了")
 
+    # `age` is how many seconds ago the message was signed. A signature holds for 300 seconds, in either direction.
     for flaw in ({"token": "other"}, {"age": 310}, {"age": -310}):
         response = phone.post(body, **flaw)
         assert response.status_code == 403, flaw
@@ -70,8 +74,9 @@ def test_only_a_fresh_signature_with_our_token_counts(phone):
     response = phone.post(body, age=290)
     assert response.status_code == 200
 
+    # Sent again, the message makes no second report. `deliver` returns the reply, which has the report's number.
     reply = phone.deliver(body)
-    assert "BG-" in reply
+    assert "BG-" in reply  # the number begins with the sub-district's code
     assert Voice.objects.get().words.text == "路灯坏了"
 
 
@@ -117,6 +122,7 @@ def test_a_body_that_is_no_message_is_refused(phone, tmp_path):
     assert not Voice.objects.exists()
 
 
+# No gateway, one that only writes outgoing messages to files, and the real one without its token.
 @pytest.mark.parametrize("gateway", ["", "file", "official"])
 def test_without_settings_nothing_is_there(world, settings, gateway):
     for page in ("/in/", "/slip/"):
