@@ -21,7 +21,7 @@ from tests import world
 
 
 class Fake:
-    """A bench that measures two figures, or none."""
+    """A bench that yields the given figures. With `missing`, it then stops because it lacks something that it needs."""
 
     TITLE = "Fake: nothing in particular"
 
@@ -74,6 +74,9 @@ def test_successful_run_exits_with_0_and_reports_its_cost(fake: SimpleNamespace,
 
     plain_figure = run_report["figures"][0]
     assert (plain_figure["ratio"], plain_figure["reached"]) == (0.25, True)  # 0.5 against the peer's 2.0
+
+    # The report's "missing" lists the figures that `contract.REQUIRED_FIGURES` demands of "ledger" and that were not
+    # measured. Both of these are demanded, and the fake yields only the second.
     assert "crash.lost" in run_report["missing"]
     assert "post.ratio_orm" not in run_report["missing"]
     assert fake.bench.figures == (PLAIN, NO_PEER)
@@ -100,7 +103,7 @@ def test_the_page_names_gaps_and_missing_peers(fake: SimpleNamespace, tmp_path: 
     assert "| `post.ratio_orm` | 0.5 | ORM: 2 | 0.25 | ≤ 1 ✓ |  |" in text
     assert "| `batch.ratio_orm` | 2 s | pgbench: not installed |  | ≤ 1 ✗ | a/b |" in text
     assert "**Could not be measured to the end:** no server" in text
-    assert "`crash.drift`" in text
+    assert "`crash.drift`" in text  # required of "ledger", and not measured
 
 
 def test_the_page_keeps_the_last_result_of_each_bench(fake: SimpleNamespace, tmp_path: Path) -> None:

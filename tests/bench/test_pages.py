@@ -1,4 +1,9 @@
-"""The bench of the pages on a tiny town: every binding figure is measured, the town is whole, queries do not grow."""
+"""The bench of the pages on a tiny town: every binding figure is measured, the town is whole, queries do not grow.
+
+The binding figures are those that `contract.REQUIRED_FIGURES` demands. A figure is named "<page>.<measure>". The
+measure `ratio_to_list` is the page's time divided by that of a plain list, and its target is the highest ratio allowed:
+4 for an ordinary page, 10 for one that combines much, and 2 for a filtered list against the unfiltered one.
+"""
 
 from __future__ import annotations
 
@@ -15,12 +20,24 @@ from mulin.demo import build
 from tests.queries import no_query_per_row
 
 TODAY = date(2026, 11, 24)
-TINY = TownSize(150, 60)
-LISTS = {"home", "matter_list", "matter_detail", "thread_public", "desk", "intake_post", "register", "office", "search"}
-LISTS |= {"unit", "slip"}
-OPENED = ("matter_detail", "thread_public", "slip")
-LAST = ("matter_list_deep", "register_deep")
-NAMING = ("register",)  # asks for staff, units and programs only where its latest lines name some
+TINY = TownSize(residents=150, matters=60)
+PAGES_THAT_MUST_BE_MEASURED = {
+    "home",
+    "matter_list",
+    "matter_detail",
+    "thread_public",
+    "desk",
+    "intake_post",
+    "register",
+    "office",
+    "search",
+    "unit",
+    "slip",
+}
+# The query counts of the following pages cannot be compared between two sizes of the town.
+PAGES_OF_ONE_MATTER = ("matter_detail", "thread_public", "slip")  # another matter is shown the second time
+DEEP_PAGES = ("matter_list_deep", "register_deep")  # so small a town ends before page 500
+PAGES_THAT_NAME_ACTORS = ("register",)  # it looks up names only for the kinds of actor that its latest entries have
 
 
 @pytest.fixture
@@ -30,6 +47,7 @@ def town(requests_inside: None, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:
+    # `others` is the number of reports that are cloned without a matter.
     list(thread_clones.clone_matters_to_target_count(TINY.matters, others=10, seed=SEED))
     assert Matter.objects.count() == TINY.matters
 
@@ -50,11 +68,11 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     assert targets["matter_detail.ratio_to_list"] == 4
     assert targets["round_table.ratio_to_list"] == 4
     assert targets["round_door.ratio_to_list"] == 4
-    assert targets["intake_post.ratio_to_list"] is None
+    assert targets["intake_post.ratio_to_list"] is None  # it has no limit
 
     query_counts_before = {figure.name: figure.value for figure in figures if figure.name.endswith(".queries")}
     measured_pages = {name.partition(".")[0] for name in query_counts_before}
-    assert measured_pages >= LISTS
+    assert measured_pages >= PAGES_THAT_MUST_BE_MEASURED
 
     # With twice as many matters, each page sends as many queries as before.
     list(thread_clones.clone_matters_to_target_count(2 * TINY.matters, others=10, seed=SEED + 1))
@@ -66,12 +84,11 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     with measuring.disable_page_caches():
         for route in routes.list_benchmarked_pages(routes.format_today()):
             for _warm_up in range(2):
-                route.ours()
+                route.ours()  # requests Mulin's page, as against the bare Django view that it is compared with
             with no_query_per_row():
                 query_counts_after[f"{route.name}.queries"] = len(measuring.capture_sql_queries(route.ours))
 
-    # These cannot be compared: other matters are opened now, and so small a town ends before page 500.
-    for page_name in (*OPENED, *LAST, *NAMING):
+    for page_name in (*PAGES_OF_ONE_MATTER, *DEEP_PAGES, *PAGES_THAT_NAME_ACTORS):
         query_counts_before.pop(f"{page_name}.queries")
         query_counts_after.pop(f"{page_name}.queries")
     assert query_counts_after == query_counts_before

@@ -1,4 +1,9 @@
-"""A community that runs Mulin by itself, with no sub-district office and no public address."""
+"""A community that runs Mulin by itself, with no sub-district office and no public address.
+
+`secretary` is the browser of 周敏, who has set up 稻香社区 (code DX). Places always form a tree, so a root place of the
+same name stands in for the sub-district. Its generated code is DXA, which makes the community's path "DXA/DX/". The
+two places share their name and telephone. A place's telephone field is named after its path: `phone_DXA_DX`.
+"""
 
 from __future__ import annotations
 
@@ -83,7 +88,7 @@ def test_a_returned_matter_is_handed_outside_and_stays_open(secretary):
 
     form = secretary.get(f"/desk/matter/{number}/?do=refer")
     page = submit_first_form(secretary, form, where="青禾街道城管科", due=str(due))
-    submit_first_form(secretary, form, where="青禾街道城管科", due=str(due))
+    submit_first_form(secretary, form, where="青禾街道城管科", due=str(due))  # a double click must add nothing
 
     matter = Matter.objects.get()
     assert (matter.phase, matter.holder.name) == ("promised", "稻香社区居委会")
@@ -182,6 +187,8 @@ def test_the_community_s_own_telephone_is_not_given_as_that_of_the_office(secret
 
 
 def test_a_deadline_rule_asks_only_when_the_community_is_reminded(secretary):
+    # The `tell_` fields are the hours after a deadline at which each level is told. Without an office the form has
+    # only the first, and copies it to the other two.
     form = secretary.get("/desk/rules/ordinary/?do=set")
     submit_first_form(secretary, form, tell_community="100", source="本地规定")
 

@@ -1,4 +1,8 @@
-"""Pages for the office computer itself: second place, recovery key, sharing, and a locked-out administrator."""
+"""Pages for the office computer itself: second place, recovery key, sharing, and a locked-out administrator.
+
+The second place is a folder on another disk to which backups are copied; `sets_copy` is that folder, or None. Its name
+ends in the code of the installation's root place, here DXA. Mulin's own data are in `tmp_path / "home"`.
+"""
 
 from __future__ import annotations
 
@@ -32,9 +36,12 @@ def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(s
     monkeypatch.setattr(operating_system, "list_other_disks", lambda: [disk])
 
     page = submit_first_form(secretary, secretary.get("/desk/setup/backup/place/"), disk=str(disk))
-    disk = disk.rename(tmp_path / "F")
 
-    assert "与数据在同一块硬盘上" in page.text
+    # The disk comes back under another drive letter.
+    same_disk = disk.rename(tmp_path / "F")
+    monkeypatch.setattr(operating_system, "list_other_disks", lambda: [same_disk])
+
+    assert "与数据在同一块硬盘上" in page.text  # a warning, because this "disk" is really a folder beside the data
     assert Job.objects.get().kind == "backup"
     assert status.read_backup_settings().sets_copy == tmp_path / "F/睦邻备份-DXA"
     assert "second_place" in list_done_steps(secretary)

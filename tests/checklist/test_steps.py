@@ -102,6 +102,9 @@ def test_each_step_is_ticked_once_it_is_done(
 
     with django_capture_on_commit_callbacks(execute=True):
         save_setup_step(admin, "routes")
+    # The compounds got the codes GHY (桂花园) and YHY (银河苑), and the property company serves only the first. By
+    # default it gets reports about shared facilities, and the office those about schools. Complaints about property
+    # services ("property") go to the committee, because no firm should judge complaints about itself.
     assert suggest_unit_name("BG/GH/GHY/", "shared") == "安和物业"
     assert suggest_unit_name("BG/GH/YHY/", "shared") == "桂花社区居委会"
     assert suggest_unit_name("BG/GH/GHY/", "property") == "桂花社区居委会"
@@ -133,7 +136,7 @@ def test_each_step_is_ticked_once_it_is_done(
     }
     response = Client().post("/say/", report_fields)
     assert response.status_code == 302
-    assert len(list_done_steps(admin)) == 8
+    assert len(list_done_steps(admin)) == 8  # the six above, the backup and the first report
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/setup/"
 
     # A second place for backups and the confirmed recovery key end the checklist.
@@ -141,7 +144,7 @@ def test_each_step_is_ticked_once_it_is_done(
     monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path / "copy"))
     recovery_key = derive_recovery_key(settings.SECRET_KEY)
     admin.post("/desk/setup/backup/key/", {"ending": recovery_key[-4:]})
-    assert len(list_done_steps(admin)) == 10
+    assert len(list_done_steps(admin)) == 10  # those two as well
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
 
 

@@ -12,7 +12,8 @@ from mulin.core.web.charts import render_meter, render_sparkline, render_trend_c
 def test_a_trend_has_bars_and_lines_on_one_scale() -> None:
     svg = render_trend_chart("每月", ["1月", "<2月>"], bars=[8, 2], dashed=[4, 0], solid=[0, 6])
 
-    # Zero lies at y = 268 and the highest value, 8, at y = 24.
+    # Zero lies at y = 268 and the highest value, 8, at y = 24. The plot runs from x = 44 to 500, so the two months
+    # are centred on 44 + 114 = 158 and 44 + 342 = 386. A bar is 20 wide and begins 10 to the left of its centre.
     bars = re.findall(r'chart__bar" x="(\d+)" y="(\d+)" width="20" height="(\d+)"', svg)
     assert bars == [("148", "24", "244"), ("376", "207", "61")]
     assert re.findall(r'points="([^"]+)"', svg) == ["158,146 386,268", "158,268 386,85"]
@@ -29,6 +30,7 @@ def test_a_line_above_every_bar_stays_inside_the_chart() -> None:
 def test_a_sparkline_says_it_in_words_and_ends_in_a_dot() -> None:
     svg = render_sparkline("每月", [0, 4, 2], says="从 0 到 2")
     assert "<title>每月</title><desc>从 0 到 2</desc>" in svg
+    # The picture is 120 by 30 with a margin of 4, so x runs from 4 to 116, zero lies at y = 26 and the peak at y = 4.
     assert '<polyline points="4,26 60,4 116,15"' in svg
     assert 'cx="116" cy="15"' in svg
 

@@ -7,7 +7,7 @@ import pytest
 from mulin.core.parsing import amounts
 from mulin.core.refusals import Refusal
 
-BUDGET_FEN = 2_000_000
+BUDGET_FEN = 2_000_000  # 20,000 yuan
 
 
 @pytest.mark.parametrize(
@@ -40,10 +40,18 @@ def test_a_house_number_is_not_taken_for_the_number_of_the_line(text: str, name:
 @pytest.mark.parametrize(
     "line",
     [
-        "修3号楼", "路灯 800-1000", "路灯 800到1000", "路灯 1 500", "路灯 1万2", "长凳 3x500",
-        "长凳 500元 x2", "长凳 每张500", "路灯 三四千", "路灯 3000多", "4600",
-        "4600元 长凳 2", "路灯 0", "路灯 3,50", "路灯 1.234", "路灯 ４，６００", "路灯 3万",
-        "坡道 3000+500", "雨棚 每平米200", "粉刷 每层300", "扶手 3.000",
+        # No name, or no cost at the end.
+        "修3号楼", "4600",
+        # A range or an estimate.
+        "路灯 800-1000", "路灯 800到1000", "路灯 三四千", "路灯 3000多",
+        # A price apiece, or a sum that is still to be worked out.
+        "长凳 3x500", "长凳 500元 x2", "长凳 每张500", "雨棚 每平米200", "粉刷 每层300", "坡道 3000+500",
+        # What may be two numbers: in digits, 1万2 could be 1万 and then 2, and a Chinese comma separates.
+        "路灯 1 500", "路灯 1万2", "路灯 ４，６００", "4600元 长凳 2",
+        # A comma or dot that may mark either decimals or thousands.
+        "路灯 3,50", "路灯 1.234", "扶手 3.000",
+        # Clear, but nothing or more than the budget.
+        "路灯 0", "路灯 3万",
     ],
 )  # fmt: skip
 def test_what_could_be_misread_is_refused(line: str) -> None:

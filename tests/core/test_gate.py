@@ -67,10 +67,14 @@ def test_hidden_missing_and_forbidden_rows_all_answer_404(db):
 
 def test_get_asks_the_policy_for_its_purpose(db):
     town = Town()
-    pairs = type(town.pairs["helper"]).objects.all()
+    # A `Pair` joins a helper to a resident. The purpose "asked" shows her only the pairs that are still proposed to
+    # her, and this one has begun.
+    own_pair = town.pairs["helper"]
+    pair_model = type(own_pair)
+    pairs = pair_model.objects.all()
     helper = town.viewers["helper"]
 
-    assert gate.get_visible_or_404(pairs, helper, "read") == town.pairs["helper"]
+    assert gate.get_visible_or_404(pairs, helper, "read") == own_pair
 
     with pytest.raises(Http404):
         gate.get_visible_or_404(pairs, helper, "asked")

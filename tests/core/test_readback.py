@@ -155,6 +155,8 @@ def test_a_chosen_file_is_asked_for_again() -> None:
 @pytest.mark.django_db
 def test_a_resident_is_shown_a_door_that_could_be_misheard() -> None:
     world = build_world()
+    # The page's hidden `door_reading` holds the reading that was shown, so far none. A post without that field would
+    # be taken to come from a program, and not be questioned.
     fields = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "door_reading": ""}
     response = Client().post("/say/", {**fields, "door": "三幢二百一", "key": uuid4().hex})
 

@@ -58,11 +58,13 @@ def test_reading_ones_own_data_is_not_logged(now):
 
 
 def test_subject_and_street_steward_may_read_the_log(town, now):
-    log_look(now, town.wang.uuid, town.at_counter)
+    street_steward = town.by
+    worker = town.at_counter
+    log_look(now, town.wang.uuid, worker)
     log_look(now)
     subject_viewer = Viewer(ref="login:w", person=str(town.wang.uuid))
 
-    for viewer, visible_count in ((subject_viewer, 1), (town.by, 2), (town.at_counter, 0), (Viewer(), 0)):
+    for viewer, visible_count in ((subject_viewer, 1), (street_steward, 2), (worker, 0), (Viewer(), 0)):
         assert gate.filter_visible(Look.objects.all(), viewer, "list").count() == visible_count
 
 
@@ -142,13 +144,14 @@ def test_verify_finds_a_removed_look_and_a_slipped_in_one(now):
 
     actions.seal_pending_access_log(now=now + timedelta(hours=3))
     second_look = Look.objects.order_by("pk")[1]
+    removed_pk = second_look.pk
     appendonly.remove_append_only_triggers()
     second_look.delete()
 
     assert any("现有 1 条" in finding.what for finding in list_findings())
 
-    # Another look takes the place of the second one, whose instance lost its pk in `delete`.
-    Look.objects.create(pk=second_look.pk or 2, subject=uuid4(), field="phone", purpose="p", viewer="v", at=now)
+    # Another look takes the place of the second one.
+    Look.objects.create(pk=removed_pk, subject=uuid4(), field="phone", purpose="p", viewer="v", at=now)
     appendonly.install_append_only_triggers()
     assert list_findings()
 

@@ -1,4 +1,14 @@
-"""Who may call each action of access."""
+"""Who may call each action of access.
+
+The assertions are in `s.do`. It first calls the action as other people, and checks that exactly those whom the
+action's line in the `who_may` table allows get through. Then it calls the action for real as `by`. `allowed` replaces
+the table's line for one call.
+
+In a line, a word with a dot is a permission, which must be held in the community `s.world.gh`; "elsewhere" asks for it
+in the other community and "at street" for the whole sub-district. Any other name is a party: somebody whom `s.party`
+has given that name. Every party tries every later call, so one whom no line names is there to be refused. A party
+after "but not" is refused whatever permissions they hold.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +37,8 @@ from tests.actions.scenarios import Scene, who_may
 
 STEWARD = "access.manage"
 BOTH_PLACES = "access.manage and access.manage elsewhere"
+# `test_every_action_has_a_line` demands that each action is in a table or here. An `Open` action may be called by
+# anybody, for the reason given. A `Step` relies on the check of the action that calls it.
 UNCHECKED = {
     access_log.write_access_log_rows: Open("it only writes down that the caller looked"),
     tasks.acknowledge_assigned_tasks: Open("it changes only the caller's own assignments"),
@@ -129,26 +141,28 @@ def test_who_may_manage_cards_tasks_and_stand_ins(s: Scene) -> None:
         **cross_community,
     )
 
-    # An unanswered data request is a task that anyone may take.
+    # An unanswered data request is a task that anyone may take. It falls due after 15 days.
     create_data_request(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
     s.wait(days=15)
     task = next(task for task in records_tasks.list_open_tasks(s.worker, now=s.now) if task.kind.whose == "anyone")
     do(tasks.claim_or_release_tasks, tokens=[f"{task.kind.name} {task.key}"], taking=True)
 
     absent_login = open_login(s, "absent")
-    other_login = open_login(s, "other")
+    role_borrower = open_login(s, "other")  # is lent the absent worker's role at the end
     grant = actions.grant_role(absent_login, role="worker", place=s.world.gh, **s.system)
     absent_worker = s.party("absent worker", Viewer(ref=f"login:{absent_login.uuid}"))
-    s.party("stand-in", replace(s.worker, ref=f"login:{other_login.uuid}"))
+    # Whoever borrows the role may neither appoint herself nor end the appointment.
+    s.party("stand-in", replace(s.worker, ref=f"login:{role_borrower.uuid}"))
     days = {"starts_on": s.today, "ends_on": s.today + timedelta(days=7)}
     do(tasks.assign_tasks, tokens=[f"{task.kind.name} {task.key}"], assignee=absent_worker.ref, by=s.clerk)
 
-    stand_in = open_login(s, "stand-in")
-    actions.grant_role(stand_in, role="worker", place=s.world.gh, **s.system)
-    absence = do(absences.record_absence, login=absent_login, stand_in=stand_in, **days, by=absent_worker)
+    # The stand-in of an absence is another person here: a colleague who has the role of worker already.
+    covering_colleague = open_login(s, "stand-in")
+    actions.grant_role(covering_colleague, role="worker", place=s.world.gh, **s.system)
+    absence = do(absences.record_absence, login=absent_login, stand_in=covering_colleague, **days, by=absent_worker)
     do(absences.end_absence, absence=absence, by=s.clerk)
 
-    stand_in_grant = do(actions.appoint_stand_in, grant=grant, login=other_login, **days, by=absent_worker)
+    stand_in_grant = do(actions.appoint_stand_in, grant=grant, login=role_borrower, **days, by=absent_worker)
     do(actions.end_stand_in, grant=stand_in_grant, by=absent_worker)
 
 

@@ -219,6 +219,7 @@ ENDINGS = {
     "died": lambda world, now: people.record_departure(person=world.wang, by=world.worker, now=now, died=True),
     "moved away": lambda world, now: people.record_departure(person=world.wang, by=world.worker, now=now),
     "merged away": lambda world, now: merge_people(keep=world.li, other=world.wang, by=SYSTEM, now=now),
+    # A merge deletes the links of both records, even of the one that is kept, so that neither opens the other's data.
     "merged into": lambda world, now: merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=now),
     "erased": erase_wang,
 }
@@ -241,6 +242,7 @@ def test_link_ends_with_the_card_or_the_persons_record(world, api, phone, slip, 
         assert WeChatMessage.objects.count() == 0
 
     phone.sign_in(api)
+    # The receipt's link does not depend on the card, but it ends with everything that happens to the person's record.
     only_card_ended = ending in {"revoked", "replaced"}
     assert not is_signed_in(phone)
     assert can_open_slip(phone, slip) is only_card_ended
