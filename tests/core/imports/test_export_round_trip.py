@@ -160,6 +160,7 @@ def test_telephones_stay_masked_and_an_import_keeps_the_real_ones(town: Street) 
 
 
 def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
+    """A masked number cannot be stored, so the import type's `remarks`, its notes about a whole list, warn of it."""
     sheet = read_spreadsheet("姓名,社区,电话\n赵小兰,GH,139****0001\n钱进,GH,13900000002\n".encode())
     import_type = IMPORT_TYPES["people"]
     mapping = guess_column_mapping(import_type.fields, sheet.head)
@@ -168,9 +169,11 @@ def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
     assert "row 2" in remark
     assert "new ones have none" in remark
 
+    # A list without rows gets no remark.
     no_rows = sheet.slice_rows(start=1, end=1)
     assert import_type.remarks(no_rows, mapping) == []
 
+    # The preview page shows the same remark, here in Chinese.
     upload = io.BytesIO("姓名,社区,电话\n赵小兰,GH,139****0001\n".encode())
     upload.name = "名单.csv"
     page = sign_in_with_role("secretary", town.gh).post("/desk/import/people/", {"file": upload}, follow=True)

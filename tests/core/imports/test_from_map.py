@@ -72,6 +72,7 @@ def world() -> World:
 
     assert office.get(FACILITIES).status_code == 302, "the map is not in use yet"
 
+    # "seen" is the version of the preview that was confirmed, which is 1 after the file's first reading.
     office.post(get_latest_map_url(), {"do": "adopt", "seen": "1"})
     return town
 
@@ -82,8 +83,10 @@ def list_ticks(client: Client, url: str) -> list[str]:
 
 def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    # The pharmacy was typed in before, without a position: the map gives it one but keeps its hours.
-    manual_facility = street_map.add_map_facility("pharmacy", "桂花药店", east=0, hours="Mo-Fr 09:00-17:00")
+    # The pharmacy was typed in before, without a position: the map gives it one but keeps its hours and its source.
+    manual_facility = street_map.add_map_facility(
+        "pharmacy", "桂花药店", east=0, hours="Mo-Fr 09:00-17:00", source="看过"
+    )
     Facility.objects.update(lat_e7=None, lon_e7=None)
     osm_keys = list_ticks(worker, FACILITIES)
 
@@ -97,10 +100,10 @@ def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -
         assert response.status_code == 302
 
     assert sorted(Facility.objects.values_list("lon_e7", "name", "hours", "step_free", "source")) == [
-        (1200010000, "桂花药店", "Mo-Fr 09:00-17:00", "", "看过"),
-        (1200030000, "桂花路口", "", "", "OpenStreetMap"),
-        (1200031000, "桂花路口（2）", "", "", "OpenStreetMap"),
-        (1200040000, "公共厕所", "", "yes", "OpenStreetMap"),
+        (1200010000, "桂花药店", "Mo-Fr 09:00-17:00", "", "看过"),  # node 10
+        (1200030000, "桂花路口", "", "", "OpenStreetMap"),  # node 11
+        (1200031000, "桂花路口（2）", "", "", "OpenStreetMap"),  # node 12, the second of that name
+        (1200040000, "公共厕所", "", "yes", "OpenStreetMap"),  # node 13, which has no name and is tagged wheelchair=yes
     ]
 
     undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())

@@ -1,4 +1,8 @@
-"""The column 网格 of a residents' list."""
+"""The column 网格 of a residents' list.
+
+A grid is the area of one worker. "1", 第1网格 and 第一网格 all name the same grid, which keeps its first spelling.
+A building is put in the grid that most of its listed doors have, and only a door that differs gets a link of its own.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,13 @@ from tests.core.street_setup import Street, build, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
 HEAD = "姓名,社区,门牌,所属网格\n"
-ROWS = "甲一,GH,3-301,第一网格\n甲二,GH,3-302,1\n甲三,GH,3-303,桂花新村社区第2网格\n乙一,GH,4-101,2\n丙一,GH,,第9网格\n"
+ROWS = (
+    "甲一,GH,3-301,第一网格\n"
+    "甲二,GH,3-302,1\n"
+    "甲三,GH,3-303,桂花新村社区第2网格\n"  # the community's name is dropped from the grid's
+    "乙一,GH,4-101,2\n"
+    "丙一,GH,,第9网格\n"  # a row without a door makes no grid
+)
 
 
 @pytest.fixture
@@ -43,11 +53,15 @@ def test_a_list_makes_grids_of_buildings_and_of_doors_that_differ(town: Street) 
 
 
 def test_a_later_list_moves_only_what_it_names_and_is_undone(town: Street) -> None:
+    """A building that is in a grid moves only if the list gives a grid for every one of its inhabited doors."""
     import_and_record("people", HEAD + ROWS)
     links_before = list_links()
-    source, plan = import_and_record(
-        "people", HEAD + "甲一,GH,3-301,第3网格\n乙一,GH,4-101,第1网格\n甲二,GH,3-302,无\n"
+    later_rows = (
+        "甲一,GH,3-301,第3网格\n"  # moves this door only, as building 3 has other inhabited doors
+        "乙一,GH,4-101,第1网格\n"  # moves building 4, whose only inhabited door this is
+        "甲二,GH,3-302,无\n"  # 无 ("none") is read as an empty cell, which changes nothing
     )
+    source, plan = import_and_record("people", HEAD + later_rows)
 
     assert (plan.changed, plan.same) == (2, 1)
     assert [(change.who, change.old, change.new) for change in plan.changes] == [

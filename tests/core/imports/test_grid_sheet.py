@@ -20,6 +20,9 @@ from tests.roll_pages import (
     save_cell,
 )
 
+# Flat 501 has two households: H1 is its owner 禹大成 with his wife, and H2 is their tenant 冉来顺. Flat 502 is let by
+# 钱有房, and flat 503 is empty and belongs to 孙远. The last five columns are schooling (学历), number plate (车牌号),
+# an emergency contact, that contact's telephone, and a remark. 冉来顺 has his contact's name and number in one cell.
 SHEET = """\
 序号,网格,楼栋,房号,房屋性质,房东,房东电话,户号,姓名,与户主关系,性别,出生日期,联系电话,备用电话,户籍类别,户口性质,学历,车牌号,紧急联系人,紧急联系电话,备注
 1,1,3,501,自住,,,H1,禹大成,户主,男,1950-03-08,13800000001,88001234,本地户籍,城镇,初中,,禹梅（女儿）,13800000003,耳背
@@ -68,7 +71,7 @@ def test_a_grid_sheet_comes_in_with_nothing_dropped_unasked(street):
     newcomer = get_person("冉来顺")
     assert (newcomer.hukou_kind, newcomer.hukou_area) == ("newcomer", "rural")
     assert read_dwellings() == [
-        ("3幢501", "let", ("禹大成", "13800000001")),
+        ("3幢501", "let", ("禹大成", "13800000001")),  # one tenant's row is enough, even if the owner lives there too
         ("3幢502", "let", ("钱有房", "13800000009")),
         ("3幢503", "empty", ("孙远", "13800000008")),
     ]

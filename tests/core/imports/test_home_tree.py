@@ -1,4 +1,8 @@
-"""A residents' list creates the estates, buildings and doors that it names."""
+"""A residents' list creates the estates, buildings and doors that it names.
+
+A place's path consists of codes: the street BG, the community GH, and then estate, building and door. A new estate's
+code is made from the pinyin initials of its name, so 桂花园 is GHY, 人民路 is RML and 银河湾 is YHW.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,7 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 HOMES = {
     "桂花园3幢2单元201室": "BG/GH/GHY/3/2-201/",
     "杭州市西湖区百果街道桂花社区桂花园小区三栋1单元101": "BG/GH/GHY/3/1-101/",
-    "3-2-202": "BG/GH/GHY/3/2-202/",
+    "3-2-202": "BG/GH/GHY/3/2-202/",  # 桂花园 is the only estate in the list that has a building 3
     "人民路12号": "BG/GH/RML/12/",
     "五号楼": "BG/GH/5/",
     "三组5号": "BG/GH/3/5/",
@@ -79,6 +83,8 @@ def test_one_address_column_makes_the_tree_once_and_is_undone():
     second_plan, _source = import_residents(MIXED)
     assert second_plan.problems == []
     assert second_plan.same == 6
+    # These are the street and the community (2), GHY with its building and three doors (5), RML with its door (2),
+    # building 5 (1), and group 3 with its door (2).
     assert Place.objects.count() == 12
 
     undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
@@ -167,6 +173,7 @@ def test_row_that_fits_two_estates_is_rejected_until_one_is_chosen():
     plan, _source = import_residents(text)
     assert [problem.line for problem in plan.problems] == [4]
 
+    # The question's key has the possible estates, a 1 because they have a building of that number, and the community.
     import_residents(text, **{"estate:桂花园|银河湾:1:GH": "银河湾"})
     assert list_homes()[-1] == "BG/GH/YHW/3/202/"
 

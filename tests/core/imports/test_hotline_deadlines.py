@@ -44,6 +44,11 @@ def format_moment(moment: datetime) -> str:
 def test_ticket_deadline_is_read_and_applies_when_it_is_earlier(
     world: World, written: str, due: str, waits_until: str
 ) -> None:
+    """`due` is the hotline's deadline, for a ticket that it handed over at 09:05 on Monday, 2 March.
+
+    The import runs at noon that day, and any new voice must get a response within 24 hours, so by "03-03 12:00".
+    `waits_until` is the earlier of the two deadlines.
+    """
     plan = import_voices(LIST.format(written), world.gh)
 
     new_count, unchanged_count, refused_count = count_outcomes(plan)
@@ -74,6 +79,10 @@ def test_a_deadline_that_is_not_understood_or_has_changed_is_named(world: World)
 
 @pytest.mark.parametrize(("answer", "phone"), [("keep", "13900001234"), ("secret", "")])
 def test_secrecy_is_kept_with_or_without_the_telephone(world: World, answer: str, phone: str) -> None:
+    """The import asks what to do about callers who want secrecy, under the key "secret:<column heading>".
+
+    Both answers make the voice confidential. "keep" stores the telephone for the call back, and "secret" does not.
+    """
     text = (
         "工单编号,诉求人,来电号码,是否保密,诉求内容,住址\nDH2603020001,甄女士,13900001234,是,甄女士说楼上搭建,3-201\n"
     )

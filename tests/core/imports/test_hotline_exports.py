@@ -105,16 +105,25 @@ def test_two_callers_may_say_the_same_in_the_same_minute(world: World, callers: 
 @pytest.mark.parametrize(
     ("tickets", "stored_tickets"),
     [
-        (("2.02511E+13", "2.02511E+13"), {""}),
-        (("2.02511e+13", "2.02511e+13"), {""}),
-        (("202511030001230000", "202511030001240000"), {""}),
-        (("202511030001230000", "202511030001240017"), {"202511030001230000", "202511030001240017"}),
-        (("20251103000100", "20251103000200"), {"20251103000100", "20251103000200"}),
+        pytest.param(("2.02511E+13", "2.02511E+13"), {""}, id="exponent"),
+        pytest.param(("2.02511e+13", "2.02511e+13"), {""}, id="lower-case-exponent"),
+        pytest.param(("202511030001230000", "202511030001240000"), {""}, id="18-digits-all-ending-in-zeros"),
+        pytest.param(
+            ("202511030001230000", "202511030001240017"),
+            {"202511030001230000", "202511030001240017"},
+            id="18-digits-one-not-ending-in-zeros",
+        ),
+        pytest.param(("20251103000100", "20251103000200"), {"20251103000100", "20251103000200"}, id="14-digits"),
     ],
 )
 def test_only_tickets_that_a_spreadsheet_rounded_are_left_out_and_named(
     world: World, tickets: tuple[str, str], stored_tickets: set[str]
 ) -> None:
+    """A spreadsheet keeps 15 digits of a number, and turns the rest into zeros or shows an exponent.
+
+    If even one long number has other digits after the fifteenth, the column was never rounded and all zeros are real.
+    A row whose ticket was rounded is stored with the ticket "".
+    """
     rows = "".join(f"{ticket},2025/11/3 9:0{index},第 {index} 盏灯不亮\n" for index, ticket in enumerate(tickets))
     text = f"工单编号,受理时间,诉求内容\n{rows}"
     sheet = read_spreadsheet(text.encode())

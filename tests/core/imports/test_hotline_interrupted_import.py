@@ -60,9 +60,10 @@ def import_file(path: Path) -> message_import.MessageImportResult:
 
 
 def child(word: str) -> None:
-    """Import in a child process and report each batch before it commits.
+    """Import in a child process, and print a line for each batch before it commits.
 
-    `word`: "command FILE" or "HOURS MEDIA_ROOT".
+    A child receives only one string. "command FILE" imports that CSV file as the command does. "job HOURS MEDIA_ROOT"
+    runs the queued import job with the clock that many hours ahead, so that a killed run's lease on it has expired.
     """
     from django.conf import settings
 
@@ -78,12 +79,13 @@ def child(word: str) -> None:
     message_import.BATCH = BATCH_SIZE
     registry.register(replace(IMPORT_TYPES["voices"], batch=BATCH_SIZE))
 
-    mode, _, path = word.partition(" ")
+    mode, _, arguments = word.partition(" ")
     if mode == "command":
-        import_file(Path(path))
+        import_file(Path(arguments))
     else:
-        settings.MEDIA_ROOT = path
-        clock_offset = timedelta(hours=int(mode))
+        hours_ahead, _, media_root = arguments.partition(" ")
+        settings.MEDIA_ROOT = media_root
+        clock_offset = timedelta(hours=int(hours_ahead))
         run_next_job(lambda: timezone.now() + clock_offset)
 
 
@@ -96,25 +98,28 @@ def test_killed_import_loses_and_duplicates_nothing(tmp_path: Path, settings: An
     path.write_text(build_hotline_csv(0, TOTAL_ROWS // 2), encoding="utf-8")
     file = SimpleUploadedFile("热线.csv", build_hotline_csv(TOTAL_ROWS // 2 - BATCH_SIZE, TOTAL_ROWS).encode())
     staged_url = worker.post("/desk/import/voices/", {"file": file})["Location"]
-    columns = {"id": "0", "user": "1", "time": "2", "words": "3", "whose": "GH", "key": "1"}
+    column_indexes = {"id": "0", "user": "1", "time": "2", "words": "3"}
 
-    response = worker.post(staged_url, columns)
+    # "whose" is the community of the rows, and "key" the form's one-time token.
+    response = worker.post(staged_url, {**column_indexes, "whose": "GH", "key": "1"})
     assert "/jobs/" in response["Location"]
 
-    with start_nursery("core.imports.test_hotline_interrupted_import", "child", tmp_path) as cradle:
+    # The nursery is a process that forks a run of `child` on demand. `killed_after` kills that run with SIGKILL once it
+    # has printed so many lines, and so has written that many batches.
+    with start_nursery("core.imports.test_hotline_interrupted_import", "child", tmp_path) as nursery:
         # The command is killed twice, then runs to its end.
-        for steps in (1, 3):
-            printed_lines = cradle.killed_after(f"command {path}", lines=steps)
+        for batch_count in (1, 3):
+            printed_lines = nursery.killed_after(f"command {path}", lines=batch_count)
             assert printed_lines
         assert 0 < Voice.objects.count() < TOTAL_ROWS // 2
-        list(cradle.child(f"command {path}"))
+        list(nursery.child(f"command {path}"))
         assert list_stored_words() == list_expected_words(TOTAL_ROWS // 2)
 
         # The job is killed three times, each run an hour after the last, then runs to its end.
-        for hour in (1, 2, 3):
-            printed_lines = cradle.killed_after(f"{hour} {settings.MEDIA_ROOT}", lines=hour)
+        for hours_ahead, batch_count in ((1, 1), (2, 2), (3, 3)):
+            printed_lines = nursery.killed_after(f"job {hours_ahead} {settings.MEDIA_ROOT}", lines=batch_count)
             assert printed_lines
-        list(cradle.child(f"4 {settings.MEDIA_ROOT}"))
+        list(nursery.child(f"job 4 {settings.MEDIA_ROOT}"))
 
     assert list_stored_words() == list_expected_words(TOTAL_ROWS)
     assert sum(Import.objects.values_list("new", flat=True)) == TOTAL_ROWS, "and every one can be undone"

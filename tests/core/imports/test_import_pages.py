@@ -50,9 +50,11 @@ def test_uploaded_list_is_mapped_previewed_and_imported(town, worker):
     staged_url = upload(worker)["Location"]
     page = worker.get(staged_url)
 
-    assert "前 20 行" in get_body(page)
+    assert "前 20 行" in get_body(page)  # the preview's fixed heading, however few rows the list has
     assert "住在哪" in get_body(page)  # the heading is not recognized as the door
 
+    # Each field gets the index of its column, and "whose" is the community of the rows. "mapped" makes a GET use these
+    # choices instead of the guessed ones.
     mapped = {"mapped": "1", "name": "0", "door": "1", "phone": "2", "whose": "GH"}
     page = worker.get(staged_url, mapped)
     assert "校验通过 2 行" in get_body(page)

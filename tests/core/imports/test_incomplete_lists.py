@@ -1,4 +1,9 @@
-"""An import asks about addresses with a part missing, unit prices and values that it would drop."""
+"""An import asks about addresses with a part missing, unit prices and values that it would drop.
+
+`prepare_draft` takes the kind of list, its text, and answers by question key. A draft's `asked_questions` are all of
+its questions, and `open_questions` those that have no answer, not even a default one. The answer "back" rejects the
+rows in question, whose line numbers are then the keys of `draft.sheet.faults`.
+"""
 
 import pytest
 
@@ -62,6 +67,7 @@ def test_an_unread_column_that_may_hold_the_address_stops_the_import_until_it_is
 
 
 def test_a_list_without_doors_is_asked_about():
+    """The question has a default answer, which the command assumes and the page asks the user to confirm."""
     draft = prepare_draft("people", "姓名,电话\n甄大海,13900001235\n")
     assert draft.asked_questions["door:none"].origin == "default"
 
@@ -95,6 +101,8 @@ def test_one_answer_gives_rows_without_a_door_the_door_above():
     [("door:entrance", "第 3 行的住址缺少单元", 3), ("door:room", "第 4 行的住址缺少房号", 4)],
 )
 def test_an_address_without_its_entrance_or_room_is_asked_about(key, question, row):
+    # Line 3 lacks an entrance (单元) because other rows of building 5 have one. No row of building 6 does, so line 5 is
+    # taken as complete. Line 4 lacks a room.
     text = "姓名,住址\n甄大海,5栋2单元701\n禹春兰,5栋702\n甄小河,5栋2单元\n郦水根,6栋101\n"
 
     draft = prepare_draft("people", text)
