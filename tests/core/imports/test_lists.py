@@ -39,6 +39,11 @@ def import_text(kind, text, by=SYSTEM, community=None):
 
 
 def list_problem_cells(plan):
+    """Return the line and the field of each problem.
+
+    A field is named by its label, not by the list's heading: 社区 is reported as 社区或村 for people and as 在哪里 for
+    units, and 上级 as 在哪里下面.
+    """
     return [(problem.line, problem.column) for problem in plan.problems]
 
 
@@ -174,7 +179,9 @@ def test_every_error_is_reported_and_nothing_is_stored(town):
             ["姓名", "社区或村", "电话", "出生年份"],
         ),
         ("people", "姓名,社区,门牌,电话,出生年份\n甲,GH,99-1,abc,2999\n", ["门牌", "电话", "出生年份"]),
+        # A latitude without a longitude is reported at the empty 经度, before its range is checked.
         ("places", "类别,代号,名称,上级,纬度,经度\n社区,g1,,没有的,91,\n", ["代号", "名称", "在哪里下面", "经度"]),
+        # The code and the parent are checked against the kind, so with an unknown kind they are not checked.
         ("places", "类别,代号,名称,上级,纬度,经度\n城堡,g1,,没有的,91,120\n", ["类别", "名称", "纬度"]),
         (
             "units",
@@ -395,6 +402,11 @@ def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
     ],
 )
 def test_place_index_resolves_addresses_like_the_database(town, text):
+    """An address is stored already, or is a new door in a stored building, or is refused.
+
+    For a stored address, the index returns it as `home.place`. For a new door, `home.door` holds the parsed address
+    and `home.path` the path that it will get. A refusal is `Wrong`, which names the import's `field`.
+    """
     for code, name in (("A", "甲苑"), ("B", "乙苑")):
         compound = make_place(town.gh, Kind.COMPOUND, code, name)
         make_place(compound, Kind.BUILDING, "8", "8幢")
@@ -404,13 +416,13 @@ def test_place_index_resolves_addresses_like_the_database(town, text):
 
     place_index = PlaceIndex()
     try:
-        home = place_index.resolve_address(place_index.find_place_by_name("GH"), text, "door")
+        home = place_index.resolve_address(place_index.find_place_by_name("GH"), text, field="door")
     except Wrong:
         home = None
 
     stored_place = queries.find_place_by_address("BG/GH/", text)
 
-    is_known_to_index = home is not None and home.door is None  # otherwise `door` is one that has to be made
+    is_known_to_index = home is not None and home.door is None
     indexed_place = home.place if is_known_to_index else None
     assert indexed_place == stored_place
 

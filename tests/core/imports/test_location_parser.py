@@ -1,4 +1,11 @@
-"""Where a row of a hotline's list is about: a community by any of its names, a door, or words that are no door."""
+"""Where a row of a hotline's list is about: a community by any of its names, a door, or words that are no door.
+
+A row has three cells: `named` is its community, `spot` is where the problem is, and `home` is where the caller lives,
+which counts only if there is no spot. The resolver returns a place, and the text to keep beside it (`where`).
+
+The sub-district 百果街道 ("BG/") has the communities 桂花新村社区 (GH) and 银杏里社区 (YX).
+GH has building 3 with door 201.
+"""
 
 from __future__ import annotations
 
@@ -26,12 +33,12 @@ def world(db: None) -> World:
         ("GH", "3幢2楼", "", "BG/GH/3/", "3幢2楼"),
         ("GH", "三楼楼道", "", "BG/GH/", "三楼楼道"),
         ("桂花新村", "菜场东门", "3-201", "BG/GH/", "菜场东门"),
-        ("桂花新村", "", "3-201", "BG/GH/3/201/", ""),
+        ("桂花新村", "", "3-201", "BG/GH/3/201/", ""),  # a home that is a known door needs no text beside it
         ("桂花新村", "", "东门旁平房", "BG/GH/", "东门旁平房"),
         ("", "百果街道桂花新村社区3幢201室", "", "BG/GH/3/201/", "百果街道桂花新村社区3幢201室"),
         ("", "银杏里菜场", "", "BG/YX/", "银杏里菜场"),
         ("百果街道", "各个路口", "", "BG/", "各个路口"),
-        ("", "银杏里路口", "", "BG/", "银杏里路口"),
+        ("", "银杏里路口", "", "BG/", "银杏里路口"),  # followed by 路, the short name is taken for a road's
     ],
 )
 def test_a_place_is_found_and_what_was_written_stays(

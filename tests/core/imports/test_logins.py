@@ -58,13 +58,13 @@ def sign_in_with_password(username, password):
 
 def test_roles_and_places_are_read_and_namesakes_need_a_username(world):
     rows = (
-        "王芳,党委书记、主任兼回访员,GH,,\n"  # line 2
+        "王芳,党委书记、主任兼回访员,GH,,\n"  # line 2: secretary and caller; 主任 beside 书记 is ignored
         "王芳,社工,YX,,\n"  # 3: a namesake without a username
-        "王芳,网格员,YX,ＷＦ2,\n"
-        "王芳,社工,GH,wf2,\n"
+        "王芳,网格员,YX,ＷＦ2,\n"  # 4: worker; a username is normalised to half-width lower case, wf2
+        "王芳,社工,GH,wf2,\n"  # 5: the login of line 4 is a worker in GH too
         "李明,社工,,,\n"  # 6: no community
-        "周强,街道办,,,\n"
-        f"吴师傅,单位人员,,,{world.property.name}\n"
+        "周强,街道办,,,\n"  # 7: office, for the whole sub-district
+        f"吴师傅,单位人员,,,{world.property.name}\n"  # 8: a unit's login, which has no role
         "郑好,主任,GH,,\n"  # 9: no known role
         "冯一,社工,GH,gh-worker,\n"  # 10: somebody else's username
     )
@@ -73,7 +73,7 @@ def test_roles_and_places_are_read_and_namesakes_need_a_username(world):
 
     assert [(problem.line, problem.column) for problem in plan.problems] == expected_problems
     assert "无法识别“主任”" in str(plan.problems[2])
-    assert "街道办 1" in plan.notes[0]
+    assert "街道办 1" in plan.notes[0]  # the note counts the roles that cover the whole sub-district: line 7
     assert set(RoleGrant.objects.values_list("login__username", "role", "place__path")) == {
         ("王芳", "secretary", "BG/GH/"),
         ("王芳", "callback", "BG/GH/"),
@@ -99,6 +99,7 @@ def test_a_steward_of_one_community_stays_in_it(world):
 
 
 def test_printed_passwords_work_until_the_import_is_undone(world):
+    # Slips are printed for logins without a password, so those of the world get one.
     Login.objects.update(password="their own")
     steward = sign_in_with_role("steward", world.street)
     _plan, source = import_logins("王芳,社工,GH,,\n李明,社工,YX,,\n")
@@ -112,6 +113,7 @@ def test_printed_passwords_work_until_the_import_is_undone(world):
 
     # On a slip the username is the first bold text, and the password the next one of the class "number".
     passwords = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', compact_markup(slips_page.text)))
+    # "again" asks to reprint the slips of one workplace. With the used key it redirects instead of printing.
     second_response = steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title})
     assert second_response.status_code == 302
 
@@ -132,5 +134,6 @@ def test_printed_passwords_work_until_the_import_is_undone(world):
     # 李明 can be imported anew.
     plan, _source = import_logins("李明,社工,GH,,\n")
     assert plan.new == 1
+    # The grants of "worker", which were given, ended and given again, still agree with the register.
     worker_findings = [finding for finding in checks.run_integrity_checks() if "worker" in str(finding)]
     assert worker_findings == []

@@ -79,9 +79,12 @@ def write_csv(path: Path, rows: list[list[str]], encoding: str) -> Path:
 def test_invalid_messages_are_rejected_and_the_rest_is_imported_once(tmp_path: Path, world: World) -> None:
     rows, kind_by_index = generate_message_rows(seed=1)
     path = write_csv(tmp_path / "m.csv", rows, "gb18030")
-    options = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False}
+    no_column_overrides: dict[str, str] = {}
+    options = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": no_column_overrides, "dry": False}
 
     outcome = message_import.import_messages_file(path, **options)
+    # A number as short as these is taken for a row number, not a ticket number, and identifies no message.
+    # So a row that repeats one ("twice") but has other words is a new message.
     valid_kinds = {"good", "rare signs", "twice"}
     invalid_lines = {FIRST_LINE + index for index, kind in kind_by_index.items() if kind not in valid_kinds}
     rejections_by_line = Counter(line for line, _why, _cells in outcome.rejected)
@@ -99,7 +102,7 @@ def test_invalid_messages_are_rejected_and_the_rest_is_imported_once(tmp_path: P
     rejects_path = tmp_path / "back.csv"
     message_import.write_rejects_file(rejects_path, outcome)
     returned_rows = list(csv.reader(rejects_path.read_text("utf-8-sig").splitlines()))
-    assert len(returned_rows) >= len(outcome.rejected)
+    assert len(returned_rows) >= len(outcome.rejected)  # the file also has headings
     assert list(checks.run_integrity_checks()) == []
 
 

@@ -52,6 +52,7 @@ def import_people(town):
 
 
 def list_people(*columns):
+    """Return a tuple for each person: the name, and then the given columns."""
     return list(Person.objects.order_by("pk").values_list("name", *columns))
 
 
@@ -93,7 +94,9 @@ def test_a_whole_roll_comes_in_once_and_can_be_undone(import_people):
     assert list_numbers() == {}
 
 
-def test_the_day_somebody_moved_away_is_read_under_the_heading_of_her_own_copy(import_people):
+def test_date_under_a_moved_away_heading_becomes_the_day_of_leaving(import_people):
+    # A question's key is "state:<heading>:<word>". Any date under such a heading counts as the word 是 (yes).
+    # The answer "ended" says to record these people as having left.
     import_people(ROLL.replace("流动人口,", "流动人口,2026-02-01"), {"state:搬走的日子:是": "ended"})
     assert list_people("left_on")[-2:] == [("蒋宝林", None), ("杨小兰", date(2026, 2, 1))]
 
@@ -168,6 +171,7 @@ def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(import_p
         "merged_into_id": None,
     }
     checksum = compute_row_checksum(values.values())
+    # `Made.rows` maps each row that an import created to its checksum and to why an undo left it, here "" for none.
     Made.objects.filter(model="people.Person").update(rows=json.dumps({person.pk: [checksum, ""]}))
 
     undo_last_import()
@@ -178,14 +182,14 @@ def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(import_p
 @pytest.mark.parametrize(
     ("cell", "stored"),
     [
-        (f"'{SHEN_ID}", SHEN_ID),
+        (f"'{SHEN_ID}", SHEN_ID),  # with a spreadsheet's mark for text
         ("990101 19350308 0124", SHEN_ID),
         ("９９０１０１１９３５０３０８０１２４", SHEN_ID),
-        ("990101350308012", SHEN_ID),
+        ("990101350308012", SHEN_ID),  # the old form of 15 digits, without the century and the check digit
         ("99010119350308028x", "99010119350308028X"),
         ("990101********0124", None),
-        ("990101193503080125", None),
-        ("E12345678", None),
+        ("990101193503080125", None),  # SHEN_ID with a wrong check digit
+        ("E12345678", None),  # no identity number at all
     ],
 )
 def test_identity_numbers_are_normalized_or_dropped(import_people, cell, stored):
@@ -264,6 +268,8 @@ def test_a_number_whose_key_is_lost_is_taken_from_the_next_list(import_people, s
 
 
 def test_a_number_in_another_column_is_not_stored_in_clear(import_people):
+    # A valid identity number under 编号 (`source_key`) is moved to the encrypted identity number, and gives the year of
+    # birth. The other cells that contain it are dropped.
     import_people(f"编号,姓名,门牌,户籍地址,残疾等级\n{SHEN_ID},沈桂英,3-101,六组 {SHEN_ID},{SHEN_ID}\n")
     assert list_people("source_key", "hukou_address", "birth_year") == [("沈桂英", "", "", 1935)]
     assert list_numbers() == {"沈桂英": SHEN_ID}

@@ -1,4 +1,13 @@
-"""Who sees and undoes an import."""
+"""Who sees and undoes an import.
+
+The test function returns named imports, and `access_table` tries every role on each of them. The heading asks whether
+the import is among those listed for a purpose (`visible:`) and whether an action on it is allowed (`may:`). Each line
+below gives an import and the roles that get a yes; every other role must get a no.
+
+STAFF are the community's `worker` and `secretary` and the sub-district's `office`. STEWARDS are the administrators.
+An import is open to those who may import its kind at its place, and to its importer while they may still import that
+kind somewhere. Imports lie in the community, except the two "everywhere", which cover the sub-district ("BG/").
+"""
 
 from mulin.core.imports.models import Import
 from mulin.core.imports.registry import IMPORT_TYPES

@@ -67,7 +67,7 @@ def press_button(browser, page, button, **answers):
     """Post the page's form as a browser does, with the ticked answers."""
     fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', page.text))
     fields |= dict(re.findall(r'<input type="radio" name="(\w+)" value="([^"]*)"[^>]* checked', page.text))
-    fields.pop("mapped")
+    fields.pop("mapped")  # this hidden field belongs to the page's other form, for choosing the columns
 
     assert f'name="do" value="{button}"' in page.text
 
@@ -93,8 +93,11 @@ def test_an_open_question_stops_the_import(town, worker):
 
     assert "要哪几位？" in page.text
     assert 'value="store"' not in page.text
+
+    # Each field is posted with the index of its column. "whose" is the community of the rows that name none.
+    columns = {"name": "0", "door": "1", "whose": "GH"}
     for answer in ({}, {FIELD: "no choice"}):
-        response = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH", **answer})
+        response = worker.post(staged_url, {**columns, **answer})
         assert response.status_code == 422
 
     plan = import_list(

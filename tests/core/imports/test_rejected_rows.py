@@ -56,6 +56,8 @@ def test_rejected_rows_of_a_workbook_keep_their_leading_zeros():
 
 
 def test_formula_in_a_rejected_row_is_written_as_text():
+    # `content` only decides that the result is a workbook; the rows come from `sheet`. That is read from CSV,
+    # because openpyxl would store "=1+1" in a workbook as a formula and not as text.
     content = build_workbook([["姓名", "备注"], ["王桂芳", "x"]])
     sheet = read_spreadsheet("姓名,备注\n王桂芳,=1+1\n".encode())
 

@@ -327,6 +327,8 @@ def test_two_entrances_do_not_share_a_door_registered_without_one(town: Street) 
     plan = import_people(roll, town.gh)
     assert count_outcomes(plan) == Outcomes(new=3)
 
+    # ROLL registered the doors 201 and 202 without an entrance. The list has 202 in one entrance only, so that is the
+    # stored door. It has 201 in two entrances, which cannot both be the stored door, so each becomes a new one.
     doors = Person.objects.filter(name__startswith="孙").values_list("name", "place__code")
     assert dict(doors) == {"孙一": "1-201", "孙二": "2-201", "孙三": "202"}
 
@@ -398,6 +400,8 @@ def list_remarks(text: str) -> list[str]:
 
 
 def test_doors_that_may_have_lost_a_zero_are_pointed_out() -> None:
+    # A spreadsheet turns door 3.10 into the number 3.1, so the first door with one or two decimals is pointed out.
+    # A trailing zero that survived, as in 3.10, shows that the column was kept as text.
     assert "第 3 行的 3.1）" in list_remarks("门牌,姓名\n3.201,孙一\n3.1,孙二\n3.11,孙三\n")[0]
     assert list_remarks("门牌,姓名\n3.1,孙一\n3.10,孙二\n") == []
     assert list_remarks("门牌,姓名\n3.201,孙一\n") == []
@@ -420,9 +424,12 @@ def test_a_number_below_a_heading_is_no_building(town: Street) -> None:
 
 def test_another_entrance_in_a_later_list_does_not_join_strangers(town: Street) -> None:
     import_people(ROLL, town.gh)
+
+    # 王秀兰 lives at 3-201, registered without an entrance. 3-2-201 may be her flat or another entrance's.
     plan = import_people("姓名,门牌\n孙二,3-2-201\n", town.gh)
     assert "没有单元" in plan.problems[0].what
 
+    # A list that puts her at 3-2-201 too shows that it is her flat.
     plan = import_people("姓名,门牌\n孙二,3-2-201\n王秀兰,3-2-201\n", town.gh)
     assert count_outcomes(plan) == Outcomes(new=1, same=1)
 
