@@ -133,6 +133,7 @@ def test_the_login_of_a_merged_record_is_the_person_who_was_kept(town):
 
 
 def test_a_job_runs_with_the_powers_that_its_asker_has_on_that_day(town):
+    # In `Town`, the secretary's role ends today.
     assert get_viewer_by_ref(town.ref("secretary"), today=TODAY).can("meeting.call", "BG/GH/")
     assert get_viewer_by_ref(town.ref("secretary"), today=TODAY + timedelta(days=1)).grants == ()
 
@@ -153,6 +154,10 @@ def open_session(client, login: Login | None, how: str = sessions.PASSWORD, fact
 
 
 def find_viewer(request) -> Viewer:
+    """Run the request through the middleware, and return its viewer.
+
+    `request.viewer` is lazy. Once the view has read it, the middleware stores the result as `request.found_viewer`.
+    """
     middleware = ViewerMiddleware(lambda passed_request: HttpResponse(passed_request.viewer.ref))
     middleware(request)
     return request.found_viewer
@@ -190,6 +195,6 @@ def test_without_a_login_only_slips_count_and_an_expired_session_keeps_nothing(t
     assert find_viewer(anonymous_request) == Viewer(slips=frozenset({"slip"}))
 
     request = open_session(client, town.logins["unit"])
-    time_machine.move_to(NOW + 12 * HOUR, tick=False)
+    time_machine.move_to(NOW + 12 * HOUR, tick=False)  # a unit's session lasts 12 hours at most
     assert find_viewer(request) == ANONYMOUS
     assert not request.user.is_authenticated

@@ -1,4 +1,12 @@
-"""Who may call each action of groups."""
+"""Who may call each action of groups.
+
+The assertions are made by `who_may`, whose table names the permissions that each action needs. `s.do(action, by=...)`
+first tries the call as people who lack them and rolls that back, and then makes it for real as `by`. The test fails if
+anybody else is accepted, or if an action of the table is never called.
+
+`s.party(name, person)` adds a resident to those who try every call. No rule here names a party, so holding an office
+or being a member must give no right. `s.system` holds the `by` and `now` of a call that only prepares the data.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,16 @@
-"""Who sees groups, their members and offices, and who runs a group."""
+"""Who sees groups, their members and offices, and who runs a group.
+
+`access_table` makes the assertions. The function under it returns database rows by name, and the table says which roles
+get a yes for each row; every other role must get a no. "any" is every row, and "any other" every row without its own
+line. A heading names the questions that the lines below it answer:
+
+- "visible: list" asks whether the row is in the queryset for that purpose, and "may: edit" whether that is permitted.
+- "query: run_by" asks whether the function passed as `run_by` returns the row, and "check: runs" calls `runs` on it.
+
+A role works in, or lives in, one community ("here") unless its name begins with "other"; those belong to the other
+community ("there"). "office" and "steward" cover the whole sub-district. Capitals are sets of roles: STAFF are worker,
+secretary and office, OTHER_STAFF are other_worker and other_secretary, and STEWARDS are steward and local_steward.
+"""
 
 from mulin.core.groups import queries
 from mulin.core.groups.models import Group, Membership, Office
@@ -31,6 +43,8 @@ from tests.access.town import LONG_AGO, TODAY, TOMORROW, YESTERDAY
     runs=lambda viewer, group: queries.may_manage_group(viewer, group, TODAY),
 )
 def test_group(town):
+    """Staff edit the groups at their place. A group is run by its own staff, or by its officers while it exists."""
+
     def create_neighbours_group(starts_on, ended_on=None):
         group = town.make(Group, ended_on=ended_on)
         town.make(Office, group=group, person=town.people["neighbour"], starts_on=starts_on)
@@ -38,8 +52,8 @@ def test_group(town):
 
     return {
         "the property": town.unit,
-        "the water works": town.other_unit,
-        "the club": town.club,
+        "the water works": town.other_unit,  # "other_unit" is its staff; it belongs to the sub-district, not to "here"
+        "the club": town.club,  # "leader" holds an office in it
         "led from today": create_neighbours_group(TODAY),
         "led from tomorrow": create_neighbours_group(TOMORROW),
         "dissolved today": create_neighbours_group(LONG_AGO, ended_on=TODAY),

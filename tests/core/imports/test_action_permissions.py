@@ -1,4 +1,12 @@
-"""Who may bring in each kind of list, and who may undo it."""
+"""Who may bring in each kind of list, and who may undo it.
+
+The assertions are made by `who_may`, whose table gives each action a rule. `s.do(action, by=viewer)` first tries the
+call as other people and rolls it back, and then makes it for real as `by`. The test fails if anybody is accepted or
+refused against the rule. `allowed=` replaces the table's rule for one call.
+
+In a rule, a word with a dot is a permission, held at the place concerned or, with "anywhere", at any place. Any other
+word is a person named by `s.party`. "and" binds closer than "or", so "a or b and c" means "a or (b and c)".
+"""
 
 from __future__ import annotations
 
@@ -18,12 +26,14 @@ from tests.actions.permission_lines import Open, Step
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.sharing.station_setup import create_facility
 
+# `tests/actions/test_every_action_has_a_line.py` reads this. It lists the actions that check no permission themselves:
+# an `Open` one gives the reason, and a `Step` names the action that checks before calling it.
 UNCHECKED = {
-    history.create_import_record: Open("it only notes that a file was read; `bring_in` checks each row"),
+    history.create_import_record: Open("it only notes that a file was read; `import_list` checks each row"),
     lists.prepare_import_draft: Open("it writes nothing"),
     workbooks.find_unfinished_workbook: Open("it writes nothing"),
     workbooks.list_sheet_choices: Open("it writes nothing"),
-    message_import.import_messages_file: Open("only the operator's command calls it, and `bring_in` checks each row"),
+    message_import.import_messages_file: Open("only the operator's command calls it; `import_list` checks each row"),
     undoing.undo_next_batch: Step(undoing.undo_whole_import),
 }
 LISTS = {  # by kind: who may bring it in, and a list of one row
@@ -56,6 +66,7 @@ def build_import_arguments(s: Scene, kind: str, text: str) -> tuple[Any, ...]:
 
 
 def has_imported_cleanly(plan: Any) -> bool:
+    """`import_list` reports a refused row instead of raising, so this tells `s.do` whether a call was accepted."""
     return bool(plan.new) and not plan.problems
 
 
@@ -66,7 +77,8 @@ def test_bringing_in_each_kind_of_list(s: Scene) -> None:
     open_account_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
     open_lending_station(facility=create_facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
     for kind, (allowed, text) in LISTS.items():
-        allowed_instead = "" if kind == "people" else allowed  # the decorator states the rule for people
+        # `who_may` requires its own rule to be tested at least once, by a call in which `allowed` is empty.
+        allowed_instead = "" if kind == "people" else allowed
         importer = s.steward if kind == "logins" else s.secretary
         s.do(
             lists.import_list,
@@ -95,5 +107,6 @@ def test_undoing_a_list(s: Scene) -> None:
 
     first_import, second_import = Import.objects.order_by("pk")
     s.do(undoing.undo_whole_import, first_import, by=s.colleague)
-    s.party("importer", s.worker)  # says who "importer" in the rule above is
+    # Whoever made an import may also begin to undo it, provided that they still hold people.edit somewhere.
+    s.party("importer", s.worker)
     s.do(undoing.begin_import_undo, second_import, by=s.colleague)

@@ -108,20 +108,25 @@ def test_the_command_reads_all_sheets(tmp_path, capsys):
         args = parser.parse_args(["people", str(path), *options])
         return args.run(args), capsys.readouterr().out
 
+    # Without a choice of sheet the command does not run, and exits with 2.
     status, output = run()
     assert status == 2
     assert "--all-sheets" in output
     assert list_stored_people() == []
 
+    # Status 1 means that something was left out. The answer skips 赵大伯, whose 状态 is 走了. The sheet 白云村 fails,
+    # because no community has that name.
     status, output = run("--all-sheets", "--answer", "state:状态:走了=skip", "--errors", str(tmp_path / "错.csv"))
     assert status == 1
     assert output.splitlines()[-1] == "已读取 3 个工作表。以下未导入或未全部导入：白云村"
     assert list_stored_people() == STORED
     assert [error_file.name for error_file in tmp_path.glob("*.csv")] == ["错-白云村.csv"]
 
+    # `--community` now places 白云村's row. The answer about 走了 is remembered, so 赵大伯 is skipped again.
     status, _output = run("--all-sheets", "--community", "GH")
     assert status == 0
     assert list_stored_people() == [*STORED, ("孙玉梅", "BG/GH/")]
 
+    # One sheet is read alone; its one imported row is unchanged.
     _status, output = run("--sheet", "银杏村")
     assert "无变化 1" in output

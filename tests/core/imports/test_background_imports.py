@@ -260,15 +260,19 @@ def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Pat
     browser = sign_in_with_role("worker", town.gh)
     queue_import(browser, build_people_csv())
 
-    with start_nursery("core.imports.test_background_imports", "child", tmp_path) as cradle:
+    # The nursery is a process that loads Django once and forks a worker to run `child` on each request.
+    with start_nursery("core.imports.test_background_imports", "child", tmp_path) as nursery:
         for index in range(10):
+            # A killed worker still holds its lease on the job, so each one starts an hour later, when that has run out.
             hours_later = index + 1
-            printed_lines = cradle.killed_after(f"{hours_later} {settings.MEDIA_ROOT}", lines=1 + index % 2)
+            # It is killed once it has printed one or two lines, that is, during its first or second batch.
+            printed_lines = nursery.killed_after(f"{hours_later} {settings.MEDIA_ROOT}", lines=1 + index % 2)
             assert printed_lines
-        list(cradle.child(f"12 {settings.MEDIA_ROOT}"))  # the eleventh worker runs to the end
+        list(nursery.child(f"12 {settings.MEDIA_ROOT}"))  # the eleventh worker runs to the end
 
     finished_job = Job.objects.get()
 
+    # `taken` counts how often a worker claimed the job: the ten who were killed, and the last.
     assert (finished_job.state, finished_job.taken, finished_job.failure) == (State.DONE, 11, "")
 
     source_keys = list(Person.objects.values_list("source_key", flat=True))

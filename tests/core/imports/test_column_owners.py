@@ -1,4 +1,15 @@
-"""Rows that name several people, and fields that several columns could hold."""
+"""Rows that name several people, and fields that several columns could hold.
+
+An import guesses from the headings which column each field reads, and asks a question where there is doubt. An answer
+has one of these origins:
+
+- "given": the user answered.
+- "preselected": the file gives clear evidence, so the answer is shown as chosen.
+- "default": the command line would assume it, but the page still asks.
+- "none": the question is open. The field keeps its first guess meanwhile, unless that may be somebody else's column.
+
+An answer can also be that no column is read, so a field may be asked about and yet have no heading.
+"""
 
 import pytest
 
@@ -15,7 +26,11 @@ pytestmark = pytest.mark.django_db  # a column that no field has may be a commun
 
 
 def read_columns(kind, text, answers=None, **columns):
-    """Return the heading that each field reads, and the origin of the answer to each column question."""
+    """Prepare an import of the CSV text, and return two dictionaries by field: its heading, and its answer's origin.
+
+    The second has only the fields whose column was asked about. `answers` answers such questions with a heading, as in
+    {"column:name": "姓名"}. `columns` instead maps fields to column indexes beforehand, as in `name=0`.
+    """
     draft = prepare_draft(kind, text, answers, columns=columns)
     answer_origins = {
         key.removeprefix("column:"): str(question.origin)
@@ -29,6 +44,8 @@ def read_columns(kind, text, answers=None, **columns):
 @pytest.mark.parametrize(
     ("text", "read", "asked"),
     [
+        # A row with a householder (户主) and a member (成员) is about the member. What stands between the two names is
+        # the householder's: here an identity number and a telephone, and in the next case a date of birth.
         (
             f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{GRANDFATHER_ID},13900001235,甄小河,{CHILD_ID}",
             {"name": "成员姓名", "id_card": "成员身份证号"},
@@ -39,11 +56,13 @@ def read_columns(kind, text, answers=None, **columns):
             {"name": "成员姓名"},
             {"name": "preselected", "birth_year": "preselected"},
         ),
+        # The identity numbers differ although the householder is the same, so they are not the householder's.
         (
             f"户主,身份证号,姓名\n甄大海,{WIFE_ID},禹春兰\n甄大海,{CHILD_ID},甄小河",
             {"name": "姓名", "id_card": "身份证号"},
             {"name": "preselected", "id_card": "preselected"},
         ),
+        # Of two identity numbers, the one after the member's name is read, even if both have the same heading.
         (
             f"户主姓名,户主身份证号,家庭成员姓名,身份证号\n甄大海,{GRANDFATHER_ID},禹春兰,{WIFE_ID}",
             {"name": "家庭成员姓名", "id_card": "身份证号"},
@@ -54,26 +73,32 @@ def read_columns(kind, text, answers=None, **columns):
             {"name": "成员姓名", "id_card": "身份证号（D 列）"},
             {"name": "preselected"},
         ),
+        # A column after the householder's name is probably still the person's own, so that is the default.
         (
             "姓名,户主姓名,出生年份\n甄小河,甄大海,2016",
             {"name": "姓名", "birth_year": "出生年份"},
             {"name": "preselected", "birth_year": "default"},
         ),
+        # But if two people of one householder have the same birth year, it may well be the householder's.
         (
             "姓名,户主姓名,出生年份\n甄小河,甄大海,1951\n禹春兰,甄大海,1951",
             {"name": "姓名"},
             {"name": "preselected", "birth_year": "none"},
         ),
+        # A column after a spouse's name (配偶) may be either's.
         (
             "姓名,配偶姓名,出生年份\n甄大海,禹春兰,1953",
             {"name": "姓名"},
             {"name": "preselected", "birth_year": "none"},
         ),
+        # A list with children and parents is about the child, and the parent's telephone is not the child's.
         ("儿童姓名,家长姓名,家长电话\n甄小河,甄大海,13900001235", {"name": "儿童姓名"}, {"name": "preselected"}),
+        # There is no doubt after a contact such as a grid worker (网格员), or after a column that holds no names.
         ("姓名,网格员,出生年份\n甄大海,小王,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
         ("姓名,配偶,出生年份\n甄大海,,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
         ("姓名,户主,出生年份\n甄大海,是,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
         ("姓名,党员,出生年份\n甄大海,是,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
+        # Nor does whoever filled in the form (填表人) count as a second person, or a relative named only in a remark.
         (
             "业主姓名（必填）,业主电话,填表人姓名\n甄大海,13900001235,小王",
             {"name": "业主姓名（必填）", "phone": "业主电话"},
@@ -84,13 +109,18 @@ def read_columns(kind, text, answers=None, **columns):
             {"name": "姓名", "phone": "电话（必填，没有的填子女的）"},
             {},
         ),
+        # Two columns for one field are asked about only if their values disagree.
         ("姓名,电话,手机\n甄大海,88001234,13900001235", {"name": "姓名", "phone": "电话"}, {"phone": "default"}),
         ("姓名,出生年份,出生日期\n甄大海,1951,1951-03-05", {"name": "姓名", "birth_year": "出生年份"}, {}),
+        # The door is where one lives (常住地址), not the registered address (户籍地址).
         ("户号,姓名,户籍地址,常住地址\n1,甄大海,3组51号,5幢701", {"name": "姓名", "door": "常住地址"}, {}),
+        # Beside a current address (现住址), a plain 住址 may be out of date, so the question has no default.
         ("姓名,住址,现住址\n甄大海,3组51号,5幢701", {"name": "姓名", "door": "住址"}, {"door": "none"}),
+        # A bare number under 户号 may be a serial number. It is a door if it looks like one, or comes with a building.
         ("户号,姓名\n1,甄大海", {"name": "姓名", "door": "户号"}, {"door": "none"}),
         ("户号,姓名\n3-201,甄大海", {"name": "姓名", "door": "户号"}, {}),
         ("组别,户号,姓名\n3,51,甄大海", {"name": "姓名", "building": "组别", "door": "户号"}, {}),
+        # If there is only a registered address, it is offered, but the default is to read no door.
         ("姓名,户籍地址\n甄大海,3组51号", {"name": "姓名"}, {"door": "default"}),
     ],
 )
@@ -124,11 +154,15 @@ def test_a_chosen_column_is_not_asked_about():
 @pytest.mark.parametrize(
     ("heads", "read", "asked"),
     [
+        # The time at which a ticket was passed on (交办时间) is used only if no column gives the call's time or day.
         ("交办时间,办理期限", {"time": "交办时间", "due": "办理期限"}, {}),
         ("交办时间,来电时间", {"time": "来电时间"}, {}),
         ("交办时间,来电日期", {"day": "来电日期"}, {}),
+        # Both headings can mean the call's time, and their cells differ, so the user is asked.
         ("受理时间,来电时间", {"time": "来电时间"}, {"time": "default"}),
+        # The ticket's number (工单编号) wins over the row's number (序号).
         ("序号,工单编号", {"id": "工单编号"}, {}),
+        # A telephone after the person complained about (被投诉人) is not the caller's.
         ("被投诉人,联系电话", {}, {}),
     ],
 )

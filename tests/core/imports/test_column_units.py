@@ -1,4 +1,9 @@
-"""The unit of a column of money or area, merged quantities and totals: what is asked, and what is preselected."""
+"""The unit of a column of money or area, merged quantities and totals: what is asked, and what is preselected.
+
+The answer to a question about a unit is the unit, such as 元 or 万元 (10,000 yuan). It may also be "rows", for the unit
+that each row states, or "none", to send the rows back. An answer's origin is "preselected" if the file gives clear
+evidence, and "default" if it is only what the command line would assume.
+"""
 
 import pytest
 
@@ -51,8 +56,10 @@ def build_formatted_xlsx(*number_formats, head="原值"):
             "“单位”列的内容为“万元”",
         ),
         (build_assets_csv(head="原值,单位", cells=("90,万元", "35,元")), ("rows", "preselected"), "“单位”列"),
+        # Excel's number format '0.00"万元"' only appends the unit, so the stored number is in 万元.
         (build_formatted_xlsx('0.00"万元"', '0.00"万元"'), ("万元", "preselected"), "数字格式"),
         (build_formatted_xlsx('0.00"万元"', "General"), ("rows", "preselected"), "数字格式"),
+        # These two formats move the point by four places and show a stored 350000 as 35 万元, so the number is in 元.
         (build_formatted_xlsx('0!.0,"万元"', '0\\.0000"万元"'), ("元", "preselected"), "数值单位为元"),
         (build_assets_csv("1万元以上固定资产 单位：元"), ("元", "preselected"), "单位：元"),
         (build_assets_csv("单位：元、万元", head="原值（万元）"), ("万元", "preselected"), "列名为"),
@@ -69,7 +76,7 @@ def build_formatted_xlsx(*number_formats, head="原值"):
             ("万元", "preselected"),
             "工作表名为",
         ),
-        # as version 0.2.0 read them
+        # No unit is stated, as an amount such as 5000元以上 is none. Money defaults to 元, and areas are sent back.
         (build_assets_csv(), ("元", "default"), "表中未注明单位"),
         (build_assets_csv("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表中未注明单位"),
         (build_assets_csv(cells=("1.2万", "8000")), ("元", "default"), "表中未注明单位"),
@@ -119,16 +126,24 @@ def test_large_sums_are_also_shown_in_wan_or_yi(fen, expected):
 @pytest.mark.parametrize(
     ("kind", "text", "difference"),
     [
+        # `difference` is part of the question's text, or "" if the totals agree.
+        # A subtotal (小计) may stand below or above its rows: 10 + 20 = 30, and 30 + 5 = 35 in all (合计).
         ("assets", "名称,类别,原值\n甲,房,10\n乙,房,20\n小计,,30\n丙,房,5\n小计,,5\n合计,,35", ""),
         ("assets", "名称,类别,原值\n合计,,35\n小计,,30\n甲,房,10\n乙,房,20\n小计,,5\n丙,房,5", ""),
+        # The subtotal says 31 instead of 30.
         ("assets", "名称,类别,原值\n甲,房,10\n乙,房,20\n小计,,31\n丙,房,5\n合计,,35", "为 30 元，相差 1 元"),
+        # If the column has no unit of its own, a bare total may be in any unit: 10 + 20 = 30 万元.
         ("assets", "名称,类别,原值\n甲,房,10万元\n乙,房,20万元\n合计,,30", ""),
+        # The total's label may name its unit: 10000 + 20000 元 = 3 万元.
         ("assets", "名称,类别,原值\n甲,房,10000\n乙,房,20000\n合计（万元）,,3", ""),
+        # Areas: 1 + 1 + 1 = 3 亩 agrees, but 1 + 1 is 3 亩 short of 5.
         ("assets", "名称,类别,面积（亩）\n甲,地,1\n乙,地,1\n丙,地,1\n合计,,3", ""),
         ("assets", "名称,类别,面积（亩）\n甲,地,1\n乙,地,1\n合计,,5", "平方米（3 亩）。"),
-        ("stakes", "姓名,股数\n甲,10\n乙,7.5\n合计,20", "差 2.5 股"),
+        ("stakes", "姓名,股数\n甲,10\n乙,7.5\n合计,20", "差 2.5 股"),  # 10 + 7.5 = 17.5
+        # A book with an empty number of copies counts as one: 3 + 1 = 4 agrees, but 3 + 2 is 1 short of 6.
         ("books", "书名,册数\n甲,3\n乙,\n合计,4册", ""),
         ("books", "书名,册数\n甲,3\n乙,2\n合计,6册", "差 1"),
+        # A number of people (人) may count the rows (2) or add up a column (3 + 4 = 7). The last 3 does neither.
         ("people", "姓名,门牌\n甲,3-201\n乙,3-201\n合计,1户2人", ""),
         ("people", "姓名,门牌,人口\n甲,3-201,3\n乙,3-202,4\n合计,,7人", ""),
         ("people", "姓名,门牌\n甲,3-201\n乙,3-201\n合计,3人", "为 3，名单实有 2 行"),

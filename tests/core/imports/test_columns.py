@@ -39,8 +39,11 @@ def test_template_headings_are_recognized_in_both_languages(kind: ImportType, pr
         (YEAR, "-", ""),
         (YEAR, "N/A", ""),
         (YEAR, "1944", "1944"),
+        # A required field is never emptied.
         (PEOPLE_FIELDS["name"], "无", "无"),
+        # Nor is the community, because an empty cell would put the row into the list's default community.
         (COMMUNITY, "未知", "未知"),
+        # Under step-free access, 无 ("none") is an answer.
         (STEP_FREE, "无", "无"),
     ],
 )
@@ -60,15 +63,23 @@ def test_whole_number_written_as_a_float_loses_its_decimal_point() -> None:
 @pytest.mark.parametrize(
     ("fields", "heads", "mapped"),
     [
+        # The brackets name an emergency contact (紧急联系人) and a spouse (配偶).
         (PEOPLE, "姓名,电话（紧急联系人）,出生年份(配偶)", {"name": 0}),
+        # A telephone after an emergency contact or a grid worker (网格员) is theirs, unless it says "own" (本人).
         (PEOPLE, "姓名,紧急联系人,与本人关系,联系电话", {"name": 0}),
         (PEOPLE, "姓名,联系电话,网格员,联系电话", {"name": 0, "phone": 1}),
         (PEOPLE, "姓名,配偶,本人电话", {"name": 0, "phone": 2}),
+        # The registered address (户籍) is not where the person lives.
         (PEOPLE, "姓名,地址（户籍）,现住址", {"name": 0, "door": 2}),
+        # Two rows of headings: the name and the telephone in the second stand under the emergency contact.
         (PEOPLE, "姓名,门牌,紧急联系人,\n,,姓名,电话", {"name": 0, "door": 1}),
+        # 居委会 is the community and not another person, so the columns after it are read.
         (PEOPLE, "姓名,居委会,组别,门牌号", {"name": 0, "community": 1, "building": 2, "door": 3}),
+        # These are the text of the reply (答复), the time of closing (办结) and the telephone of the handler (承办人).
         (VOICES, "内容（答复）,时间（办结）,承办人,联系电话", {}),
+        # 来电号码 is the caller's number wherever it stands.
         (VOICES, "诉求内容,承办人,来电号码", {"words": 0, "phone": 2}),
+        # Two rows of headings: the 内容 in the second stands under the handling (办理情况), not the report.
         (VOICES, "时间,来电人,办理情况,\n,,单位,内容", {"time": 0, "user": 1}),
     ],
 )

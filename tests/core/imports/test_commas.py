@@ -35,9 +35,13 @@ def test_more_cells_than_heads_are_asked_about(kind, text, whole):
 @pytest.mark.parametrize(
     ("kind", "text"),
     [
+        # The comma is inside quotation marks, or is a Chinese one in a file that uses no separator.
         ("voices", '时间,内容\n2025-11-03,"灯坏了,三天了",,\n'),
         ("voices", "内容\n灯坏了，三天了\n"),
+        # The trailing comma declares an unnamed column for 低保. That is not trusted after free text such as 内容, but
+        # it is after a door (门牌).
         ("people", "姓名,门牌,\n王秀兰,3-201,低保\n"),
+        # The extra cell belongs to 爱好, which is not imported.
         ("people", "姓名,门牌,爱好\n王秀兰,3-201,跳舞,唱歌\n"),
     ],
 )

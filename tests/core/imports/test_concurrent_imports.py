@@ -15,7 +15,14 @@ from tests.browsers import signed_in
 from tests.world import build_world
 
 ROLL = "姓名,门牌,出生年份\n" + "".join(f"居民{index:02},3-{index + 201},{1930 + index}\n" for index in range(40))
-COLUMNS = {"name": "0", "door": "1", "birth_year": "2", "whose": "GH", "key": "1"}
+CONFIRMATION_FORM = {
+    # The column that each field is read from.
+    "name": "0",
+    "door": "1",
+    "birth_year": "2",
+    "whose": "GH",  # the community of rows that name none
+    "key": "1",  # the form's token against a double submission, not a column
+}
 
 
 @pytest.mark.django_db(transaction=True)
@@ -27,7 +34,7 @@ def test_nobody_is_registered_twice() -> None:
 
     def confirm_import(browser: Client, staged_url: str) -> None:
         barrier.wait()
-        status_codes.append(browser.post(staged_url, COLUMNS).status_code)
+        status_codes.append(browser.post(staged_url, CONFIRMATION_FORM).status_code)
         connections.close_all()
 
     threads = []

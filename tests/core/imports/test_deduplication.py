@@ -159,6 +159,11 @@ def test_a_file_saved_again_without_seconds_brings_nothing_in_twice(world: World
 def test_rows_imported_by_an_earlier_version_are_recognized(
     world: World, own_number: str, new_under_other_ticket: int
 ) -> None:
+    """That version had no field for the ticket. Its `source_key` held the row's own number, or else a digest.
+
+    A long number in the key is now read as a ticket, and two different tickets are two voices. A short one such as "1"
+    is a mere row number. A voice without a ticket is recognized by its words and time, whatever ticket the row has.
+    """
     heard_at = datetime(2025, 11, 3, 9, 5, 7, tzinfo=ZONE)
     words = "\u200b灯不亮"  # that version kept the zero-width space
     words_digest = hashlib.sha256(f"王女士\n{words}".encode()).hexdigest()[:24]

@@ -71,6 +71,7 @@ def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, is_regis
 def test_residents_who_died_or_left_get_a_departure_date(world):
     import_rows("people", "姓名,门牌\n孙一,3-201\n", community=world.gh)
     text = "姓名,门牌,死亡日期\n孙一,3-201,2025-03-01\n孙二（迁出）,3-202,\n孙三,3-202,\n"
+    # A column of dates, such as 死亡日期, is asked about once for all its dates, under the value 是 ("yes").
     answers = {"state:死亡日期:是": "ended", "state:姓名:迁出": "ended"}
     departures = Person.objects.filter(name__startswith="孙").order_by("pk").values_list("name", "left_on")
 
@@ -85,7 +86,7 @@ def test_residents_who_died_or_left_get_a_departure_date(world):
     *_counts, problem = import_rows("people", text.replace("2025", "2099"), answers, community=world.gh)
     assert "2099" in problem
 
-    undo_last_import()
+    undo_last_import()  # it passes over the two imports above that wrote nothing, and undoes the one that did
     assert list(departures.all()) == [("孙一", None)]
 
 
@@ -190,6 +191,8 @@ def test_closed_and_confidential_tickets(world):
     assert outcome == Counts(new=3)
 
     voices = Voice.objects.order_by("pk")
+    # `for_unit` says whether the responsible unit may read the location. The first caller asked for confidentiality,
+    # so with the answer "secret" the location is hidden and the name and telephone are not stored.
     assert list(voices.values_list("state", "speaker_name", "speaker_phone", "for_unit")) == [
         ("answered", "", "", False),
         ("withdrawn", "禹先生", "13900005678", True),
@@ -204,4 +207,5 @@ def test_closed_and_confidential_tickets(world):
     assert outcome == Counts(same=3)
 
     undo_last_import()
+    # Undoing does not delete a voice. It keeps its number and is marked as entered by mistake.
     assert set(voices.values_list("state", flat=True)) == {"mistake"}
