@@ -1,4 +1,7 @@
-"""Two lists that both count their rows from 1: the second never overwrites the first."""
+"""Two lists that both count their rows from 1: the second never overwrites the first.
+
+The community has the buildings 3幢 and 4幢, whose codes are 3 and 4. The door 3-201 is number 201 in building 3.
+"""
 
 from typing import NamedTuple
 
@@ -39,7 +42,7 @@ def import_lines():
     return run
 
 
-@pytest.mark.parametrize("prefix", ["", "00", "A00"])
+@pytest.mark.parametrize("prefix", ["", "00", "A00"])  # the rows are numbered 1, 2 or 001, 002 or A001, A002
 def test_residents_of_a_second_form_are_other_people(import_lines, prefix):
     head = "编号,姓名,门牌"
     import_lines("people", head, f"{prefix}1,王秀兰,3-201", f"{prefix}2,李建国,3-202")
@@ -51,6 +54,8 @@ def test_residents_of_a_second_form_are_other_people(import_lines, prefix):
     repeated = import_lines("people", head, *second_rows)
     assert repeated == Outcome(new=0, changed=0, same=2)
 
+    # Row 2 has another name, so this is not the first list again. The number 1 then does not prove that 王秀兰 has
+    # moved, and her other door is asked about.
     third_form = import_lines("people", head, f"{prefix}1,王秀兰,4-301", f"{prefix}2,周大伯,4-302")
     assert "门牌不同" in third_form.problems[0]
     assert Person.objects.get(name="王秀兰").place_path == "BG/GH/3/201/"
@@ -94,6 +99,7 @@ def test_units_of_a_second_form_are_other_units(import_lines):
 
 
 def test_a_place_is_not_renamed_by_the_row_number_of_another_form(import_lines):
+    """An estate's new name must contain the old one or be part of it; a building's must not have another number."""
     head = "类别,代号,名称"
     import_lines("places", head, "小区,1,桂花苑")
 

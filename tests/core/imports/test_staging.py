@@ -33,9 +33,9 @@ def stage_list(now: datetime) -> staging.StagedUpload:
 
 @pytest.mark.django_db
 def test_unconfirmed_upload_is_deleted_after_a_day(now: datetime) -> None:
-    build()
+    build()  # the sub-district, for the periodic tick to run on
     staged = stage_list(now)
-    staging.save_upload_problems(staged.uuid, [])
+    staging.save_upload_problems(staged.uuid, [])  # a list without problems gets no ".problems" file
     run_minute_tick(now + timedelta(hours=23))
 
     assert list_upload_suffixes() == {".data", ".json"}
@@ -63,14 +63,17 @@ def test_orphaned_files_of_an_upload_are_deleted_too(now: datetime) -> None:
     assert deleted_count == 0
 
 
-def test_an_upload_being_written_is_not_swept_by_another(now: datetime) -> None:
+def test_upload_expires_by_its_recorded_time_and_not_by_the_age_of_its_file(now: datetime) -> None:
     staged = stage_list(now)
     os.utime(staged.path, (0, 0))  # dates the file to 1970
 
     deleted_count = staging.delete_expired_uploads(now=now)
 
-    assert deleted_count == 0, "an old file of a young upload is its own"
+    assert deleted_count == 0
     assert staging.find_staged_upload(UUID(staged.uuid), owner=OWNER, now=now) == staged
 
+
+def test_upload_whose_data_file_is_gone_is_not_found(now: datetime) -> None:
+    staged = stage_list(now)
     staged.path.unlink()
     assert staging.find_staged_upload(UUID(staged.uuid), owner=OWNER, now=now) is None

@@ -1,4 +1,18 @@
-"""Which words of a list are asked about, because they may say that a row has ended."""
+"""Which words of a list are asked about, because they may say that a row has ended.
+
+Cells that come down to the same word share one question, whose key is "state:<heading>:<word>". The word is found so:
+
+- In a status column (状态), a cell that is a single word stays whole: 已故. A longer one is read like a remark.
+- In a yes/no column (是否…) or a date column (迁出日期), a tick or a date becomes 是.
+- A remark (备注) about a resident keeps its clause, so that a spouse's death is not taken for the resident's. Dates,
+  fillers such as 已 and 不幸, and the destination of a move are dropped. A clause of up to three characters just before
+  it is kept as its subject: 低保户，去年不幸病逝 becomes 低保户病逝, and 已搬至女儿家 becomes 搬至.
+- Of any other remark only the status word remains: 经营不善倒闭 becomes 倒闭.
+
+The answer "skip" leaves the rows out, "keep" imports them and ignores the word, and "back" returns them to be checked.
+"back" is offered only where it is the default, as for plain words of a resident's death or moving out. Any other
+answer imports the rows as having ended in that way.
+"""
 
 import pytest
 
@@ -172,6 +186,10 @@ def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_n
 
 
 def test_a_row_is_asked_about_once():
+    """A status column (状态) goes before a date (死亡日期), and that before a remark (备注).
+
+    孙一 is asked about under 状态, so his date and remark raise nothing. 孙二's status is harmless and his date empty.
+    """
     draft = prepare_draft("people", "姓名,备注,死亡日期,状态\n孙一,去世,2025-03-01,死亡\n孙二,去世,,正常\n")
     assert list_status_questions(draft) == ["state:状态:死亡", "state:备注:去世"]
 

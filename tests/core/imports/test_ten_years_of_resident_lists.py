@@ -2,6 +2,9 @@
 
 People move, marry, die, are born, come back and have second homes; every roll is renumbered and may lack a column.
 The import's questions are answered as by a worker who knows everybody.
+
+The import matches each row to a `MatchResult`: its `person` is a record that certainly fits, its `ask` are doubtful
+candidates, and `why` is the reason for the doubt. An empty result stands for a new person.
 """
 
 from __future__ import annotations
@@ -132,8 +135,12 @@ class Town:
         people = [neighbour for neighbour in self.everybody if community in neighbour.homes]
         self.chance.shuffle(people)
 
-        # Each column has a draw of its own, so a roll may lack several; "" drops none.
-        columns = [name for name in COLUMNS if name != self.chance.choice(["", "", "门牌", "出生年份", "电话"])]
+        columns = []
+        for name in COLUMNS:
+            # Each column has a draw of its own, so a roll may lack several. The name is never drawn.
+            column_to_drop = self.chance.choice(["", "", "门牌", "出生年份", "电话"])
+            if name != column_to_drop:
+                columns.append(name)
         if columns == ["姓名"]:  # a name alone cannot tell a newcomer from the one resident who has it
             columns.append("门牌")
         if self.chance.random() < 0.7:
@@ -146,6 +153,7 @@ class Town:
         ]
         questions = self.import_rows(community, columns, people, rows)
 
+        # A reply or a further column can raise a new question. Three more imports must be enough to settle all.
         for _round in range(3):
             with_same_columns = list[Reply]()
             with_all_columns = list[Reply]()
@@ -153,11 +161,15 @@ class Town:
                 reply = "是" if self.is_same_person(neighbour, match, community) else "不是"
                 has_no_candidates = match == MatchResult()
                 needs_more_columns = match.why is MatchDoubt.SEVERAL and columns != COLUMNS
+                asks_about_candidates = bool(match.ask)
                 if has_no_candidates or needs_more_columns:
+                    # Yes or no would settle nothing, so the worker adds the missing facts instead.
                     with_all_columns.append((neighbour, ""))
-                elif match.ask:
+                elif asks_about_candidates:
+                    # The import asks "is this the same person?", and the reply is all that it needs.
                     with_same_columns.append((neighbour, reply))
                 else:
+                    # The row fits `match.person` but was refused all the same, so the worker gives all that she has.
                     with_all_columns.append((neighbour, reply))
 
             questions = self.import_replies(community, columns, with_same_columns)
@@ -177,6 +189,11 @@ class Town:
         return self.import_rows(community, columns, people, rows)
 
     def is_same_person(self, neighbour: Neighbour, match: MatchResult, community: str) -> bool:
+        """Return the worker's answer: whether the record that the import proposes is this neighbour's.
+
+        Without candidates in `match.ask`, the proposal is `match.person`. For a second home she answers no even about
+        the neighbour's own record, since the neighbour has not moved here; `check_new_record` then merges the two.
+        """
         if not match.ask:
             return match.person is not None and match.person.pk == neighbour.record
 
@@ -188,7 +205,10 @@ class Town:
     def import_rows(
         self, community: str, columns: list[str], people: list[Neighbour], rows: list[dict[str, str]]
     ) -> list[Question]:
-        """Import a list as the desk does, check the record that each row matched, and return the open questions."""
+        """Import a list as the desk does, check the record that each row matched, and return the open questions.
+
+        `people[i]` is the neighbour behind `rows[i]`, and `matches[i]` is made to be the import's result for that row.
+        """
         lines = [",".join(row[name] for name in columns) for row in rows]
         sheet = read_spreadsheet("\n".join([",".join(columns), *lines, ""]).encode())
         importer = PeopleImport(by=SYSTEM, now=self.now, community=self.get_place(community))
@@ -203,11 +223,11 @@ class Town:
         with patch.object(ResidentIndex, "match_row", match_and_record):
             plan = importer.check(sheet, guess_column_mapping(PEOPLE, sheet.head))
         importer.write(ImportJournal())
-        new_people = list(Person.objects.filter(pk__gt=last_pk).order_by("pk"))
+        new_people = list(Person.objects.filter(pk__gt=last_pk).order_by("pk"))  # in the order of their rows
         self.steps += len(rows)
 
         for problem in plan.problems:
-            if "名单中有多位" in problem.what:  # refused before `match_row` is called
+            if "名单中有多位" in problem.what:  # refused before `match_row` is called, so its result is missing
                 matches.insert(problem.line - FIRST_ROW_LINE, MatchResult())
         rejected_indexes = {problem.line - FIRST_ROW_LINE for problem in plan.problems}
 
@@ -215,6 +235,7 @@ class Town:
             if index in rejected_indexes:
                 continue
             if match.person is not None:
+                # Rows that are alike in every listed column cannot be told apart, so either one's record will do.
                 records_with_same_facts = [
                     other.record
                     for other, row in zip(people, rows, strict=True)
@@ -228,9 +249,9 @@ class Town:
         return [(people[index], matches[index]) for index in sorted(rejected_indexes)]
 
     def check_new_record(self, neighbour: Neighbour, new_person: Person, *, denied: bool) -> None:
-        """Allow a second record only for a second home, or where nothing in the list identifies the resident; merge it.
+        """Note a neighbour's first record. Check that a second one could not be avoided, and merge it into the first.
 
-        After 不是 a door alone does not identify her: a mother and a daughter may share a name and a door.
+        `denied` means that the worker answered 不是 ("not the same person").
         """
         assert new_person.name == neighbour.name
 
@@ -239,15 +260,25 @@ class Town:
             return
 
         kept_person = Person.objects.get(pk=neighbour.record)
-        taken_fields = list[str]()
-        if len(neighbour.homes) == 1:
-            filled_fields = [name for name in ("place_id", "phone") if getattr(new_person, name) != ""]
-            equal_fields = [name for name in filled_fields if getattr(kept_person, name) == getattr(new_person, name)]
-            may_be_namesake = denied and kept_person.birth_year is None and equal_fields == ["place_id"]
-            assert not equal_fields or may_be_namesake, f"{neighbour} is registered twice"
+        taken_fields = list[str]()  # what the merged record takes from the new one
+        has_second_home = len(neighbour.homes) != 1
+        if not has_second_home:
+            assert not _should_have_matched(kept_person, new_person, denied=denied), f"{neighbour} is registered twice"
             taken_fields = ["home", "phone"] if new_person.phone else ["home"]
 
         merge_people(keep=kept_person, other=new_person, taken=taken_fields, by=SYSTEM, now=self.now)
+
+
+def _should_have_matched(kept_person: Person, new_person: Person, *, denied: bool) -> bool:
+    """Return whether the import had enough to recognise a resident: the same telephone, or the same door.
+
+    A mother and a daughter may share a name and a door. So the door alone is not enough after the worker has said
+    "not the same person", if the old record has no year of birth by which to tell.
+    """
+    has_same_phone = new_person.phone != "" and new_person.phone == kept_person.phone
+    has_same_door = new_person.place_id == kept_person.place_id
+    may_be_namesake = denied and kept_person.birth_year is None
+    return has_same_phone or (has_same_door and not may_be_namesake)
 
 
 def _list_facts(row: dict[str, str], columns: list[str]) -> list[str]:

@@ -21,7 +21,11 @@ ROWS_PER_STEP = 3
 
 
 def count_row(row: int) -> None:
-    """Increment the row's counter, so that a repeated effect shows."""
+    """Increment the row's counter, so that a repeated effect shows.
+
+    The counters borrow the unrelated `Series` table, so that tests need no model of their own: `place_code` marks
+    them, `year` holds the row's number and `last` the count.
+    """
     Series.objects.get_or_create(place_code="COUNT", year=row)
     Series.objects.filter(place_code="COUNT", year=row).update(last=F("last") + 1)
 

@@ -1,4 +1,10 @@
-"""The job queue: enqueueing, claiming, leases, retry delays and giving up."""
+"""The job queue: enqueueing, claiming, leases, retry delays and giving up.
+
+The counting job adds 1 to the counter of each of its rows, by default nine, in steps of three rows. So
+`list_row_counts() == [1] * 9` says that each was counted exactly once. A step's `row=` is where the next one resumes.
+A job's `done` and `size` are its progress in rows, and `taken` is how often a worker has claimed it. A claim is a lease
+of two minutes.
+"""
 
 from __future__ import annotations
 
@@ -413,7 +419,7 @@ def test_jobs_enqueued_while_the_clock_ran_ahead_are_reset() -> None:
     assert reset_count == 2
     assert repeated_reset_count == 0
 
-    # The waiting job runs at once, the claimed one only after its new lease.
+    # The waiting job runs at once, the claimed one only after its new lease, which a reset makes five minutes long.
     waiting_job = run_next_job(clock)
     assert waiting_job is not None
     assert run_next_job(clock) is None, "a worker that lives has time to say so"

@@ -12,22 +12,27 @@ from tests.core.jobs.counting_job import enqueue_counting_job, list_row_counts, 
 
 
 def kill_workers_and_check(times: int, home: Path) -> None:
-    """Each worker is killed after an odd or an even number of lines: within a step, or just after one."""
+    """Kill `times` workers one after another, then let a last one finish the job.
+
+    A worker prints one line within each step of three rows, and one after it. It is killed once it has printed one to
+    four lines: within a step after an odd number, and just after a step after an even one.
+    """
     register_counting_job()
-    rows = 6 * times
+    rows = 6 * times  # a worker is killed by the end of its second step, so rows are left for each
     job = enqueue_counting_job(rows)
     kill_count = 0
-    with start_nursery("core.jobs.counting_job", "child", home) as cradle:
+    # The nursery is a process that forks a worker on request, which calls `counting_job.child` with the given text.
+    with start_nursery("core.jobs.counting_job", "child", home) as nursery:
         for index in range(times):
             hours_ahead = str(index + 1)  # so that the lease of the worker before has expired
-            output_lines = cradle.killed_after(hours_ahead, lines=1 + index % 4)
+            output_lines = nursery.killed_after(hours_ahead, lines=1 + index % 4)
             if output_lines:
                 kill_count += 1
             job.refresh_from_db()
             assert job.state == State.RUNNING, "the killed worker's job is still under its lease"
 
         # The last worker is left to finish.
-        list(cradle.child(str(times + 1)))
+        list(nursery.child(str(times + 1)))
 
     job.refresh_from_db()
 

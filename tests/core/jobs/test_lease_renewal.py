@@ -85,8 +85,9 @@ def test_whoever_lost_the_lease_meanwhile_has_no_effect() -> None:
 def test_after_a_kill_another_takes_it_within_minutes(tmp_path: Path) -> None:
     register_counting_job()
     job = enqueue_counting_job()
-    with start_nursery("core.jobs.test_lease_renewal", "reckon_for_long", tmp_path) as cradle:
-        printed_lines = cradle.killed_after("", lines=1)
+    # The nursery forks a process that calls `reckon_for_long("")`, and kills it once it has printed a line.
+    with start_nursery("core.jobs.test_lease_renewal", "reckon_for_long", tmp_path) as nursery:
+        printed_lines = nursery.killed_after(word="", lines=1)
         assert printed_lines == ["reckoning"]
 
     assert not list_claimable_jobs(timezone.now()).exists()
@@ -94,7 +95,9 @@ def test_after_a_kill_another_takes_it_within_minutes(tmp_path: Path) -> None:
     register_counting_job(lambda work: count_row(0))
     finished_job = run_next_job(lambda: timezone.now() + SOON)
     assert finished_job is not None
-    assert (finished_job.pk, finished_job.state, finished_job.taken, finished_job.lost) == (job.pk, State.DONE, 2, 1)
+    assert (finished_job.pk, finished_job.state) == (job.pk, State.DONE)
+    assert finished_job.taken == 2  # it was claimed twice
+    assert finished_job.lost == 1  # one of its workers vanished
     assert list_row_counts() == [1]
 
 

@@ -1,4 +1,12 @@
-"""Who may call each action of meetings."""
+"""Who may call each action of meetings.
+
+`who_may` gives each action a rule. In a rule, a word with a dot is a permission, and any other name is a party: a
+person whom the test has added with `s.party`. A party whom a rule does not name must be refused that action.
+
+`s.do(action, by=...)` is the assertion. It first tries the call as every party, and as staff who just lack the
+permission, checks each outcome against the rule and rolls it back. Then it makes the call for real as `by`. An action
+that is called directly, with `**s.system`, only sets the scene.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +20,8 @@ from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
 
 CALLER = "meeting.call"
+# Another test requires every action to have a rule or to be listed here. A `Step` checks no permission itself, and
+# names a caller that does.
 UNCHECKED = {actions.request_meeting: Step(actions.cancel_meeting)}
 
 
@@ -41,7 +51,7 @@ def test_who_may_prepare_a_meeting(s: Scene) -> None:
     meeting = open_meeting(procedure="council", convenor=s.world.committee)
     do = partial(s.do, number=meeting.thread.number, by=s.secretary)
     s.party("invited unit", s.world.unit)
-    s.party("member", s.world.wang)
+    s.party("member", s.world.wang)  # being on the roll must allow her none of these actions
 
     do(actions.add_agenda_item, title="北门装道闸")
     actions.add_agenda_item(number=meeting.thread.number, title="路灯", **s.system)
@@ -110,7 +120,7 @@ def test_who_may_hold_a_meeting(s: Scene) -> None:
     head = appoint_to_office(
         group=s.world.committee, title="主任", holder_name="俞主任", starts_on=date(2024, 1, 1), **s.system
     )
-    s.party("attendee", s.world.wang)
+    s.party("attendee", s.world.wang)  # attending must allow her none of these actions
 
     s.wait(days=9)
     do = partial(s.do, number=talk.thread.number, by=s.secretary)
@@ -153,4 +163,5 @@ def test_who_may_enlist_branch_members(s: Scene) -> None:
     meeting = actions.create_meeting(
         procedure="party_council", title="议事会", place=s.world.gh, convenor=branch, **s.system
     )
+    # `succeeded=len`: a call counts as accepted only if it returns somebody whom it enlisted.
     s.do(invitations.enlist_branch_members, number=meeting.thread.number, succeeded=len, by=s.secretary)
