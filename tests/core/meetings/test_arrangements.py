@@ -1,4 +1,8 @@
-"""A meeting whose room is closed, and an invitation that is answered too late."""
+"""A meeting whose room is closed, and an invitation that is answered too late.
+
+`at_day_hour(9, 14)` is 14:00 nine days from today. That is when the `meeting` starts, and it has the default length of
+two hours. A room is closed by giving its `Facility` an `ends_on`, and reopened by clearing that.
+"""
 
 from __future__ import annotations
 
@@ -64,11 +68,8 @@ def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_close
     actions.invite_to_meeting(unit=world.property, **meeting_args)
     deliver_all_notifications(at_day_hour(0, 11))
 
-    for day, ends_on, words in [
-        (1, at_day_hour(0, 12).date(), "“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"),
-        (2, None, "活动室已恢复使用，“停车”在原地点照常召开。"),
-    ]:
-        Facility.objects.update(ends_on=ends_on)
+    def check_and_assert_both_are_called_once(day, words):
+        # The check runs periodically, and a second run must not repeat the message.
         for _tick in range(2):
             arrangement_checks.check_arrangements(now=at_day_hour(day, 9))
         assert read_call_list(world.worker, at_day_hour(day, 9)) == [("匿名", words), (world.property.name, words)]
@@ -76,11 +77,19 @@ def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_close
         assert list(pending.values_list("person", "way")) == [(None, "call"), (None, "call")]
         deliver_all_notifications(at_day_hour(day, 10))
 
+    Facility.objects.update(ends_on=at_day_hour(0, 12).date())
+    check_and_assert_both_are_called_once(day=1, words="“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。")
+
+    Facility.objects.update(ends_on=None)
+    check_and_assert_both_are_called_once(day=2, words="活动室已恢复使用，“停车”在原地点照常召开。")
+
 
 def test_attendees_are_told_when_the_rooms_hours_change(world, meeting):
     following.follow_thread(
         thread=meeting.thread, person=world.wang, by=world.worker, now=at_day_hour(0, 10), comes=True
     )
+    # A warning is sent only if the meeting was within the hours when it was called, and no longer is. Editing a room
+    # keeps its old hours in a `FormerHours` row. Here it had none, which counts as open, and now it closes at noon.
     FormerHours.objects.create(facility=Facility.objects.get(), hours="", replaced_at=at_day_hour(0, 12))
     Facility.objects.update(hours="08:00-12:00")
     arrangement_checks.check_arrangements(now=at_day_hour(1, 9))

@@ -1,4 +1,8 @@
-"""A whole sign-in sheet as one action, and several actions under one lock."""
+"""A whole sign-in sheet as one action, and several actions under one lock.
+
+`call_council` calls a meeting at `NOW` for four days later, and `at_minute(10)` is ten minutes after its start.
+Signing in opens three hours before the start.
+"""
 
 from __future__ import annotations
 
@@ -48,13 +52,13 @@ def test_sheet_lines_see_earlier_lines_and_are_refused_individually():
     hall = call_council(members=2)
     first_person, second_person = hall.people
     lines = [
-        SignInLine(person=first_person, at=at_minute(0), went=at_minute(10)),
-        SignInLine(person=first_person, at=at_minute(20)),
-        SignInLine(person=first_person, at=at_minute(21)),
-        SignInLine(listed=uuid4()),
-        SignInLine(name="周老师", capacity="guest"),
-        SignInLine(name="周老师", unit=hall.town.committee),
-        SignInLine(person=second_person, at=at_minute(5), went=at_minute(4)),
+        SignInLine(person=first_person, at=at_minute(0), went=at_minute(10)),  # arrival
+        SignInLine(person=first_person, at=at_minute(20)),  # return_seat
+        SignInLine(person=first_person, at=at_minute(21)),  # repeated
+        SignInLine(listed=uuid4()),  # unlisted
+        SignInLine(name="周老师", capacity="guest"),  # guest
+        SignInLine(name="周老师", unit=hall.town.committee),  # namesake
+        SignInLine(person=second_person, at=at_minute(5), went=at_minute(4)),  # too_early: leaves before arriving
     ]
     arrival, return_seat, repeated, unlisted, guest, namesake, too_early = hall.run_action(
         actions.record_sign_in_sheet, at_minute(30), lines=lines
@@ -71,15 +75,15 @@ def test_sheet_lines_see_earlier_lines_and_are_refused_individually():
     assert seat_state.away == ((at_minute(10), at_minute(20)),)
     assert list(Attendance.objects.order_by("pk").values_list("person", flat=True)) == [
         first_person.pk,
-        None,
-        second_person.pk,
+        None,  # the guest
+        second_person.pk,  # only her departure was refused, so her arrival stands
     ]
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_refused_line_can_be_resent_and_a_stored_one_is_idempotent():
     hall = call_council(members=1)
-    lines = [SignInLine(person=hall.people[0], act=uuid4())]
+    lines = [SignInLine(person=hall.people[0], act=uuid4())]  # `act` is the token by which a resent line is recognised
 
     [refusal] = hall.run_action(actions.record_sign_in_sheet, NOW, lines=lines)
     assert "尚未到签到时间" in str(refusal)

@@ -45,6 +45,7 @@ def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
 
 
 def test_a_hearing_says_how_many_affected_are_missing():
+    """At least a third of the representatives must be affected by the decision, and of 16 that rounds up to 6."""
     lines = {str(index): RollLineState("representative", affected=index < 5) for index in range(16)}
     (finding,) = list_meeting_action_violations(
         SHIPPED["major_hearing"], build_meeting_state(roll=lines), "notice", START - timedelta(days=15)
@@ -56,13 +57,15 @@ def test_a_hearing_says_how_many_affected_are_missing():
 @pytest.mark.parametrize(
     ("code", "accepted", "refused"),
     [
-        ("owners", {"area": 1, "part": "BG/GH/3/"}, {"area": 0}),
-        ("village_group", {"part": "BG/GH/3/"}, {"part": ""}),
-        ("mediation", {"consented": True}, {"consented": False}),
-        ("council", {}, {"urgent": "围墙要倒"}),
+        # `area` is the floor area of all owners, and `part` the path of the group, compound or building that meets.
+        pytest.param("owners", {"area": 1, "part": "BG/GH/3/"}, {"area": 0}, id="owners-need-their-area"),
+        pytest.param("village_group", {"part": "BG/GH/3/"}, {"part": ""}, id="a-group-must-be-named"),
+        pytest.param("mediation", {"consented": True}, {"consented": False}, id="mediation-needs-consent"),
+        # `urgent` is the reason for calling a meeting at short notice.
+        pytest.param("council", {}, {"urgent": "围墙要倒"}, id="a-council-allows-no-short-notice"),
     ],
 )
-def test_announcement_needs_the_facts_that_its_procedure_requires(code, accepted, refused):
+def test_announcement_has_the_facts_that_its_procedure_requires_and_none_that_it_forbids(code, accepted, refused):
     valid_meeting = build_meeting_state(**accepted)
     invalid_meeting = replace(valid_meeting, **refused)
 

@@ -94,17 +94,21 @@ def test_speaker_invited_through_a_mistyped_number_is_uninvited(*, heard: bool) 
     number = actions.create_meeting(kind="talk", title="说说", place=world.gh, by=world.clerk, now=NOON).thread.number
     actions.add_agenda_item(number=number, title="停车", about=voice_number, **by_and_now)
     actions.call_meeting(number=number, starts_at=later(days=9), room="二楼", **by_and_now)
-    pending_texts = Notification.objects.filter(about=number, done_at=None).values_list("text", flat=True)
     if heard:
         notifications.record_contact_attempt(numbers=[voice_number], reached=True, **by_and_now)
 
-    actions.correct_agenda_item(number=number, order=1, title="停车", **by_and_now)
+    def list_pending_texts() -> list[str]:
+        pending = Notification.objects.filter(about=number, done_at=None).order_by("pk")
+        return list(pending.values_list("text", flat=True))
+
+    # An empty `about` takes the voice's number off the item, and with it the reason for inviting the speaker.
+    actions.correct_agenda_item(number=number, order=1, title="停车", about="", **by_and_now)
 
     if heard:
-        (text,) = pending_texts.all()
+        (text,) = list_pending_texts()
         assert "无需到会" in text
     else:
-        assert not pending_texts.exists()
+        assert list_pending_texts() == []
 
     actions.correct_agenda_item(number=number, order=1, title="停车", about=voice_number, **by_and_now)
-    assert "请您参加" in pending_texts.order_by("pk").last()
+    assert "请您参加" in list_pending_texts()[-1]

@@ -191,6 +191,8 @@ def test_offline_sign_ins_are_accepted_until_the_minutes_are_posted():
 
 def test_household_assembly_counts_one_per_door_and_allows_no_proxy():
     hall = call_council(members=2, procedure="household_assembly", posted=False)
+    # `call_council` puts people on the roll as "member", a capacity that has no vote in this assembly. Without a roll,
+    # residents may vote, and the number entitled has to be given when the meeting is called.
     for _member in hall.people:
         hall.run_action(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
     hall.run_action(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
@@ -355,6 +357,7 @@ def test_personal_data_is_erased_on_request_and_names_after_retention():
 def test_shipped_procedures_are_in_force_with_their_sources():
     procedures_by_code = {procedure.code: procedure for procedure in queries.list_procedures_in_force(NOW.date())}
 
+    # A leading "?" marks a source that was not checked against the official text.
     assert procedures_by_code["council"].source("quorum").startswith("?")
     assert procedures_by_code["council"].source("majority") == "local"
 

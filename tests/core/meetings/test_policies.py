@@ -1,4 +1,13 @@
-"""Who sees meetings, who came to them and who was asked."""
+"""Who sees meetings, who came to them and who was asked.
+
+`access_table` turns a function that returns named rows into a test of the table above it. A heading asks questions:
+`visible` whether a row is shown for each of these purposes, `may` whether each of these verbs is allowed on it, and
+`check` whether the function of that name accepts it. Each line below a heading names a returned row and then the roles
+that get a yes; "any" and "any other" stand for the rows that have no line of their own. Every other role of
+`tests.access.town` must get a no.
+
+The verb "keep" means to manage a meeting. The "secretary" heads the community, and "office" is the sub-district office.
+"""
 
 from mulin.core.groups.models import Office
 from mulin.core.meetings.models import Attendance, Invitation, Listed, Meeting, Objection

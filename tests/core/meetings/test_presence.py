@@ -1,3 +1,9 @@
+"""Who is present at a meeting, who may vote, and when the quorum is lost.
+
+`build_meeting_state` gives a meeting of 21 entitled members that opened at `START`, 19:00. Its `present` seats have
+the keys "s0", "s1" and so on. The quorum of `COUNCIL` is two thirds, which is 14 of 21.
+"""
+
 from dataclasses import replace
 
 from mulin.core.meetings.rules import (
@@ -125,6 +131,7 @@ def test_missing_quorum_dates_from_the_opening_or_else_the_called_time():
 
 
 def test_only_somebody_who_signs_in_by_her_office_counts_by_her_line_on_the_list():
+    """An office holder who is on the roll votes in the capacity of her line there, even if her seat says "guest"."""
     attendees = {
         "head": Seat("guest", office="office", came_at=START, listed="r1"),
         "other": Seat("guest", office="", came_at=START, listed="r2"),
@@ -132,9 +139,12 @@ def test_only_somebody_who_signs_in_by_her_office_counts_by_her_line_on_the_list
     roll = {"r1": RollLineState("member"), "r2": RollLineState("member")}
     state = build_meeting_state(present=0, seats=attendees, roll=roll)
 
-    assert list_attendees_who_may_vote(replace(COUNCIL, edition=1), state, START) == ("head",)
-    # Meetings of the first edition are still counted as they were.
-    assert list_attendees_who_may_vote(COUNCIL, state, START) == ()
+    procedure_with_that_rule = replace(COUNCIL, edition=1)
+    assert list_attendees_who_may_vote(procedure_with_that_rule, state, START) == ("head",)
+
+    # A procedure of edition 0 is older than that rule, and its meetings are still counted as they were.
+    older_procedure = replace(COUNCIL, edition=0)
+    assert list_attendees_who_may_vote(older_procedure, state, START) == ()
 
 
 def test_without_a_quorum_any_number_is_enough():

@@ -46,10 +46,10 @@ class AttendanceModel:
         if act in {"in", "proxy"}:
             if person in self.signed_in:
                 return False
+            proxy_is_represented_herself = proxy in self.proxy_by_person
+            proxy_represents_somebody = proxy in self.proxy_by_person.values()  # `PROCEDURE` allows one each
             proxy_is_free = (
-                proxy in self.signed_in
-                and proxy not in self.proxy_by_person
-                and proxy not in self.proxy_by_person.values()
+                proxy in self.signed_in and not proxy_is_represented_herself and not proxy_represents_somebody
             )
             return act == "in" or (proxy_is_free and proxy != person)
 

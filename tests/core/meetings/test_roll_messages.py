@@ -1,4 +1,8 @@
-"""Notifications to the people on a meeting's roll, including guests and those who are taken off it."""
+"""Notifications to the people on a meeting's roll, including guests and those who are taken off it.
+
+`world.wang` is 王桂芳, who lives at 3-201 and has a telephone. A worker's call list has everybody who is still to be
+called or visited. Whoever has neither a telephone nor a door is also an "unreachable" task, one for each person.
+"""
 
 from __future__ import annotations
 
@@ -50,6 +54,7 @@ def enlist(meeting_args, *people):
 def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, meeting_args):
     worker = signed_in("gh-colleague", "secretary", world.gh)
     roll_url = f"/desk/meetings/{meeting_args['number']}/roll/"
+    # 不在册 after a name says that the person is not the registered resident of that name.
     form_data = {"names": "马兰 138 0000 1234 不在册\n王桂芳 不在册\n王桂芳 3-201", "capacity": "resident"}
 
     first_response = worker.post(roll_url, form_data)
@@ -57,6 +62,7 @@ def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, meeti
     respelled_response = worker.post(roll_url, form_data | {"names": "马兰（不在册） 13800001234"})
 
     assert first_response.status_code == 302
+    # The later posts are refused, because everybody in them is on the roll already.
     assert repeated_response.status_code == 422
     assert respelled_response.status_code == 422
 
@@ -70,6 +76,7 @@ def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, meeti
     actions.call_meeting(starts_at=at_day_hour(9, 14), room="食堂", **meeting_args)
     delivered_texts = deliver_pending_notifications(guest, at_day_hour(0, 11))
     assert "在食堂召开" in delivered_texts[0]
+    # The task is for the unregistered 王桂芳, who has no telephone.
     assert len(tasks.list_open_tasks(world.worker, now=at_day_hour(0, 11), only="notifications.unreachable")) == 1
     assert list(checks.run_integrity_checks()) == []
 
@@ -131,6 +138,7 @@ def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, meeting_a
     actions.call_meeting(starts_at=at_day_hour(9, 14), room="食堂", **meeting_args)
     words_by_name = dict(read_call_list(world.worker, at_day_hour(0, 10)))
     assert "在食堂召开" in words_by_name["马兰"]
+    # Both are on the call list now, but only 马兰, a bare name, is unreachable.
     assert len(tasks.list_open_tasks(world.worker, now=at_day_hour(0, 10), only="notifications.unreachable")) == 1
 
     actions.cancel_meeting(reason="停电", **meeting_args)

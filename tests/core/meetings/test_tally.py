@@ -118,21 +118,26 @@ def compute_owners_verdict(*counts, code="owners"):
 @pytest.mark.parametrize(
     ("code", "votes", "area", "area_yes", "ok"),
     [
-        ("owners", {"yes": 5, "no": 3}, 600_00, 300_01, True),
-        ("owners", {"yes": 5, "no": 3}, 600_00, 300_00, False),
-        ("owners", {"yes": 4, "no": 4}, 600_00, 500_00, False),
-        ("owners", {"yes": 5, "no": 2}, 600_00, 500_00, False),
-        ("owners", {"yes": 5, "no": 3}, 599_99, 500_00, False),
-        ("owners", {"yes": 5, "no": 2, "abstain": 1}, 600_00, 300_01, True),
-        ("owners", {"yes": 12}, 900_00, 900_00, True),
-        ("owners", {"yes": 0, "no": 12}, 900_00, 0, False),
-        ("owners", {"yes": 1}, 1, 1, False),
-        ("owners_major", {"yes": 6, "no": 2}, 600_00, 450_00, True),
-        ("owners_major", {"yes": 6, "no": 2}, 600_00, 449_99, False),
-        ("owners_major", {"yes": 5, "no": 3}, 600_00, 500_00, False),
+        pytest.param("owners", {"yes": 5, "no": 3}, 600_00, 300_01, True, id="every-threshold-just-met"),
+        pytest.param("owners", {"yes": 5, "no": 3}, 600_00, 300_00, False, id="only-half-the-area-in-favour"),
+        pytest.param("owners", {"yes": 4, "no": 4}, 600_00, 500_00, False, id="only-half-the-heads-in-favour"),
+        pytest.param("owners", {"yes": 5, "no": 2}, 600_00, 500_00, False, id="too-few-heads-take-part"),
+        pytest.param("owners", {"yes": 5, "no": 3}, 599_99, 500_00, False, id="too-little-area-takes-part"),
+        pytest.param("owners", {"yes": 5, "no": 2, "abstain": 1}, 600_00, 300_01, True, id="abstaining-is-taking-part"),
+        pytest.param("owners", {"yes": 12}, 900_00, 900_00, True, id="all-in-favour"),
+        pytest.param("owners", {"yes": 0, "no": 12}, 900_00, 0, False, id="all-against"),
+        pytest.param("owners", {"yes": 1}, 1, 1, False, id="a-single-voter"),
+        pytest.param("owners_major", {"yes": 6, "no": 2}, 600_00, 450_00, True, id="major-three-quarters-exactly"),
+        pytest.param("owners_major", {"yes": 6, "no": 2}, 600_00, 449_99, False, id="major-too-little-area-in-favour"),
+        pytest.param("owners_major", {"yes": 5, "no": 3}, 600_00, 500_00, False, id="major-too-few-heads-in-favour"),
     ],
 )
 def test_owners_need_two_thirds_taking_part_and_the_majority_by_head_and_by_area(code, votes, area, area_yes, ok):
+    """Two thirds must take part, which is 8 of the 12 owners and 600 of the 900 square metres (`area`).
+
+    Of those, more than half must be in favour, both by head and by area (`area_yes`). For "owners_major" it is at least
+    three quarters.
+    """
     hands = count_hands(**votes, area=area, area_yes=area_yes)
 
     verdict = compute_owners_verdict(hands, code=code)
