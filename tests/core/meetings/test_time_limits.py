@@ -1,4 +1,11 @@
-"""The earliest and latest times that each step of a meeting accepts. The meeting begins at 19:00 local time."""
+"""The earliest and latest times that each step of a meeting accepts.
+
+The meeting is called for `START`, 19:00 local time (UTC+8) on 24 November 2026. Its procedure, `COUNCIL`, needs three
+days' notice and a quorum of 14 of the 21 members.
+
+`build_meeting_state()` is that meeting, open since `START`. Its notice was posted in time, on 21 November. It has one
+agenda item, numbered 1, and 14 people are signed in, in the seats "s0" to "s13".
+"""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
@@ -27,8 +34,8 @@ from tests.core.meetings.procedures import COUNCIL, START, build_meeting_state, 
 
 SECOND = timedelta(seconds=1)
 YEAR = timedelta(days=366)
-NOTICED = build_meeting_state(phase=MeetingPhase.NOTICED, opened_at=None)
-CALLED = replace(NOTICED, seats={}, notices=())
+NOTICED = build_meeting_state(phase=MeetingPhase.NOTICED, opened_at=None)  # its notice is posted, but it is not open
+CALLED = replace(NOTICED, seats={}, notices=())  # only its time is set: there is no notice, and nobody has signed in
 HELD = build_meeting_state(phase=MeetingPhase.HELD, closed_at=minutes_after_start(60))
 AFTER_MIDNIGHT = datetime(2026, 11, 23, 16, 0, tzinfo=UTC)  # the first moment of 24 November in local time
 
@@ -130,6 +137,7 @@ def test_a_notice_hung_within_the_last_year_and_not_in_the_future():
 
 
 def test_the_first_notice_counts_for_the_opening_and_one_in_time_announces_added_items():
+    # Item 2 is added after the first notice, so it needs another. The last day for that is 24 - 3 = 21 November.
     state_with_item = apply_entry(NOTICED, "item_added", order=2, title="停车", about="")
     late_state = apply_notice(state_with_item, parse_local_time("11-22T00:00"))
     timely_state = apply_notice(state_with_item, parse_local_time("11-21T23:59"))
@@ -137,7 +145,11 @@ def test_the_first_notice_counts_for_the_opening_and_one_in_time_announces_added
     assert state_with_item.items[2].unannounced is True
     assert late_state.items[2].unannounced is True
     assert timely_state.items[2].unannounced is False
+    # The first notice, which `NOTICED` already has, was in time. The late second one does not stop the opening.
     assert list_violation_codes(COUNCIL, late_state, "open") == []
+
+
+def test_a_procedure_without_a_notice_period_opens_without_any_notice():
     assert list_violation_codes(replace(COUNCIL, notice_days=0), replace(NOTICED, notices=()), "open") == []
 
 
@@ -175,9 +187,17 @@ def test_material_that_is_added_to_counts_from_the_later_day():
 
 
 def test_the_party_organisation_discussed_it_today_at_the_latest():
+    """An important item must first be discussed by the Party organisation, and `party_on` is the day on which it was.
+
+    The subject "everybody" marks an item that concerns all residents. `mandate` is the assembly's authorisation for
+    representatives to decide it, which holds until `mandate_until`.
+    """
+
     def classify(party_on):
         facts = {"subject": "everybody", "party_record": "", "mandate": "M", "mandate_until": date(2027, 1, 1)}
-        return apply_entry(CALLED, "item_classified", AFTER_MIDNIGHT, order=1, party_on=party_on, **facts).items[1]
+        # The entry is written on 24 November, so that is "today".
+        state = apply_entry(CALLED, "item_classified", written=AFTER_MIDNIGHT, order=1, party_on=party_on, **facts)
+        return state.items[1]
 
     item = classify(date(2026, 11, 24))
     assert (item.party_on, item.mandate_until) == (date(2026, 11, 24), date(2027, 1, 1))
@@ -226,10 +246,17 @@ def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end
 
 
 def test_a_meeting_sits_from_its_opening_to_its_end():
-    moments = (START - SECOND, START, minutes_after_start(60), minutes_after_start(60) + SECOND)
+    still_open = build_meeting_state()
+    assert is_meeting_in_session(still_open, START - SECOND) is False
+    assert is_meeting_in_session(still_open, START) is True
+    assert is_meeting_in_session(still_open, minutes_after_start(60)) is True
+    assert is_meeting_in_session(still_open, minutes_after_start(60) + SECOND) is True
 
-    assert [is_meeting_in_session(build_meeting_state(), at) for at in moments] == [False, True, True, True]
-    assert [is_meeting_in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
+    # `HELD` was closed after 60 minutes. A finished sitting counts only with `late`, for events recorded afterwards.
+    assert is_meeting_in_session(HELD, START - SECOND, late=True) is False
+    assert is_meeting_in_session(HELD, START, late=True) is True
+    assert is_meeting_in_session(HELD, minutes_after_start(60), late=True) is True
+    assert is_meeting_in_session(HELD, minutes_after_start(60) + SECOND, late=True) is False
     assert is_meeting_in_session(HELD, START) is False
     assert is_meeting_in_session(NOTICED, START) is False
 
@@ -328,6 +355,7 @@ def test_nobody_of_a_broken_sitting_counts_in_the_next():
     assert (seat_at_break.sitting, seat_at_break.left_at) == (1, break_at)
     assert (seat_after_break.sitting, seat_after_break.left_at) == (2, None)
 
+    # Breaking off signed everybody out at minute 40. That can be corrected to an earlier time, but not recorded again.
     signed_out_state = apply_entry(recalled_state, "signed_out", written, seat="s0", left_at=minutes_after_start(39))
     assert signed_out_state.seats["s0"].left_at == minutes_after_start(39)
     with pytest.raises(Refusal, match="已签退"):
@@ -399,10 +427,11 @@ def test_deadlines_are_counted_from_the_local_date():
 @pytest.mark.parametrize(
     ("facts", "day_of_november"),
     [
-        ({}, 21),
-        ({"urgent": "围墙要倒"}, 24),
+        ({}, 21),  # the notice is due 3 days before the 24th
+        ({"urgent": "围墙要倒"}, 24),  # an urgent meeting has no notice period
         ({"material_by": date(2026, 11, 22)}, 21),
         ({"material_by": date(2026, 11, 14)}, 14),
+        # Late material only prevents a vote, so an item that merely informs the meeting sets no deadline for it.
         ({"material_by": date(2026, 11, 14), "items": {1: AgendaItemState("通报", purpose="inform")}}, 21),
     ],
 )

@@ -1,3 +1,10 @@
+"""What a meeting's procedure requires before each act, such as posting the notice, opening or voting.
+
+The meeting is called for `START`, 19:00 local time (11:00 UTC) on 24 November 2026. Its procedure, `COUNCIL`, needs
+three days' notice and a quorum of 14 of the 21 members. `build_meeting_state()` is that meeting, open since `START`,
+with a timely notice, one agenda item numbered 1, and 14 people signed in, in the seats "s0" to "s13".
+"""
+
 from dataclasses import replace
 from datetime import date, timedelta
 
@@ -49,8 +56,10 @@ def test_notice_must_be_posted_the_required_days_ahead(days, days_short):
 
 
 def test_notice_days_are_counted_in_local_time():
-    posted_at = START.replace(hour=23) - timedelta(days=4)  # 7:00 of the next day in local time
+    # 23:00 UTC on the 20th is 7:00 on the 21st in local time, the last day for the notice.
+    posted_at = START.replace(hour=23) - timedelta(days=4)
     assert list_violation_codes(COUNCIL, NOTICED, "notice", posted_at) == []
+    # A day later it is still the 21st in UTC, but already the 22nd in local time.
     assert list_violation_codes(COUNCIL, NOTICED, "notice", posted_at + timedelta(days=1)) == ["notice"]
 
 
@@ -60,6 +69,7 @@ def test_opening_requires_a_timely_notice():
 
     late_state = replace(NOTICED, notices=(PostedNotice(START - timedelta(days=1), "东门"),))
     violations = list_meeting_action_violations(COUNCIL, late_state, "open", START)
+    # A notice posted on the 23rd allows a meeting 3 days later, on the 26th.
     assert "通知期还差 2 天：须提前 3 天通知，最早可于 11月26日 召开。" in violations[0].words
 
 
@@ -203,13 +213,18 @@ def test_a_meeting_that_is_over_is_not_closed_again_and_a_talk_posts_no_resoluti
 @pytest.mark.parametrize(
     ("powers", "act", "expected_codes"),
     [
+        # The assembly of all villagers.
         ("all", "resolve", []),
+        # Their representatives, to whom a village's charter cannot be delegated.
         ("delegated", "resolve", ["powers"]),
+        # A Party meeting, whose vote is only a proposal to the meeting that decides.
         ("advises", "vote", []),
         ("advises", "resolve", ["powers"]),
     ],
 )
 def test_only_the_assembly_decides_a_village_charter_but_the_party_may_vote_on_it(powers, act, expected_codes):
+    # The other conditions are met: the Party organisation discussed the item on `party_on`, and the representatives'
+    # mandate from the assembly runs until `mandate_until`.
     item = AgendaItemState("章程", subject="charter", party_on=date(2026, 11, 1), mandate_until=date(2027, 1, 1))
     procedure = replace(COUNCIL, powers=powers, held_in="village")
     state = build_meeting_state(items={1: item})

@@ -1,4 +1,9 @@
-"""Who may call each action of notifications."""
+"""Who may call each action of notifications.
+
+The assertions are made by `who_may`, whose table gives each action a rule. `s.do(action, by=viewer)` first tries the
+call as other people and rolls it back, and then makes it for real as `by`. The test fails if anybody is accepted or
+refused against the rule. In a rule, a word with a dot is a permission, and any other is a person named by `s.party`.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +18,8 @@ from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
 
 EDITOR_OR_HERSELF = "people.edit or herself"
+# `tests/actions/test_every_action_has_a_line.py` reads this. It lists the actions that check no permission themselves.
+# Each `Step` names an action that checks before calling it, and `through` the module that makes the call, if another.
 UNCHECKED = {
     actions.close_pending_notifications: Step(emergency.review_emergency_access),
     appointments.announce_date_changes: Step(visits.plan_visit, through=notices),
@@ -38,6 +45,7 @@ def test_who_may_manage_a_persons_notifications(s: Scene) -> None:
     private_notices.queue_personal_notes([private_notices.PersonalNote(wang, "JY-1", "书到了")], now=s.now)
 
     do(actions.record_contact_attempt, numbers=[Notification.objects.get().number], reached=True)
+    # `said` holds the ids of the notifications that her page showed. The permission is checked even if there are none.
     s.do(actions.mark_notifications_read, person=wang, said="", by=own_viewer)
     do(actions.set_notification_preference, person=wang, way=Channel.VISIT, address="", pace="once")
     with patch.object(backends, "list_available_channels", return_value=Channel.choices):

@@ -1,4 +1,7 @@
-"""A message about a changed date is worded from what the person was last told and what holds now."""
+"""A message about a changed date is worded from what the person was last told and what holds now.
+
+`at(15, day=10)` is 15:00 on 10 March 2026. Without `day` it is on 2 March, which is "today" in these tests.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +40,7 @@ def world(db: None) -> World:
 
 
 class Course:
-    """Lessons at three on these days of March, for which 王桂芳 has signed up."""
+    """Lessons from 15:00 to 16:00 at 东门 on these days of March, for which 王桂芳 has signed up."""
 
     def __init__(self, world: World, *days: int, **overrides: Any) -> None:
         self.world = world
@@ -59,7 +62,7 @@ class Course:
         return {"number": self.number, "by": self.world.worker, "now": self.now}
 
     def move(self, starts: int, ends: int, spot: str = "东门", order: int = 1, day: int = 10) -> None:
-        """Move the lesson of that `order` to these hours of that day of March."""
+        """Move the lesson of that `order` to these hours of that day of March; a cancelled one is reinstated."""
         dates.reschedule_activity_occasion(
             order=order,
             to=OccasionPlan(at(starts, day=day), at(ends, day=day), spot=spot),
@@ -122,8 +125,8 @@ def test_restored_date_is_announced_only_if_the_change_was_told(world: World) ->
 def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None:
     course = Course(world, 10, 11, 12)
     course.move(starts=9, ends=10, order=2, day=11)
-    dates.move_or_cancel_activity_day(day=None, why="停电", **course.next_arguments())
-    course.move(starts=15, ends=16)
+    dates.move_or_cancel_activity_day(day=None, why="停电", **course.next_arguments())  # no day cancels all lessons
+    course.move(starts=15, ends=16, order=1, day=10)  # reinstates the first at its original time
 
     assert course.hear() == "“剪纸”：3月11日（星期三）下午3点、3月12日（星期四）下午3点的2场已取消，请勿前往。停电。"
 
@@ -197,6 +200,7 @@ def test_urgent_change_skips_the_digest_and_a_dead_gateway(world: World, gateway
     course.move(starts=9, ends=10, day=3)
     run_delivery(at(16))
 
+    # The lesson is tomorrow and the text has failed, so a worker must tell her today, on the 2nd.
     first_task = next(iter(records_tasks.list_open_tasks(world.worker, now=at(16))))
     assert (first_task.kind.name, first_task.due.day) == ("notifications.tell", 2)
 
@@ -263,6 +267,7 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
     told_words = call_and_mark_told(world, at(12), world.li)
     assert "3月10日 09:00 去王桂芳家" in told_words
 
+    # A pause cancels all planned visits. `until` is not its end, but the day on which a worker asks if she is home.
     follow_up_outcomes.pause_visits(person=world.wang, until=at(9, day=9).date(), by=world.worker, now=at(13))
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=at(14))
     told_words = call_and_mark_told(world, at(14), world.li)

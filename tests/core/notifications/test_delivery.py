@@ -159,13 +159,14 @@ def test_departed_person_is_told_nothing_until_the_departure_is_undone(world: Wo
     assert "明天来装" in "".join(file.read_text() for file in outbox.iterdir())
 
 
-def test_who_has_no_telephone_is_told_at_her_door_and_who_left_nothing_by_her_slip(world: World) -> None:
+def test_a_speaker_is_called_if_there_is_a_telephone_or_else_visited_if_there_is_a_door(world: World) -> None:
     world.li.phone = ""
     world.li.save()
-    create_promised_matter(world, Speaker(person=world.li))
-    create_promised_matter(world, Speaker(name="过路人"))
+    create_promised_matter(world, Speaker(person=world.li))  # a resident without a telephone is visited
+    create_promised_matter(world, Speaker(name="过路人"))  # a passer-by who left no number is on no worker's list
     phone_callers_number = create_promised_matter(world, Speaker(name="过路人", phone="00000001234"))
     recipients = queries.list_recipients_to_call_or_visit(world.worker)
+    # A row is one recipient, and "first" is the lowest number among their reports.
     way_by_number = {recipient["first"]: recipient["way"] for recipient in recipients}
 
     assert sorted(way_by_number.values()) == [Channel.CALL, Channel.VISIT]
@@ -242,6 +243,11 @@ def test_all_that_is_ready_goes_as_one_text_and_only_once(world: World, outbox: 
 
 
 def test_texts_go_out_while_the_clock_runs_on(world: World, outbox: Path) -> None:
+    """A real clock never gives the same time twice, unlike the fixed one of the other tests.
+
+    The check for night-time compares the time with the next time at which sending is allowed. If it read the clock for
+    each of the two, they would always differ, and nothing would ever be sent.
+    """
     Wish.objects.create(person=world.wang, way=Channel.SMS, set_at=NOON, set_by=world.worker.ref)
     create_promised_matter(world, Speaker(person=world.wang))
     delivery.schedule_delivery_if_due(NOON)

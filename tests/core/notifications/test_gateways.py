@@ -1,4 +1,8 @@
-"""The SMS and WeChat gateways against a stand-in for their providers on this machine."""
+"""The SMS and WeChat gateways against a stand-in for their providers on this machine.
+
+`create_promised_matter` opens a matter titled 楼道灯 (it is 2 March 2026), for which a unit promises 换灯 by 4 March.
+Its speaker is notified of both steps. `at(10)` is 10:00 on that day.
+"""
 
 from __future__ import annotations
 
@@ -120,6 +124,7 @@ def world(db: None) -> World:
 
 
 def deliver_matter_news(world: World, way: str, hour: int = 10) -> str:
+    """Set Wang's preferred channel, create a matter of hers, and send all that is pending. Return its number."""
     actions.set_notification_preference(
         person=world.wang, way=way, address=OPENID, pace=Pace.ONCE, by=world.worker, now=at(9)
     )
@@ -129,6 +134,7 @@ def deliver_matter_news(world: World, way: str, hour: int = 10) -> str:
 
 
 def read_delivery_states() -> set[tuple[str, str]]:
+    """Return each notification's channel and outcome. The outcome is "" while it is still pending."""
     return set(Notification.objects.values_list("way", "outcome"))
 
 
@@ -159,17 +165,19 @@ def test_sms_fills_the_template(world: World, provider: Provider) -> None:
 
 
 def test_each_matter_gets_a_message_of_its_own(world: World, provider: Provider) -> None:
-    numbers = [
-        create_promised_matter(world, Speaker(person=world.wang), now=at(8)),
-        deliver_matter_news(world, Channel.SMS),
-    ]
-    assert [json.loads(message["TemplateParam"])["no"] for message in provider.sent] == numbers
+    # The first matter's news waits until the delivery for the second sends both.
+    first_number = create_promised_matter(world, Speaker(person=world.wang), now=at(8))
+    second_number = deliver_matter_news(world, Channel.SMS)
+
+    assert [json.loads(message["TemplateParam"])["no"] for message in provider.sent] == [first_number, second_number]
 
 
 def test_free_text_goes_in_as_many_messages_as_it_needs(provider: Provider) -> None:
     backends.find_channel_backend(Channel.SMS).send(to="+86 139-0000-0000", text="长" * 99, key="k")
 
     parameters = [json.loads(message["TemplateParam"]) for message in provider.sent]
+    # A template's variable holds at most 35 characters, and 99 = 35 + 35 + 29. Free text has no matter's number, and
+    # the provider refuses an empty variable, so "no" is filled with "-".
     assert parameters == [{"no": "-", "news": "长" * length} for length in (35, 35, 29)]
 
 

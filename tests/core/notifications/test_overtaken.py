@@ -1,4 +1,8 @@
-"""Pending messages that a later step makes untrue."""
+"""Pending messages that a later step makes untrue.
+
+`create_matter` records the given words and opens a matter titled 楼道灯 from them. In `deliver_matter`, the property
+company 桂花新村物业 promises 换灯, and on day 5 reports the work done with the text 换了.
+"""
 
 from __future__ import annotations
 
@@ -34,12 +38,14 @@ def test_pending_report_drops_its_request_for_evaluation_once_the_matter_closes(
     closed_count = evaluations.close_evaluation_windows(now=later(days=25))
 
     assert closed_count == 1
-    report = list_pending_texts(world.wang, later(days=25))[-3]  # two more texts have followed it
+    report = next(text for text in list_pending_texts(world.wang, later(days=25)) if "换了" in text)
     assert report == "您反映的“楼道灯”，桂花新村物业说已办好：换了。"
+    # `short` is the short form of the same message, and it drops the request too.
     assert Notification.objects.get(text__contains="换了").short["news"] == "单位说已办好"
 
 
 def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypatch):
+    # Without a backend for e-mail, a worker would call her instead. Nothing is sent here, so any object will do.
     monkeypatch.setattr(backends, "find_channel_backend", lambda _way: object())
     Wish.objects.create(person=world.wang, way="email", address="a@example.org", pace="week", set_at=NOON)
     deliver_matter(world, create_matter(world, "灯不亮", Speaker(person=world.wang)))
