@@ -1,4 +1,9 @@
-"""Gateways are silent at night, send one digest a day, retry, and respect a withdrawn consent."""
+"""Gateways are silent at night, send one digest a day, retry, and respect a withdrawn consent.
+
+`at(hour, minute)` is a local time on 2 March 2026, unless `day` names another day of March. Nothing is sent from 21:00
+to 08:00, and the daily digest is due at 18:00. `create_promised_matter` queues two notifications for the speaker: that
+her matter was accepted, and that a repair was promised.
+"""
 
 from __future__ import annotations
 
@@ -102,16 +107,19 @@ def test_six_steps_of_a_day_are_one_digest(world: World, gateway: type[Recorder]
 def test_failed_message_is_retried_with_backoff_and_then_goes_to_the_call_list(
     world: World, gateway: type[Recorder]
 ) -> None:
+    """A message is tried five times (`MAX_TRIES`), with pauses of at least 2, 10, 50 and 240 minutes in between."""
     gateway.down = 2
     set_preference(world, Channel.SMS)
     create_promised_matter(world, Speaker(person=world.wang), now=at(12))
+    # The tries at 12:00 and 12:02 fail, and the third, at 12:12, succeeds.
     for minute in range(13):
         run_delivery(at(12, minute))
 
-    assert len(gateway.sent) == 1  # at twelve and two minutes later it was down
+    assert len(gateway.sent) == 1
     assert {(notification.tries, notification.outcome) for notification in Notification.objects.all()} == {(3, "sent")}
 
-    # The gateway stays down from 20:50 to the next afternoon.
+    # Now the gateway stays down. Delivery runs three times an hour, from 20:50 to 15:55 the next day (hour 39).
+    # The five tries fall at 20:50, 20:52 and, after the night, at 08:50, 09:50 and 13:50.
     gateway.down = 99
     create_promised_matter(world, Speaker(person=world.wang), now=at(20, 50))
     for hour in range(20, 40):
@@ -123,7 +131,7 @@ def test_failed_message_is_retried_with_backoff_and_then_goes_to_the_call_list(
 
     (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     assert line.way == Channel.CALL
-    assert len(line.texts) == 2
+    assert len(line.texts) == 2  # the second matter was accepted and promised
 
 
 @pytest.mark.parametrize("way", [*GATEWAY_SETTINGS, Channel.CALL])
@@ -140,10 +148,11 @@ def test_person_who_withdrew_consent_is_neither_messaged_nor_called(
     assert gateway.sent == []
     assert set(Notification.objects.values_list("way", flat=True)) == {Channel.VISIT}
 
+    # A preference that is set after the withdrawal counts as a new wish to be contacted.
     actions.set_notification_preference(
         person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=at(13, day=3)
     )
-    create_promised_matter(world, Speaker(person=world.wang), now=at(14, day=3))  # she asked for it again
+    create_promised_matter(world, Speaker(person=world.wang), now=at(14, day=3))
     run_delivery(at(14, day=3))
     assert len(gateway.sent) == 1
 

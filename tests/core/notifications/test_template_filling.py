@@ -1,4 +1,14 @@
-"""Nothing is cut: a message fits a template whole, or a worker passes it on."""
+"""Nothing is cut: a message fits a template whole, or a worker passes it on.
+
+The SMS and WeChat providers send only templates with short variables. An SMS variable holds at most 35 characters, and
+no web address or mobile number; a WeChat "thing" holds at most 20 characters. `provider` is a local fake of both.
+
+`at(10)` is 10:00 on 2 March 2026. `list_call_rows` returns the worker's call list, with one row for each recipient.
+A row's `texts` are the notifications still to be passed on, and its `words` are their texts joined together.
+
+`Course(world, day)` announces the course 剪纸, with one lesson from 15:00 to 16:00 on that day of March, and signs up
+`world.wang`. Its `move` gives the reason 有事, and its `cancel` the reason 停电.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +62,9 @@ def send_personal_note(world: World, text: str) -> None:
 def test_overlong_message_links_to_a_page_and_stays_on_the_call_list_until_read(
     world: World, provider: Provider, settings: Any, client: Client
 ) -> None:
+    # Each pair is the provider's name for a variable and then Mulin's name for the value that fills it.
     settings.MULIN_GATEWAYS["MULIN_WECHAT_VARIABLES"] = "character_string1:number,thing2:news,time3:time"
+    # The matter is called 楼道灯, and `world.unit` works for 桂花新村物业.
     number = deliver_matter_news(world, Channel.WECHAT)
     unit_actions.report_matter_progress(number=number, text=LIFT, by=world.unit, now=at(11))
     run_delivery(at(11))
@@ -62,16 +74,19 @@ def test_overlong_message_links_to_a_page_and_stays_on_the_call_list_until_read(
         f"您反映的“楼道灯”，桂花新村物业反馈了进展：{LIFT}。"
     ]
 
+    # The linked page shows the whole text. Opening it does not count as reading, so the row stays on the call list.
     path = provider.sent[-1]["url"].removeprefix("http://127.0.0.1:8000")
     page = client.get(path)
     assert LIFT in page.text
     assert len(list_call_rows(world, at(11))) == 1
 
+    # The next report fits the template and is sent. It joins the call list all the same: if the worker passed on only
+    # the older report, the outdated news would be the last that the resident hears.
     unit_actions.report_matter_progress(number=number, text="改到下午", by=world.unit, now=at(12))
-    run_delivery(at(12))  # it fits, but the worker must not say the older news last
+    run_delivery(at(12))
     assert [len(line.texts) for line in list_call_rows(world, at(12))] == [2]
 
-    # She confirms what the page showed; only the newer news is left to say.
+    # "said" holds the ids of the messages that the page showed. Posting it marks just those as read.
     response = client.post(path, {"said": page.context["said"]})
     assert response.status_code == 302
     assert [line.words for line in list_call_rows(world, at(12))] == [
@@ -104,7 +119,8 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
         "MULIN_WECHAT_VARIABLES_MOVED": "thing1:title,time2:was,time3:when,thing4:place,thing5:note,phrase6:event",
     }
     choose_channel(world, Channel.WECHAT)
-    course = Course(world, 10)
+    lesson_day = 10
+    course = Course(world, lesson_day)
     course.move(starts=9, ends=10, spot="西门")
     run_delivery(course.now)
     (message,) = provider.sent
@@ -123,8 +139,9 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
 
 def test_the_general_template_names_the_course(world: World, provider: Provider) -> None:
     choose_channel(world, Channel.SMS)
-    course = Course(world, 10)
-    course.cancel(1)
+    lesson_day = 10
+    course = Course(world, lesson_day)
+    course.cancel(1)  # the first lesson
     run_delivery(course.now)
 
     assert read_template_values(provider.sent[0])["news"] == "剪纸：3月10日15:00已取消。停电"
@@ -210,9 +227,12 @@ def test_the_alarm_goes_out_whole_and_without_an_address(
     trouble = "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它。连不上 db.example.cn，请看。"
     monkeypatch.setattr(alerts, "list_grave_problems", lambda _now: [trouble])
     sender = alerts.AlertSender()
+    # The sender takes each call for one minute, and looks for problems only on the last call of each interval.
     for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
         sender.send_due_alerts(at(12))
 
+    # The alarm is longer than the 35 characters of a variable. Its first two sentences fit into one message, and the
+    # third goes into another. The host name may not be sent, so it is replaced with （略）, "omitted".
     assert [read_template_values(message)[text_variable] for message in provider.sent] == [
         "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它",
         "连不上 （略），请看",
@@ -222,6 +242,7 @@ def test_the_alarm_goes_out_whole_and_without_an_address(
 def test_a_test_message_leaves_no_trace(
     world: World, provider: Provider, settings: Any, capsys: pytest.CaptureFixture[str]
 ) -> None:
+    """The command exits with 0 if the provider accepts the message, 1 if not, and 2 if the channel is not set up."""
     entry_count = Entry.objects.count()
 
     exit_code = cli.main(["send-test", "13800000001"])

@@ -1,4 +1,13 @@
-"""Who may call each action of people."""
+"""Who may call each action of people.
+
+`who_may` turns a scenario into a test of the table above it, in which each action has a line that says who may call it.
+`s.do(action, by=...)` first tries the call as other callers and rolls each try back, and then makes it for real as
+`by`. The test fails if anybody is accepted or refused against the line, or if an action of the table is never called.
+
+In a line, a word with a dot is a permission, held in the scenario's community; with "elsewhere" it is held in the other
+community, `s.world.yx`. Any other name is a person whom `s.party` has added to the callers. Somebody after "but not"
+is refused even with every permission. `allowed=` gives one call a line of its own, in place of the table's.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +33,8 @@ from tests.actions.scenarios import Scene, who_may
 EDITOR = "people.edit"
 EDITOR_OR_HERSELF = "people.edit or herself"
 BOTH_PLACES = "people.edit and people.edit elsewhere"
+# These functions check no permission themselves. Each is a `Step` of the action named beside it, which checks first;
+# `through` is the module that makes the call. `tests.actions.test_every_action_has_a_line` reads this table.
 UNCHECKED = {
     departures.run_departure_handlers: Step(actions.record_departure),
     departures.correct_departure: Step(actions.record_departure),
@@ -75,7 +86,7 @@ def test_who_may_change_resident_records(s: Scene) -> None:
     )
     do(actions.record_departure, person=wang)
     do(moves.close_vacancy_without_successor, vacancy=Vacancy.objects.get())
-    do(actions.record_departure, person=wang)
+    do(actions.record_departure, person=wang)  # she has left already, so this call corrects the departure
     do(actions.undo_departure, person=wang)
 
     do(actions.record_not_duplicates, one=wang, other=imported_person)
@@ -88,6 +99,7 @@ def test_who_may_change_resident_records(s: Scene) -> None:
 
 @who_may({})
 def test_changes_across_communities_need_both_permissions(s: Scene) -> None:
+    # The table is empty because every call here brings its own line, `BOTH_PLACES`.
     do = partial(s.do, allowed=BOTH_PLACES, by=s.clerk)
     door = s.world.door
     first, second, third, fourth, fifth = (s.person(f"银杏里的{suffix}", s.world.yx) for suffix in "甲乙丙丁戊")

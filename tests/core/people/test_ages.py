@@ -49,6 +49,10 @@ def test_python_and_sql_agree(birth, day, age, adult):
 
 
 def test_a_voter_with_a_birth_date_is_not_asked_about_her_birthday():
+    """`of_age` says that somebody asked the voter and confirmed her age. That matters only without a birth date.
+
+    So an adult needs no confirmation, and a confirmation does not help a minor. The result "" means that she may vote.
+    """
     day = date(2026, 6, 30)
     turns_18_today = build_person_born(date(2008, 6, 30))
     turns_18_tomorrow = build_person_born(date(2008, 7, 1))

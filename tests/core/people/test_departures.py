@@ -195,23 +195,30 @@ def test_verify_finds_a_card_that_outlived_its_person(world, chair, by_and_now):
 
 
 def test_what_an_older_version_left_running_is_a_note_and_the_tick_ends_it(world, chair, by_and_now, today):
+    # Older versions only set `left_on`. What they left running is reported as a note, and not as a failed check.
     Person.objects.filter(pk=world.li.pk).update(left_on=today - 30 * A_DAY)
 
     assert filter_resident_findings(checks.run_integrity_checks()) == []
+    # One note each for the office, the card, the team and the delegation. Moving away does not end the branch's.
     assert len(filter_resident_findings(checks.list_check_notes())) == 4
 
+    # The periodic tick calls this function again and again, so a second call must add no further tasks.
     for _twice in range(2):
         departures.end_rows_of_departed_people(now=by_and_now["now"])
 
     assert filter_resident_findings(checks.run_integrity_checks()) == []
     assert filter_resident_findings(checks.list_check_notes()) == []
-    assert len(list_vacancy_tasks(world.worker)) == 2
+    assert len(list_vacancy_tasks(world.worker)) == 2  # for the office and the delegation
 
 
 @pytest.mark.parametrize(
     ("one_of_each", "finding_count", "note_count"), [(True, 1, 0), (False, 0, 1)], ids=["current_merge", "older_merge"]
 )
 def test_verify_finds_two_memberships_of_a_merged_person(world, by_and_now, one_of_each, finding_count, note_count):
+    """`Merge.one_of_each` records that the merge reduced duplicate rows to one, which older versions did not do.
+
+    A duplicate membership is therefore a finding after such a merge, but only a note after an older one.
+    """
     for person in (world.wang, world.li):
         groups.add_group_member(group=world.committee, person=person, on=SINCE, **by_and_now)
     actions.merge_people(keep=world.wang, other=world.li, **by_and_now)

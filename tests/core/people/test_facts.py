@@ -1,10 +1,27 @@
 """The catalogue of facts: headings, parsing, values of people and households, selections and their counts.
 
-The residents are those of `tests.sample_residents.PEOPLE`, named here by their keys ("lu", "shen91"). Most tests use
-DAY, 2026-06-30, on which `lu` turns 80 (`gu` does the day after); a query without `on=` runs on NOON, 2026-03-02.
-`sun` left on 2026-02-01, and `jiang`'s mark "alone" ended on 2026-03-31. Only `xu` lives outside the community of
-`world.worker`; `world.clerk` sees the whole street, and `world.stranger` works in another community.
+The residents are those of `tests.sample_residents.PEOPLE`, named here by their keys:
 
+    key     name    sex     born        building/door  relation  marks
+    shen91  沈桂英  female  1935-03-08  1/101          head      alone, dibao
+    lu      陆阿根  male    1946-06-30  1/102          head      veteran
+    gu      顾秀珍  female  1946-07-01  1/102          spouse
+    zhou    周德明  male    1940-10-12  2/201          head      dibao
+    wu      吴月娥  female  1943-01-20  2/201          spouse    dibao, disabled (二级)
+    son     周建华  male    1970-05-05  2/201          son       dibao
+    shen68  沈桂英  female  1958-02-14  3/301          head      alone
+    jiang   蒋宝林  male    1932-11-02  3/302          head      alone (until 2026-03-31)
+    yang    杨小兰  female  1990-08-16  3/401          head
+    long    龙志强  male    1988-12-01  3/401          spouse    veteran
+    sun     孙阿娣  female  1938-04-04  3/402          head      alone
+    xu      许文彬  male    1960-09-09  no door        head      alone
+
+The marks are shown as 独居 (alone), 低保 (dibao), 残疾 (disabled) and 退役军人 (veteran). Building 2 stands in the
+compound 桂花北院 ("BY"), and the others in 桂花新村. `lu` belongs to the party branch, `jiang` has no identity number,
+and `sun` left on 2026-02-01. Only `xu` lives outside the community of `world.worker`; `world.clerk` sees the whole
+street, and `world.stranger` works in another community.
+
+Most tests use DAY, 2026-06-30, on which `lu` turns 80; a query without `on=` runs on NOON, 2026-03-02.
 In a query, a repeated key means "or", and `also=key:value` adds a further condition with "and".
 """
 
@@ -121,7 +138,9 @@ def test_a_cell_is_never_guessed(key: str, text: str) -> None:
 
 
 def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
-    build_grids(world.gh, roll)
+    build_grids(world.gh, roll)  # 第2网格 has building 3, and 第1网格 the rest
+    people = [roll["wu"], roll["lu"], roll["jiang"]]
+    # Each fact has one value for each of `people`, in that order.
     expected = {
         "age": [83, 80, 93],
         "birth_date": [date(1943, 1, 20), date(1946, 6, 30), date(1932, 11, 2)],
@@ -132,13 +151,13 @@ def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
         "household_size": [3, 2, 1],
         "politics": [None, "party", None],
         "mark": ["低保、残疾", "退役军人", None],
-        "mark.alone": [None, None, False],
+        "mark.alone": [None, None, False],  # None if never recorded, and False only once the mark has ended
         "mark.disabled.detail": ["二级", None, None],
-        "mark.gone": [None, None, None],
-        "newcomer": [None, None, None],
+        "mark.gone": [None, None, None],  # there is no such kind of mark
+        "newcomer": [None, None, None],  # their kind of household registration is not recorded
     }
-    people = [roll["wu"], roll["lu"], roll["jiang"]]
-    values = facts.load_fact_values(people, expected, viewer=world.worker, day=DAY, now=NOON)
+    keys = list(expected)
+    values = facts.load_fact_values(people, keys, viewer=world.worker, day=DAY, now=NOON)
 
     for key, expected_values in expected.items():
         assert [values[person.pk][key] for person in people] == expected_values, key
@@ -200,8 +219,8 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
     keys = ["name", "household_size", "mark.disabled", "mark"]
     values = facts.load_household_values(households, keys, viewer=world.clerk, day=DAY, now=NOON)
     assert [[household_values.get(key) for key in keys] for household_values in values.values()] == [
-        ["周德明", 3, True, "低保、残疾"],
-        ["许文彬", None, None, "独居"],
+        ["周德明", 3, True, "低保、残疾"],  # the name is the head's, and the disability his wife's
+        ["许文彬", None, None, "独居"],  # without a door, the size of his household is unknown
     ]
 
 
@@ -217,14 +236,14 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
         ("age=999999..", ""),
         ("birthday=80-next&on=2026-06-30", "gu"),  # turns 80 next month
         ("birthday=83-next&on=2025-12-01", "wu"),
-        ("birthday=80-year", "gu lu"),
-        ("birthday=any-month", "shen91"),
+        ("birthday=80-year", "gu lu"),  # turn 80 this year
+        ("birthday=any-month", "shen91"),  # has a birthday this month, March
         ("mark=alone", "jiang shen68 shen91"),
         ("mark=alone&on=2026-04-01", "shen68 shen91"),
         ("mark=alone&mark=disabled&on=2026-04-01", "shen68 shen91 wu"),
         ("mark.alone=yes&mark.dibao=no", "jiang shen68"),
         ("party=yes", "lu"),
-        ("building=BG/GH/BY/2/&sort=birth_year&page=2", "son wu zhou"),
+        ("building=BG/GH/BY/2/&sort=birth_year&page=2", "son wu zhou"),  # `sort` and `page` are no conditions
     ],
 )
 def test_a_selection_finds_its_people(world: World, roll: Roll, query: str, matching: str) -> None:
@@ -232,16 +251,22 @@ def test_a_selection_finds_its_people(world: World, roll: Roll, query: str, matc
 
 
 def test_person_lacking_a_fact_is_uncounted_unless_another_fact_excludes_her(world: World, roll: Roll) -> None:
-    update_person(roll, "gu", birth_date=None)  # born in 1946: 79 or 80
-    update_person(roll, "wu", birth_date=None, sex="")  # born in 1943
-    update_person(roll, "son", birth_date=None, birth_year=None)
+    """Each result is a pair: the people who certainly match, and those of whom it cannot be told."""
+    update_person(roll, "gu", birth_date=None)  # only her year, 1946, is left: she is 79 or 80 on DAY
+    update_person(roll, "wu", birth_date=None, sex="")  # only her year, 1943, is left: she is over 80 either way
+    update_person(roll, "son", birth_date=None, birth_year=None)  # he may be of any age
 
     assert run_selection(roll, world.worker, "age=80..&on=2026-06-30") == ("jiang lu shen91 wu zhou", "gu son")
+    # A bare "80" is the code of the age band "80 and over".
     assert run_selection(roll, world.worker, "age=80&on=2026-06-30") == ("jiang lu shen91 wu zhou", "gu son")
+    # On the last day of the year, `gu` has certainly had her birthday.
     assert run_selection(roll, world.worker, "age=80..&on=2026-12-31") == ("gu jiang lu shen91 wu zhou", "son")
     assert run_selection(roll, world.worker, "age=60..79&on=2026-06-30") == ("shen68", "gu son")
+    # The two ranges together cover both of `gu`'s possible ages, and `son` is no spouse.
     assert run_selection(roll, world.worker, "age=60..79&age=80..&on=2026-06-30&relation=spouse") == ("gu wu", "")
+    # `gu` lacks a certain age and `wu` a sex, while `son` is known to be male.
     assert run_selection(roll, world.worker, "age=80..&sex=female&on=2026-06-30") == ("shen91", "gu wu")
+    # `wu`'s year of birth rules out that she turns 80 next month.
     assert run_selection(roll, world.worker, "birthday=80-next&on=2026-06-30") == ("", "gu son")
 
     gu = Person.objects.get(pk=roll["gu"].pk)

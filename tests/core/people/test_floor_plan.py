@@ -1,4 +1,9 @@
-"""Doors are arranged by floor only as far as their numbers tell."""
+"""Doors are arranged by floor only as far as their numbers tell.
+
+A number tells a floor if it is one or two digits for the floor and then two for the position on it, from 01 to 30.
+An entrance may stand before a dash. For example, "1-1001" is door 01 on floor 10 of entrance 1, whereas "100" and "145"
+would be doors 00 and 45, and so tell no floor. A wing is one table of the chart, at most six doors wide.
+"""
 
 import doctest
 

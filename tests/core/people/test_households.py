@@ -1,4 +1,13 @@
-"""Several households at a door, their moves, and what follows from a move, a birth or a death."""
+"""Several households at a door, their moves, and what follows from a move, a birth or a death.
+
+Besides `FAMILIES`, the `street` fixture has residents of its own in building 3; 高立群 is the only one at door 101.
+
+A page's `send` posts its form and returns whatever comes back, such as a further question or a refusal. `submit` does
+the same and asserts that the form was accepted. `choose` returns the form values that tick the choice with that label.
+
+`read_households` returns each household at a door as its number (户号, "" if it has none) and its members' relations to
+the head. `read_columns` returns a resident's current marks as {kind: value}; a yes-or-no mark has the value "".
+"""
 
 from __future__ import annotations
 
