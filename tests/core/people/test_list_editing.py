@@ -1,4 +1,9 @@
-"""The residents' list as a table: chosen columns, edited cells, one value for many, and its export."""
+"""The residents' list as a table: chosen columns, edited cells, one value for many, and its export.
+
+The `street` fixture has 11 residents, one at each door of building 3 (3幢) from 101 to 402. 贺敏 lives at 102, and
+the residents of 401 and 402 are both called 王建国. `save_cell` posts one cell as the list's script does, where `was`
+is the value that the editor saw. `read_columns` returns a resident's values in the columns "mark.<code>", by code.
+"""
 
 from __future__ import annotations
 
@@ -118,11 +123,13 @@ def test_all_pages_means_those_of_the_filter(street):
 
 def test_chosen_columns_are_saved_with_the_view_and_exported(street):
     save_cell(open_list(street), "贺敏", "mark.remark", "楼道长")
+    # The menu of columns always sends "cols=-", which names no column, so that ticking none is a choice too.
     page_with_columns = open_list(street, "?cols=-&cols=door&cols=mark.remark")
 
     page_with_columns.follow("\N{NO-BREAK SPACE}存为视图").submit(name="备注表")
     view = open_list(street).follow("备注表")
 
+    # The name is always shown. So is the call button, which stands under 电话 and is not exported.
     assert read_headings(view) == ["姓名", "门牌", "备注", "电话"]
     headings, *rows = read_csv(view.follow("CSV"))
     assert headings == ["姓名", "门牌", "备注"]

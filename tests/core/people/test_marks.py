@@ -103,11 +103,13 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
 
 
 def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
+    # A check becomes a task 14 days before it is due, which for these marks is on 2027-02-16.
     assert not list_resident_marks_to_review(world.worker, local_noon(2027, 2, 15)).exists()
     assert "核实居民标签" in worker.get("/desk/").text
 
-    # not 蒋宝林, whose mark has ended, nor 孙阿娣, who left, nor 许文彬 of another community
-    due_rows = read_rows(worker.get(DUE).text)[-9:]
+    # The list has a row for each mark. Two residents are called 沈桂英, with three marks between them, and 吴月娥 has
+    # two. Three of the twelve marks are left out: 蒋宝林's has ended, 孙阿娣 has left, and 许文彬 lives elsewhere.
+    due_rows = read_rows(worker.get(DUE).text)
     names = sorted(resident_cell.split()[0] for resident_cell, *_other_cells in due_rows)
     assert names == sorted(["沈桂英"] * 3 + ["吴月娥"] * 2 + ["陆阿根", "周德明", "周建华", "龙志强"])
 
@@ -224,6 +226,7 @@ def test_mark_value_may_not_hold_a_diagnosis(roll):
 def test_resident_sees_accesses_and_handovers_of_her_own_data(roll, world, worker):
     shen = roll["shen91"]
     now = local_noon(2027, 3, 1)
+    # The number is shown on her record page, which also shows her marks, so this logs a look at both.
     worker.post(f"/desk/people/{shen.uuid}/number/show/")
     for person, recipient in ((shen, "区民政局"), (roll["wu"], "区残联")):
         log_data_handover(

@@ -24,15 +24,20 @@ GIVEN = "桂秀玉兰英芳珍华明国建春凤梅金红文云荣香"
 
 
 def draw_person(chance: random.Random) -> PersonInRow:
-    """Few values of each fact, so that every way of agreeing and differing occurs."""
+    """Draw a row from few values of each fact, so that every way of agreeing and differing occurs.
+
+    A path is an address: `DOOR` is door 201 of building 3 in the community `HERE`. `number` is the person's number in
+    a community's list, where "#1" only counts the rows and "#A001" identifies somebody. `is_same_person` is the user's
+    answer to an earlier question about the row, or None if there is no answer.
+    """
     name = chance.choice("王李") + "".join(chance.choices("桂芳英", k=chance.randint(1, 2)))
     path = chance.choice([DOOR, DOOR, DOOR, "BG/GH/3/", HERE, "BG/YX/6/1/"])
     year = chance.choice([None, 1944, 1950])
     phone = chance.choice(["", "138", "139"])
     community_path = path[: len(HERE)]
     number = chance.choice(["", "", "", f"{community_path}#1", f"{community_path}#A001"])
-    same = chance.choice([None, None, True, False])
-    return PersonInRow(name, path, year, phone, number, same)
+    is_same_person = chance.choice([None, None, True, False])
+    return PersonInRow(name, path, year, phone, number, is_same_person)
 
 
 def draw_registered_person(chance: random.Random, pk: int) -> RegisteredPerson:
@@ -61,14 +66,19 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
     doubt_counts = Counter[MatchDoubt | None]()
     for _list in range(200):
         rows = [draw_person(chance) for _row in range(8)]
-        list_index = ImportedListIndex(get_name_key(row) for row in rows[1:])
-        registered_people = list[RegisteredPerson]()
-        candidates = CandidateIndex(list_index)
+        # The index of a list holds two things. Its constructor takes the names on the list, and a registered person
+        # of any other name counts as absent from it. The first row's name is left out here, so a row may also meet an
+        # absent person of its own name. `add` records the door, telephone and year of a row.
+        list_index = ImportedListIndex(names=(get_name_key(row) for row in rows[1:]))
         for row in rows:
             list_index.add(row)
 
+        registered_people = list[RegisteredPerson]()
+        candidates = CandidateIndex(list_index)
         for row in rows:
-            for _person in range(2):  # also after the door was first looked at
+            # `CandidateIndex` indexes the people of a door when a row first names that door. Two more people are
+            # registered before each row, so that some arrive at a door that is already indexed.
+            for _person in range(2):
                 person = draw_registered_person(chance, pk=len(registered_people))
                 registered_people.append(person)
                 candidates.add(person)
@@ -83,6 +93,11 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
 
 @pytest.mark.parametrize("family", ["王", "李"], ids=["the same people", "other people"])
 def test_a_row_has_few_candidates_in_a_care_home_with_one_telephone(family: str) -> None:
+    """Sharing the door and the telephone does not make all 400 residents candidates for a row.
+
+    A row 王桂秀 finds only the resident 王桂秀, by her name. A row 李桂秀 finds her too, as a possible misspelling:
+    the two names are equal once one character is left out of each.
+    """
     names = ["".join(given) for given in product(GIVEN, repeat=2)]
     rows = [PersonInRow(family + name, DOOR, phone="88001234") for name in names]
     candidates = CandidateIndex(ImportedListIndex(get_name_key(row) for row in rows))

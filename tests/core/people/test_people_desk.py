@@ -153,11 +153,14 @@ def read_form_version(page):
     return re.search(r'name="based_on" value="([0-9a-f]{16})"', page.content.decode()).group(1)
 
 
-def test_a_form_refused_for_another_reason_still_meets_the_colleagues_change(town, worker):
+def test_a_stale_form_stays_stale_after_it_is_refused_for_another_reason(town, worker):
+    """A form carries in `based_on` the version of the record that it was opened on, and a refusal must not renew it."""
     wang = add_resident(town)
     address = f"{LIST}{wang.uuid}/left/"
     old_version = read_form_version(worker.get(address))
-    actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
+    actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)  # a colleague's change
+
+    # `on` is the day on which she leaves and `to` the community that she moves to, which must not be her own.
     own_community = worker.get(address).context["form"].fields["to"].prepare_value(town.gh)
     refused_response = worker.post(address, {"on": "2026-01-05", "to": own_community, "based_on": old_version})
 

@@ -1,4 +1,8 @@
-"""Every model of the project is part of a person's copy and erasure, or says why nobody can be found in it."""
+"""Every model of the project is part of a person's copy and erasure, or says why nobody can be found in it.
+
+Each app registers stores of personal data. A store lists and erases what some models hold about a person, and names
+these models in `covers`. The reasons in `NOBODY` also call a store a "part".
+"""
 
 from __future__ import annotations
 
@@ -149,7 +153,7 @@ def list_model_labels() -> set[str]:
 
 
 def list_covered_labels() -> set[str]:
-    return {label for holding in personal_data.list_personal_data_stores() for label in holding.covers}
+    return {label for store in personal_data.list_personal_data_stores() for label in store.covers}
 
 
 def test_every_model_is_covered_or_has_a_reason() -> None:
@@ -158,14 +162,16 @@ def test_every_model_is_covered_or_has_a_reason() -> None:
         for label in list_model_labels() - list_covered_labels() - set(NOBODY)
         if not apps.get_model(label)._meta.auto_created
     }
-    assert not uncovered_labels, "a model that may hold a person: cover it in a holding, or say why it holds nobody"
-    assert not list_covered_labels() & set(NOBODY), "a reason for a model that a part covers"
-    assert not list_covered_labels() - list_model_labels(), "a part covers a model that is not there"
-    assert not set(NOBODY) - list_model_labels() - {"jobs.Job"}, "a reason for a model that is not there"
+    assert not uncovered_labels, "a model that may hold a person: cover it in a store, or say why it holds nobody"
+    assert not list_covered_labels() & set(NOBODY), "a reason for a model that a store covers"
+    assert not list_covered_labels() - list_model_labels(), "a store covers a model that is not there"
+    assert not set(NOBODY) - list_model_labels(), "a reason for a model that is not there"
 
 
 def test_whatever_points_at_a_person_is_covered() -> None:
-    """A reason is no excuse for a model with a foreign key to a person or a login's person."""
+    """A model with a relation to a personal model must be covered by a store; a reason in `NOBODY` is not enough."""
+    # The exceptions only belong to a resident's report (a voice) or to a sealed text, and those are covered.
+    exempt_labels = {"voice.VoiceLink", "voice.Sheet", "records.SealKey"}
     personal_labels = {"people.Person", "access.Login", "voice.Voice", "records.Sealed"}
     referring_labels = set()
     for model in apps.get_models():
@@ -178,11 +184,11 @@ def test_whatever_points_at_a_person_is_covered() -> None:
                 referring_labels.add(model._meta.label)
 
     assert {"voice.Voice", "meetings.Attendance", "access.Card", "people.Consent"} <= referring_labels
-    assert not referring_labels - list_covered_labels() - {"voice.VoiceLink", "voice.Sheet", "records.SealKey"}
+    assert not referring_labels - list_covered_labels() - exempt_labels
 
 
 def test_the_person_herself_goes_last_and_every_part_has_a_title() -> None:
-    ranks = {holding.name: holding.rank for holding in personal_data.list_personal_data_stores()}
+    ranks = {store.name: store.rank for store in personal_data.list_personal_data_stores()}
     assert max(ranks, key=lambda name: ranks[name]) == "people"
-    assert len(ranks) == len(set(ranks.values())), "two parts of the same rank have no order"
-    assert all(str(holding.title) for holding in personal_data.list_personal_data_stores())
+    assert len(ranks) == len(set(ranks.values())), "two stores of the same rank have no order"
+    assert all(str(store.title) for store in personal_data.list_personal_data_stores())

@@ -1,4 +1,8 @@
-"""A resident's particulars and identity number: on her page, in a merge, in her copy, and under another key."""
+"""A resident's particulars and identity number: on her page, in a merge, in her copy, and under another key.
+
+`roll` holds the twelve residents of `tests.sample_residents.PEOPLE`. All but `jiang` have an identity number, which
+contains the birth date. `lu` is a man born on 1946-06-30, and his `relation` says that he heads his household.
+"""
 
 from datetime import date
 
@@ -123,6 +127,7 @@ def test_a_number_can_be_deleted(roll, worker):
 def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll, worker):
     lu = roll["lu"]
     url = get_person_url(lu, "particulars/")
+    # "rural" is no longer a `hukou_kind`. Older forms still send it as one, and it is then stored in `hukou_area`.
     form_data = {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
 
     # A day that contradicts the number is saved only after a question.

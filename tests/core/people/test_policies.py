@@ -1,4 +1,18 @@
-"""Who sees residents, their households, consents, requests and certificates."""
+"""Who sees residents, their households, consents, requests and certificates.
+
+`access_table` turns a function that returns named rows into a test of the table above it. A heading asks questions:
+`visible` whether a row is shown for each of these purposes, `may` whether each of these verbs is allowed on it, and
+`query` whether the function of that name returns it. Each line below a heading names a returned row and then the roles
+that get a yes; "any" and "any other" stand for the rows that have no line of their own. Every other role of
+`tests.access.town` must get a no.
+
+"Here" is the resident's community, where rows are made by default, and "there" is another one of the same
+sub-district. Words in capitals are groups of roles:
+
+- STAFF are the worker and the secretary here, and the sub-district's "office".
+- OTHER_STAFF are the worker and the secretary there.
+- STEWARDS are the administrators: the "steward" of the whole sub-district, and the local one here.
+"""
 
 from uuid import uuid4
 
@@ -44,6 +58,7 @@ from tests.access.town import NOW
 )
 def test_person(town):
     def create_merged_person(*, two_homes):
+        """Return a person who lives there and had a second record here; with `two_homes` she lives here as well."""
         kept_person = town.add_person(at=town.there)
         merged_person = town.add_person(merged_into=kept_person)
         merge = town.make(Merge, kept=kept_person, other=merged_person, two_homes=two_homes)
@@ -172,6 +187,8 @@ def test_mark_kind(town):
     """,
 )
 def test_vacancy(town):
+    # A vacancy is the task to find a successor, and goes to those who hold the permission in `verb`. That is
+    # "people.edit" for an office in a group, and "access.manage" for the work login of somebody who has left.
     return {
         "an office": town.make(Vacancy, verb="people.edit"),
         "a work login": town.make(Vacancy, verb="access.manage"),
