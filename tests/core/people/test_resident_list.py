@@ -1,4 +1,27 @@
-"""The residents' list as it answers questions, and marks on the pages of a building and a household."""
+"""The residents' list as it answers questions, and marks on the pages of a building and a household.
+
+A mark is a sensitive tag on a resident: alone (独居), dibao (低保, on welfare), disabled (残疾) or veteran. Reading
+somebody's marks writes a `Look` to the access log. `build_roll` adds these residents to the community BG/GH/, where
+the worker works, and one to BG/HB/. Nobody has been visited. Ages are as of 30 June 2026.
+
+    key     name    sex     age  door   marks            other facts
+    shen91  沈桂英  female  91   1-101  alone, dibao
+    lu      陆阿根  male    80   1-102  veteran          the only party member
+    gu      顾秀珍  female  79   1-102
+    zhou    周德明  male    85   2-201  dibao            head of the household; building 2 is BG/GH/BY/2/
+    wu      吴月娥  female  83   2-201  dibao, disabled
+    son     周建华  male    56   2-201  dibao
+    shen68  沈桂英  female  68   3-301  alone
+    jiang   蒋宝林  male    93   3-302  alone            the mark ended on 31 March 2026
+    yang    杨小兰  female  35   3-401                   registered as a newcomer (hukou)
+    long    龙志强  male    37   3-401  veteran          registered as a newcomer (hukou)
+    sun     孙阿娣  female  88   3-402  alone            left on 1 February 2026
+
+A grid is one worker's area. `build_grids` puts buildings 1 and 2 in the first grid, and building 3 in the second.
+
+In a query, `on` is the day for which the list is made, and "60.." means 60 or more. A resident needs only one of the
+values of a repeated parameter, so a second condition that must hold as well is written `also=<parameter>:<value>`.
+"""
 
 from __future__ import annotations
 
@@ -77,8 +100,10 @@ def test_who_lives_alone_in_a_grid_is_listed_logged_and_saved(world: World, roll
     name, door, _third_cell, age, grid, marks, *_other_cells = row
     assert (name, door, age, grid, marks) == ("沈桂英", "桂花新村301", "68 岁", "第2网格", "独居")
 
+    # The grid menu shows how many match in each grid, ticked or not. The first grid's count rests on shen91's mark,
+    # so she is logged although only shen68 is listed.
     logged_subjects = set(Look.objects.filter(field="marks").values_list("subject", flat=True))
-    assert logged_subjects == {roll["shen68"].uuid, roll["shen91"].uuid}  # the other is counted under her grid
+    assert logged_subjects == {roll["shen68"].uuid, roll["shen91"].uuid}
 
     escaped_query = query.replace("&", "%26")
     worker.post(f"/desk/views/?list=/desk/people/%3F{escaped_query}", {"name": "二网格独居"})
@@ -160,9 +185,10 @@ def test_the_building_shows_marks_and_counts_that_link_to_their_people(roll: Rol
 
     (door,) = page.xpath("//a[contains(@class, 'door')]")
 
+    # With `by=marks` a door takes the colour of its first mark, and the colour of 低保 is called "lake".
     assert door.get("class") == "door is-tone-lake"
-    assert door.findtext("em").split() == ["低保", "残疾", "高龄"]
-    assert Look.objects.filter(field="marks").count() == 3
+    assert door.findtext("em").split() == ["低保", "残疾", "高龄"]  # 高龄 is shown from the age of 80
+    assert Look.objects.filter(field="marks").count() == 3  # one for each resident of 2-201
 
     names_by_label = {}
     for link in page.xpath("//*[@class='tally']//a"):

@@ -1,4 +1,12 @@
-"""Marks and identity numbers are read in bulk, only with their verb, and each read is logged."""
+"""Marks and identity numbers are read in bulk, only with their verb, and each read is logged.
+
+A mark is a sensitive tag on a resident, a verb is a permission, and a `Look` is a row of the access log.
+
+`build_roll` adds twelve residents, known by keys such as "lu". All but xu are in the worker's community, and all but
+jiang have an identity number. Of those who still live in her community, shen91, shen68 and jiang are marked "alone".
+That is jiang's only mark, and its last day is 31 March 2026. wu is marked "dibao" (on welfare) and "disabled", the
+latter with the value 二级. `DAY` is 30 June 2026.
+"""
 
 from datetime import date
 

@@ -1,4 +1,10 @@
-"""Who may call each action of places."""
+"""Who may call each action of places.
+
+`who_may` maps each action to the permission that it needs in the community, and makes the assertions. `s.do` tries a
+call as various other people, checks that exactly those with the permission succeed, and rolls that back. It then makes
+the call as `by` and returns the result. `allowed=` is not passed to the action: it replaces the table's permission for
+that one call. "at street" means that the permission must be held for the whole sub-district.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +47,8 @@ def test_who_may_change_places(s: Scene) -> None:
     door = do(actions.get_or_create_door, community=community, text="7-101", by=s.worker)
     do(bulk.bulk_create_doors, wanted=[(building, Address("7", "102"))], by=s.worker)
     do(bulk.bulk_create_places, rows=[Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")])
+
+    # Whoever edits residents may create doors, and may delete them too. Any other place takes "places.edit".
     do(removal.delete_unused_places, places=[door], allowed="places.edit or people.edit")
     do(removal.delete_unused_places, places=[Place.objects.get(code="8")])
 
@@ -54,7 +62,11 @@ def test_who_may_change_places(s: Scene) -> None:
 )
 def test_who_may_change_imported_grids(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
+
+    # A link is the `GridPlace` row that puts a place in a grid. The action leaves it to its caller to save new links.
     (link,) = do(imported_grids.assign_homes_to_grids, names={s.world.door.path: "第1网格"}).links
     link.save()
+
+    # Undoing an import moves a link back to its earlier grid. Any existing grid will do here, so it is the link's own.
     do(imported_grids.restore_previous_grid_of_place, link=link, grid=link.grid_id)
     do(imported_grids.remove_imported_grids, rows=[link])

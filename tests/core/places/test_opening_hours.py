@@ -1,4 +1,9 @@
-"""Opening hours as people write them, and what is open when."""
+"""Opening hours as people write them, and what is open when.
+
+Hours are kept in OpenStreetMap's short form, such as "Mo-Fr 08:00-17:00; PH off", where PH is public holidays. Text in
+that form, which begins with an English weekday, is taken literally on a 24-hour clock. Any other text is refused if it
+may mean two things. So "Mo-Su 09:00-05:00" closes the next morning, while "08:00-04:30" may mean 16:30 and is refused.
+"""
 
 from __future__ import annotations
 
@@ -90,9 +95,15 @@ def test_a_time_of_two_meanings_is_asked_about(written: str) -> None:
 
 @pytest.mark.parametrize(
     "written",
-    ["8:00-20:00，周日下午休息", "周五下午休息，8-12，14-17", "8-12，周日晚上不开", "8-12，14-17，周五下午、周六休息"],
+    [
+        pytest.param("8:00-20:00，周日下午休息", id="the-hours-run-through-noon"),
+        pytest.param("周五下午休息，8-12，14-17", id="the-day-has-no-hours-yet"),
+        pytest.param("8-12，周日晚上不开", id="an-evening-is-closed"),
+        pytest.param("8-12，14-17，周五下午、周六休息", id="a-second-day-is-named"),
+    ],
 )
 def test_half_a_day_off_does_not_close_the_whole_day(written: str) -> None:
+    """A morning or an afternoon can be closed only on a single day whose hours, given before, pause at noon."""
     with pytest.raises(Refusal, match="开放时间"):
         read(written)
 
@@ -189,6 +200,7 @@ def test_a_night_belongs_to_the_day_it_begins_on_and_holidays_close() -> None:
         ("9:00-17:30，午休12:00-14:00", "Mo-Su 09:00-12:00,14:00-17:30"),
         ("9:00-17:30（11:30-13:00休息），周日休息", "Mo-Sa 09:00-11:30,13:00-17:30"),
         ("9:00-17:30，中午不休", "Mo-Su 09:00-17:30"),
+        # Further hours for one day add to its earlier ones if they begin at 17:00 or later.
         ("工作日 9:00-17:00，周五 18:30-20:30", "Mo-Th 09:00-17:00; Fr 09:00-17:00,18:30-20:30"),
         ("17:00-1:00", "Mo-Su 17:00-01:00"),
         ("上午8-11 下午2-5", "Mo-Su 08:00-11:00,14:00-17:00"),
@@ -196,6 +208,7 @@ def test_a_night_belongs_to_the_day_it_begins_on_and_holidays_close() -> None:
         ("晚上10点-02:00", "Mo-Su 22:00-02:00"),
         ("10:00-次日02:00", "Mo-Su 10:00-02:00"),
         ("Mo-Su 09:00-05:00", "Mo-Su 09:00-05:00"),
+        # In the short form, further hours for one of the days replace its earlier ones, even in the evening.
         ("Mo-Fr 08:00-12:00; We 18:00-20:00", "Mo-Tu,Th-Fr 08:00-12:00; We 18:00-20:00"),
     ],
 )
@@ -208,13 +221,16 @@ def test_halves_of_the_day_pauses_and_evenings_are_read(written: str, kept: str)
 @pytest.mark.parametrize(
     "written",
     [
+        # The whole slot may be twelve hours later.
         "周四 2:00-4:00",
         "两点到四点",
         "7点到9点",
         "6:00-9:00",
+        # It closes before it opens, so it either runs overnight or is on a 12-hour clock.
         "08:00-04:30",
         "19:00-9:30",
         "晚上8点到6点",
+        # The second slot names no part of the day, and as written it begins before the first.
         "09:00-11:00，01:30-04:00",
         "下午2-3点，4-5点",
         "下午1:00-4:00 8:00-11:00",
@@ -228,16 +244,17 @@ def test_hours_that_may_be_at_night_or_in_the_afternoon_are_asked_about(written:
 @pytest.mark.parametrize(
     "written",
     [
-        "逢二、七 6:00-12:00",
-        "三、五 9:00-11:00",
-        "9:00-17:00（12:00-13:00）",
-        "午休12:00-13:00",
-        "八九点到11点",
-        "每天 8:00-12:00，周三 14:00-16:00",
-        "8:00-次日10:00",
-        "8、10点",
-        "8:305-17:00",
-        "8:00-17:00" + "，" * 600,
+        pytest.param("逢二、七 6:00-12:00", id="market-days-of-the-lunar-month"),
+        pytest.param("三、五 9:00-11:00", id="weekdays-or-days-of-the-month"),
+        pytest.param("9:00-17:00（12:00-13:00）", id="inner-slot-not-called-a-break"),
+        pytest.param("午休12:00-13:00", id="break-without-opening-hours"),
+        pytest.param("八九点到11点", id="from-eight-or-nine"),
+        # Wednesday's hours begin before 17:00 and are not called 下午, so they may add or replace.
+        pytest.param("每天 8:00-12:00，周三 14:00-16:00", id="in-addition-or-instead"),
+        pytest.param("8:00-次日10:00", id="longer-than-a-day"),
+        pytest.param("8、10点", id="two-times-and-no-range"),
+        pytest.param("8:305-17:00", id="three-digits-of-minutes"),
+        pytest.param("8:00-17:00" + "，" * 600, id="over-the-limit-of-600-characters"),
     ],
 )
 def test_hours_that_can_be_read_in_two_ways_are_refused(written: str) -> None:

@@ -1,4 +1,17 @@
-"""Who sees places and who changes the map."""
+"""Who sees places and who changes the map.
+
+Each test returns named rows, and `access_table` asserts its table against them. A heading asks a question. Each line
+below it names a row and the roles that get a yes; every other role must get a no.
+
+- `visible:` asks whether the row is in the viewer's queryset for each of these purposes.
+- `may:` asks whether the viewer has this permission for the row.
+- `check:` asks whether the function of that name returns true for the row; Http404 is a no.
+- `query:` asks whether the row is among those that the function of that name returns.
+
+STAFF are the community's worker and secretary, and the sub-district's `office`. OTHER_STAFF are the worker and the
+secretary of the other community. STEWARDS are the administrators of the sub-district (`steward`) and of the community.
+`system` is Mulin itself, as it acts in jobs and commands.
+"""
 
 from mulin.core.places import queries
 from mulin.core.places.models import Facility, Grid, Place, WayEdit
@@ -30,6 +43,7 @@ from tests.access.tables import access_table
         other community     OTHER_STAFF office
         any other           NOBODY
     """,
+    # `require_permission_at` raises Http404 or returns None, so `is None` turns its success into a yes.
     need_at=lambda viewer, place: require_permission_at(viewer, "people.edit", place.path) is None,
     places_for=lambda viewer: queries.list_permitted_places(viewer, "people.edit"),
     communities_for=lambda viewer: queries.list_permitted_communities(viewer, "people.edit"),

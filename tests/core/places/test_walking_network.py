@@ -1,4 +1,9 @@
-"""The walking network is built once per version of the map and reports what is not connected."""
+"""The walking network is built once per version of the map and reports what is not connected.
+
+`street_map.add_walking_network` stores a `Survey` of three ways: 桂花路, 台上弄, and unnamed stairs between them.
+`street_map.build_street_map` adds that survey, building 3 beside 桂花路, and building 88, which is 3 km from any way.
+A building is known by its path, such as "BG/GH/88/". `east` is in metres along 桂花路.
+"""
 
 from __future__ import annotations
 

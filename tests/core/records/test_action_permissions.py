@@ -1,4 +1,10 @@
-"""Who may call each action of records."""
+"""Who may call each action of records.
+
+`who_may` maps each action to the permission that it needs, and makes the assertions. `s.do` tries a call as various
+other people, checks that exactly those with the permission succeed, and then makes the call as `by`. "anywhere" means
+that the permission may be held at any place. "but not asker" means that the person whom `s.party` names "asker" is
+refused whatever permissions they hold.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +23,9 @@ from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
 
 RULES = "rules.set anywhere"
+
+# These actions check no permission, because they are steps of other actions that do. `Step` names one such caller,
+# and `through` the module that makes the call if it is not the caller's own. `test_every_action_has_a_line` reads this.
 UNCHECKED = {
     attachments.delete_attachment: Step(errands.remove_facility_photo),
     money.record_money_lines: Step(books.record_income_and_spending),
@@ -31,7 +40,8 @@ UNCHECKED = {
         calendar.record_calendar_days: RULES,
         retention.create_retention_rule: "system.run anywhere",
         archive_disposal.create_disposal_list: RULES,
-        day_corrections.correct_record_dates: "places.edit",  # of an office; each model names its own rule
+        # The permission depends on the model of the corrected row. This is the one for an `Office`, a term in a group.
+        day_corrections.correct_record_dates: "places.edit",
         archive_disposal.remove_from_disposal_list: RULES,
         archive_disposal.decide_disposal_list: f"{RULES} but not asker",
     }

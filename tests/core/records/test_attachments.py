@@ -108,6 +108,10 @@ def test_a_png_looks_as_on_white_paper(mode: str, colour: object, seen: int) -> 
     [((1080, 24000), (1000, 22222)), ((24000, 1080), (22222, 1000)), ((720, 9000), (720, 9000)), ((90, 60), (90, 60))],
 )
 def test_a_long_screenshot_stays_readable(size: tuple[int, int], kept: tuple[int, int]) -> None:
+    """A photo shrinks to a long edge of 2000 pixels, but its short edge not below 1000, and it is never enlarged.
+
+    So 1080 by 24000 shrinks by 1000/1080, and 24000 * 1000/1080 = 22222.
+    """
     _stored, _kind, width, height = attachments.sanitize_upload(build_jpeg(size=size))
     assert (width, height) == kept
 

@@ -1,4 +1,7 @@
-"""A typed day is corrected, earlier or later: both values stay, and what was derived from it follows."""
+"""A typed day is corrected, earlier or later: both values stay, and what was derived from it follows.
+
+`NOON` is noon on 2 March 2026, and `later` counts from it. The clock stands ten days later, on 12 March.
+"""
 
 from __future__ import annotations
 
@@ -146,6 +149,7 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
     outdated_response = browser.post(url, form_data | {"agreement_signed_0": "2026-03-06"})
     assert outdated_response.status_code == 422
 
+    # `due_on` is not among the case's correctable dates. An unknown name is refused just like an outdated form.
     with pytest.raises(Changed):
         correct_record_dates(row=case, days={"due_on": TODAY}, by=world.worker, now=timezone.now())
 
@@ -164,6 +168,7 @@ def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> N
 
 
 def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> None:
+    # A `Voice` is a resident's complaint. This one is recorded as heard on 2 March, and is moved to 28 February.
     number = Street(world).record_voice()
     voice = Voice.objects.get(thread__number=number)
     correct_dates(voice, world.worker, heard_0=later(days=-2))
@@ -175,10 +180,11 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
     with pytest.raises(Http404):
         correct_dates(voice, world.worker, heard_0=NOON)
 
-    correct_dates(received_petition, world.clerk, heard_0=later(days=-1))
-    assert received_petition.due_on == date(2026, 3, 16)  # 15 days after 1 March
+    correct_dates(received_petition, world.clerk, heard_0=later(days=-1))  # 1 March
+    assert received_petition.due_on == date(2026, 3, 16)  # 15 days after it was heard
 
-    # The time for a review follows the day on which the answer was served.
+    # The time for a review follows the day on which the answer was served. Two letters are served, the acceptance and
+    # the answer, so the answer's day is `petition_served_1`.
     arguments: dict[str, Any] = {"number": number, "by": world.clerk}
     petitions.issue_petition_letter(verb=petition.ACCEPTED, now=NOON, **arguments)
     petitions.record_petition_letter_delivery(on=TODAY, way="hand", now=NOON, **arguments)
@@ -218,6 +224,11 @@ def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> 
 
 
 def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
+    """A helper and the neighbour whom she visits are a pair.
+
+    When a visit is confirmed, the time bank records the helper's hours in a `Help` row. Correcting the times of either
+    one changes the other.
+    """
     town.record_need(town.add_neighbour(world, "孙阿婆"), world.worker)
     town.enlist_as_helper(town.add_neighbour(world, "周大姐"), world.worker)
     (pair,) = town.pair_everybody(world)
@@ -246,8 +257,11 @@ def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
     pair.refresh_from_db()
     assert (visit.began_at, visit.ended_at) == (later(days=3), later(days=3, hours=1))
     assert pair.next_due == old_next_due
+
+    # A visit's corrections are shown on its pair's page, so they are stored under the pair.
     assert len(list_corrections(pair)) == 4  # beginning and end, twice
-    assert len(list_corrections(hours)) == 2
+    # The first move only dropped the hours and filled them in again, which is no correction of theirs.
+    assert len(list_corrections(hours)) == 2  # beginning and end, once
 
 
 def test_end_of_a_term_and_day_of_departure_can_be_corrected(world: World) -> None:

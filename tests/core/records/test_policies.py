@@ -1,4 +1,14 @@
-"""Who sees threads, their files and their money."""
+"""Who sees threads, their files and their money.
+
+A `Thread` is the summary row of anything that has a register number. A "voice" is one resident's report, and a "matter"
+is the problem that is opened from such reports. `holder_ref` names the group that must act next, here the property
+company (`unit`). Being the holder lets a unit see a private thread only if it is a matter.
+
+Each test returns named rows, and `access_table` asserts its table against them. In a heading, `visible:` lists the
+purposes for which a queryset is filtered, and `may:` the permissions that are asked for one row. Each line below names
+a row and the roles that get a yes; every other role must get a no. STAFF are the community's worker and secretary, and
+the sub-district office. `slip_holder` is not signed in, but has the receipt for the number `SLIP`.
+"""
 
 from mulin.core.records.models import Attachment, Money, Thread
 from tests.access.tables import access_table

@@ -83,12 +83,15 @@ def test_a_number_is_read_as_people_write_it() -> None:
     ],
 )
 def test_database_refuses_changes_to_entries(statement: str) -> None:
+    # SQLite has no TRUNCATE and PostgreSQL no INSERT OR REPLACE, so each gets a statement that it knows instead.
     if "TRUNCATE" in statement and connection.vendor == "sqlite":
         statement = "DELETE FROM records_entry WHERE 1 = 1"
     if "REPLACE" in statement and connection.vendor == "postgresql":
         statement = "UPDATE records_entry SET hash = hash"
 
     write_entries()
+    # "only grows" is the message of the append-only triggers. The foreign key checks of the new entries are deferred
+    # in the test's transaction, so PostgreSQL refuses TRUNCATE for "pending trigger events" before a trigger runs.
     with pytest.raises(DatabaseError, match=r"only grows|pending trigger events"), transaction.atomic():
         connection.cursor().execute(statement)
     assert Entry.objects.count() == 3
@@ -156,7 +159,8 @@ def test_a_chain_rebuilt_with_one_word_changed_is_caught_by_a_printed_head() -> 
 
 
 @pytest.mark.usefixtures("unlocked")
-def test_a_resealed_day_no_longer_has_the_printed_code() -> None:
+def test_a_day_with_altered_heads_is_reported_and_still_found_by_its_printed_code() -> None:
+    """A day's `code` is a checksum over its `heads`, the last hash of each chain. Only `heads` is altered here."""
     write_entries()
     printed_code = days.record_daily_checksum(date(2026, 3, 2), now=later(hours=13)).code
     connection.cursor().execute('UPDATE records_day SET heads = \'{"register":{"head":"00","seq":1}}\'')

@@ -179,6 +179,9 @@ def test_departed_person_is_erased_after_two_years_unless_a_request_is_open(town
 
 
 # the log of looks
+#
+# A `Look` is a row of the access log. The looks of each hour are hashed into a `LookSeal`, and the seals form a chain.
+# Expired looks are deleted a whole seal at a time, and a `LookTombstone` keeps their hash.
 
 
 def test_looks_are_kept_six_months_whatever_a_rule_says(town):
@@ -205,12 +208,12 @@ def test_the_chain_of_looks_verifies_after_they_went(town):
     log_phone_access(later(days=300))
     access.seal_pending_access_log(now=later(days=301))
 
-    # Looks are kept for 366 days. Each hour has one seal, and leaves one tombstone when its looks go.
+    # An hour's looks go when the hour ended more than 366 days ago. The first ended 366 days and an hour ago.
     deleted = delete_expired(later(days=366, hours=2))
-    assert deleted["access.looks"] == 2, "the first hour only: the second is a day short"
+    assert deleted["access.looks"] == 2, "the first hour only: the second ended exactly 366 days ago"
 
     deleted = delete_expired(later(days=400))
-    assert deleted["access.looks"] == 6
+    assert deleted["access.looks"] == 6  # the other three hours
     assert Look.objects.count() == 1, "only the young look is left"
     assert LookTombstone.objects.count() == 4
     assert not list_findings()
@@ -255,6 +258,7 @@ def test_a_tombstone_with_another_hash_is_found(town):
 
 
 def test_what_was_tampered_with_is_evidence_and_stays(town):
+    """Deletion stops at the first seal that does not match its looks, so the intact looks after it stay too."""
     log_phone_access(NOW)
     access.seal_pending_access_log(now=later(hours=2))
     log_phone_access(later(hours=3), by=Viewer(ref="login:y"))
@@ -262,6 +266,7 @@ def test_what_was_tampered_with_is_evidence_and_stays(town):
     first_seal = LookSeal.objects.order_by("seq").first()
     assert first_seal is not None
 
+    # Both the chain's head and the first look are altered. It is the altered look that stops the deletion.
     Chain.objects.filter(name="access").update(head="0" * 64)
     appendonly.remove_append_only_triggers()
     Look.objects.filter(pk=first_seal.last_id).update(purpose="别的")
