@@ -1,4 +1,7 @@
-"""The working calendar: official holiday notices, years without one, and days that an operator enters."""
+"""The working calendar: official holiday notices, years without one, and days that an operator enters.
+
+Migrating the database enters the days of `NOTICES`, which cover the years 2024 to 2027.
+"""
 
 from __future__ import annotations
 
@@ -82,8 +85,9 @@ def test_adding_working_days_agrees_with_counting_them(day: date, count: int) ->
 
 
 def test_a_year_nobody_entered_counts_weekends_alone_and_is_named(working_calendar: WorkingCalendar) -> None:
-    assert working_calendar.is_working_day(date(2031, 10, 1))
-    assert not working_calendar.is_working_day(date(2031, 10, 4))
+    assert working_calendar.is_working_day(date(2031, 10, 1))  # National Day, but a Wednesday
+    assert not working_calendar.is_working_day(date(2031, 10, 4))  # a Saturday
+    # Of the three years in this span, 2026 and 2027 have a notice.
     assert working_calendar.list_unknown_years(date(2026, 12, 1), date(2028, 1, 1)) == [2028]
 
 

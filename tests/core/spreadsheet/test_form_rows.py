@@ -43,6 +43,7 @@ def test_column_numbers_below_a_merged_head_do_not_name_the_columns():
     "row", ["2,,,,", "2", "02.,,,,", "A002,,,,", "2,桂花新村,,,", "2,,,,0", "2,,,,#VALUE!", "2,,/,/,"]
 )
 def test_row_with_only_a_serial_number_is_skipped(row):
+    """Zeros, formula errors and slashes count as empty, and so does a community that repeats the entry above."""
     sheet = read_spreadsheet(f"{HEAD}{WANG}{row}\n{row}\n".encode())
 
     assert len(sheet.lines) == 1
@@ -53,8 +54,9 @@ def test_row_with_only_a_serial_number_is_skipped(row):
     "text",
     [
         f"{HEAD}{WANG}2,,,3-202,\n",
-        f"{HEAD}{WANG}2,银杏村,,,\n",
+        f"{HEAD}{WANG}2,银杏村,,,\n",  # not the community of the entry above, so it was not just copied down
         f"{HEAD}{WANG}2,3,,,\n",
+        # A ticket number or a book's title is no serial number, even though it consists of digits.
         "工单编号,内容\n2025110011,停水了\n2025110012,\n",
         "书名,作者\n活着,余华\n1984,\n",
     ],
@@ -64,11 +66,12 @@ def test_a_row_that_says_anything_stays(text):
 
 
 def test_a_numbered_row_within_a_merged_entry_stays():
+    """A merged name makes an entry of each row that it covers. A merged community does not: forms come with it."""
     rows = [["序号", "社区", "姓名"], [1, "桂花新村", "王秀兰"], [2], [3]]
 
     def merge(book):
-        book.active.merge_cells("B2:B4")
-        book.active.merge_cells("C2:C3")
+        book.active.merge_cells("B2:B4")  # the community covers rows 2 to 4
+        book.active.merge_cells("C2:C3")  # the name covers rows 2 and 3
 
     sheet = read_spreadsheet(build_xlsx(*rows, change=merge))
 

@@ -222,5 +222,7 @@ def test_cells_keep_their_merging_and_what_their_format_shows():
     assert list_cell_texts(sheet) == [["甲", "1.5", "7%"], ["乙", "1.5", "2.5%"], ["丙", "9", "5"]]
 
     value_cells = [line.cells[1] for line in sheet.lines]
-    assert [cell.group for cell in value_cells] == [2, 2, 0]  # the first two are merged
+    # `group` is the row in which a merged cell begins (B2), and 0 for a cell that is not merged.
+    assert [cell.group for cell in value_cells] == [2, 2, 0]
+    # A format is kept only if it shows a unit or shifts the decimal point. That of B4 does neither.
     assert [cell.format for cell in value_cells] == ['0.00"万元"', '0.00"万元"', ""]

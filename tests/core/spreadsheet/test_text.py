@@ -24,6 +24,10 @@ def test_csv_is_read_in_common_encodings_and_line_endings(encoding, end):
 @pytest.mark.parametrize("line", ["王桂芳\0,3-201", "王桂芳,\x003-201", "王桂芳,\x003-201\0"])
 @pytest.mark.parametrize("before", ["", "1"])
 def test_a_nul_in_a_text_makes_no_utf_16_of_it(encoding, line, before):
+    """UTF-16 without a byte order mark is recognised by NUL bytes beside separators, at even or at odd offsets.
+
+    `before` shifts the whole text by one byte, so that the stray NUL is tried at both kinds of offset.
+    """
     sheet = read_spreadsheet(f"{before}姓名,门牌\r\n{line}\r\n".encode(encoding))
     assert list_cell_texts(sheet) == [["王桂芳", "3-201"]]
 

@@ -27,6 +27,7 @@ def read_cell(value, form="General"):
     ("value", "form", "expected"),
     [
         ("013800001234", "@", SheetCell("013800001234")),
+        # `number` marks a number that may have lost a leading zero, as a landline's. No mobile number (1…) has one.
         (13800001234, "General", SheetCell("13800001234")),
         (57188880001, "General", SheetCell("57188880001", number=True)),
         (57188880001, "000000000000", SheetCell("057188880001")),
@@ -37,7 +38,9 @@ def read_cell(value, form="General"):
         (date(1944, 5, 1), "yyyy-mm-dd", SheetCell("1944-05-01", date=True)),
         (datetime.fromisoformat("2025-03-01 09:05"), "yyyy/m/d h:mm", SheetCell("2025-03-01 09:05:00", date=True)),
         (45000, 'yyyy"年"m"月"d"日"', SheetCell("2023-03-15", date=True)),
+        # Apache POI writes Excel's built-in format 31 (0x1F), a Chinese date, in this way.
         (45000, "reserved-0x1F", SheetCell("2023-03-15", date=True)),
+        # A date shown without its year may be a text such as 3-12 that Excel misread. `typed` keeps that text.
         (date(2025, 3, 12), 'm"月"d"日"', SheetCell("2025-03-12", date=True, typed="3-12")),
         (time(9, 5), "h:mm", SheetCell("09:05")),
     ],

@@ -21,6 +21,10 @@ WORKSHEET = 0x0010
 TEXT_STYLE = 1
 NUMBER_STYLE = 2
 IS_UTF_16 = 1
+# The flags of a style
+PARENT_STYLE_FLAGS = 0xFFF5  # locked, a parent of other styles, and without a parent of its own
+CELL_STYLE_FLAGS = 0x0001  # locked, for cells, and with style 0 as its parent
+GENERAL_FORMAT = 0
 
 
 def pack_record(code, data=b""):
@@ -46,16 +50,29 @@ def pack_number_cell(row, column, value):
     return pack_record(NUMBER_CELL, struct.pack("<HHHd", row, column, NUMBER_STYLE, value))
 
 
+def pack_plain_font():
+    """Pack a font named "A"; the fields after the weight (underline, family, character set) do not matter here."""
+    height = 200  # in twentieths of a point
+    automatic_colour = 0x7FFF
+    normal_weight = 400
+    fields = struct.pack("<HHHHHBBBB", height, 0, automatic_colour, normal_weight, 0, 0, 0, 0, 0)
+    return pack_record(FONT, fields + b"\x01\x00A")
+
+
+def pack_sheet_listing(worksheet_offset):
+    """Pack the listing of one sheet named "S" that starts at this byte of the file, and the workbook's end record."""
+    return pack_record(SHEET_LISTING, struct.pack("<IBB", worksheet_offset, 0, 0) + b"\x01\x00S") + pack_record(END)
+
+
 def build_xls(value, format_number):
     """A list of one resident with a number in a format that the file names by its number alone."""
-    # The workbook's own part has a plain font named "A" and three styles, and lists one sheet named "S".
-    font = pack_record(FONT, struct.pack("<HHHHHBBBB", 200, 0, 0x7FFF, 400, 0, 0, 0, 0, 0) + b"\x01\x00A")
-    parent_style = pack_style(format_number=0, flags=0xFFF5)
-    text_style = pack_style(format_number=0, flags=1)
-    number_style = pack_style(format_number=format_number, flags=1)
-    book = pack_start_record(WORKBOOK) + font + parent_style + text_style + number_style
-    worksheet_offset = len(book) + 17  # behind the listing and the end record
-    listing = pack_record(SHEET_LISTING, struct.pack("<IBB", worksheet_offset, 0, 0) + b"\x01\x00S") + pack_record(END)
+    parent_style = pack_style(format_number=GENERAL_FORMAT, flags=PARENT_STYLE_FLAGS)
+    text_style = pack_style(format_number=GENERAL_FORMAT, flags=CELL_STYLE_FLAGS)
+    number_style = pack_style(format_number=format_number, flags=CELL_STYLE_FLAGS)
+    book = pack_start_record(WORKBOOK) + pack_plain_font() + parent_style + text_style + number_style
+    # The worksheet follows the listing, which has the same length whatever offset it holds.
+    listing_length = len(pack_sheet_listing(worksheet_offset=0))
+    listing = pack_sheet_listing(worksheet_offset=len(book) + listing_length)
 
     cells = [
         pack_text_cell(row=0, column=0, text="姓名"),
@@ -70,9 +87,11 @@ def build_xls(value, format_number):
 @pytest.mark.parametrize(
     ("value", "format_number", "text"),
     [
-        # Formats of dates, in which Excel counts days; then of times, as a share of a day; then of neither.
+        # Format 14 is Excel's standard date, and 27 to 36 and 50 to 58 are the dates and times of its Chinese edition.
+        # Excel stores a date as a count of days, and a time as a share of a day.
         *((45356, number, "2024-03-05") for number in (14, 27, 28, 29, 30, 31, 36, 50, 51, 52, 53, 54, 57, 58)),
         *((0.375, number, "09:00") for number in (32, 33, 34, 35, 55, 56)),
+        # These formats are neither dates nor times.
         (45356, 0, "45356"),
         (45356, 5, "45356"),
         (45356, 23, "45356"),

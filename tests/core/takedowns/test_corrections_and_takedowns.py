@@ -154,8 +154,9 @@ def test_restoring_does_not_publish_the_photo_of_a_result_taken_back(world: Worl
     assert list_findings() == []
 
 
-def test_a_clause_of_a_hidden_note_leaves_the_headline(world: World) -> None:
+def test_hiding_a_whole_note_also_hides_one_clause_of_it_in_a_notification(world: World) -> None:
     number = finish_named_matter(world)
+    # A notification's headline may quote just one clause of a note. This is the first clause of `NOTE`.
     Notification.objects.update(text=f"解决了：已联系{NAME}")
 
     take_down_words(world, number, whole_texts=[NOTE])
@@ -164,14 +165,16 @@ def test_a_clause_of_a_hidden_note_leaves_the_headline(world: World) -> None:
 
 
 def test_the_reply_for_a_group_follows_take_down_and_correction(world: World) -> None:
+    """A report that was pasted from a chat group gets a reply for that group, which a worker copies from /post/."""
     number = record_report(world)
-    Voice.objects.update(source_key="group:1")
+    Voice.objects.update(source_key="group:1")  # the prefix "group:" marks a report as pasted from a chat
     intake.refer_voice_elsewhere(number=number, where=f"供电所，找{NAME}", by=world.worker, now=later(hours=1))
     worker = signed_in("gh-worker", "worker", world.gh)
 
     take_down_words(world, number, NAME)
     assert NAME not in worker.get(f"/post/{number}/").text
 
+    # The part "ending" is how the report was closed: here, the place to which it was referred.
     form_data = {"part": "ending", "how": "replace", "text": f"水务所，找{NAME}", "reason": "转错了"}
     reply = worker.post(f"/desk/voice/{number}/?do=correct", form_data, follow=True)
     assert reply.redirect_chain == [(f"/post/{number}/", 302)]

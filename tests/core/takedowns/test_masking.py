@@ -27,9 +27,11 @@ def test_words_are_hidden_in_every_spelling_and_come_back(words: str, text: str,
 
 
 def test_a_full_column_gives_up_the_neighbouring_characters() -> None:
+    """`limits` maps a text to the length of its column; it is keyed by the text, which is masked alike everywhere."""
     title = "四楼的闻秀菊举报楼上打麻将"
     masker = Masker(number=7, words=["闻秀菊"], limits={title: len(title)})
 
+    # The placeholder has 6 characters and the name only 3, so the 3 characters after the name are hidden too.
     assert masker.mask(title) == "四楼的〔已隐去7〕上打麻将"
     assert masker.words_by_placeholder == {"〔已隐去7〕": "闻秀菊举报楼"}
 

@@ -1,4 +1,13 @@
-"""Who sees take-downs and the checks after an erasure, and who may restore."""
+"""Who sees take-downs and the checks after an erasure, and who may restore.
+
+`access_table` turns a function that returns named rows into a test of the table above it. A heading asks questions:
+`visible` whether a row is shown for each of these purposes, and `may` whether each of these verbs is allowed on it.
+Each line below a heading names a returned row and then the roles that get a yes; "any" and "any other" stand for the
+rows that have no line of their own. Every other role of `tests.access.town` must get a no.
+
+STAFF stands for three roles: the community's "worker", the "secretary" who heads the community, and the sub-district
+"office". The purpose "list" of a take-down is the public notice that something was hidden.
+"""
 
 from mulin.core.places.models import Place
 from mulin.core.records.models import Thread
@@ -22,6 +31,8 @@ from tests.access.town import NOW
     """,
 )
 def test_who_sees_and_restores_a_takedown(town):
+    # The field `office` is not the role: it is the place on whose behalf the words were hidden. A take-down may be
+    # restored by its author (`by`), or by whoever may publish for that place.
     thread = town.make(Thread)
     community = Place.objects.get(path="BG/GH/")
     street = Place.objects.get(path="BG/")

@@ -1,4 +1,9 @@
-"""Taking down as staff do it, and what a passer-by can still find afterwards."""
+"""Taking down as staff do it, and what a passer-by can still find afterwards.
+
+`open_named_matter` opens a matter titled "四楼的{NAME}反映麻将声" and described as "{NAME}说夜里睡不着".
+Its page quotes the report of `world.wang`, "我是{NAME}，楼上那个混蛋半夜打麻将", in which 混蛋 is an insult.
+`world.worker` works for the community 桂花新村社区, and `world.clerk` for the office of the sub-district 百果街道.
+"""
 
 from __future__ import annotations
 
@@ -296,6 +301,7 @@ def test_dates_counts_and_generated_text_cannot_be_hidden(world: World, words: s
 
 
 def test_a_decision_cannot_be_hidden_as_a_whole(world: World) -> None:
+    """At least half of a decision's characters must stay visible, however many take-downs there are."""
     start = timezone.now().replace(hour=11) - timedelta(days=20)
     story = parking.begin_story(place=world.gh, committee=world.committee, unit=world.property, start=start)
     parking.hold_talk(story, world.wang)
@@ -305,15 +311,17 @@ def test_a_decision_cannot_be_hidden_as_a_whole(world: World) -> None:
     with pytest.raises(Refusal, match="不能整段隐去"):
         take_down_words(world, story.resolution, whole_texts=["划出四十个车位，消防通道一律不停车。"])
 
-    # Nor can most of it go in two steps, or the figure that was decided.
+    # The decision has 18 characters. Hiding 6 leaves 12, but hiding 5 more would leave only 7.
     take_down_words(world, story.resolution, "消防通道一律")
     with pytest.raises(Refusal, match="不能整段隐去"):
         take_down_words(world, story.resolution, "不停车", "划出")
+    # The figure that was decided cannot be hidden either.
     with pytest.raises(Refusal, match="日期、数量或结论"):
         take_down_words(world, story.resolution, "四十")
 
 
-def test_a_community_leaves_abuse_in_words_about_its_own_work_to_the_office(world: World) -> None:
+def test_only_the_office_may_hide_abuse_in_a_matter_that_the_community_handles(world: World) -> None:
+    # As no unit is asked, the matter stays with the community's committee, which is then not impartial.
     number = open_named_matter(world, asks_unit=False)
     secretary = _create_viewer("gh-secretary", "secretary", world.gh, None)
 

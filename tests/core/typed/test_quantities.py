@@ -40,13 +40,29 @@ SUMS = {
 }  # fmt: skip
 # Texts that are refused, between bars; the doubled bar is the empty text.
 NO_SUMS = (
-    "4 500|4,50|45,00|4,5000|0,500|4.500|4.500元|4,500.123|4.5.0|4、500|"
-    "4/500|4-5千|4~5万|4000-5000|四五千|两三万|七八|十五六|"
-    "二三十|4500多|4500余元|约4500|4500左右|4500以上|几千|上万|万|千元|-4500|(4500)|"
-    "+4500|1e5|2万30|2万300|4千50|2万 3|2.3万5|"
-    "2万3万|三千两千|十十|二十百|一万万|两亿三千|一百二万|一万两|肆仟伍元|18块60|"
-    "18.6块5|18块6分5|一百二元五角|4500元/月|"
-    "4500美元|$4500|4500元4500元|4500元整5|4500分|50%|2.3kw|零点|点五|三点|元|¥|0.001|20亿||4500+300|4500*2"
+    # Separators in the wrong places.
+    "4 500|4,50|45,00|4,5000|0,500|4.5.0|4、500|4/500|2万 3|"
+    # Yuan with exactly three decimals, because 4.500 may mean 4,500.
+    "4.500|4.500元|4,500.123|0.001|"
+    # Ranges and estimates.
+    "4-5千|4~5万|4000-5000|四五千|两三万|七八|十五六|二三十|4500多|4500余元|约4500|4500左右|4500以上|几千|上万|"
+    # The number, or a part of it, is missing.
+    "万|千元|零点|点五|三点|元||¥|"
+    # Signs and calculations.
+    "-4500|(4500)|+4500|1e5|4500+300|4500*2|"
+    # The place value is unclear. After 万 or 千, figures must be one digit (2万3) or fill every place (2万0300).
+    # Only one digit may follow 块, and the 三千 of 两亿三千 may mean 三千万.
+    "2万30|2万300|4千50|18块60|两亿三千|"
+    # Speech may leave out the very last unit (四千五). Financial numerals may not, nor may an earlier part of a sum.
+    "肆仟伍元|一百二万|一百二元五角|"
+    # Decimals that are followed by smaller units.
+    "2.3万5|18.6块5|"
+    # Units and digits that are repeated, out of order or otherwise make no number.
+    "2万3万|三千两千|十十|二十百|一万万|一万两|18块6分5|4500元4500元|4500元整5|4500分|"
+    # Other things than a sum in yuan.
+    "4500元/月|4500美元|$4500|50%|2.3kw|"
+    # More than the largest sum that is accepted, 10亿.
+    "20亿"
 )
 # By value in square metres, its spellings between bars.
 AREAS = {
@@ -98,7 +114,13 @@ def test_the_unit_of_the_column_is_for_bare_figures_only(text: str, column: str,
     assert parsing.parse_money(text, column) == parsing.Quantity(yuan * 100, own_unit)
 
 
-@pytest.mark.parametrize(("text", "column"), [("35", ""), ("三千", "万元")])
+@pytest.mark.parametrize(
+    ("text", "column"),
+    [
+        ("35", ""),  # neither the text nor its column names a unit
+        ("三千", "万元"),  # 千 may be a unit of its own (3,000 yuan) or a part of the figure (3,000 万元)
+    ],
+)
 def test_a_sum_whose_unit_is_in_doubt_is_refused(text: str, column: str) -> None:
     with pytest.raises(Refusal, match="是元还是万元"):
         parsing.parse_money(text, column)
@@ -125,6 +147,7 @@ def test_a_bare_area_is_in_the_unit_of_its_column() -> None:
     assert parsing.parse_area("3", "万平方米") == parsing.Quantity(3_000_000)
     assert parsing.parse_area("3㎡", "亩") == parsing.Quantity(300, own_unit="平方米")
 
+    # The 万 of the text may repeat that of the column or multiply it, so the area is in doubt.
     with pytest.raises(Refusal):
         parsing.parse_area("3万", "万平方米")
 
