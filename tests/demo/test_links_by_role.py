@@ -22,8 +22,10 @@ def test_every_link_and_form_shown_to_a_role_opens(
     demo: build.DemoInfo, settings: Any, request: pytest.FixtureRequest, role: DemoRole
 ) -> None:
     settings.MULIN_MODE = "demo"
-    if role.key != "office":  # the office has most PDFs; the other roles request them without typesetting
+    # Typesetting is slow, so `_unset_paper` replaces each PDF by its text. The office, which has most PDFs, keeps them.
+    if role.key != "office":
         request.getfixturevalue("_unset_paper")
+    # With `strolls`, the crawler also follows the links from one public page to another.
     crawl_links(role, strolls=role.key in ROLES_CRAWLING_PUBLIC_PAGES)
 
 
@@ -33,4 +35,4 @@ def test_links_and_forms_on_a_second_page_of_each_view_open(
     demo: build.DemoInfo, settings: Any, role: DemoRole
 ) -> None:
     settings.MULIN_MODE = "demo"
-    crawl_links(role, each=2)
+    crawl_links(role, each=2)  # opens two pages of each view

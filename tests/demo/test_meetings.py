@@ -37,9 +37,14 @@ def test_all_forty_voices_link_to_the_resolution_and_back(demo: build.DemoInfo) 
 
 
 def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(demo: build.DemoInfo) -> None:
+    """The story is seeded by `mulin.demo.parking`, which itself checks the time of 19:42.
+
+    The council has 21 members and a quorum of two thirds, which is 14. At the first sitting 15 come and 2 leave, so 13
+    remain. At the second sitting 17 come.
+    """
     resolution = Resolution.objects.get(matters__number=get_story_reference_number("estate-parking"))
     meeting, room_state = room.compute_meeting_and_room_states(load_thread_entries(resolution.meeting.thread))
-    (lost_quorum,) = meeting.broken
+    (lost_quorum,) = meeting.broken  # the sittings that were adjourned for lack of a quorum
 
     assert (lost_quorum.entitled, lost_quorum.present) == (21, 13)
     assert meeting.sitting == 2
@@ -51,6 +56,11 @@ def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(
 
 
 def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build.DemoInfo) -> None:
+    """The parking resolution gives units three duties, and each becomes a commitment (a promise) on the matter.
+
+    A duty is done when its commitment is delivered. The one that is due last is delivered late, and residents then
+    appraise it as not solved. That reopens the matter for a second round, in which it is solved.
+    """
     number = get_story_reference_number("estate-parking")
     duties = Duty.objects.filter(number=number).order_by("due_on")
     matter = Matter.objects.get(thread__number=number)
@@ -63,7 +73,7 @@ def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build
     assert len(duties) == 3
 
     done_late = [to_local_date(duty.done_at) > duty.due_on for duty in duties]  # type: ignore[arg-type]
-    assert done_late == [False, False, True], "each stays done on its day, also when the matter is reopened"
+    assert done_late == [False, False, True], "reopening the matter must not change when a duty was done"
     assert len(late_commitments) == 1
 
     appraisals = Appraisal.objects.filter(duty=duties.last().uuid)  # type: ignore[union-attr]

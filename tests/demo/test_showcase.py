@@ -74,6 +74,7 @@ def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.D
     assert read_heading("en") == LAMP_EN
     assert read_heading("zh-CN") == LAMP
 
+    # This page shows that forging the register is detected, by changing the word 焊上 (weld on) in a promise.
     tamper_page = Client(headers={"accept-language": "en"}).post("/tour/tamper/").text
     assert "焊上" in tamper_page, "the word that is changed stays Chinese"
 
@@ -111,12 +112,18 @@ def test_cut_highlighted_and_composed_texts_have_subtitles(chinese: str, shown: 
 
 
 def test_the_buildings_of_the_community_that_one_enters_are_full(demo: build.DemoInfo) -> None:
+    """A visitor enters the community BG/GH/, whose three compounds each have one type of building."""
     doors = Place.objects.filter(kind=Kind.DOOR, path__startswith="BG/GH/")
     doors_by_building = Counter(doors.values_list("parent__code", flat=True))
     buildings_by_door_count = Counter(doors_by_building.values())
 
     assert doors_by_building["11"] == 36
-    assert buildings_by_door_count == {36: 16, 16: 16, 12: 12}
+    assert buildings_by_door_count == {
+        36: 16,  # 16 buildings with 6 floors of 6 flats
+        16: 16,  # 16 buildings with 4 floors of 4 flats
+        12: 12,  # 12 buildings with 3 floors of 4 flats
+    }
+    # That makes 576 + 256 + 144 = 976 flats, of which about one in 18 stays empty.
     assert Household.objects.filter(door__in=doors).count() >= 920
 
 

@@ -70,11 +70,14 @@ def test_unknown_role_is_not_found(visitor: Client) -> None:
 
 
 def test_start_page_names_a_voter_list_date_that_allows_voting_today(visitor: Client) -> None:
+    # By default, an election may be held no earlier than 20 days after its voter list was posted.
     list_date = timezone.localdate() - timedelta(days=20)
     assert f"选民名单的公布日期填 {format_short_date(list_date)}" in visitor.get(reverse("demo")).text
 
 
 def test_the_slip_waits_to_be_judged(visitor: Client) -> None:
+    # A slip is the receipt for a resident's report. The visitor gets that of the demo story "now-bench-slats" only if
+    # its matter waits for the resident's evaluation, and otherwise that of another story.
     assert choose_story_for_demo_receipt() == "now-bench-slats"
 
     number, secret = get_story_receipt("now-bench-slats")

@@ -105,9 +105,11 @@ def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Clie
     assert "与上次对比" in page
 
     filled_file = desk.press("下载填好的表").content
-    *rows, _last_row = read_rows(filled_file, first=4)
+    # The form is a list of old-age allowances. Its title and headings take three rows, and its last row is the total.
+    *rows, _total_row = read_rows(filled_file, first=4)
 
     assert len(rows) > 3
     _serial_number, name, *_other_cells = rows[0].split()
     assert Person.objects.filter(name=name, place_path__contains="/GH/").exists()
+    # The demo has three saved forms, and each offers to be filled in again.
     assert visitor.get("/desk/sheets/").text.count("再次填写") == 3

@@ -131,8 +131,12 @@ def test_no_sign_up_is_lost_and_nothing_else_becomes_one(text, entries):
 @pytest.mark.parametrize(
     ("text", "doubted"),
     [
+        # A first line without a number may be a title (手机课), and 请… reads like an announcement. The other two are
+        # taken for names, even the nickname 开心果.
         ("手机课\n马兰\n开心果\n请准时到", [True, False, False, True]),
+        # An instruction, a withdrawal and "ditto" are doubted. 周六妹 is a name, though it begins like "Saturday".
         ("1. 自带水杯\n2. 马兰 ❌\n3. 同上\n4. 周六妹", [True, True, True, False]),
+        # Each message of a chat is an entry. 马兰 says that she signs up, but 高明 only says "received".
         ("马兰 12/15 09:48:37\n我报名\n\n高明 12/15 09:49:37\n收到", [False, True]),
     ],
 )

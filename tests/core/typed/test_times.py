@@ -62,6 +62,11 @@ def test_ambiguous_or_invalid_time_is_refused(text: str) -> None:
     ],
 )
 def test_a_time_that_may_be_night_or_afternoon_is_asked_about(text: str, both: str) -> None:
+    """A part of the day, a leading zero or seconds make an hour certain.
+
+    Without them, an hour up to 6 is asked about. So is 7 if it is written with 点: 7:30 is mostly the morning, whereas
+    七点半 is as often the evening.
+    """
     with pytest.raises(Refusal, match=both):
         parsing.parse_time_of_day(text)
     with pytest.raises(Refusal, match=both):
@@ -128,6 +133,8 @@ def test_vague_lunar_or_multiple_dates_are_refused(text: str) -> None:
 
 
 def test_birth_year_in_republican_or_lunar_form_is_parsed_unless_ambiguous() -> None:
+    # Year 1 of the Republic (民国) is 1912, so its year 33 is 1944. Only its years up to 38, which is 1949, are read.
+    # The lunar months 1 (正月) to 10 lie in the year that is named, but 11 and 12 (腊月) may lie in the next one.
     for text in ("民国三十三年", "1944年三月初五", "1944年正月初一生"):
         assert parsing.parse_birth_year(text) == 1944
 

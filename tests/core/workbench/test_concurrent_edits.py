@@ -171,7 +171,7 @@ def open_roll_call_twice(street):
     course = Class(street.community, day=-5)
     course.sign_up(street.people["贺敏"], street.people["高立群"])
     url = f"/desk/activities/{course.number}/1/?do=roll"
-    street.open(url).submit(rest="on")
+    street.open(url).submit(rest="on")  # `rest` says that everybody without a mark has come
     return street.open(url, "worker"), street.open(url, "colleague")
 
 
@@ -191,7 +191,8 @@ def test_two_corrections_of_a_roll_call_are_both_kept(street):
 
     assert list_attendees() == ["段建军"]
     assert Occasion.objects.get().came == 4  # 段建军 and three guests
-    assert SignUp.objects.get(person__name="高立群").excused == "1"  # from the first occasion
+    # `excused` lists the numbers of the occasions from which a person is excused; this roll call is of occasion 1.
+    assert SignUp.objects.get(person__name="高立群").excused == "1"
 
 
 def test_a_mark_that_both_changed_shows_both(street):
@@ -203,7 +204,7 @@ def test_a_mark_that_both_changed_shows_both(street):
 
     conflict.submit()
     assert list_attendees() == ["段建军", "高立群"]
-    assert SignUp.objects.get(person__name="贺敏").excused == "1"
+    assert SignUp.objects.get(person__name="贺敏").excused == "1"  # the number of the occasion
 
 
 def test_a_corrected_day_of_death_survives_a_form_opened_before(street):

@@ -1,4 +1,16 @@
-"""The list pattern, over a queryset and over a plain sequence."""
+"""The list pattern, over a queryset and over a plain sequence.
+
+The list is the view `list_people` in `desk.py` beside this file. It shows the four residents of the `people` fixture,
+by default in this order:
+
+1. 赵一, born in 1960, registered on 2026-03-02.
+2. =钱二, without a birth year, registered on 2026-03-03. A spreadsheet would take this name for a formula.
+3. 赵三, born in 1950, registered on 2026-03-04.
+4. 孙四, born in 1970, registered on 2026-03-05.
+
+`q` searches the names, `year` chooses birth years, and `from` and `to` limit the day of registration. The list can be
+sorted only by the birth year, and a row without one comes last in either direction.
+"""
 
 from __future__ import annotations
 

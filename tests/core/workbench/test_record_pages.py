@@ -1,4 +1,9 @@
-"""The record and action patterns."""
+"""The record and action patterns.
+
+The record is the view `show_person` in `desk.py` beside this file. It links to "/" and has two actions. "year" (改年份)
+is its next step: it sets a birth year of 1900 or later, and is offered only while the person has none. "leave" only
+leads to the list. The tests use "=钱二", the one resident of the `people` fixture who has no birth year.
+"""
 
 from __future__ import annotations
 

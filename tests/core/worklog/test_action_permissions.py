@@ -1,4 +1,12 @@
-"""Who may write up an event, keep its files and take it back."""
+"""Who may write up an event, keep its files and take it back.
+
+`who_may` gives each action the permission that it requires. `s.do` makes the assertions: it calls the action as other
+viewers, who must be refused unless they hold that permission, and then for real as `by`. Its `allowed` is not passed
+to the action, but replaces the table's permission for that one call.
+
+`UNCHECKED` lists the actions that check nobody, with the reason. `tests.actions.test_every_action_has_a_line` reads
+it, to see that no action is left out.
+"""
 
 from __future__ import annotations
 

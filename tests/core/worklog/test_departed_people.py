@@ -36,6 +36,7 @@ def test_deceased_is_recognised_only_for_days_before_his_death(street: NewStreet
 
 
 def test_earlier_visit_and_hours_of_the_deceased_can_be_entered(street: NewStreet) -> None:
+    # A line without a day takes the day of the line above, so 吕福生's visit is on 22 December, the day he died.
     visit_fields = {
         "person-0": "钱美芳",
         "helper-0": "贺敏",

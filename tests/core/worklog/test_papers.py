@@ -1,4 +1,10 @@
-"""A month typed from paper gives its Word records, its ZIP and a summary whose figures equal a recount."""
+"""A month typed from paper gives its Word records, its ZIP and a summary whose figures equal a recount.
+
+It is 28 December 2026. The `street` fixture has the community 桂花社区 with the secretary 桂明月, who acts unless a
+role is given, and the worker 王芳. `street.add_members` gives the party branch 第二党支部 seven members: 高立群, 贺敏,
+段建军, 程嘉敏, 陆文华, 许志远 and 吕福生. `street.write_up` records the talk (恳谈会) 电动车充电恳谈会 of 27 December,
+unless it is given another `category`, `title` or `day`.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +33,7 @@ def type_in_a_month(street: NewStreet) -> Page:
             "day": "2026-12-03",
             "headcount": 23,
             "note-0": "贺敏反映，车棚没有插座。",
-            "report-0": "on",
+            "report-0": "on",  # also files the note as a resident's report (诉求)
         },
         {"title": "停车恳谈会", "day": "2026-12-10", "headcount": 12},
         {"category": "activity", "title": "冬至包饺子", "day": "2026-12-22", "headcount": 46},
@@ -109,8 +115,10 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
         "一、主要工作情况",
         "（一）诉求办理方面。本月共收到居民诉求1件。",
         "（二）党建工作方面。开展主题党日活动1场，讲党课1次，共5人次参加。",
+        # The two talks had 23 + 12 = 35 people.
         "（三）议事协商方面。召开“充电恳谈会”等恳谈议事会2场，35人次参加。会上反映的1个问题已登记为诉求。",
         "（四）走访关爱方面。社区工作人员入户走访6户次。1名帮扶人上门走访4次，看望居民2人。",
+        # The two of the category "activity" had 46 + 38 = 84 people, and the "service" had 18.
         "（五）社区活动和志愿服务方面。举办“冬至包饺子”等社区活动2场，84人次参加。开展志愿服务活动1场，主题为“楼道清理”，18人参加。",
         "二、存在的问题",
         "本月收到的诉求中，1件尚未受理。帮扶走访有4次尚待核实。",

@@ -2,6 +2,8 @@
 
 It is 28 December 2026. Unless told otherwise, `street.write_up` has the secretary record the talk 电动车充电恳谈会 of
 the day before. The form's points are `note-0`, `note-1` and so on; `report-0` also files that point as a voice.
+
+A page's `submit` sends its form and asserts that it is accepted, while `send` also returns a refusal.
 """
 
 from __future__ import annotations
@@ -185,6 +187,7 @@ def test_day_and_attendees_are_corrected_and_a_stale_edit_keeps_that(street: New
     page = street.write_up(category=category, names="贺敏 高立群", **{"note-0": "第一条"})
     stale_form = page.follow("编辑")
 
+    # Each attendee has a ticked box. `choose` ticks only 贺敏's, which removes 高立群; `names` adds 段建军.
     form = page.follow("编辑")
     page = form.submit(day="2026-12-20", names="段建军", **form.choose("贺敏"), **{"note-0": "改过的"})
 
@@ -248,6 +251,7 @@ def test_a_meeting_that_votes_keeps_its_procedure(street: NewStreet) -> None:
     record = call_meeting(street, "council", entitled=9)
     refused_page = record.open("posted/").send(posted_at="2026-12-26T09:00", where="公开栏")
 
+    # A council needs 3 days' notice. This one is posted 1 day before the meeting, which is 2 days short.
     assert "通知期还差 2 天" in refused_page.text
     assert "补记" not in record.text
     number = Meeting.objects.get().thread.number
