@@ -24,9 +24,13 @@ DAYS = {  # each with half of the roles
     "29 February, a Sunday": pytest.param(date(2032, 2, 29), AVAILABLE_ROLES[1::2], marks=pytest.mark.soak),
 }
 
+# `crawl_links` follows links from one public page to another only with `strolls=True`. These two roles, a resident
+# with a card and a worker, do that for all the others.
+_ROLES_CRAWLING_PUBLIC_PAGES = {"card", "worker"}
+
 
 @pytest.mark.once
-@pytest.mark.usefixtures("_unset_paper")  # test_links_by_role.py typesets
+@pytest.mark.usefixtures("_unset_paper")  # replaces each PDF by its text, so that nothing has to be typeset
 @pytest.mark.parametrize(("today", "roles"), DAYS.values(), ids=DAYS)
 def test_demo_builds_and_links_open_on_an_unusual_date(
     *,
@@ -51,4 +55,4 @@ def test_demo_builds_and_links_open_on_an_unusual_date(
         assert demo_info is not None
         assert demo_info.today == today
         for role in roles:
-            crawl_links(role, strolls=role.key in {"card", "worker"})
+            crawl_links(role, strolls=role.key in _ROLES_CRAWLING_PUBLIC_PAGES)

@@ -1,4 +1,8 @@
-"""The year as it stands in the register."""
+"""The year as it stands in the register.
+
+The `demo` fixture is the demo sub-district after a simulated year. A `Voice` is one resident's report, and a `Matter`
+is a problem that was opened from such reports.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,8 @@ from tests.portal import indicator_recount
 def test_demo_has_the_expected_matters_residents_and_communities(
     demo: build.DemoInfo, all_stories: list[object]
 ) -> None:
+    # A matter comes from a story, a worker's diary, an election pledge or a hotline ticket. A diary entry with a
+    # "title" becomes a matter of that title, and a pledge that became a matter has the matter's `number`.
     outcomes = Counter(Matter.objects.values_list("outcome", flat=True))
     diary_matter_count = sum(
         "title" in entry for writer in diaries.WRITERS for entry in diaries.load_diary_entries(writer)
@@ -45,6 +51,7 @@ def test_demo_has_the_expected_matters_residents_and_communities(
     story_matter_count = matter_count - diary_matter_count - pledge_count - hotline.MATTERS
     assert story_matter_count == len(all_stories) >= 60
 
+    # The pledges come from an election two days ago, so they are not counted among the matters that went unsolved.
     unsolved_count = matter_count - pledge_count - outcomes[Outcome.SOLVED]
     assert unsolved_count >= 30
     assert outcomes[Outcome.SOLVED] > unsolved_count
@@ -54,23 +61,25 @@ def test_demo_has_the_expected_matters_residents_and_communities(
 
 
 def test_one_election_is_over_and_one_is_today(demo: build.DemoInfo) -> None:
+    """A village elected its committee two days ago, and the 41 representatives of a community elect theirs today."""
     past_election, todays_election = Election.objects.order_by("starts_at")
 
     assert past_election.phase == "done"
-    assert past_election.boxes.count() == 4
-    assert past_election.candidates.exclude(office=None).count() == 5
+    assert past_election.boxes.count() == 4  # three polling stations and a mobile box
+    assert past_election.candidates.exclude(office=None).count() == 5  # elected: a head, a deputy and three members
 
     assert todays_election.phase == "preparing"
     assert to_local_date(todays_election.starts_at) == demo.today
-    assert todays_election.candidates.count() == 7
+    assert todays_election.candidates.count() == 7  # two stand for head and five for member
 
     entitled_count, signed_in_count = load_election_with_state(todays_election).headcount
     assert entitled_count == 41
-    assert signed_in_count == 38
+    assert signed_in_count == 38  # the demo leaves three for its visitor to sign in
 
 
 def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.DemoInfo) -> None:
-    assert Counter(Helper.objects.values_list("kind", flat=True)) == {"party": 101, "volunteer": 1000}  # one left
+    # The demo pairs 100 party members and 1,000 volunteers. It enrols a spare party member, because a helper leaves.
+    assert Counter(Helper.objects.values_list("kind", flat=True)) == {"party": 101, "volunteer": 1000}
     assert Pair.objects.filter(state=Pair.State.ACTIVE).count() >= 1095  # a helper may have left this week
     assert Visit.objects.filter(state=Visit.State.CONFIRMED).datetimes("ended_at", "month").count() >= 11
     assert Help.objects.filter(state=Help.State.CREDITED).values("home_path").distinct().count() == 15
@@ -82,6 +91,8 @@ def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo
     month = shift_month(demo.today, -1)
 
     assert Measured.objects.values("month").distinct().count() == 12
+    # "respect" comes from the yearly survey, and is measured only in a month in which one ends. The demo holds that
+    # survey twice, early and late in its year. "BG/" is the whole sub-district.
     assert Measured.objects.filter(key="respect", place="BG/").count() == 2
 
     indicators = compute.compute_monthly_indicators(month, "BG/")
@@ -125,6 +136,11 @@ def test_something_waits_at_every_stage(demo: build.DemoInfo) -> None:
 
 
 def test_hotline_ticket_deadline_overrides_the_promised_date(demo: build.DemoInfo) -> None:
+    """The demo has four hotline tickets, in this order.
+
+    The first was replied to. The work on the second is finished, but no reply has been sent. The third was promised
+    for a day after the hotline's deadline. The fourth is from a caller who asked for confidentiality.
+    """
     tickets = Voice.objects.filter(ticket_due_at__isnull=False).order_by("pk")
 
     assert [ticket.replied_at is not None for ticket in tickets] == [True, False, False, False]

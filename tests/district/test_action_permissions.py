@@ -1,4 +1,11 @@
-"""Who may call each action of the district's view."""
+"""Who may call each action of the district's view.
+
+`who_may` maps each action to the permission that it needs, and makes the assertions; "at street" means that it must be
+held for the whole installation, not for one community. `s.do` tries a call as various other people, checks that exactly
+those with the permission succeed, and then makes the call as `by`.
+
+A district polls the servers of its streets (sub-districts). `start(name)` starts a mock of such a server.
+"""
 
 from __future__ import annotations
 
@@ -31,8 +38,11 @@ def test_who_may_manage_streets_alarms_and_cards(s: Scene) -> None:
     with override_settings(MULIN_DISTRICT=True), mock_streets() as start:
         source = start("青石街道")
         target = start("乙街道")
+
+        # `add()` connects the street to the district and polls it, which stores the file it shares as a `MethodCard`.
         source.files = [build_card_file()]
         source.add()
+
         street = s.do(actions.connect_street_server, address=target.address, token=TOKEN, by=s.steward)
         s.do(actions.change_street_server_url, street=street, address=target.address, by=s.steward)
         target.days.clear()  # the street loses its history, which raises the alarm that is acknowledged below

@@ -1,4 +1,13 @@
-"""The district as a witness of its streets' histories."""
+"""The district as a witness of its streets' histories.
+
+A street's register is a chain of hashed entries, and each finished day has a check code. The district stores each code
+that it sees as a `WitnessedCode`, and the number of the last entry as `Street.head_seq`. An `Alarm` is raised if a
+later poll contradicts them; its `days` is the number of days whose code changed, vanished or was put in afterwards.
+
+`start(name)` starts a mock of a street's server, and its `add()` connects it to the district and polls it once. The
+mock begins with five hashes in `entries`, the first of which identifies its register, and with two `days`:
+"AAAA-AAAA-AAAA" for 2026-01-01 and "BBBB-BBBB-BBBB" for 2026-01-02.
+"""
 
 from __future__ import annotations
 
@@ -26,8 +35,8 @@ def test_growing_history_raises_no_alarm(start):
     poll_all_streets()
 
     assert Alarm.objects.count() == 0
-    assert WitnessedCode.objects.count() == 3
-    assert Street.objects.get().head_seq == 6
+    assert WitnessedCode.objects.count() == 3  # two days and the new one
+    assert Street.objects.get().head_seq == 6  # five entries and the new one
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,8 @@
-"""A street's certificate is verified before the token is sent."""
+"""A street's certificate is verified before the token is sent.
+
+A `MockStreet` plays a street's server. Its `add()` makes the district connect to it and returns the district's row for
+it, and its `tokens` are the Authorization headers that it has received.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,8 @@ def write_certificate(path):
     path.write_bytes(certificate.public_bytes(Encoding.PEM) + private_pem)
 
 
-def test_only_a_trusted_certificate_gets_the_token(start, tmp_path, monkeypatch):
+@pytest.mark.usefixtures("start")  # only to set up a district installation; the test serves its own street, with TLS
+def test_only_a_trusted_certificate_gets_the_token(tmp_path, monkeypatch):
     pem = tmp_path / "street.pem"
     write_certificate(pem)
     street = MockStreet("甲街道")

@@ -1,4 +1,10 @@
-"""Who sees the district's view, and a street's offers."""
+"""Who sees the district's view, and a street's offers.
+
+Each test returns rows by name, and `access_table` asserts its table against them. In a heading, `visible:` lists the
+purposes for which a queryset is filtered, and `may:` the permissions that are asked for one row; "|" joins headings
+with the same answers. A line below names a row, or "any" for all of them, and then the roles that get a yes. Every
+other role must get a no. `steward` is the administrator, and `system` is Mulin itself, as it acts in jobs and commands.
+"""
 
 from mulin.district.models import Alarm, MethodCard, Offer, Street
 from tests.access.tables import access_table

@@ -89,6 +89,11 @@ def build_distance(key, version=1, amounts=(), **first_count):
 
 
 def test_distances_pool_amounts_and_leave_out_another_version(start, office):
+    """A "distance" is a group of indicators, such as "care" (弱势关爱), which has "helped", "visited" and "walk".
+
+    The district adds up only the figures that follow its own version of an indicator's definition. That is version 1 of
+    "helped" and version 2 of "walk".
+    """
     first = start("甲街道")
     second = start("乙街道")
     newer = start("丙街道")
@@ -110,7 +115,7 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
 
     assert [(cell.text, cell.note) for cell in care["total"]] == [
         ("40%", "20/50 · 重新统计后 60%"),  # helped: 10 + 10 of 50, or 10 + 20 after the second street's recount
-        ("—", "无可比数据"),  # an indicator that no street sent
+        ("—", "无可比数据"),  # visited: no street sent it
         ("2 分钟", "13"),  # walk: the median of all 13 walks
     ]
     assert "丙街道" in care["lacking"]

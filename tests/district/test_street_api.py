@@ -2,6 +2,9 @@
 
 `create_sample_matters` opens three matters, each promised for the day after tomorrow: two of the category "shared" and
 a third, "河边的树", of "green". `build_card_file` exports the card `UUID`, whose home is 青石街道河东社区.
+
+`start(name)` starts a mock of a street's server. Its `add()` connects it to the district, polls it once and returns the
+district's row for it. Its `files` are the cards that it shares, and `received` those that the district has sent to it.
 """
 
 from __future__ import annotations

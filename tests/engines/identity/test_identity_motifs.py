@@ -45,7 +45,8 @@ def test_every_need_that_mulin_knows_has_a_sign_of_its_own():
 
 @pytest.mark.parametrize("code", SYMBOLS)
 def test_a_sign_stays_in_its_square(code):
+    """A sign is designed for a square that reaches 22 units to each side of the origin; it may stray by 5 more."""
     for shape in SYMBOLS[code]:
         if shape.tone == "light":  # the ink of the sign; a "ground" shape only cuts out
             distances_from_axes = [max(abs(x), abs(y)) for x, y in list_points(shape)]
-            assert max(distances_from_axes) <= 27
+            assert max(distances_from_axes) <= 27  # 22 + 5

@@ -59,13 +59,15 @@ def test_names_and_minutes_of_a_post_are_read_from_three_metres_and_more():
     drawing = post(FACE, load_typefaces(), POINTERS, "按老人的步速")
     paths = re.findall(r'd="([^"]*)"', drawing.svg())
 
-    # Find the first pointer's name by setting its first character where the post sets it.
+    # In the SVG, text is drawn as paths, so the name has to be recognized by its coordinates. The first of `POINTERS`
+    # is 社区服务站, and `post` sets the first name in bold at size 44, starting at x=204 and y=156. Its path therefore
+    # begins like that of 社 set in the same way.
     first_character = load_typefaces().bold.set("社", size=44).outline.moved(right=204, down=156)
-    first_coordinates = first_character.data[:9]
-    name_path = next(path for path in paths if path.startswith(first_coordinates))
+    start_of_path = first_character.data[:9]  # `data` is the path's `d` attribute; its beginning is enough to match
+    name_path = next(path for path in paths if path.startswith(start_of_path))
     y_coordinates = [float(y) for y in re.findall(r"[ML][\d.-]+ ([\d.-]+)", name_path)]
 
-    assert max(y_coordinates) - min(y_coordinates) >= 30  # millimetres
+    assert max(y_coordinates) - min(y_coordinates) >= 30  # millimetres, a hundredth of three metres
 
 
 def test_pointers_are_ordered_from_straight_on_to_behind():

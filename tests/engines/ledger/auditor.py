@@ -1,6 +1,18 @@
-"""An independent model of the ledger: a list of rows and nothing else; everything is counted again at each step.
+"""An independent model of the ledger, which keeps its own running totals from the journal's rows alone.
 
 It shares no code with the engine. It knows what a row must do, not why it was allowed.
+
+A `Row` moves `minutes` from the account `src` to the account `dst`. Its `kind` says why, such as "earn" or "repay", and
+its `phase` says what happens to the minutes:
+
+- "posted": they move at once.
+- "held": they are only reserved. A later row names this one in `settles` and ends the hold.
+- "settled": the hold ends and they move.
+- "voided" or "expired": the hold ends and they stay where they are.
+- "account": there are none. The row opens or changes the account `src` and has no `dst`. For the kinds "open" and
+  "limits", `basis` has the account's settings as JSON.
+
+`src_seq` and `dst_seq` number the rows of each account from 1. `src_after` and `dst_after` are the new balances.
 """
 
 from __future__ import annotations
@@ -14,15 +26,17 @@ class Auditor:
     """Keeps totals from accepted rows alone and asserts that each row fits them."""
 
     def __init__(self) -> None:
+        # By account id.
         self.balance = defaultdict(int)
-        self.out = defaultdict(int)
-        self.owed = defaultdict(int)
-        self.count = defaultdict(int)
-        self.floor = {}
-        self.answered = set()
-        self.keys = {}
-        self.head = "0" * 64
-        self.last = 0
+        self.out = defaultdict(int)  # minutes that are held to leave the account
+        self.owed = defaultdict(int)  # minutes that the account has borrowed and not repaid
+        self.count = defaultdict(int)  # rows that name the account
+        self.floor = {}  # the lowest balance allowed, or None for no limit
+
+        self.answered = set()  # the numbers of the rows that were reversed, or whose hold was ended
+        self.keys = {}  # each row's number, by its key
+        self.head = "0" * 64  # the hash of the last row
+        self.last = 0  # the number of the last row
 
     def take(self, row) -> None:
         """Check the next row and add it to the totals."""
@@ -66,8 +80,10 @@ class Auditor:
             self.balance[row.dst] += row.minutes
         if row.phase == "held":
             self.out[row.src] += row.minutes
-        elif row.phase != "posted":  # a hold has ended
+        elif row.phase != "posted":  # "settled", "voided" or "expired", each of which ends a hold
             self.out[row.src] -= row.minutes
+
+        # A "debt" row lends minutes to the debtor, who is its `dst`. In a "repay" row the debtor pays, and is `src`.
         if row.kind == "debt":
             self.owed[row.dst] += row.minutes
         if row.kind == "repay":

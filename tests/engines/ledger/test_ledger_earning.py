@@ -1,4 +1,13 @@
-"""Earning rules: each way to cheat is refused with its own code, and nothing is written."""
+"""Earning rules: each way to cheat is refused with its own code, and nothing is written.
+
+`sample_ledger.build_earning(key, helper)` is a valid command for 60 minutes, made at NOW by "clerk" and approved by
+"head". Its visit to "elder" was planned a day ahead, lasted an hour from `BEGIN`, was recorded by the helper and was
+confirmed by "neighbour". The owner of an account is called "p" and its number, such as "p11" for ANNA. A command of
+`build_follow_up` is made by "clerk" too, but approved by "chair". Times are in seconds.
+
+Under the sample policy, a helper earns at most 240 minutes a day, a meal counts half, and a visit must be entered
+within 31 days.
+"""
 
 from __future__ import annotations
 
@@ -38,10 +47,12 @@ def build_earning_with_visit(**changes: object) -> Command:
     ("expected", "command"),
     [
         ("no_evidence", sample_ledger.build_transfer("e", "earn", ISSUE, ANNA, 60)),
+        # The approver must be somebody other than who made the command, who helped and who confirmed the visit.
         ("not_approved", sample_ledger.build_earning("e", ANNA)._replace(approved_by="")),
         ("not_approved", sample_ledger.build_earning("e", ANNA)._replace(approved_by="clerk")),
         ("not_approved", sample_ledger.build_earning("e", ANNA)._replace(approved_by=f"p{ANNA}")),
         ("not_approved", sample_ledger.build_earning("e", ANNA)._replace(approved_by="neighbour")),
+        # The confirmer must be somebody other than who helped and who recorded the visit.
         ("not_confirmed", build_earning_with_visit(confirmer=f"p{ANNA}")),
         ("not_confirmed", build_earning_with_visit(recorder="clerk", confirmer="clerk")),
         ("plan_after_start", build_earning_with_visit(planned_at=BEGIN + 1)),
@@ -52,6 +63,7 @@ def build_earning_with_visit(**changes: object) -> Command:
         ("too_late", sample_ledger.build_earning("e", ANNA, begin=NOW - 40 * 24 * HOUR)),
         ("not_the_helper", build_earning_with_visit(helper="p12")),
         ("serves_self", build_earning_with_visit(beneficiary=f"p{ANNA}")),
+        # The command claims more than the visit earns: 61 for an hour, 60 for no time, and 60 for a meal's 30.
         ("too_many_minutes", sample_ledger.build_earning("e", ANNA)._replace(minutes=61)),
         ("too_many_minutes", build_earning_with_visit(checkout=BEGIN)),
         ("too_many_minutes", build_earning_with_visit(service="meal")),
@@ -147,6 +159,8 @@ def test_mutual_visits_are_held_until_a_third_person_approves(store: MemoryStore
     assert (second.review, second.row.phase) == ("circle", "held")
     assert get_posted_minutes(store)[BOB] == 0
 
+    # Nobody who had a part in the held earning may approve its settlement, and that includes its approver, "head".
+    # `settle` itself is approved by "chair", who had none.
     settle = sample_ledger.build_follow_up("s", "settle", "b")
     for approver in ("", "clerk", "head", f"p{BOB}", f"p{ANNA}", "neighbour"):
         code = post_for_code(store, settle._replace(approved_by=approver))
@@ -158,6 +172,7 @@ def test_mutual_visits_are_held_until_a_third_person_approves(store: MemoryStore
 
 
 def test_a_burst_goes_to_review(store: MemoryStore) -> None:
+    """A helper's earning goes to review if four others of hers were entered in the 120 seconds before it."""
     burst = [
         sample_ledger.build_earning(f"k{index}", CLEO, minutes=30, begin=BEGIN + index * HOUR // 2)
         for index in range(5)

@@ -129,12 +129,12 @@ def test_batch_size_and_repeated_commands_do_not_change_the_ledger() -> None:
     assert len(heads) == 1
 
 
-def test_hours_lapse_oldest_first() -> None:
+def test_unspent_hours_lapse_after_the_policys_number_of_days() -> None:
     store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
     post(store, [sample_ledger.build_earning("a", ANNA), sample_ledger.build_earning("b", ANNA, begin=NOW - 9 * HOUR)])
     post(store, [sample_ledger.build_transfer("c", "donate", ANNA, POOL, 70)])
     rows = list(store.rows())
-    _early_policy, policy = sample_ledger.POLICIES  # the city's hours lapse after 365 days
+    _early_policy, policy = sample_ledger.POLICIES  # under the policy in force, hours lapse after 365 days
 
     assert lapsing(rows, ANNA, NOW + 365 * DAY, policy) == 0
     assert lapsing(rows, ANNA, NOW + 366 * DAY, policy) == 50  # two hours earned, 70 minutes given away
@@ -191,6 +191,19 @@ def forge_row(rows: list[Row], position: int, **changes: object) -> list[Row]:
 
 
 def test_the_audit_finds_what_a_forger_leaves() -> None:
+    """Each finding of the audit has a code, which names what is wrong.
+
+    - "hash" and "gap": a row's hash or its number does not follow from the row before.
+    - "balance" and "sequence": a row states another balance, or another count of an account's rows (`src_seq`), than
+      replaying the journal gives.
+    - "stored": a stored account differs from the replayed one.
+    - "key": a command's key is used twice.
+    - "visit": a visit has earned twice, or an earning has none. "overlap": a helper has two visits at once.
+    - "approval": no second person approved a row.
+    - "reference": a reversal does not name the row that it reverses.
+    - "account": a row names an account that does not exist.
+    - "floor": a balance falls below the account's limit.
+    """
     store = sample_ledger.open_accounts(MemoryStore(sample_ledger.POLICIES))
     post(store, [sample_ledger.build_earning("a", ANNA), sample_ledger.build_earning("b", ANNA, begin=NOW - 20 * HOUR)])
     post(
@@ -230,7 +243,11 @@ def test_the_audit_finds_what_a_forger_leaves() -> None:
     assert {"balance", "stored"} <= audit_forgery(first_earning, minutes=600)
     assert "sequence" in audit_forgery(first_earning, src_seq=9)
     assert "key" in audit_forgery(second_earning, key="a")
-    first_visit = {"visit": "v-a", "began": rows[first_earning].began, "ended": rows[first_earning].ended}
+    first_visit = {
+        "visit": rows[first_earning].visit,
+        "began": rows[first_earning].began,
+        "ended": rows[first_earning].ended,
+    }
     assert {"visit", "overlap"} <= audit_forgery(second_earning, **first_visit)
     assert "approval" in audit_forgery(first_earning, approved_by="clerk")  # the clerk also made it
     assert "reference" in audit_forgery(reversal, reverses=None)
@@ -239,6 +256,5 @@ def test_the_audit_finds_what_a_forger_leaves() -> None:
     assert "visit" in audit_forgery(first_earning, visit=None)
 
     # One stored balance, changed behind the journal's back.
-    forged_accounts = list(accounts)
-    forged_accounts[5] = accounts[5]._replace(posted=999)
+    forged_accounts = [account._replace(posted=999) if account.id == ANNA else account for account in accounts]
     assert audit_codes(rows, forged_accounts) == {"stored"}
