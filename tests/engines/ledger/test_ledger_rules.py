@@ -155,30 +155,37 @@ def test_each_kind_of_transfer_enforces_its_own_rule(store: MemoryStore) -> None
     # 300 minutes carried into a new account, and up to 6000 issued at once. The partner's floor is -600.
     post_and_expect(
         store,
-        (build_transfer("1", "gift", ANNA, BOB, 5, relation="friend"), "relation"),
-        (build_transfer("2", "gift", ANNA, BOB, 5, relation="parent"), "Posted"),
-        (build_transfer("3", "redeem", ANNA, ISSUE, 5, age=59), "age"),
-        (build_transfer("4", "redeem", ANNA, ISSUE, 5), "age"),
-        (build_transfer("5", "redeem", ANNA, ISSUE, 5, age=60), "Posted"),
-        (build_transfer("6", "carry", ISSUE, CLEO, 301), "over_cap"),
-        (build_transfer("7", "carry", ISSUE, CLEO, 300), "Posted"),
-        (build_transfer("8", "carry", ISSUE, CLEO, 1), "not_new"),
-        (build_transfer("9", "issue", ISSUE, FUND, 6001), "over_cap"),
-        (build_transfer("10", "issue", ISSUE, FUND, 6000, approved_by=""), "not_approved"),
-        (build_transfer("11", "issue", ISSUE, FUND, 6000), "Posted"),
-        (build_transfer("12", "grant", FUND, ANNA, 70, approved_by="clerk"), "not_approved"),
-        (build_transfer("13", "grant", FUND, ANNA, 70), "Posted"),
-        (build_transfer("14", "clear", ISSUE, ISSUE, 5), "same_account"),
-        (build_transfer("15", "donate", ANNA, ANNA, 5), "same_account"),
-        (build_transfer("16", "donate", ANNA, 99, 5), "no_account"),
-        (build_transfer("17", "donate", ANNA, POOL, 0), "no_minutes"),
-        (build_transfer("18", "surplus", ANNA, POOL, 5), "unknown_kind"),
-        (build_transfer("19", "receive", PARTNER, ANNA, 601), "floor"),
-        (build_transfer("20", "send", ANNA, PARTNER, 5), "Posted"),
-        (build_transfer("21", "clear", PARTNER, ISSUE, 5), "Posted"),
-        (build_transfer("22", "lapse", ANNA, ISSUE, 5), "Posted"),
-        (build_transfer("23", "donate", ANNA, POOL, 5, policy="early"), "policy_differs"),
-        (build_transfer("24", "donate", ANNA, POOL, 5, policy="city-2026"), "Posted"),
+        (build_transfer("gift-to-friend", "gift", ANNA, BOB, 5, relation="friend"), "relation"),
+        (build_transfer("gift-to-parent", "gift", ANNA, BOB, 5, relation="parent"), "Posted"),
+        # To redeem is to spend minutes.
+        (build_transfer("too-young", "redeem", ANNA, ISSUE, 5, age=59), "age"),
+        (build_transfer("age-unknown", "redeem", ANNA, ISSUE, 5), "age"),
+        (build_transfer("old-enough", "redeem", ANNA, ISSUE, 5, age=60), "Posted"),
+        # A carry brings a balance from an older record into a new account.
+        (build_transfer("carry-too-much", "carry", ISSUE, CLEO, 301), "over_cap"),
+        (build_transfer("carry", "carry", ISSUE, CLEO, 300), "Posted"),
+        (build_transfer("second-carry", "carry", ISSUE, CLEO, 1), "not_new"),
+        # New minutes are issued to a fund, which grants them to people. Both need a second person's approval.
+        (build_transfer("issue-too-much", "issue", ISSUE, FUND, 6001), "over_cap"),
+        (build_transfer("unapproved", "issue", ISSUE, FUND, 6000, approved_by=""), "not_approved"),
+        (build_transfer("issue", "issue", ISSUE, FUND, 6000), "Posted"),
+        (build_transfer("self-approved", "grant", FUND, ANNA, 70, approved_by="clerk"), "not_approved"),
+        (build_transfer("grant", "grant", FUND, ANNA, 70), "Posted"),
+        (build_transfer("clear-with-itself", "clear", ISSUE, ISSUE, 5), "same_account"),
+        (build_transfer("to-herself", "donate", ANNA, ANNA, 5), "same_account"),
+        (build_transfer("to-nobody", "donate", ANNA, 99, 5), "no_account"),
+        (build_transfer("nothing", "donate", ANNA, POOL, 0), "no_minutes"),
+        # Only the engine writes "surplus" rows, when a balance exceeds the store cap. No command may ask for one.
+        (build_transfer("surplus", "surplus", ANNA, POOL, 5), "unknown_kind"),
+        # People receive minutes from a partner and send them there; "clear" settles the partner's account with ISSUE.
+        (build_transfer("below-partners-floor", "receive", PARTNER, ANNA, 601), "floor"),
+        (build_transfer("send", "send", ANNA, PARTNER, 5), "Posted"),
+        (build_transfer("clear", "clear", PARTNER, ISSUE, 5), "Posted"),
+        # A lapse takes back expired minutes.
+        (build_transfer("lapse", "lapse", ANNA, ISSUE, 5), "Posted"),
+        # A command that names a policy must name the one in force. "early" ended with 2025.
+        (build_transfer("former-policy", "donate", ANNA, POOL, 5, policy="early"), "policy_differs"),
+        (build_transfer("current-policy", "donate", ANNA, POOL, 5, policy="city-2026"), "Posted"),
     )
 
 
@@ -230,14 +237,18 @@ def test_invalid_openings_and_limit_changes_are_refused(store: MemoryStore) -> N
     post_and_expect(
         store,
         (build_opening(account=ANNA)._replace(key="open-again"), "account_exists"),
-        (build_opening(account=50, kind="issue", floor=None), "one_only"),
-        (build_opening(account=51, kind="palace"), "malformed"),
+        # The numbers 50 to 56 are unused so far. An opening is for a person unless it names another kind.
+        (build_opening(account=50, kind="issue", floor=None), "one_only"),  # ISSUE is the one issue account
+        (build_opening(account=51, kind="palace"), "malformed"),  # there is no such kind
+        # A new account's balance is 0, which must lie between its floor and its ceiling.
         (build_opening(account=52, floor=5), "floor"),
         (build_opening(account=53, ceiling=-1), "ceiling"),
+        # `pool` must name an account of the kind "pool", and FUND is of the kind "fund".
         (build_opening(account=54, pool=FUND), "no_account"),
+        # An account that may be overdrawn needs a second person's approval.
         (build_opening(account=55, floor=-10)._replace(approved_by=""), "not_approved"),
         (build_opening(account=56), "Posted"),
-        (build_opening(account=0), "malformed"),
+        (build_opening(account=0), "malformed"),  # account numbers are positive
         (build_limits("above-balance", floor=-49), "floor"),
         (build_limits("unapproved", floor=-50)._replace(approved_by=""), "not_approved"),
         (build_limits("at-balance", floor=-50), "Posted"),

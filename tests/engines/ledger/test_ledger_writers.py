@@ -89,19 +89,27 @@ def test_writers_together_on_postgres(postgres_url: str, tmp_path: Path) -> None
         store.connection.close()
 
 
+def build_acknowledgements_path(folder: Path, seed: int, writer_id: int) -> Path:
+    """The file in which a writer of `kill_writers` notes its answered keys, and from which they are sent again."""
+    return folder / f"ack{seed}-{writer_id}"
+
+
 def kill_writers(bank: Bank, folder: Path, seed: int, kills: int) -> list[Path]:
-    """Writers under load, each killed at a moment drawn from the seed, a new one in its place."""
+    """Writers under load, each killed at a moment drawn from the seed, a new one in its place.
+
+    The writers have the ids 1 to `kills`. A writer's commands follow from the seed and its id alone.
+    """
     rng = random.Random(seed)
     files = []
-    kills_left = kills
+    unstarted_ids = list(range(1, kills + 1))
     running_writers: list[tuple[subprocess.Popen, Path]] = []
-    while kills_left or running_writers:
-        while kills_left and len(running_writers) < 2:
-            file = folder / f"ack{seed}-{kills_left}"
+    while unstarted_ids or running_writers:
+        while unstarted_ids and len(running_writers) < 2:
+            writer_id = unstarted_ids.pop()
+            file = build_acknowledgements_path(folder, seed, writer_id)
             files.append(file)
-            job = Job(writer=kills_left, seed=seed, count=10_000, acknowledged=file)
+            job = Job(writer=writer_id, seed=seed, count=10_000, acknowledged=file)
             running_writers.append((start_writer(bank, job), file))
-            kills_left -= 1
 
         # Wait for its first answer, so that it is killed under load and not while starting.
         writer, file = running_writers.pop(0)
@@ -119,11 +127,12 @@ def kill_writers(bank: Bank, folder: Path, seed: int, kills: int) -> list[Path]:
 
 
 def resend_commands(store: SqliteStore | PostgresStore, folder: Path, seed: int, kills: int) -> None:
-    """Everybody asks again for all that was answered and for what was not, twice, with the same keys."""
+    """Send each killed writer's answered commands again, and the one that it was killed over; do all that twice."""
     for _ in range(2):
-        for writer in range(1, kills + 1):
-            answered_count = len(read_acknowledged_keys([folder / f"ack{seed}-{writer}"]))
-            commands = list(generate_commands(seed, writer, answered_count + 1))
+        for writer_id in range(1, kills + 1):
+            file = build_acknowledgements_path(folder, seed, writer_id)
+            answered_count = len(read_acknowledged_keys([file]))
+            commands = list(generate_commands(seed, writer_id, answered_count + 1))
             *repeated_answers, answer_to_unanswered = post(store, commands)
             assert all(isinstance(answer, Exists) for answer in repeated_answers)
             assert isinstance(answer_to_unanswered, Exists | Posted)

@@ -1,4 +1,7 @@
-"""Seeded streams of commands: mostly right, some wrong on purpose, some sent twice."""
+"""Seeded streams of commands: mostly right, some wrong on purpose, some sent twice.
+
+People are given by their account numbers. A visit names them as owners instead, and the owner of account 11 is "p11".
+"""
 
 from __future__ import annotations
 
@@ -102,21 +105,25 @@ class Workload:
                 ("earn", sample_ledger.ISSUE, person),
             )
         )
-        pending = None
+        # Some transfers are only reservations. One that lapses no later than it is made is refused.
+        reserved_until = None
         if rng.random() < 0.3:
-            pending = self.clock + rng.randrange(-5, 9000)
+            reserved_until = self.clock + rng.randrange(-5, 9000)
 
         if kind == "exchange":
-            # An exchange pays for a visit, so it needs one as evidence.
+            # An exchange pays for a visit, so it needs one as evidence. `other_person` was served, and pays.
             begin = self.clock - rng.randrange(1, 90) * sample_ledger.HOUR
-            evidence = sample_ledger.build_visit(f"x{self.counter}", person, f"p{other_person}", begin, minutes=60)
+            payer_as_owner = f"p{other_person}"
+            evidence = sample_ledger.build_visit(
+                f"x{self.counter}", helper=person, served=payer_as_owner, begin=begin, minutes=60
+            )
             return sample_ledger.build_transfer(self._make_key(), kind, src, dst, 60, at=self.clock, visit=evidence)
 
         minutes = rng.choice((0, 5, 60, 60, 200, 300))
-        relation = rng.choice(("parent", "friend"))
-        age = rng.choice((50, 70))
+        relation = rng.choice(("parent", "friend"))  # the policy allows a gift to a parent, but not to a friend
+        age = rng.choice((50, 70))  # the policy allows redeeming from the age of 60
         return sample_ledger.build_transfer(
-            self._make_key(), kind, src, dst, minutes, at=self.clock, pending=pending, relation=relation, age=age
+            self._make_key(), kind, src, dst, minutes, at=self.clock, pending=reserved_until, relation=relation, age=age
         )
 
     def _reverse(self) -> Command:

@@ -1,7 +1,9 @@
 """Made-up pairing problems for the tests, and a reference that knows nothing of the engine's solver.
 
 A `Problem` lists its possible pairs as edges: edge `i` joins household `rows[i]` to helper `cols[i]` and costs
-`cost[i]` seconds. `demand` is how many helpers each household wants; `unmet` is the unit of penalty for a missing one.
+`cost[i]` seconds. `demand` is how many helpers each household wants: the same as `wanted`, or one each if that is None.
+`unmet` is the unit of penalty for a missing helper, and is multiplied by the household's `risk`, from 1 to 4.
+`load_cost` holds the seconds that are added for a helper's first, second and third household: 0, 120 and 360.
 """
 
 from __future__ import annotations
@@ -47,13 +49,18 @@ def generate_town(seed: int, helpers: int, households: int, near: int, *, wanted
 
 
 def list_unmet_penalties(problem: Problem, row: int) -> list[int]:
-    """Return, for each helper that the household in `row` wants, the penalty for going without."""
+    """Return the penalties for the first, second ... helper that the household in `row` wants and goes without.
+
+    The last penalty is due only if the household gets nobody at all. Anybody's first helper must come before anybody's
+    second, so that penalty has a surcharge: nobody at risk 1 then weighs 5, and a missing second helper at most 4.
+    If no household wants a second helper, there is nothing to outweigh, and the engine adds no surcharge.
+    """
     anybody_wants_several = problem.wanted is not None and (problem.demand > 1).any()
     wanted_count = int(problem.demand[row])
     penalties = []
     for unit in range(wanted_count):
         leaves_nobody = anybody_wants_several and unit == wanted_count - 1
-        surcharge = 4 if leaves_nobody else 0  # being left with nobody outweighs all four classes of risk
+        surcharge = 4 if leaves_nobody else 0  # the highest risk
         penalties.append((int(problem.risk[row]) + surcharge) * problem.unmet)
     return penalties
 
@@ -62,7 +69,8 @@ def solve_with_networkx(problem: Problem, stability: int = 0) -> int:
     """Return the least objective, as found by networkx's network simplex.
 
     Each wanted helper is a unit that flows from its household to the sink: through a helper and one of her slots,
-    or through an "unmet" node at a penalty. A current pair costs `stability` seconds less.
+    or through an "unmet" node at a penalty. A helper has one slot for each household that she can take, and each
+    slot costs its `load_cost`. A current pair costs `stability` seconds less.
     """
     net = nx.DiGraph()
     net.add_node("sink", demand=int(problem.demand.sum()))

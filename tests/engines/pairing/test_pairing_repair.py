@@ -61,8 +61,10 @@ def test_at_price_0_an_arrival_is_taken_in_exactly(seed: int) -> None:
 def change_costs_of_households(problem: Problem, rows: list[int], rng: np.random.Generator) -> Problem | None:
     """Return the problem with other costs on the edges of these households.
 
-    `unmet`, the penalty for a missing helper, follows from the costs and has to stay as it is.
-    Two changes are tried; the result is None if both alter it.
+    A repair allows changes only to the households that it is told of. But `unmet`, the penalty for a missing helper,
+    applies to every household and is computed from the highest cost of any edge, so that cost must not change.
+    Shuffled costs are tried first. If they alter `unmet`, the costs of other edges are tried at half their size, which
+    cannot raise the highest cost. The result is None if these alter it too.
     """
     is_changed_edge = np.isin(problem.rows, rows)
     shuffled_costs = rng.permutation(problem.cost)

@@ -17,7 +17,7 @@ OLD = reach.walkers()["old"]
 
 def build_ground(*, lane=True, kind=Way.WALL, edits=()):
     """A street, 20 m north of it a wall or a bank, and 60 m behind that a lane that reaches the street in the east."""
-    # Points are east and north of the corner (WEST, SOUTH), in ten-millionths of a degree: roughly centimetres.
+    # Points are east and north of the corner (WEST, SOUTH), in ten-millionths of a degree. Northwards, one is 11.08 mm.
     street_ends = [(0, 0), (10_000, 0)]  # points 0 and 1
     lane_ends = [(0, 7200), (10_000, 7200)]  # points 2 and 3
     barrier_ends = [(-2000, 1800), (9000, 1800)]  # points 4 and 5
@@ -38,8 +38,9 @@ def list_way_names(net, snapped):
         if segment < 0:
             names.append(None)
         else:
-            way = net.seg_way[segment]
-            names.append(net.raw.names[int(net.raw.name[way])])
+            way = net.seg_way[segment]  # the way of which this straight piece is a part
+            name_index = int(net.raw.name[way])  # `name` holds, for each way, a position in the tuple `names`
+            names.append(net.raw.names[name_index])
     return names
 
 
@@ -50,7 +51,8 @@ def test_a_door_behind_a_wall_takes_the_lane_on_its_side():
 
     assert list_way_names(net, doors) == ["里弄", "大街", "里弄"]
     assert doors.report() == []
-    assert int(doors.offset_mm[0]) == pytest.approx(55_400, abs=200)  # from the first door to the lane
+    # From the first door to the lane it is 7200 - 2200 = 5000 units, at 11.08 mm each.
+    assert int(doors.offset_mm[0]) == pytest.approx(55_400, abs=200)
 
     shop = {"药店": reach.snap(net, [WEST + 3000], [SOUTH])}
     nearest = reach.nearest(reach.costs(net, OLD), shop, limit_s=3600)
@@ -104,10 +106,11 @@ def test_a_wall_drawn_by_hand_counts_and_is_not_walked_on():
 
 
 def find_allowed_links(link_metres, crossed, is_water):
-    """Return which links a point may take, and whether barriers cut it off from every way within 60 metres.
+    """Return which links a point may take, and whether it has ways within 60 metres but all lie behind barriers.
 
-    `crossed` has a row for each link and a column for each barrier. A wall is crossed only if no link avoids it;
-    water never is.
+    A link is the shortest line from the point to one segment. `crossed` has a row for each link and a column for each
+    barrier. A wall is crossed only if no link avoids every barrier; water never is. So a point behind a wall is still
+    attached, and a point behind water is not.
     """
     is_near = link_metres <= 60
     crosses_barrier = crossed.any(axis=1)
@@ -137,19 +140,21 @@ def test_on_random_ground_each_point_takes_the_nearest_way_on_its_side(seed):
     snapped = reach.snap(net, lon7, lat7, max_m=60)
 
     # Shapely finds the answer anew: the shortest line from the point to every segment, and the barriers it crosses.
+    # A segment is a straight piece of a way, from the point `seg_a` to the point `seg_b`. `net.xy` holds the network's
+    # points in metres, and `net.project` converts other longitudes and latitudes to the same metres.
     segment_ends = np.stack([net.xy[net.seg_a], net.xy[net.seg_b]], axis=1)  # (segment, end, x and y)
     segment_lines = shapely.linestrings(segment_ends)
-    projected_barrier_ends = [net.project(ends[:, 0], ends[:, 1]) for ends in barrier_ends]
+    projected_barrier_ends = [net.project(lon7=ends[:, 0], lat7=ends[:, 1]) for ends in barrier_ends]
     barrier_lines = shapely.linestrings(np.array(projected_barrier_ends))
     is_water = np.array(kinds) == Way.WATER
     for number, place in enumerate(net.project(lon7, lat7)):
         links = shapely.shortest_line(shapely.Point(place), segment_lines)
         link_metres = shapely.length(links)
         crossed = shapely.crosses(links[:, None], barrier_lines[None, :])  # every link against every barrier
-        allowed, is_cut_off = find_allowed_links(link_metres, crossed, is_water)
+        allowed, is_behind_barrier = find_allowed_links(link_metres, crossed, is_water)
 
         is_attached = snapped.edge[number] >= 0
         assert is_attached == allowed.any()
-        assert snapped.across[number] == is_cut_off
+        assert snapped.across[number] == is_behind_barrier
         if allowed.any():
             assert snapped.offset_mm[number] == pytest.approx(link_metres[allowed].min() * 1000, abs=30)

@@ -5,38 +5,46 @@ from mulin.engines.reach.contraction import contract_segments
 
 
 def contract_and_check(a, b, keep):
-    """Contract the segments from a[i] to b[i], and check that each edge is an unbroken run of them."""
+    """Contract the segments from point a[i] to point b[i], and check that each edge is an unbroken run of them.
+
+    Contraction joins two segments into one edge wherever only these two meet, unless `keep` is true for that point.
+    In the result, `order` lists the segments edge by edge, and edge e has those from `start[e]` up to `start[e + 1]`.
+    `forward` says of each whether it is walked from a to b. `tail` and `head` are each edge's first and last point.
+    """
     a = np.array(a)
     b = np.array(b)
     chains = contract_segments(a, b, np.array(keep))
     # Where each segment begins and ends, in the order and direction in which its edge walks it.
-    tails = np.where(chains.forward, a[chains.order], b[chains.order])
-    heads = np.where(chains.forward, b[chains.order], a[chains.order])
+    from_points = np.where(chains.forward, a[chains.order], b[chains.order])
+    to_points = np.where(chains.forward, b[chains.order], a[chains.order])
 
-    assert sorted(chains.order.tolist()) == list(range(len(a)))
+    assert sorted(chains.order.tolist()) == list(range(len(a)))  # each segment is used once
 
     for edge in range(len(chains.tail)):
         chain_slice = slice(chains.start[edge], chains.start[edge + 1])
-        edge_tails = tails[chain_slice]
-        edge_heads = heads[chain_slice]
-        assert (edge_heads[:-1] == edge_tails[1:]).all()  # each segment begins where the one before it ends
-        assert edge_tails[0] == chains.tail[edge]
-        assert edge_heads[-1] == chains.head[edge]
+        edge_from_points = from_points[chain_slice]
+        edge_to_points = to_points[chain_slice]
+        assert (edge_to_points[:-1] == edge_from_points[1:]).all()  # each segment begins where the one before it ends
+        assert edge_from_points[0] == chains.tail[edge]
+        assert edge_to_points[-1] == chains.head[edge]
 
     return chains
 
 
 def test_a_dead_end_street_becomes_one_edge():
+    # The street 0-1-2-3, with its middle segment given backwards.
     chains = contract_and_check(a=[0, 2, 2], b=[1, 1, 3], keep=[False] * 4)
     assert {int(chains.tail[0]), int(chains.head[0])} == {0, 3}
     assert len(chains.tail) == 1
 
 
 def test_a_loop_at_a_junction_and_a_ring_without_one_are_kept():
+    # A stem from 0 to 1, and the loop 1-2-3-1.
     loop = contract_and_check(a=[0, 1, 2, 3], b=[1, 2, 3, 1], keep=[False] * 4)
     assert (1, 1) in zip(loop.tail.tolist(), loop.head.tolist(), strict=True)
     assert len(loop.tail) == 2
 
+    # The ring 5-6-7-5.
     ring = contract_and_check(a=[5, 6, 7], b=[6, 7, 5], keep=[False] * 8)
     assert ring.tail.tolist() == ring.head.tolist() == [5]
 

@@ -8,6 +8,15 @@ from mulin.engines.reach.costs import BLOCKED, UNREACHED
 from mulin.engines.reach.ways import Spot, Way
 from tests.engines.reach.towns import SOUTH, WEST, generate_town
 
+# The figures of the walkers, from the engine's `walkers.toml`:
+#
+#   walker      m/s   rough ground   stairs       kerb         wait at signals
+#   adult       1.3   time x 1       1154 ms/m    0 ms         15,000 ms
+#   old         0.8   time x 1.2     3125 ms/m    2000 ms      20,000 ms
+#   wheelchair  0.9   time x 1.6     impassable   impassable   20,000 ms
+#   pram        1.1   time x 1.3     3636 ms/m    4000 ms      15,000 ms
+#
+# A time of `BLOCKED` or more means that the walker cannot pass.
 WALKERS = reach.walkers()
 
 
@@ -36,10 +45,11 @@ def sum_times(net, walker):
 
 def test_surface_and_stairs_set_each_walkers_time():
     assert sum_times(build_way(), "adult") == (76_924, 76_924)  # 100 m at 1.3 m/s
-    assert sum_times(build_way(Way.ROUGH), "old") == (150_000, 150_000)
-    assert sum_times(build_way(Way.STEPS), "old") == (312_500, 312_500)
+    assert sum_times(build_way(Way.ROUGH), "old") == (150_000, 150_000)  # 100 m at 0.8 m/s = 125 s, times 1.2
+    assert sum_times(build_way(Way.STEPS), "old") == (312_500, 312_500)  # 100 m at 3125 ms/m
     assert sum_times(build_way(Way.STEPS), "wheelchair").ahead >= BLOCKED
 
+    # A wheelchair takes the ramp at its pace on rough ground. Somebody on foot still climbs the stairs.
     steps_with_ramp = build_way(Way.STEPS | Way.RAMP)
     assert sum_times(steps_with_ramp, "wheelchair").ahead == pytest.approx(100_000 / 0.9 * 1.6, abs=2)
     assert sum_times(steps_with_ramp, "old") == (312_500, 312_500)
@@ -69,7 +79,8 @@ def test_a_ramp_steeper_than_one_in_twelve_stops_a_wheelchair():
     assert sum_times(build_way(rise_cm=860), "old").ahead < BLOCKED
 
 
-def test_a_crossing_is_waited_for_once_and_only_on_foot():
+def test_a_crossing_is_waited_for_once_and_only_on_a_footpath():
+    """A footpath with signals crosses a road there. Whoever walks along the road itself does not wait at them."""
     plain_ms = sum_times(build_way(Way.FOOTPATH), "old").ahead
     footpath_with_signals = build_way(Way.FOOTPATH, middle_spot=Spot.SIGNALS)
     road_with_signals = build_way(middle_spot=Spot.SIGNALS)
@@ -93,14 +104,17 @@ def test_kerbs_and_turnstiles_stop_a_wheelchair_but_not_a_pram():
 
 
 def test_every_arc_costs_something_and_parts_add_up():
+    """A segment is a straight piece of a way, an edge a run of segments between junctions, and an arc one direction."""
     walkers = list(WALKERS.values())
     for seed in range(6):
         cost = reach.costs(generate_town(seed), walkers[seed % 4])
 
         assert cost.arc_ms.min() >= 1
+        # The search has one table of weights for going backwards from a goal, and one for going forwards from a start.
         assert cost.to_goal.shape == cost.from_start.shape
 
-        # The whole length of a segment costs as much as the segment, and none of it costs nothing.
+        # `part` gives the times, ahead and back, for the first so many millimetres of each segment. Its full length
+        # costs as much as the segment, and a length of zero costs zero.
         segments = np.arange(len(cost.ahead))
         lengths = cost.net.length_mm
         for whole, part in zip((cost.ahead, cost.back), cost.part(segments, lengths), strict=True):

@@ -8,8 +8,16 @@ CHAIR = reach.walkers()["wheelchair"]
 NO_ROUTE = -1  # the seconds of a walk that is out of reach
 
 
+def find_segments_with_flag(net, flag):
+    """Return, for each segment (a straight piece of a way), whether the way that it belongs to has the flag."""
+    way_flags_by_segment = net.raw.flags[net.seg_way]
+    return (way_flags_by_segment & flag) > 0
+
+
 def build_streets(extra=()):
     """Two parallel streets, about 220 m apart, that nothing joins but the `extra` ways."""
+    # Offsets are east and north of the corner (WEST, SOUTH), in ten-millionths of a degree. Northwards, one is
+    # 11.085 mm, so the streets are 20,000 x 11.085 mm = 221.7 m apart.
     offsets = [(0, 0), (20_000, 0), (40_000, 0), (0, 20_000), (40_000, 20_000), (20_000, 10_000)]
     rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(offsets)]
     return reach.from_tables(rows, [{"points": [0, 1, 2], "name": "长街"}, {"points": [3, 4]}, *extra])
@@ -35,9 +43,9 @@ def test_a_drawn_path_joins_both_streets():
     assert net.outcomes[0].applied
     assert "小桥" in net.raw.names
 
-    # The streets are as long as before, and the corner points are where they were.
+    # Joining the path splits the streets, but leaves them as long as before.
     unedited_net = reach.build(build_streets())
-    is_drawn = net.raw.flags[net.seg_way] & reach.Way.DRAWN > 0
+    is_drawn = find_segments_with_flag(net, reach.Way.DRAWN)
     streets_mm = int(net.length_mm[~is_drawn].sum())
     assert streets_mm == pytest.approx(int(unedited_net.length_mm.sum()), abs=4)
 
@@ -121,7 +129,7 @@ def build_comb():
 @pytest.mark.parametrize("block", range(4))
 def test_works_close_one_block_of_a_street(block):
     net = reach.build(build_comb(), [reach.Closed((WEST + block * 10_000 + 5000, SOUTH))])
-    is_closed = net.raw.flags[net.seg_way] & reach.Way.CLOSED > 0
+    is_closed = find_segments_with_flag(net, reach.Way.CLOSED)
 
     assert {*net.seg_a[is_closed], *net.seg_b[is_closed]} == {block, block + 1}
     assert net.length_mm[is_closed].sum() == 100_000

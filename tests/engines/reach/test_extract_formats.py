@@ -66,7 +66,7 @@ def test_every_form_of_an_extract_is_read_alike(tmp_path):
 
 
 @pytest.mark.parametrize("seed", range(30))
-def test_damaged_files_are_never_half_read(tmp_path, seed):
+def test_a_damaged_file_is_refused_with_a_known_error_or_still_gives_ways(tmp_path, seed):
     path = write_random_town(tmp_path / "town.osm.pbf", seed=1, ways=60)
     damaged = bytearray(path.read_bytes())
     rng = np.random.default_rng(seed)
@@ -79,6 +79,8 @@ def test_damaged_files_are_never_half_read(tmp_path, seed):
         damaged[flipped_byte] ^= 1 << flipped_bit
 
     path.write_bytes(bytes(damaged))
-    # A file cut exactly between two blocks is a whole file without ways; a changed digit may still be a number.
+    # Not all damage can be detected: a file cut exactly between two blocks is whole but may have no ways, and a flipped
+    # bit may leave a valid file. So three outcomes are right. Any other exception, or an empty result, fails the test.
     with contextlib.suppress(osm.BadExtract, osm.NoWays):
-        assert len(osm.read_osm(path).flags) > 0
+        way_count = len(osm.read_osm(path).flags)  # `flags` has one entry for each way
+        assert way_count > 0

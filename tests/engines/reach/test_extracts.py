@@ -33,10 +33,16 @@ def measure_metres(raw, first_point, second_point):
 
 
 def build_independent_graph(net, cost):
-    """Take the lengths anew from the coordinates, as floats, uncontracted, without the engine's tables of arcs."""
+    """Take the lengths anew from the coordinates, as floats, uncontracted, without the engine's tables of arcs.
+
+    `net.raw` holds the ways as surveyed. `raw.refs` lists the points of all ways one after another, and `raw.start`
+    says where each way begins in that list. The engine's nodes are only the junctions among these points, and
+    `net.node_point` gives the point of each node. The graph that is returned is one of points.
+    """
     raw = net.raw
-    shut_points = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
-    is_walkable = (raw.flags & (reach.Way.WALL | reach.Way.WATER)) == 0
+    shut_nodes = np.flatnonzero(cost.shut)  # nodes that the walker cannot pass, such as closed gates
+    shut_points = set(net.node_point[shut_nodes].tolist())
+    is_walkable = (raw.flags & (reach.Way.WALL | reach.Way.WATER)) == 0  # for each way
 
     graph = nx.Graph()
     for way in np.flatnonzero(is_walkable):
