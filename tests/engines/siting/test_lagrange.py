@@ -1,4 +1,13 @@
-"""The search for the p best of m sites for n doors: its lower bounds, and its exchanges of one site for another."""
+"""The search for the p best of m sites for n doors: its lower bounds, and its exchanges of one site for another.
+
+A choice of sites costs the total walk of all people to their nearest chosen site. During the search each site has a
+status: forced IN, forced OUT, or still FREE. `kernel=True` uses the compiled C library, and False the NumPy version.
+
+The lower bound is a Lagrangian relaxation. It drops the rule that each door goes to exactly one site, and gives each
+door a price instead. A site's gain (also called `earn`) is the sum of cost minus price over the doors for which that is
+negative. The bound is the sum of all prices plus the gains of the best p sites that the statuses allow. Whatever the
+prices are, no choice costs less than that.
+"""
 
 import numpy as np
 import pytest
@@ -39,7 +48,8 @@ def test_lagrangian_bound_never_exceeds_the_optimum(seed, kernel):
             gains = compute_lagrangian_site_gains(problem.cost, price, SCALE)
             assert compute_lagrangian_bound(price, gains, status, p) <= optimum * SCALE
 
-    # At the prices that the ascent finds.
+    # The ascent adjusts the prices step by step to raise the bound; `ROOT_SETTINGS` are its step sizes and limits.
+    # The bound that it reports must be the one that its final prices give.
     start_prices = np.zeros(10, np.int64)
     ascent = run_subgradient_ascent(
         problem, all_free.copy(), start_prices, ROOT_SETTINGS, upper=best, scale=SCALE, kernel=kernel
@@ -49,7 +59,8 @@ def test_lagrangian_bound_never_exceeds_the_optimum(seed, kernel):
     assert ascent.bound == compute_lagrangian_bound(ascent.price, gains, all_free, p)
     assert ascent.bound <= best * SCALE
 
-    # With a target above the best, no choice that costs less than the target may be ruled out.
+    # A site is forced IN or OUT if the opposite would raise the bound to the target. That must not rule out any choice
+    # that costs less than the target. The 200 is arbitrary: it puts the target above the best, so such choices exist.
     target = best + 200
     new_status = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, all_free, p, target * SCALE)
     for choice, total_cost in cost_by_choice.items():
@@ -87,8 +98,11 @@ def test_search_ends_where_no_exchange_helps(kernel):
         problem = build_median_problem(cost, p=4, weight=people, fixed=[3], forbidden=[1])
         chosen = run_local_search(problem, rounds=5, kernel=kernel)
 
+        # A problem leaves out the columns of forbidden sites, and `chosen` holds column numbers. `problem.sites` maps
+        # them back to site numbers; the two are the same only if nothing is forbidden.
+        chosen_sites = problem.sites[chosen]
         assert len(np.unique(chosen)) == 4
-        assert 3 in problem.sites[chosen]
-        assert 1 not in problem.sites[chosen]
+        assert 3 in chosen_sites
+        assert 1 not in chosen_sites
         assert compute_swap_savings(problem, chosen).max() <= 0
         assert (chosen == run_local_search(problem, rounds=5, kernel=kernel)).all()

@@ -1,3 +1,10 @@
+"""The p-median problem: choose `p` sites so that the total walk from each door to its nearest chosen site is least.
+
+`cost[i, j]` is the walk from door i to site j, and `weight` the number of people at each door. A plan's `value` is its
+total walk. It is `proven` if that equals its `lower_bound`, which `verify` checks against the plan's certificate.
+`kernel=True` uses the compiled C library, and False the NumPy version.
+"""
+
 import os
 from dataclasses import replace
 from pathlib import Path
@@ -44,7 +51,16 @@ def test_larger_plans_agree_with_highs(n, p):
     plan = siting.p_median(cost, p)
 
     # The same problem as an integer programme. Its variables are n * n shares ("demand i goes to site j"),
-    # then n whole numbers ("site j is open").
+    # then n whole numbers ("site j is open"). For n = 2 the two matrices below are:
+    #
+    #                     shares: 00 01 10 11   open: 0  1
+    #     sums                     1  1  .  .         .  .    = 1
+    #                              .  .  1  1         .  .    = 1
+    #                              .  .  .  .         1  1    = p
+    #     only_if_open             1  .  .  .        -1  .   <= 0
+    #                              .  1  .  .         . -1   <= 0
+    #                              .  .  1  .        -1  .   <= 0
+    #                              .  .  .  1         . -1   <= 0
     identity = sparse.eye(n)
     ones_row = np.ones((1, n))
     objective = np.concatenate([cost.ravel(), np.zeros(n)]).astype(float)
@@ -71,6 +87,12 @@ def test_larger_plans_agree_with_highs(n, p):
 
 
 def test_a_plan_that_had_to_be_split_into_cases_is_certified():
+    """A certificate is a branch-and-bound tree, whose nodes are called cases.
+
+    `branch[k]` is the site on which case k is split into "with it" and "without it". `price[k]` has a price for each
+    door, from which `verify` computes a lower bound for that case. Every leaf's bound must reach the plan's, and
+    prices of zero give a bound of only zero.
+    """
     split_plans = 0
     for seed in range(30):
         cost = generate_street_matrix(seed, n=80)

@@ -1,3 +1,12 @@
+"""Dividing the area of community centres among rooms and time slots.
+
+Sites are given as {code: square metres}. A `Wish` says who wants which room in which slot, and how many they are. A
+plan's `unmet` is the number of people left without a place, each counted as often as the room's `priority`.
+
+Rooms with the same `share` draw on one area. `sessions` is the number of slots in which a room must be offered, with at
+least `least_m2`. Despite its name, `dm2_per_person` is in tenths of a square metre, so 30 means 3 square metres.
+"""
+
 import itertools
 from dataclasses import replace
 
@@ -54,12 +63,16 @@ def test_no_division_of_a_small_centre_serves_more():
 
 
 def test_no_room_is_larger_than_its_guests_need():
+    """Each room is just large enough for its fullest slot."""
     plan = siting.programme({"centre": 5000}, ROOMS, WISHES)
 
     assert plan.unmet == 0
-    # 60 people, 3 square metres each; in the afternoon 40 read and 50 sing.
-    assert plan.offered["centre", "lib", "上午"] == 180
-    assert plan.area == {("centre", "quiet"): 195, ("centre", "clinic"): 60, ("centre", "desk"): 48}
+    assert plan.offered["centre", "lib", "上午"] == 180  # 60 readers at 3 square metres
+    assert plan.area == {
+        ("centre", "quiet"): 195,  # in the afternoon, 40 readers at 3 and 50 singers at 1.5 = 120 + 75
+        ("centre", "clinic"): 60,  # 10 people at 6
+        ("centre", "desk"): 48,  # 12 people at 4
+    }
 
 
 def test_people_only_go_where_they_can_walk():
@@ -71,7 +84,7 @@ def test_people_only_go_where_they_can_walk():
     for wish_number, site in plan.served:
         assert site in reach[WISHES[wish_number].who]
 
-    single_site_plan = siting.programme(sites, ROOMS, WISHES, reach=reach, p=1)
+    single_site_plan = siting.programme(sites, ROOMS, WISHES, reach=reach, p=1)  # `p` is how many sites may be used
     assert len(single_site_plan.sites) == 1
     assert single_site_plan.unmet > plan.unmet
 
@@ -99,12 +112,14 @@ def test_checker_reports_every_kind_of_forgery():
 @pytest.mark.parametrize(
     ("sites", "rooms", "wishes", "kind", "message"),
     [
+        # The library and the clinic must be offered, and share no area: 60 + 40 = 100.
         ({"c": 90}, ROOMS, WISHES, siting.TooLittleRoom, "至少需要 100 平方米，各地点合计仅有 90 平方米"),
         ({}, ROOMS, WISHES, siting.BadCosts, "至少需要一个地点"),
         ({"c": 0}, ROOMS, WISHES, siting.BadCosts, "缺少面积"),
         ({"c": 500}, ROOMS[1:], WISHES, siting.BadCosts, "房间 lib 不存在"),
         ({"c": 500}, [*ROOMS, ROOMS[0]], WISHES, siting.BadCosts, "编号重复"),
         ({"c": 500}, ROOMS, [Wish("x", "lib", "早", -1)], siting.BadCosts, "负数"),
+        # One slot at one site allows one session, not nine.
         ({"c": 500}, [replace(ROOMS[0], sessions=9)], WISHES[:1], siting.Impossible, "最多可安排 1 场"),
         ({"c": 500}, [replace(ROOMS[0], least_m2=400)], WISHES[:1], siting.BadCosts, "有误"),
     ],

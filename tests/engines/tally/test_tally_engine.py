@@ -11,7 +11,8 @@ from mulin.engines import tally
 from mulin.engines.tally import Ballot, Base, Line, Post, Reading, Rules, Share, Sums, Turnout, Twice, Voids, WriteIns
 
 # A reading has one mark for each printed name, in order: "o" for, "x" against, "-" blank, "?" unclear or void.
-# On TWO_POSTS the first two marks are for the chair and the other three for the members.
+# The marks on TWO_POSTS are thus for: A as chair, B as chair, B as member, C as member, D as member.
+# A name needs more than half of the papers by default, which is 21 of 41.
 TWO_POSTS = Ballot((Post("chair", seats=1, names=("A", "B")), Post("member", seats=2, names=("B", "C", "D"))))
 FULL_TURNOUT = Turnout(due=41, present=41, issued=41, returned=41)
 
@@ -56,12 +57,12 @@ def test_meetings_count_with_the_same_share():
         (Rules(), "o?-ox", "o?-ox"),
         (Rules(unclear=Voids.POST), "o?-ox", "??-ox"),
         (Rules(unclear=Voids.BALLOT), "o?-ox", "?????"),
-        # Votes for B both as the chair and as a member.
-        (Rules(), "-ooo-", "-ooo-"),
-        (Rules(twice=Twice.HIGHER), "-ooo-", "-o?o-"),
-        (Rules(twice=Twice.LINES), "-ooo-", "-??o-"),
-        (Rules(twice=Twice.POSTS), "-ooo-", "?????"),
-        (Rules(twice=Twice.BALLOT), "-ooo-", "?????"),
+        # The second and third marks are both for B, as the chair and as a member.
+        (Rules(), "-ooo-", "-ooo-"),  # both votes count
+        (Rules(twice=Twice.HIGHER), "-ooo-", "-o?o-"),  # only the vote for the higher post counts
+        (Rules(twice=Twice.LINES), "-ooo-", "-??o-"),  # both votes for B are void, but the one for C counts
+        (Rules(twice=Twice.POSTS), "-ooo-", "?????"),  # all marks under the two posts are void
+        (Rules(twice=Twice.BALLOT), "-ooo-", "?????"),  # the whole paper is void
     ],
 )
 def test_faulty_marks_void_what_the_rules_say(rules, marks, counts_as):
@@ -175,6 +176,8 @@ def test_a_third_is_enough_in_the_second_vote(votes, complete):
     rules = Rules(second_majority=Share(1, 3))
     next_ballot = decide_vote({"member": (2, {"A": 30, "B": 20, "C": 9, "D": 9, "E": 8})}, rules).next_ballot
 
+    # Only A reaches 21 votes, so one seat stays open. One name more than the open seats stands again, as does anybody
+    # who is level with the last of them: B and C, and D with as many votes as C.
     assert next_ballot.posts[0].names == ("B", "C", "D")
 
     papers = [Reading("o--")] * votes + [Reading("---")] * (41 - votes)
@@ -194,6 +197,11 @@ def test_a_third_is_enough_in_the_second_vote(votes, complete):
     ],
 )
 def test_one_seat_is_reserved_for_a_woman(womens_votes, reasons, standing_again):
+    """A and B both have the 21 votes needed, but one of the two seats must go to a woman, W or X.
+
+    "seat_kept" means that a candidate is not elected, because the seat is kept for a woman. "womans_seat" means that a
+    woman is elected to it although a man had more votes. If no woman wins it, the women stand again.
+    """
     posts = {"member": (2, {"A": 30, "B": 25, **womens_votes})}
 
     decision = decide_vote(posts, Rules(women=1), women="WX")

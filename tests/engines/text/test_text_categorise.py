@@ -1,4 +1,9 @@
-"""Categories are learnt, suggested with reasons, and never filed below the margin."""
+"""Categories are learnt, suggested with reasons, and never filed below the margin.
+
+A model has one linear classifier for titles and one for details; each gives a text a decision value per category. A
+ranking's `margin` is the lead of its best value over the second. The model publishes the least margin that it trusts.
+A message that reaches it is `sure`, and may be "filed": given its category without a worker's decision.
+"""
 
 import math
 import random
@@ -40,13 +45,17 @@ def test_names_the_words_that_decided(model: Model) -> None:
 
 def test_influence_adds_up_to_the_decision_value(model: Model) -> None:
     text = "异地看病怎么备案,门诊报销说不清"
+    # `weights` has a column for each category and a row for each n-gram, followed by one row for the bias.
     bias = model.detail.weights[-1]
     values_without_bias = model.detail.values([text])[0] - bias
-    reading = model.detail.extract_features(text)
 
-    assert np.allclose(reading.values() - reading.bias, values_without_bias, atol=1e-5)
+    # The features of a single text, which are its n-grams with their weights, give the same values.
+    features = model.detail.extract_features(text)
+    assert np.allclose(features.values() - features.bias, values_without_bias, atol=1e-5)
 
-    influence = reading.compute_character_influence(len(text), chosen=range(4))  # all four categories
+    # `influence` has a row for each chosen category and a column for each character. It says how much a character
+    # favours that category over the average one, so a row adds up to the category's value less the mean of all.
+    influence = features.compute_character_influence(len(text), chosen=range(4))  # all four categories
     assert np.allclose(influence.sum(axis=1), values_without_bias - values_without_bias.mean(), atol=1e-4)
 
 
@@ -60,10 +69,10 @@ def test_ranks_by_value_and_says_the_margin(model: Model) -> None:
 
 
 def test_files_nothing_below_the_published_margin(model: Model) -> None:
-    quality = model.qualities["both"]
+    quality = model.qualities["both"]  # as measured on messages with both a title and a detail
 
     assert quality.examples == 400
-    assert quality.filed_right >= 0.98
+    assert quality.filed_right >= 0.98  # the share of right answers among the examples that reach the margin
 
     for example in generate_messages(60, seed=3):
         ranking = categorise(model, example.detail, title=example.title)

@@ -1,4 +1,11 @@
-"""The published margin keeps its promise on the cases it was found on, and is infinite when it cannot."""
+"""The published margin keeps its promise on the cases it was found on, and is infinite when it cannot.
+
+A case's lead is how far its best class scores above the second. The `margin` is the least lead that is trusted. `filed`
+is the share of the cases that reach it, and `filed_right` the share of those that are right.
+
+The promise is that at least 98 % of them are right, with 95 % confidence, and it must rest on at least 100 cases. If no
+lead keeps it, the margin is infinite and so `filed` is 0.
+"""
 
 import math
 
@@ -23,16 +30,17 @@ def test_margin_lies_where_errors_begin() -> None:
 
     quality = measure_categoriser_quality(values, true_classes)
 
-    assert 0.49 < quality.filed < 0.52
+    assert 0.49 < quality.filed < 0.52  # about the first 400 of 800
     assert quality.filed_right >= 0.99
-    assert quality.accuracy == 0.75
-    assert quality.margin < 2
+    assert quality.accuracy == 0.75  # 400 + 200 of 800
+    assert quality.margin < 2  # a margin was found, below the largest lead; `filed` shows where it lies
 
 
 def test_few_or_bad_cases_publish_no_margin() -> None:
     too_few = measure_categoriser_quality(*build_cases([True] * 99))  # a margin needs 100 cases above it
     assert too_few.margin == math.inf
 
+    # 100 cases are enough to be considered, but 100 right of 100 prove only 97.4 % with that confidence.
     too_few_to_prove_precision = measure_categoriser_quality(*build_cases([True] * 100))
     assert too_few_to_prove_precision.filed == 0
 

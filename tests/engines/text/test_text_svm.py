@@ -22,6 +22,11 @@ def generate_problem() -> tuple[sp.csr_matrix, np.ndarray, np.ndarray]:
 
 
 def test_agrees_with_a_general_minimiser() -> None:
+    """The trainer fits one support vector machine for each class, against all the other classes.
+
+    A row's sign is 1 if it is of that class and -1 if not. Its hinge is how far its sign times its score falls short of
+    1. The loss is the sum of the squared hinges, each times the row's cost, plus `w @ w / 2` to keep the weights small.
+    """
     rows, classes, costs = generate_problem()
     weights = fit_linear_svm(rows, classes, count=3, costs=costs, tolerance=1e-5)
     dense = rows.toarray().astype(float)

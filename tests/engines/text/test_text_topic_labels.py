@@ -48,7 +48,8 @@ def test_message_vectors_have_length_one_or_zero(texts: list[str]) -> None:
     assert np.all(has_length_one | (lengths == 0))
 
 
-def test_the_heaviest_grams_are_kept() -> None:
+def test_words_that_nearly_every_title_has_carry_no_weight() -> None:
+    # An n-gram is dropped if it is in more than half of the messages, and in more than 200; hence so many titles.
     common_titles = ["麻烦社区看一看这件事情" + str(i) for i in range(400)]
     rows = build_message_vectors([*common_titles, "麻烦社区看一看变压器"], details=[""] * 401)
     distinct_row = rows[400]

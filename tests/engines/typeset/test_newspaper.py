@@ -1,4 +1,8 @@
-"""Newspaper layout: each story is placed whole or dropped with a reason, and lines land where they were planned."""
+"""Newspaper layout: each story is placed whole or dropped with a reason, and lines land where they were planned.
+
+`node_budget` is how many steps the search for a better layout may take. Every page is laid out at least once, whatever
+the budget, so a test that needs no good layout passes 1.
+"""
 
 import re
 from dataclasses import replace
@@ -166,7 +170,11 @@ def test_typst_breaks_no_line_that_was_broken_here(paragraphs):
 
 
 def test_a_loose_line_is_not_stretched_at_the_foot_of_a_column():
-    """A loose line looks the same whether its paragraph ends there or continues in the next column."""
+    """Lines are justified, that is, stretched to the column's width, except for the last line of a paragraph.
+
+    A "loose" line is too short to stretch well, and is left as it is. It therefore looks the same whether its paragraph
+    ends there or continues in the next column.
+    """
     story = replace(ISSUE[1], text=[Paragraph("有人常来看看")], photo=None)
     layout = fit_to_one_page(story)
     (frame,) = layout.pages[0]
@@ -348,7 +356,9 @@ def test_a_table_that_cannot_be_read_is_refused():
     with pytest.raises(BadSheet, match="颜色"):
         Table(PROMISED.columns, PROMISED.rows, tones_for_one_row_only)
 
-    narrow_table = Table([Column("事", 1), Column("怎样了", 1)], [["换一盏声控灯" * 40, "好"]])
-    layout = fit_to_one_page(ISSUE[0], replace(ISSUE[1], photo=None, table=narrow_table))
+    # A cell may take at most four lines, and these 240 characters need more at any width.
+    overfull_table = Table([Column("事", 1), Column("怎样了", 1)], [["换一盏声控灯" * 40, "好"]])
+    layout = fit_to_one_page(ISSUE[0], replace(ISSUE[1], photo=None, table=overfull_table))
 
+    # Of the reasons for dropping a story, only "its headline, photo or table (表格) fits no width" mentions a table.
     assert "表" in layout.dropped[0].reason

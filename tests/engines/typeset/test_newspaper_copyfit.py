@@ -107,7 +107,8 @@ def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():
     assert lines == ("敲门", "三声响")
 
 
-def test_a_break_counts_as_inside_a_word_when_the_issue_has_no_text():
+def test_a_built_in_word_is_known_even_when_the_issue_has_no_text():
+    # Gap 3 lies after the third character, in the middle of 现在, which is on the built-in list of words.
     assert HeadlineBreakCosts([]).compute_break_cost("家里现在最需要什么", gap=3) == INSIDE_WORD_COST
 
 

@@ -17,16 +17,17 @@ def read_brief_text(piece):
 def test_the_order_is_title_asked_figures_evidence():
     text = read_brief_text(sample_documents.brief(answered="区住建局答复", answer="列入了。"))
     order = [
-        "BG-2026-000002-7",
-        "老小区的楼道灯",
-        "请区住建局办",
-        "列入了。",
-        "8件事",
-        "6银杏",
-        "第一次",
-        "换灯",
-        "晚上不敢",
-        "3次",
+        "BG-2026-000002-7",  # the number
+        "老小区的楼道灯",  # the title
+        "请区住建局办",  # who is asked
+        "列入了。",  # the answer
+        # The sample's sections follow: two of figures, and then four of evidence.
+        "8件事",  # a large figure with its caption
+        "6银杏",  # the end of the first bar and the label of the second
+        "第一次",  # the events so far
+        "换灯",  # what was tried
+        "晚上不敢",  # a resident's words
+        "3次",  # the list of matters
     ]
 
     positions = [text.index(part) for part in order]

@@ -1,4 +1,8 @@
-"""Sanitised text keeps its characters, can be drawn and can be broken into lines."""
+"""Sanitised text keeps its characters, can be drawn and can be broken into lines.
+
+`room` is the width of a line in full-width characters, and a run of letters or digits that is wider may break anywhere.
+To be safe, a digit, a capital, "m" and "w" count as a full character, and other small letters as two thirds of one.
+"""
 
 import pytest
 
@@ -55,6 +59,6 @@ def test_line_ends_are_one_kind(book, end):
 
 def test_an_english_word_that_fits_is_not_cut(book: FontBook) -> None:
     sanitizer = TextSanitizer(book, room=6)
-    assert sanitizer.make_printable("Yes, in private") == "Yes, in private"
-    for wide_run in ("WWWWWWW", "mmmmmmm", "o" * 10):
+    assert sanitizer.make_printable("Yes, in private") == "Yes, in private"  # 7 letters at 2/3 are less than 6
+    for wide_run in ("WWWWWWW", "mmmmmmm", "o" * 10):  # 7, 7 and 6 2/3 wide
         assert ZERO_WIDTH_SPACE in sanitizer.make_printable(wide_run)
