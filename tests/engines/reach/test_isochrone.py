@@ -63,6 +63,11 @@ def list_strides(net, origin_segment, origin_mm):
 
 
 def build_stride_graph(net, cost, strides):
+    """Return the graph of the strides that the walker can pass, weighted in milliseconds.
+
+    `cost.ahead` and `cost.back` are each segment's milliseconds in its two directions, or `BLOCKED`. `cost.shut` marks
+    the junctions that the walker cannot pass, and `net.node_point` gives the point at which each junction lies.
+    """
     graph = nx.DiGraph()
     shut_points = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
     for segment, stride_mm, start, end in strides:
@@ -91,7 +96,7 @@ def sum_reached_mm(cost, strides, ms_by_node, ms_left):
 @pytest.mark.parametrize("seed", range(6))
 def test_length_reached_is_what_networkx_reaches(seed):
     net = generate_town(seed)
-    cost = reach.costs(net, list(WALKERS.values())[seed % 4])
+    cost = reach.costs(net, list(WALKERS.values())[seed % 4])  # the four kinds of walker take turns
     origin = scatter_points(net, seed, count=1, spread=0)
     areas = reach.isochrone(cost, origin, limits_s=[40, 100, 250])
 
@@ -102,12 +107,14 @@ def test_length_reached_is_what_networkx_reaches(seed):
     start = name_node(net, origin_segment, origin_mm)
     graph.add_node(start)
     ms_by_node = nx.single_source_dijkstra_path_length(graph, start, weight="ms")
+    # The offset is the straight walk from the origin to its segment, which uses up some of the time.
     offset_ms = int(origin.offset_mm[0]) * 1000 // cost.walker.speed_mm_s
 
     for area in areas:
         reached_mm = sum_reached_mm(cost, strides, ms_by_node, ms_left=area.limit_s * 1000 - offset_ms)
 
-        # Strides are counted whole, so the oracle is too long by up to a metre at each end of what is reached.
+        # Strides are counted whole, so the oracle is too long by up to a metre wherever the reached streets end.
+        # They end in many places, and the tolerance allows for 60 of them.
         assert area.metres <= reached_mm / 1000 + 1
         assert area.metres >= reached_mm / 1000 - 60
 

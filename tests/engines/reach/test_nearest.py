@@ -88,10 +88,12 @@ def test_a_slower_walker_never_reaches_more(seed):
 def test_on_the_flat_there_and_back_take_the_same_time_and_detours_never_pay(seed):
     net = generate_town(seed, size=5, hills=False, walls=False)
     cost = reach.costs(net, WALKERS[0])
-    points = scatter_points(net, seed, count=12, spread=0)
+    points = scatter_points(net, seed, count=12, spread=0)  # on the ways, not beside them
+    # The seconds from each point to each other one; a pair that is out of reach gets the value `beyond`.
     times = reach.many_to_many(cost, points, points, limit_s=3600).dense(beyond=10**6)
 
-    # Halves of a segment are rounded down one by one: 1 ms per end, 1 s after rounding up to seconds.
+    # A walk begins and ends with a part of a segment, whose time is rounded to milliseconds. The two directions may
+    # therefore differ slightly, and rounding up to whole seconds can turn that into a difference of 1 s.
     assert (np.abs(times - times.T) <= 1).all()
 
     # The axes are start, stop on the way, and end.
@@ -128,19 +130,24 @@ def test_two_facilities_at_one_point_and_one_in_the_canal():
     point = scatter_points(net, seed=1, count=1)
     canal = reach.snap(net, [WEST - 300_000], [SOUTH])
 
-    assert canal.edge[0] == -1  # not attached
+    assert canal.edge[0] == -1  # no way is near enough, so the point is attached to no edge
     _point_index, message = canal.report()[0]
     assert "未接入路网" in message
 
     sources = point.joined(point).joined(canal)
     times, facilities = reach.nearest(cost, {"a": sources}).at(point)
+    # A point is joined to its nearest way by a straight walk of `offset_mm`. Every walk goes by the ways, so even that
+    # from a point to a facility at the same point goes out to the way and back.
     offset_ms = int(point.offset_mm[0]) * 1000 // cost.walker.speed_mm_s
-    assert times[0, 0] == 2 * offset_ms  # to the way and back
+    assert times[0, 0] == 2 * offset_ms
     assert facilities[0, 0] == 0
 
+    no_facility = -1
     _times, nearest_three = reach.several(cost, sources, k=3).at(point)
-    assert nearest_three.tolist() == [[0, 1, -1]]
-    assert reach.nearest(cost, {"a": canal}).seconds(point).tolist() == [[-1]]
+    assert nearest_three.tolist() == [[0, 1, no_facility]]
+
+    out_of_reach = -1
+    assert reach.nearest(cost, {"a": canal}).seconds(point).tolist() == [[out_of_reach]]
 
 
 def test_invalid_queries_are_refused():

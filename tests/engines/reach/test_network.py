@@ -1,3 +1,5 @@
+import itertools
+
 import numpy as np
 import pytest
 
@@ -12,6 +14,11 @@ def build_single_way(*points, **way):
 
 
 def test_length_is_kept_by_contraction():
+    """Contraction joins each run of straight segments between two junctions into one edge.
+
+    `length_mm` has the length of each segment and `edge_mm` that of each edge. `u` and `v` are the junctions at the
+    ends of each edge, and `component` says to which connected part of the network each junction belongs.
+    """
     for seed in range(5):
         net = generate_town(seed)
         assert net.edge_mm.sum() == net.length_mm.sum()
@@ -45,6 +52,7 @@ def test_disconnected_parts_are_reported():
     rows = [{"id": i, "lon7": WEST + 1000 * i, "lat7": SOUTH} for i in range(5)]
     net = reach.build(reach.from_tables(rows, [{"points": [0, 1]}, {"points": [1, 2]}, {"points": [3, 4]}]))
 
+    # Point 1 only continues the street from 0 to 2, so it is no junction. That leaves four, of which two are cut off.
     assert net.defects() == ["有 1 片道路未与主路网连通，共 2 个路口（全部 4 个）"]
     assert net.component.max() == 1
 
@@ -88,8 +96,12 @@ def test_inconsistent_tables_are_refused():
 
 
 def test_slots_are_sorted_and_hold_every_pair_once():
+    """`topology` is a sparse matrix of the junctions, with one entry (a slot) for each neighbour of a junction.
+
+    `indices` lists the neighbours of all junctions, one junction after another, and `indptr` says where each begins.
+    """
     topology = generate_town(8, size=8).topology
-    for row in range(len(topology.indptr) - 1):
-        neighbours = topology.indices[topology.indptr[row] : topology.indptr[row + 1]]
+    for junction, (start, end) in enumerate(itertools.pairwise(topology.indptr)):
+        neighbours = topology.indices[start:end]
         assert (np.diff(neighbours) > 0).all()
-        assert row not in neighbours
+        assert junction not in neighbours

@@ -60,7 +60,10 @@ def test_walkable_ways_are_read_with_their_flags(extract):
     assert raw.height_cm[index_by_id[4]] == 1250
     assert raw.lon7[index_by_id[4]] == WEST + 9000
     assert raw.lat7[index_by_id[4]] == SOUTH
-    assert reach.build(raw).size == 4  # the gate, the foot of the stairs, two ends
+
+    # The walkable ways form the line 1-2-3-4-6-8, and `size` counts its junctions. These are its ends (1 and 8), the
+    # gate (3) and the other end of the stairs (4). A crossing (2) or a change of surface (6) makes no junction.
+    assert reach.build(raw).size == 4
 
 
 def test_a_box_leaves_out_what_lies_outside(extract):

@@ -34,11 +34,12 @@ def name_position(net, segment, along_mm):
 
 def assert_connected_and_open(cost, pieces):
     """Each piece begins where the one before it ended, and the route passes no shut point."""
+    # `cost.shut` marks the junctions that the walker cannot pass, and `node_point` gives the point of each junction.
     shut_points = set(cost.net.node_point[np.flatnonzero(cost.shut)].tolist())
     for (segment, _from_mm, to_mm), (next_segment, next_from_mm, _next_to_mm) in itertools.pairwise(pieces):
         end = name_position(cost.net, segment, to_mm)
         next_start = name_position(cost.net, next_segment, next_from_mm)
-        # A link joins two segments anywhere along them, so only points of the network are compared.
+        # A trial way (`reach.link`) may join two segments in their middles, so only points of the network are compared.
         if isinstance(end, int) and isinstance(next_start, int):
             assert end == next_start
         assert end not in shut_points
@@ -67,7 +68,7 @@ def assert_route_agrees_with_search(nearest, door, goal, time_ms, first_junction
 
 @pytest.mark.parametrize("seed", range(20))
 def test_traced_route_is_connected_and_takes_the_computed_time(seed):
-    # The four walkers take turns, and every other town gets a link between two random places.
+    # The four walkers take turns. In every other town, `reach.link` adds a trial way between two random places.
     net = generate_town(seed)
     cost = reach.costs(net, list(WALKERS.values())[seed % 4])
     if seed % 2:
@@ -77,8 +78,10 @@ def test_traced_route_is_connected_and_takes_the_computed_time(seed):
     doors = scatter_points(net, seed, count=15)
     goals = scatter_points(net, seed + 5, count=3)
     nearest = reach.nearest(cost, {"a": goals}, limit_s=2400)
-    door_access = compute_times_to_edge_ends(cost, doors)
-    times, goal_indexes, first_junctions = compute_home_to_facility_times(nearest, ONLY_NEED, doors, door_access)
+    # For each door: the time to its nearest goal, that goal's index, and the first junction on the way there (-1 if
+    # the walk passes none). The route is traced from that junction.
+    times_to_edge_ends = compute_times_to_edge_ends(cost, doors)
+    times, goal_indexes, first_junctions = compute_home_to_facility_times(nearest, ONLY_NEED, doors, times_to_edge_ends)
 
     doors_in_reach = np.flatnonzero(goal_indexes >= 0).tolist()  # the others have -1
     assert doors_in_reach

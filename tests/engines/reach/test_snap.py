@@ -8,6 +8,12 @@ from tests.engines.reach.towns import SOUTH, WEST, generate_town
 
 @pytest.mark.parametrize("seed", range(5))
 def test_the_foot_is_on_the_nearest_way(seed):
+    """Snapping finds each point's foot, which is the nearest spot on any way.
+
+    A segment is the straight line between the points `seg_a` and `seg_b`, whose positions in metres are in `net.xy`.
+    An edge is a run of segments between two junctions, and `seg_edge` gives each segment's edge. The foot lies
+    `along_mm` into its segment and `offset_mm` from the point. A point beyond `max_m` gets the edge -1.
+    """
     net = generate_town(seed)
     rng = np.random.default_rng(seed)
     lon7 = WEST + rng.integers(-4000, 20_000, 80)
@@ -29,6 +35,8 @@ def test_the_foot_is_on_the_nearest_way(seed):
 
 
 def test_long_segments_are_found_from_their_middle():
+    # A segment of 9.6 km is followed by two of 1 m, so the search has several to choose from. The point lies 10 m
+    # beside the long one, but kilometres from its ends.
     rows = [{"id": i, "lon7": WEST + x, "lat7": SOUTH} for i, x in enumerate((0, 1_000_000, 1_000_100, 1_000_200))]
     ways = [{"points": [0, 1]}, {"points": [1, 2, 3]}]
     net = reach.build(reach.from_tables(rows, ways))

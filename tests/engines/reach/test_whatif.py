@@ -118,19 +118,22 @@ def test_times_with_a_link_agree_with_networkx(seed):
 
     assert (times <= times_without_link).all()
 
-    # The same times by networkx, in the town without the link. Each table has a row for each start.
+    # The same times by networkx, in the town without the link. Each table has a row for each start and a column for
+    # each destination.
     direct = compute_times_with_networkx(base_cost, doors, points)
     to_link = compute_times_with_networkx(base_cost, doors, ends)
     from_link = compute_times_with_networkx(base_cost, ends, points)
 
-    # Through the link: to its one end, over it, and on from its other end. A column plus a row gives a table of doors
-    # by points.
-    one_way = to_link[:, [0]] + from_link[[1]]
-    other_way = to_link[:, [1]] + from_link[[0]]
-    link_ms = 1
-    # Those times include the walk between each end and its way, but the link lies on the ways themselves.
+    # A walk through the link goes to one of its ends, over it, and on from the other end. Adding the column of times to
+    # one end and the row of times from the other gives a table of doors by points.
+    from_end_0_to_1 = to_link[:, [0]] + from_link[[1]]
+    from_end_1_to_0 = to_link[:, [1]] + from_link[[0]]
+    link_ms = 1  # the link is 1 mm long, and people walk at about 1 mm a millisecond
+
+    # Coordinates are whole numbers, so even with `spread=0` an end lies a few millimetres off its way. The times above
+    # include that offset at both ends, but the link starts and ends on the ways themselves.
     offset_ms = (ends.offset_mm * 1000 // base_cost.walker.speed_mm_s).sum()
-    through_link = np.minimum(one_way, other_way) + link_ms - offset_ms
+    through_link = np.minimum(from_end_0_to_1, from_end_1_to_0) + link_ms - offset_ms
 
     fastest_by_door = np.minimum(direct, through_link).min(axis=1)
     expected_times = cap_times(fastest_by_door, limit_s=600)
@@ -160,7 +163,7 @@ def test_only_what_changes_is_touched():
 
 
 def test_a_new_gate_shortens_the_way_and_a_closed_one_cuts_it():
-    # One way in the shape of a U, whose ends are 22.2 m apart.
+    # One way in the shape of a U, with arms of 386 m that are 22.2 m apart. Offsets are in 1e-7 degree, about 1 cm.
     offsets = [(0, 0), (40000, 0), (40000, 2000), (0, 2000)]
     points = [{"id": i, "lon7": WEST + x, "lat7": SOUTH + y} for i, (x, y) in enumerate(offsets)]
     net = reach.build(reach.from_tables(points, [{"points": [0, 1, 2, 3]}]))
@@ -169,7 +172,7 @@ def test_a_new_gate_shortens_the_way_and_a_closed_one_cuts_it():
     shop = reach.snap(net, [WEST + 500], [SOUTH + 2000])
     nearest = reach.nearest(cost, {"shop": shop}, limit_s=1800)
 
-    assert nearest.seconds(door).item() > 900
+    assert nearest.seconds(door).item() > 900  # 381 + 22 + 381 m round the U, at 0.8 m/s, take 980 s
 
     with_gate = reach.what_if(nearest, cost=reach.link(cost, door, shop)).reach()
     assert with_gate.seconds(door).item() == pytest.approx(22.2 / 0.8, abs=1)  # at 0.8 m/s

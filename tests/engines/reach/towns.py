@@ -176,7 +176,9 @@ def _add_door(graph, door, goals):
 
 def _add_arc(graph, a, b, ms):
     """Add an arc unless it is blocked or touches a shut point; of parallel arcs keep the fastest."""
-    # A part of a blocked segment costs only its share of `BLOCKED`, hence the lower threshold.
+    # A blocked segment takes `BLOCKED` milliseconds (2**42, over a century), and a part of it takes its share of that.
+    # So the threshold is lower, and catches any part from a thousandth of the segment on. A still shorter part gets
+    # an arc, but one that takes hours.
     is_blocked = ms >= BLOCKED // 1000
     shut_points = graph.graph["shut"]
     if is_blocked or a in shut_points or b in shut_points:
@@ -205,7 +207,7 @@ def _compute_partial_ms(segment_ms, part_mm, length_mm):
         return segment_ms * part_mm // length_mm
     if part_mm >= length_mm:
         return BLOCKED
-    return BLOCKED // length_mm * part_mm
+    return BLOCKED // length_mm * part_mm  # divided first, to round as the engine does
 
 
 def _find_foot(cost, snapped, number):

@@ -52,7 +52,7 @@ def test_raked_weights_agree_with_the_margins(seed: int) -> None:
     weighting = sample.weigh([1] * count, margins)
 
     assert weighting.trimmed == 0
-    assert weighting.off_permille == 0
+    assert weighting.off_permille == 0  # how far the weighted shares are from the margins
 
     weights = np.array(weighting.weights, dtype=float)
     for groups, percent_by_group in margins:
@@ -60,6 +60,8 @@ def test_raked_weights_agree_with_the_margins(seed: int) -> None:
             share = weights[np.array(groups) == group].sum() / weights.sum()
             assert abs(share - percent / 100) < 1e-4
 
+    # Kish's effective size is the number of unweighted answers that would be as precise. The engine gives it in tenths,
+    # and the design effect, which is the number of answers for each effective one, in thousandths.
     effective_size = weights.sum() ** 2 / (weights**2).sum()
     assert abs(weighting.effective_tenths - 10 * effective_size) <= 0.5
     assert abs(weighting.design_permille - 1000 * count / effective_size) <= 0.5
@@ -94,7 +96,8 @@ def test_ninety_five_of_a_hundred_intervals_hold_the_truth() -> None:
 
 
 def test_few_answers_are_never_called_sure() -> None:
-    assert not sample.share([1] * 29, [True] * 29).sure
+    assert not sample.share([1] * 29, [True] * 29).sure  # it takes 30 answers of equal weight
+    # `points` is the margin of error in percentage points. Without answers, the share may be anything.
     assert sample.share([], []).points == 100
 
 
@@ -121,6 +124,8 @@ def test_no_hidden_cell_can_be_worked_out_from_the_totals(seed: int) -> None:
     table = generate_table(seed)
     mask = sample.cover_table(table.tolist(), k=10)
     if mask is None:  # the whole table is hidden
+        # That is the last resort, which this test accepts only for a thin table: one with a total below 2 * k = 20, or
+        # without the four filled cells that it takes to hide a rectangle, the smallest pattern that totals leave open.
         smallest_total = min(*table.sum(axis=0), *table.sum(axis=1))
         assert smallest_total < 20 or np.count_nonzero(table) < 4
         return
@@ -171,7 +176,8 @@ def minimise_for_weights(base: np.ndarray, margins: list[tuple[np.ndarray, np.nd
     each group that the person is in. The optimiser looks for the logarithms of those factors (the dual problem).
     """
     count = len(base)
-    # A row for each person and a column for each group, with 1 where the person belongs to it.
+    # A row for each person and a column for each group, with 1 where the person belongs to it. Row g of an identity
+    # matrix has its 1 in column g, so indexing one by `groups` gives those rows for one margin.
     membership = np.hstack([np.eye(len(sizes))[groups] for groups, sizes in margins])
     target_totals = np.concatenate([count * sizes / sizes.sum() for _groups, sizes in margins])
     scaled_base = base * count / base.sum()
@@ -180,9 +186,11 @@ def minimise_for_weights(base: np.ndarray, margins: list[tuple[np.ndarray, np.nd
         return scaled_base * np.exp(membership @ log_factors)
 
     def compute_value_and_gradient(log_factors: np.ndarray) -> tuple[float, np.ndarray]:
+        # The derivative of `value` by a group's log factor is the sum of the group's weights less its target total.
+        # At the minimum every derivative is zero, so every group has its total.
         weights = apply_factors(log_factors)
         value = float(weights.sum() - log_factors @ target_totals)
-        gradient = membership.T @ weights - target_totals  # zero when every group has its total
+        gradient = membership.T @ weights - target_totals
         return value, gradient
 
     first_guess = np.zeros(len(target_totals))

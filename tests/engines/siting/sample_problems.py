@@ -27,7 +27,9 @@ def generate_street_matrix(seed, n):
     for a in range(n - 1):
         graph[a, a + 1] = graph[a + 1, a] = rng.integers(1, 101)
 
-    extra_edge_count = max(n * n // 50 - n + 1, n)
+    # The network aims at n * n / 50 edges, of which the path has n - 1. A small one gets n extra edges all the same.
+    target_edge_count = n * n // 50
+    extra_edge_count = max(target_edge_count - (n - 1), n)
     for _ in range(extra_edge_count):
         a, b = rng.choice(n, 2, replace=False)
         graph[a, b] = graph[b, a] = rng.integers(1, 101)

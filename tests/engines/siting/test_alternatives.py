@@ -33,6 +33,7 @@ def solve_equity(cost, people):
 
 
 def score_equity(cost, people, sites):
+    """Return the equally distributed equivalent: a mean of the walking times in which long walks weigh more."""
     return compute_ede(cost, people, kappa=0.004, choice=sites)
 
 
@@ -76,9 +77,10 @@ def test_every_plan_one_exchange_away_within_the_margin(name, seed):
     offered_sites = {alternative.sites for alternative in site_plan.alternatives}
 
     if name == "equity":
+        # This solver converts its margin into one for its own rounded costs, so it may miss a plan at the very edge.
         assert offered_sites <= expected_sites
+        assert len(expected_sites - offered_sites) <= 1
     else:
         assert offered_sites == expected_sites
         offered_values = [alternative.value for alternative in site_plan.alternatives]
         assert offered_values == sorted(score(cost, people, list(sites)) for sites in offered_sites)
-    assert len(expected_sites - offered_sites) <= 1  # the margin of the equivalent is rounded

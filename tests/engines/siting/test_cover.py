@@ -8,6 +8,10 @@ from tests.engines.siting.sample_problems import find_least_score, generate_walk
 
 @pytest.mark.parametrize("seed", range(12))
 def test_no_plan_covers_more(seed):
+    """A plan chooses `p` of `m` sites for `n` doors; `cost` has the seconds from each door (row) to each site (column).
+
+    The solver minimises the number of people who are out of reach, so that number is the plan's `siting.value`.
+    """
     cost, people = generate_walk_times(seed, m=9)
     question = {"p": 2, "radius": 300, "weight": people, "forbidden": [0]}
 

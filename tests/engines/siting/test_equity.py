@@ -62,17 +62,25 @@ def test_zero_aversion_or_no_people_is_refused():
         siting.equity(cost, p=2, weight=people * 0)
 
 
-def test_prices_that_steps_never_reach_are_found_by_the_relaxation(monkeypatch):
+def test_the_linear_relaxation_shortens_the_proof_that_a_plan_is_best(monkeypatch):
+    """The solver proves a plan best by branch and bound, and `nodes` counts the branches that it had to examine.
+
+    Its lower bounds come from a price for each door. Adjusting the prices step by step never quite reaches the best
+    ones, whereas the linear relaxation, in which sites may be partly open, gives them at once. The limits on `nodes`
+    are not derived: they only separate a short proof from a long one for this network.
+    """
     cost = generate_street_matrix(seed=0, n=80)
-    plan = siting.equity(cost, p=27)
+    plan = siting.equity(cost, p=27)  # chooses 27 of the 80 sites
 
     assert plan.siting.proven
     assert plan.siting.nodes <= 5
     assert siting.verify_equity(cost, p=27, plan=plan)
 
+    # The relaxation is skipped if it has more than `MAX_PAIRS` pairs of door and site, so 0 switches it off.
     monkeypatch.setattr(relaxation, "MAX_PAIRS", 0)
     plan_without_relaxation = siting.equity(cost, p=27)
     assert plan_without_relaxation.siting.value == plan.siting.value
 
-    nodes_exceeded = 100 if load_siting_c_library() else 5  # the NumPy ascent takes other steps
+    # Without the C library, NumPy adjusts the prices in other steps, so the number of nodes differs.
+    nodes_exceeded = 100 if load_siting_c_library() else 5
     assert plan_without_relaxation.siting.nodes > nodes_exceeded
