@@ -1,6 +1,7 @@
 """How `test_meetings` asks a procedure about a case.
 
-Each function is named after the procedure's field that it tests, and returns whether the case is accepted.
+Each function is named after the procedure's field that it tests, and returns whether the case is accepted. A case is
+the first argument, such as a number of days or of votes.
 """
 
 from __future__ import annotations
@@ -56,14 +57,17 @@ def short_notice(reason, procedure):
 
 
 def material_days(days, procedure):
+    """Return whether papers that are sent so many days before the meeting are in time."""
     return str(DAY - timedelta(days)) <= deadlines.compute_meeting_papers_deadline(procedure, START)
 
 
 def summary_days(days, procedure):
+    """Return whether minutes that are finished so many days after the meeting are in time."""
     return str(DAY + timedelta(days)) <= deadlines.compute_minutes_deadline(procedure, START)
 
 
 def posting_days(days, procedure):
+    """Return whether posting the result until so many days after the meeting is long enough."""
     return DAY + timedelta(days) >= deadlines.compute_resolution_posting_end(procedure, START)
 
 
@@ -96,10 +100,14 @@ def least_age(age, procedure):
 
 
 def quorum(present, procedure):
-    """Of 48, who at a representatives' meeting are 41 representatives and 7 committee members."""
+    """Return whether a meeting has its quorum when so many of the 48 people on its roll are present.
+
+    At a representatives' meeting the 48 are 41 representatives and 7 committee members.
+    """
     if procedure.kind == "delegates":
         roll = _build_roll(representatives=41, committee=7)
     else:
+        # `ELIGIBLE` gives the set of capacities that may vote. Any of them will do; `min` always picks the same one.
         eligible_capacity = min(ELIGIBLE[procedure.eligible])
         roll = {str(index): RollLineState(eligible_capacity) for index in range(48)}
 
@@ -110,7 +118,7 @@ def quorum(present, procedure):
 
 
 def majority(yes, procedure):
-    """40 of 48 vote."""
+    """Return whether a motion passes with so many votes in favour, when 40 of the 48 who are entitled vote."""
     hands = ChannelCount("hand", yes=yes, no=40 - yes, abstain=0, area=100, area_yes=99)
     tally = MotionTally(entitled=48, present=40, counts=(hands,), area=100)
     return compute_motion_verdict(procedure, tally).ok
@@ -125,7 +133,7 @@ def by_area(case, procedure):
 
 
 def representatives_share(count, procedure):
-    """Beside 7 committee members."""
+    """Return whether so many representatives are enough on a roll that also has 7 committee members."""
     meeting_state = build_meeting_state(roll=_build_roll(representatives=count, committee=7), women=count)
     return not any(list_representative_roll_violations(procedure, meeting_state))
 
@@ -144,7 +152,7 @@ def affected_share(count, procedure):
 
 
 def _count_needed_signatures(procedure):
-    """Among 1,000 adults and 41 representatives."""
+    """Return the signatures needed to demand a meeting, by who signs: of 1,000 adults or of 41 representatives."""
     place = Place(kind="community")
     with mock.patch.multiple(
         queries,
@@ -165,11 +173,15 @@ def demand_representatives(signed, procedure):
 
 
 def every_months(day, procedure):
-    """The last meeting was in November 2026."""
+    """Return whether a meeting on that day is soon enough, if the last one was in November 2026."""
     return date.fromisoformat(day) <= compute_next_meeting_deadline(DAY, procedure.every_months, DAY)
 
 
 def powers(changes, procedure):
-    """An item for everybody, with the party organisation's discussion and a mandate, but for the changes."""
+    """Return whether the meeting may pass a resolution on an agenda item; `changes` replace the item's fields.
+
+    Unchanged, the item's subject is "everybody": an important question for all residents. The party organisation has
+    discussed it (`party_on`), and the assembly's mandate for its representatives to decide it runs (`mandate_until`).
+    """
     item = AgendaItemState("议题", subject="everybody", party_on=DAY, mandate_until=DAY)
     return not any(list_obstacles_to_resolution(procedure, replace(item, **changes), DAY))

@@ -1,4 +1,11 @@
-"""The rules of demands, mandates and the yearly appraisal that are not figures of a procedure."""
+"""The rules of demands, mandates and the yearly appraisal that are not figures of a procedure.
+
+A `Rule` begins with its name, the figure as shown, its source and a function that tries a case. `check` asserts that
+the function returns false for the `refused` case and then true for the `accepted` one. `check_shown` asserts that a
+page has the figure and the source.
+
+`TODAY` is 24 November 2026, and `later` counts from it.
+"""
 
 from __future__ import annotations
 
@@ -19,11 +26,15 @@ from tests.laws.rule import Rule
 
 
 def is_dismissed_after(times, town):
-    """Rate a committee member unfit so many times; unless that dismisses them, leave the database as it was."""
+    """Rate a committee member unfit at so many appraisals in a row, and return whether that dismisses them.
+
+    A try that dismisses nobody is rolled back, so that its ratings do not count towards the next try. One that does is
+    kept, because the test then opens the page of its last appraisal.
+    """
     with transaction.atomic():
         chair = appoint_supervisor(town.gh)
         for index in range(times):
-            start = later(days=index - 2)
+            start = later(days=index - 2)  # two days ago and then yesterday, so that both are over by `TODAY`
             sitting = Sitting(town.gh, "yearly_appraisal", "representative", listed=4, start=start).open(chair)
             member = sitting.row.roll.get(capacity="committee")
             votes = {member: (2, 0, 3)}  # fit, fair, unfit
@@ -55,6 +66,7 @@ def is_rated_unfit(unfit_votes, _town):
     return compute_appraisal_grade(fit=0, unfit=unfit_votes, present=32) == "unfit"
 
 
+# By the kind of thread (register record) whose public page shows the rules.
 RULES = {
     "rating": [
         Rule(
@@ -87,6 +99,8 @@ def test_rules_hold_and_stand_on_their_page(kind, client):
     town = build()
     for rule in RULES[kind]:
         rule.check(town)
+
+        # Trying the cases has created the appraisal, demand or mandate whose page is opened.
         thread = Thread.objects.filter(kind=kind).last()
         page = client.get(get_thread_link(thread)).text
         rule.check_shown(page)

@@ -118,8 +118,11 @@ def test_a_missing_year_is_named_beside_the_date_until_its_file_is_uploaded() ->
         due = DayField(planned=True)
 
     assert "2060 年的节假日安排尚未录入" in Promising({"due": "2060-03-01"}).as_div()
+
+    # A promise can lie up to 180 days ahead, so in December the next year is needed as well.
     assert calendar.list_years_without_holidays(date(2059, 12, 1)) == [2059, 2060]
 
+    # The year in an uploaded JSON file, here 2060, replaces the year that was typed.
     fields = {"year": 2059, "source": "通知", "file": SimpleUploadedFile("2060.json", build_year_file().encode())}
     signed_in("office-1", "office", build_world().street).post("/desk/calendar/", fields)
     cache.delete(calendar.KEY)

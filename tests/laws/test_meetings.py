@@ -146,7 +146,8 @@ TABLE = {
         ("delegates", "至少 1/5", CITY(28), 9, 8),
         ("village_delegates", "至少 1/5", VILLAGE(30), 9, 8),
     ],
-    # The day of the next meeting, after one in November 2026.
+    # The day of the next meeting, after one in November 2026. Periods are calendar quarters, half-years or years, and
+    # the meeting is due by the end of the next one. For example, after July to December that is 30 June.
     "every_months": [
         ("delegates", "每 6 个月", CITY(28), "2027-06-30", "2027-07-01"),
         ("village_delegates", "每 3 个月", VILLAGE(30), "2027-03-31", "2027-04-01"),
@@ -154,7 +155,13 @@ TABLE = {
         ("yearly_appraisal", "每 12 个月", CITY(37), "2027-12-31", "2028-01-01"),
         ("village_appraisal", "每 12 个月", VILLAGE(38), "2027-12-31", "2028-01-01"),
     ],
-    # Changes to an agenda item that concerns everybody, was discussed by the party organisation and has a mandate.
+    # Changes to an agenda item, so `{}` is the item unchanged. It is then an important question for all residents
+    # (subject "everybody"), which only some meetings may decide. It was discussed by the party organisation
+    # (`party_on`), and the assembly has given its representatives a mandate to decide it (`mandate_until`).
+    #
+    # The other subjects are "everyday" affairs, the ordinary and the major decisions of flat owners ("owners" and
+    # "owners_major"), a rural collective's business ("collective"), and what only all its members may decide
+    # ("members_only").
     "powers": [
         ("member_assembly", "全部事务", COLLECTIVE(26), {"subject": "members_only"}, {}),
         ("member_delegates", "五项除外", COLLECTIVE(28), {"subject": "collective"}, {"subject": "members_only"}),

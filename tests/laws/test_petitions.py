@@ -1,4 +1,9 @@
-"""Formal complaints: their limits, their letters, and who is kept away from them."""
+"""Formal complaints: their limits, their letters, and who is kept away from them.
+
+A `Rule` begins with its name, the figure as shown, its source and a function that tries a case. `check` asserts that
+the function returns true for the `accepted` case and false for the `refused` one. `check_shown` asserts that a page has
+the figure and the source.
+"""
 
 from __future__ import annotations
 
@@ -108,10 +113,10 @@ def is_reviewable_after(day: int, world: World) -> bool:
 
 
 RULES = [
-    Rule("told in writing", "15 天内", "《信访工作条例》第 22、23 条", is_accepted_in_time, 15, 16),
-    Rule("answered", "60 天内办结", "《信访工作条例》第 34 条", is_answered_in_time, 60, 61),
-    Rule("extended", "最多延长 30 天", "《信访工作条例》第 34 条", allows_extension_to, 90, 91),
-    Rule("review", "30 天内请求复查", "《信访工作条例》第 35、36 条", is_reviewable_after, 30, 31),
+    Rule("told in writing", "15 天内", "《信访工作条例》第 22、23 条", is_accepted_in_time, accepted=15, refused=16),
+    Rule("answered", "60 天内办结", "《信访工作条例》第 34 条", is_answered_in_time, accepted=60, refused=61),
+    Rule("extended", "最多延长 30 天", "《信访工作条例》第 34 条", allows_extension_to, accepted=90, refused=91),
+    Rule("review", "30 天内请求复查", "《信访工作条例》第 35、36 条", is_reviewable_after, accepted=30, refused=31),
 ]
 
 
@@ -149,6 +154,8 @@ def test_task_stays_open_until_the_last_letter_is_delivered(world: World) -> Non
     delivered_petition.send(ANSWERED, day=64)
     assert delivered_petition.due() == []
 
+    # The petitioner is notified when the complaint is received, and of each of the two letters. A complaint may be
+    # about the community, so all three go on the call list of the sub-district office, whose path is "BG/".
     notifications = Notification.objects.filter(number=delivered_petition.number)
     assert [notification.place_path for notification in notifications] == ["BG/"] * 3
 

@@ -115,6 +115,7 @@ def test_rule_holds_and_is_shown(rule: Rule) -> None:
 @pytest.mark.parametrize(
     ("permit", "lines", "public_status"),
     [
+        # Without a permit the paper is a leaflet (宣传资料). It prints its community's name, 桂花新村社区, and 情况.
         (None, ["桂花新村社区情况", "宣传资料"], 200),
         (INTERNAL, ["桂花通讯", "内资准字第7号", "内部资料，免费交流", "社区工作人员", "百果印刷厂", "80份"], 404),
         (REGISTERED, ["桂花报", "CN00-0000", "主管单位"], 200),
@@ -134,7 +135,7 @@ def test_permit_decides_the_printed_lines_and_who_may_read(
     publish_piece(world, "楼道灯亮了")
     issue = publish_issue(world)
 
-    # The paper and its large print carry the same lines.
+    # The paper and its large print carry the same lines. Their text is read without blanks, and `lines` has none.
     for text in read_printed_texts(issue):
         missing_lines = [line for line in lines if line not in text]
         assert missing_lines == []

@@ -1,4 +1,12 @@
-"""The privacy notice, the rules for children, and the sheets that are kept."""
+"""The privacy notice, the rules for children, and the sheets that are kept.
+
+A `Rule` begins with its name, the figure as shown, its source and a function that tries a case. `check` asserts that
+the function returns false for the `refused` case and then true for the `accepted` one. `check_shown` asserts that a
+page has the figure and the source.
+
+NOON is on 2 March 2026. `world.worker` works in the residents' community, `world.stranger` in another one, and
+`world.clerk` in the sub-district office.
+"""
 
 from __future__ import annotations
 
@@ -33,6 +41,7 @@ DECEMBER = start_of_day(date(2026, 12, 1))
 
 @pytest.fixture
 def world() -> World:
+    """The test street, in which `li` is a child."""
     new_world = build_world()
     Person.objects.filter(pk=new_world.li.pk).update(birth_year=2018)
     return new_world
@@ -84,6 +93,7 @@ RULES = [
         "未满 14 周岁",
         "《个人信息保护法》第 31 条",
         may_consent_alone,
+        # Only the year of birth is known, and somebody born in 2012 may still be 13 on any day of 2026.
         accepted=2011,
         refused=2012,
     ),
@@ -92,7 +102,7 @@ RULES = [
         "至少保存 3 年",
         "《个人信息保护法》第 55、56 条",
         lambda days, _world: may_set("privacy.sheets", days),
-        accepted=1096,
+        accepted=1096,  # days: three years, one of which may have a leap day
         refused=1095,
     ),
     Rule(
@@ -167,6 +177,7 @@ def test_a_request_waits_for_those_who_can_answer_it(world: World) -> None:
         for kind in ("copy", "erasure")
     ]
 
+    # A request for a copy is a task for the community's worker and for the office. Only the office may erase.
     assert list_task_kinds(world.stranger).count("people.request") == 0
     assert list_task_kinds(world.worker).count("people.request") == 1
     assert list_task_kinds(world.clerk).count("people.request") == 2

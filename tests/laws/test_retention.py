@@ -1,4 +1,13 @@
-"""How long archives and logs are kept, and who is asked when archives are due."""
+"""How long archives and logs are kept, and who is asked when archives are due.
+
+A `Rule` begins with its name, the figure as shown, its source and a function that tries a case. `check` asserts that
+the function returns false for the `refused` case and then true for the `accepted` one. `check_shown` asserts that a
+page has the figure and the source.
+
+`WORDS` is the retention category "voice.words", a resident's own words in a complaint (a voice). They are kept for 30
+years. `create_answered_voice` records and closes a complaint at NOON, on 2 March 2026, and `DUE` is 30 years and a day
+after that.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +63,7 @@ def may_set(name: str, days: int) -> bool:
 
 
 def is_due(day: date) -> bool:
+    """Return whether the complaint's words are due for disposal at the start of that day."""
     return bool(retention.list_expired_rows(WORDS, now=start_of_day(day)))
 
 
@@ -63,15 +73,15 @@ RULES = [
         "30 年",
         "《村级档案管理办法》附表",
         is_due,
-        accepted=date(2056, 3, 3),
-        refused=date(2056, 3, 2),
+        accepted=date(2056, 3, 3),  # due
+        refused=date(2056, 3, 2),  # not yet due: the 30 years end at noon
     ),
     Rule(
         "the least for any complaint",
         "10 年",
         "《村级档案管理办法》附表",
         partial(may_set, "voice.words"),
-        accepted=3653,
+        accepted=3653,  # days: ten years, three of which may have a leap day
         refused=3652,
     ),
     Rule(
@@ -140,12 +150,15 @@ def test_a_local_period_is_shown_with_its_own_source() -> None:
     assert "区档案局（本地设定，2026-03-02 起）" in page
 
 
-def test_somebody_who_was_entitled_and_stayed_away_is_not_forgotten_at_night() -> None:
-    call_council(members=5)
+def test_people_on_the_roll_of_a_meeting_are_not_erased_even_if_they_did_not_attend() -> None:
+    call_council(members=5)  # puts five people on a meeting's roll (`Listed`); nobody signs in
     entitled = Person.objects.filter(pk__in=Listed.objects.values("person"))
 
+    # The nightly retention job erases only people who are left after this filter.
+    erasable = personal_data.exclude_people_with_open_items(entitled)
+
     assert entitled.exists()
-    assert not personal_data.exclude_people_with_open_items(entitled).exists()
+    assert not erasable.exists()
 
 
 def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_records() -> None:

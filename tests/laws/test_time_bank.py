@@ -106,11 +106,16 @@ def certificate_shows(kind: str, world: World) -> bool:
     return kind in Client().get("/hours/proof/", {"number": proof.number}).content.decode()
 
 
-def is_reported(table_saved_on: date, world: World) -> bool:
-    """Return whether reporting the hours approved before that day leaves no task. They were approved on 4 March."""
+def is_reported(cutoff_day: date, world: World) -> bool:
+    """Mark the hours approved before `cutoff_day` as reported, and return whether nothing is left to report.
+
+    Approved hours must also be entered in the national volunteer system, and the worker has a task until they are. The
+    visit's hours were approved on 4 March, so only a later day covers them. `Rule.check` tries the refused case first,
+    which leaves them unreported for the accepted one.
+    """
     if not Holder.objects.exists():  # the rule's two cases share the hours
         earn_hours(world)
-    volunteer_system.mark_hours_reported(before=table_saved_on, by=world.worker, now=NOW)
+    volunteer_system.mark_hours_reported(before=cutoff_day, by=world.worker, now=NOW)
     return not list_tasks_of_kind(world.worker, "hours.report", NOW)
 
 

@@ -319,30 +319,31 @@ def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
 @pytest.mark.parametrize(
     ("formula", "result"),
     [
-        ("A1+A2*2-(A1-1)/2", 8),
+        # A1 and A2 are 3, A3 is the text "990101193503080124", A9 is empty, and the formula stands in B5.
+        ("A1+A2*2-(A1-1)/2", 8),  # 3 + 6 - 1
         ("-A1+A9", -3),
-        ('IF(MOD(MID(A3,17,1),2)=1,"男","女")', "女"),
+        ('IF(MOD(MID(A3,17,1),2)=1,"男","女")', "女"),  # the 17th digit is 2
         ('A1&"人"&A9', "3人"),
-        ("SUM(A:A,1)", 7),
-        ("COUNTA(A1:A9)-COUNT(A1:A9)", 1),
+        ("SUM(A:A,1)", 7),  # 3 + 3 + 1; text is skipped
+        ("COUNTA(A1:A9)-COUNT(A1:A9)", 1),  # three values, two of them numbers
         ("ROUND(A1/A2*2.345,2)", 2.35),
         ("ROW()-1", 4),
         ('IF(A9="",LEN(A3),0)', 18),
-        ('A1="3"', False),
+        ('A1="3"', False),  # a number never equals a text
         ("MOD(-1,A1)", 2),
-        # These get no result.
-        ("A1/A9", None),
-        ("A3>1", None),
-        ("A1^2", None),
-        ("A1%", None),
-        ("VLOOKUP(A1,A1:A2,1,0)", None),
-        ("B5+1", None),
-        ("SUM(#REF!:#REF!)", None),
-        ("[1]别处!A1", None),
+        # These get no result, and are left for the spreadsheet program to compute.
+        ("A1/A9", None),  # divides by zero
+        ("A3>1", None),  # orders a text against a number
+        ("A1^2", None),  # an operator that is not supported
+        ("A1%", None),  # likewise
+        ("VLOOKUP(A1,A1:A2,1,0)", None),  # a function that is not supported
+        ("B5+1", None),  # refers to itself
+        ("SUM(#REF!:#REF!)", None),  # a broken reference
+        ("[1]别处!A1", None),  # a cell of another workbook
     ],
 )
 def test_plain_formulas_get_results_and_others_none(formula: str, result: object) -> None:
-    # A9 is empty. C5 only repeats the formula's cell, so it has a result exactly when B5 has one.
+    # C5 only repeats the formula's cell, so it has a result exactly when B5 has one.
     form_file = build_workbook(A1=3, A2=3, A3="990101193503080124", B5=f"={formula}", C5="=B5")
     saved = Workbook(form_file).save()
 
@@ -354,10 +355,11 @@ def test_plain_formulas_get_results_and_others_none(formula: str, result: object
 @pytest.mark.parametrize(
     ("formula", "row", "moved"),
     [
-        # In the copied row itself, a range grows only if its end is fixed.
-        ("SUM(C7:H7)", 7, "SUM(C7:H7)"),
-        ("SUM($I$4:I7)", 7, "SUM($I$4:I7)"),
-        ("RANK(I7,$I$4:$I$7)/I$8", 7, "RANK(I7,$I$4:$I$9)/I$10"),
+        # A formula in the copied row is usually about that row alone. Its range therefore grows only if the row
+        # number of its end is fixed with a dollar sign ($7).
+        ("SUM(C7:H7)", 7, "SUM(C7:H7)"),  # the sum across the row stays
+        ("SUM($I$4:I7)", 7, "SUM($I$4:I7)"),  # a running total stays: only its start is fixed
+        ("RANK(I7,$I$4:$I$7)/I$8", 7, "RANK(I7,$I$4:$I$9)/I$10"),  # the whole list grows, and row 8 moves down to 10
         # In other rows, a range that ends in the copied row grows, as a total must.
         ("SUM(I7:I7)+I7", 8, "SUM(I7:I9)+I7"),
         # Whole columns stay whole.
