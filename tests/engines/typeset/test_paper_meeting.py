@@ -1,4 +1,10 @@
-"""The papers of a meeting: posters, records, ballots, slips to speak."""
+"""The papers of a meeting: posters, records, ballots, slips to speak.
+
+Each builder of `sample_documents` returns a complete document about a meeting on parking, and its keywords replace
+single fields. Expected words that a test does not pass in are those of the sample. Every poster has the day's check
+code K7QM-2XPD-9R4T and the telephone number 0571-8800 1234. Every record is titled 桂花新村停车议事会会议纪要, and
+has the number GH-2026-000123-7 and the fingerprint 0123456789ab. Text is mostly compared without its white space.
+"""
 
 import io
 import re
@@ -46,9 +52,11 @@ def test_a_notice_says_what_when_where_who_and_how_on_one_page(paper, size):
     assert measure_page_mm(printed.pdf) == size
 
     text = re.sub(r"\s", "", extract_pdf_text(printed.pdf))
-    assert is_in_order(
-        text, "民生恳谈会", "车怎么停", "晚上7:00", "二楼会议室", "郑某", "1消防通道", "2晚上外来", "每人两次"
-    )
+    kind_and_title = ("民生恳谈会", "车怎么停")
+    when_where_and_who = ("晚上7:00", "二楼会议室", "郑某")
+    numbered_agenda = ("1消防通道", "2晚上外来")  # each item's number, and then the start of its text
+    rule_for_speaking = "每人两次"
+    assert is_in_order(text, *kind_and_title, *when_where_and_who, *numbered_agenda, rule_for_speaking)
     assert "当日校验码K7QM-2XPD-9R4T" in text
     assert "0571-88001234" in text
     assert "扫码看这个会：http://mulin.example" in text
@@ -105,7 +113,10 @@ def test_contact_poster_with_a_community_mark_fits_one_page(sentences: int):
 
 def test_a_result_gives_the_decision_the_figures_and_who_does_what_by_when():
     text = read_sheet_text("poster", sample_documents.result_poster())
-    assert is_in_order(text, "通过：划出四十个车位", "过半数是10人", "赞成14", "反对3", "弃权1", "划车位线", "12月20日")
+    decision_and_majority = ("通过：划出四十个车位", "过半数是10人")
+    votes = ("赞成14", "反对3", "弃权1")
+    duty_and_deadline = ("划车位线", "12月20日")
+    assert is_in_order(text, *decision_and_majority, *votes, *duty_and_deadline)
 
 
 def test_contacts_show_a_photo_or_the_first_character_of_their_name():
@@ -123,7 +134,10 @@ def test_contacts_show_a_photo_or_the_first_character_of_their_name():
 
 def test_what_was_promised_stands_beside_what_was_done():
     text = read_sheet_text("poster", sample_documents.promises_poster())
-    assert is_in_order(text, "我们答应的", "做到了没有", "划车位线", "做到了，12月18日", "装道闸", "还没做，晚了5天")
+    column_heads = ("我们答应的", "做到了没有")
+    kept_promise = ("划车位线", "做到了，12月18日")
+    overdue_promise = ("装道闸", "还没做，晚了5天")
+    assert is_in_order(text, *column_heads, *kept_promise, *overdue_promise)
 
 
 def test_minutes_have_the_form_of_minutes():
@@ -174,6 +188,7 @@ def test_a_row_to_write_in_is_as_high_as_asked():
 
 
 def test_a_row_to_write_in_grows_round_a_long_text():
+    # Ten rows of 12 mm would fit on one page. They need a second only if each grows to hold its name of 36 characters.
     table = Table([Column("姓名"), Column("票", share=3)], [["买买提" * 12, ""]] * 10, row_mm=12)
 
     printed = sheet("record", sample_documents.record(blocks=[table]))
@@ -189,6 +204,7 @@ def test_eight_ballots_to_a_page_each_like_the_other():
     assert measure_page_mm(printed.pdf) == (210, 297)
     assert text.count("划出四十个车位") == text.count("赞成反对弃权") == text.count("表决票") == 21
 
+    # A serial number could identify the voter, so a ballot has no field for one.
     with pytest.raises(TypeError):
         sample_documents.ballot(serial="7")
 

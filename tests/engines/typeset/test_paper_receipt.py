@@ -1,4 +1,16 @@
-"""登记回执: public above the fold, secret below it."""
+"""The receipt for a report (登记回执): public above the fold, secret below it.
+
+The slip is folded up along a dotted line, so that the flap below the line hides the secret. From the top, it has:
+
+    number       the report's number, in the public part
+    public-end   the end of the public part
+    band         the start of a strip that the folded flap may cover; it only says what the secret is for
+    fold         the dotted line
+    secret       the secret, on the flap
+
+`slip()` returns a sample with the secret 7KQ4M2XP. It was heard on 20 November 2026 and recorded on 24 November
+(`DAY`), and an answer is promised by Thursday, 3 December. Its keywords replace single fields.
+"""
 
 import re
 from datetime import date
@@ -45,8 +57,10 @@ def test_the_secret_is_below_the_fold_and_covered_when_folded(paper, changes):
         < mark_heights["secret"]
     )
 
-    flap = mark_heights["secret"] - mark_heights["fold"]
-    assert mark_heights["fold"] - mark_heights["band"] > flap
+    # Folded up, the secret comes to lie as far above the fold as it was below it. That must be within the band.
+    secret_below_fold = mark_heights["secret"] - mark_heights["fold"]
+    band_height = mark_heights["fold"] - mark_heights["band"]
+    assert band_height > secret_below_fold
 
 
 @pytest.mark.parametrize("paper", ["roll", "A5"])
@@ -54,12 +68,16 @@ def test_the_secret_is_below_the_fold_and_covered_when_folded(paper, changes):
 def test_folded_up_the_paper_below_the_fold_covers_only_the_band(paper, changes):
     receipt = slip(paper=paper, **changes)
     mark_heights = measure_mark_heights(receipt)
-    fold = mark_heights["fold"] + 9.5 / 2  # the dotted line runs through the middle of its line of text
+    # The mark is at the top of a line of text, and the dotted line runs through the middle of that text.
+    fold_text_points = 9.5
+    fold = mark_heights["fold"] + fold_text_points / 2
     pdf = sheet("slip", receipt).pdf
     media_box = re.search(rb"/MediaBox\[0 0 [\d.]+ (?P<height>[\d.]+)\]", pdf)
     page_height = float(media_box["height"])
 
-    assert page_height - fold <= fold - mark_heights["band"]
+    flap_height = page_height - fold
+    band_height = fold - mark_heights["band"]
+    assert flap_height <= band_height
 
 
 def test_the_door_stands_outside_the_fold():
@@ -142,8 +160,8 @@ def test_the_thermal_slip_is_black_only():
         {"link": "javascript:alert(1)"},
         {"link": "http://mulin.example/" + "x" * 300},
         {"paper": "A6"},
-        {"recorded": date(2026, 11, 1)},
-        {"answer_by": date(2026, 11, 23)},
+        {"recorded": date(2026, 11, 1)},  # before it was heard
+        {"answer_by": date(2026, 11, 23)},  # before it was recorded
         {"about": None},
     ],
 )

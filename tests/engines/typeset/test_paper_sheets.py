@@ -1,4 +1,15 @@
-"""Notices, large print, cards, letters, lists and forms: what each one promises."""
+"""Notices, large print, cards, letters, lists and forms: what each one promises.
+
+Each builder of `sample_documents` returns a complete document, and its keywords replace single fields. Expected words
+that a test does not pass in are those of the sample:
+
+- All have the telephone number 0571-8800 1234, and the notice has the day's check code K7QM-2XPD-9R4T.
+- The large print has three steps: 登记了 (done on 11月20日), 正在换灯 (under way) and 请您评一评 (still to come).
+- The card has the token 7QK4M2XPD9R4T8WN, and the letter the PIN 408 215.
+- The list has the columns 门牌, 姓名 and 电话.
+- The form has the code F-7QK4 and is handed in at 居委会一楼的意见箱. Its first field is 您说的事, its third allows
+  several answers, and its fourth is 画个图.
+"""
 
 import re
 
@@ -58,16 +69,21 @@ def test_notice_comes_on_two_papers_and_keeps_its_title_lines():
 
 
 def test_notice_of_one_page_is_set_as_large_as_the_page_allows():
-    sizes = []
-    for times in (2, 20):
-        printed = sheet("notice", sample_documents.notice(paragraphs=["灯要换。" * times * 6]))
-        assert printed.pages == 1
-        sizes.append(set(extract_font_sizes(printed.pdf)))
+    """Under a title as long as the sample's, the body takes the largest size that fits, from 32 points down to 13."""
 
-    # The body's size is among those that only one of the two notices uses.
-    short_notice_sizes, long_notice_sizes = sizes
-    assert 32 in short_notice_sizes - long_notice_sizes
-    assert 13 <= min(long_notice_sizes - short_notice_sizes) <= 20
+    def read_font_sizes(*, sentences):
+        printed = sheet("notice", sample_documents.notice(paragraphs=["灯要换。" * sentences]))
+        assert printed.pages == 1
+        return set(extract_font_sizes(printed.pdf))
+
+    short_notice_sizes = read_font_sizes(sentences=12)
+    long_notice_sizes = read_font_sizes(sentences=120)
+
+    # The PDF does not say which size is the body's, but it is among those that only one of the two notices uses.
+    only_in_short_notice = short_notice_sizes - long_notice_sizes
+    only_in_long_notice = long_notice_sizes - short_notice_sizes
+    assert 32 in only_in_short_notice
+    assert 13 <= min(only_in_long_notice) <= 20
 
 
 def test_a_letter_to_somebody_who_sees_badly_is_large_however_long_it_is():
@@ -241,11 +257,11 @@ def test_list_with_an_invalid_field_is_refused(changes):
 def test_form_numbers_its_fields_and_says_where_it_goes():
     text = read_sheet_text("form", sample_documents.form())
 
-    assert "1您说的事" in text
+    assert "1您说的事" in text  # the field's number, and then its label
     assert "4画个图" in text
     assert "可多选" in text
     assert "填好后：投进居委会一楼的意见箱。" in text
-    assert text.count("F-7QK4") == 2
+    assert text.count("F-7QK4") == 2  # below the code to scan, and in the foot
 
 
 @pytest.mark.parametrize(
@@ -299,6 +315,11 @@ def test_english_documents_have_no_chinese_labels(name, piece, english, chinese)
 def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_with_words(
     name_count, kept_with_signatures
 ):
+    """A heading stays on the page of its table, and the signatures on that of the two paragraphs before them.
+
+    `name_count` is the length of the first table, and serves only to move the page breaks. With 11 names, the last page
+    must have the third vote's heading before the signatures. With 46, it must have at least a vote's closing words.
+    """
     blocks = []
     for vote, row_count in enumerate((name_count, 2, 2), start=1):
         table = Table([Column("姓名"), Column("赞成")], [["王", "3"]] * row_count)

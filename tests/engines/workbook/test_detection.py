@@ -185,30 +185,41 @@ def test_heads_and_prepared_rows_of_a_blank_list(name: str) -> None:
     assert (layout.kind, layout.rows, layout.doubts) == ("blank", (), ())
 
 
+class ExampleCase(NamedTuple):
+    """The rows below the heads, which are rows 2 and 3 of the sheet, and what must be found in them."""
+
+    rows: list[str]
+    example_rows: tuple[int, ...]
+    entry_rows: list[int]
+    doubts: tuple[str, ...] = ()
+
+
+EXAMPLE_CASES = {
+    "red_and_called_example": ExampleCase(["!例|张某某|女"], example_rows=(2,), entry_rows=[]),
+    "called_example_above_an_entry": ExampleCase(
+        ["#示例|王桂花|女", "#1|沈桂英|女"], example_rows=(2,), entry_rows=[3]
+    ),
+    "example_in_brackets": ExampleCase(["#1|王桂花（示例）|女"], example_rows=(2,), entry_rows=[]),
+    "red_placeholder_names": ExampleCase(["!1|张三|男", "!2|李四|女"], example_rows=(2, 3), entry_rows=[]),
+    "black_placeholder_name": ExampleCase(["#1|张三|男"], example_rows=(2,), entry_rows=[], doubts=("example",)),
+    "red_first_entry": ExampleCase(
+        ["!1|沈桂英|女", "#2|陆阿根|男"], example_rows=(), entry_rows=[2, 3], doubts=("example",)
+    ),
+    "red_later_entry": ExampleCase(["#1|沈桂英|女", "!2|陆阿根|男"], example_rows=(), entry_rows=[2, 3]),
+}
+
+
 @pytest.mark.parametrize(
-    ("rows", "example_rows", "entry_rows", "doubts"),
-    [
-        (["!例|张某某|女"], (2,), [], ()),
-        (["#示例|王桂花|女", "#1|沈桂英|女"], (2,), [3], ()),
-        (["#1|王桂花（示例）|女"], (2,), [], ()),
-        (["!1|张三|男", "!2|李四|女"], (2, 3), [], ()),
-        (["#1|张三|男"], (2,), [], ("example",)),
-        (["!1|沈桂英|女", "#2|陆阿根|男"], (), [2, 3], ("example",)),
-        (["#1|沈桂英|女", "!2|陆阿根|男"], (), [2, 3], ()),
-    ],
-    ids=[
-        "red_and_called_example",
-        "called_example_above_an_entry",
-        "example_in_brackets",
-        "red_placeholder_names",
-        "black_placeholder_name",
-        "red_first_entry",
-        "red_later_entry",
-    ],
+    ("rows", "example_rows", "entry_rows", "doubts"), EXAMPLE_CASES.values(), ids=list(EXAMPLE_CASES)
 )
 def test_example_rows_are_told_from_real_entries(
     rows: list[str], example_rows: tuple, entry_rows: list, doubts: tuple
 ) -> None:
+    """A row is an example if it says so (例, 示例), or if it is red and also has a placeholder name (张三, 李四).
+
+    With only one of these two hints it raises a doubt, and counts as an example only if no real entry follows.
+    Rows below the first real entry are not examined.
+    """
     layout = read_layout(draw_workbook("#序号|姓名|性别", *rows, "#||"))
 
     assert layout.example_rows == example_rows
@@ -365,18 +376,19 @@ def test_a_column_formatted_as_dates_takes_text_only_for_bare_digits(sample: str
 def test_a_count_table_with_a_row_for_each_community() -> None:
     layout = read_layout(
         draw_workbook(
-            "#序号|村（社区）|网格员姓名|总人口|其中|<",
+            "#序号|村（社区）|网格员姓名|总人口|其中|<",  # rows 1 and 2 are the heads
             "#^|^|^|^|人数（男）|人数（女）",
-            "#|||人|人|人",
-            "#甲|乙|丙|1=2+3|2|3",
-            "#|合  计||=SUM(D6:D7)||",
-            "#1|河埠头|王芳|||",
-            "#2|桂花新村|李明|—||",
+            "#|||人|人|人",  # row 3 has the units
+            "#甲|乙|丙|1=2+3|2|3",  # row 4 has the columns' codes
+            "#|合  计||=SUM(D6:D7)||",  # row 5 is the total, with a formula in column 4
+            "#1|河埠头|王芳|||",  # columns 4 to 6 are empty
+            "#2|桂花新村|李明|—||",  # column 4 is struck out
         )
     )
 
     assert (layout.kind, layout.head_rows, layout.label_columns) == ("counts", (1, 4), (2,))
     assert join_column_heads(layout) == "序号 村(社区) 网格员姓名 总人口 其中/人数男 其中/人数女"
+    # Every empty cell to the right of the label column is open. In the total, that includes column 3.
     assert [(row.heads, row.open) for row in layout.rows] == [(("河埠头",), (4, 5, 6)), (("桂花新村",), (5, 6))]
     assert [(row.number, row.open) for row in layout.total_rows] == [(5, (3, 5, 6))]
 

@@ -1,4 +1,12 @@
-"""Forms for one person, in Word and in a sheet."""
+"""Forms for one person, in Word and in a sheet.
+
+Forms are drawn as text, a line for each row: `|` parts the cells, `#` begins a ruled row, and `<` and `^` merge a cell
+with the one to its left or above. An empty cell beside a label is a blank. In Word, the ruled rows make one table and
+the other lines are paragraphs.
+
+`read_document_lines` reads a Word file back in the same notation, but lists all paragraphs first and then the table.
+It gives a cell that is merged sideways once, and repeats the text of one that is merged downwards in each of its rows.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +29,6 @@ from tests.engines.workbook.forms import (
     read_sheet_lines,
 )
 
-# The notation of the drawn forms is explained in forms.py.
 APPLICATION = (
     "高龄津贴申请审批表",
     "________街道________社区        编号：",
@@ -41,7 +48,11 @@ def fill_by_heads(data: bytes, values: dict[str, Any]) -> Filled:
 
 
 def list_blanks(form_file: bytes) -> str:
-    """List the blanks by their heads; "!" marks a reserved one, and each "'" counts a repeated line."""
+    """List the blanks by their heads, with spaces between them; 代办人/姓名 is the 姓名 in the group 代办人.
+
+    "!" marks a blank that is reserved, as for a signature. In a table of repeated lines, "'" marks the blanks of the
+    first line and "''" those of the second.
+    """
     return " ".join(
         "/".join(blank.heads) + "!" * blank.reserved + "'" * blank.line for blank in read_document(form_file).blanks
     )
@@ -93,17 +104,37 @@ def test_sheet_form_gets_the_same_values() -> None:
 @pytest.mark.parametrize(
     ("lines", "blanks"),
     [
-        (
-            ["#申请人基本情况|姓名||性别|", "#^|住址||电话|", "#监护人|姓名||电话|", "#^|住址||<|<"],
+        pytest.param(
+            [
+                "#申请人基本情况|姓名||性别|",  # the applicant's own group, two rows high, adds no prefix
+                "#^|住址||电话|",
+                "#监护人|姓名||电话|",  # the guardian's group, two rows high
+                "#^|住址||<|<",
+            ],
             "姓名 性别 住址 电话 监护人/姓名 监护人/电话 监护人/住址",
+            id="groups_named_at_the_left",
         ),
-        (
-            ["#姓名||性别|", "#住址||<|<", "#紧急联系人||联系电话|", "#二、配偶情况|<|<|<", "#姓名||年龄|  岁"],
+        pytest.param(
+            [
+                "#姓名||性别|",
+                "#住址||<|<",
+                "#紧急联系人||联系电话|",  # the telephone belongs to the contact (联系人) named before it
+                "#二、配偶情况|<|<|<",  # a title across the table begins the spouse's section
+                "#姓名||年龄|  岁",
+            ],
             "姓名 性别 住址 紧急联系人 联系人/联系电话 配偶情况/姓名 配偶情况/年龄",
+            id="contact_in_the_row_and_a_titled_section",
         ),
-        (
-            ["#姓名||性别|", "#住址||<|<", "#家庭成员|姓名|关系|<", "#^|||<", "#^|||<"],
+        pytest.param(
+            [
+                "#姓名||性别|",
+                "#住址||<|<",
+                "#家庭成员|姓名|关系|<",  # the heads of a small table of family members
+                "#^|||<",  # its first empty line
+                "#^|||<",  # its second
+            ],
             "姓名 性别 住址 家庭成员/姓名' 家庭成员/关系' 家庭成员/姓名'' 家庭成员/关系''",
+            id="repeated_lines_for_family_members",
         ),
     ],
 )
@@ -140,6 +171,7 @@ def test_underlined_spaces_symbols_and_content_controls_are_filled() -> None:
     filled = fill_by_heads(draw_document(then=add_paragraphs), values).files[0]
 
     # Each paragraph was inserted at the top, so they come in reverse.
+    # The lines leave out the text of a content control, so the address is looked for in the XML below.
     assert read_document_lines(filled) == ["情况：一\n二", "住址：", "类别：独居", "姓名：沈桂英"]
 
     xml = unpack_document(filled)

@@ -86,6 +86,8 @@ def test_the_example_gives_way_and_no_row_stays_red() -> None:
     )
     filled = fill_form(form_file, [{2: "沈桂英", 3: True}, {2: "陆阿", 3: False}]).files[0]
 
+    # The example's row becomes the first row of the list, so the form has four rows, and they are numbered anew.
+    # 金额 is the length of the name.
     assert read_sheet_lines(filled, first=2) == ["1|沈桂英|√|3", "2|陆阿||2", "3|||0", "4|||0"]
     former_example_row = open_sheet(filled)[2]
     assert "FF0000" not in str([cell.font.color.rgb for cell in former_example_row])
@@ -258,10 +260,11 @@ def test_printed_words_and_boxes_are_in_new_rows_too() -> None:
     assert filled.problems == []
 
 
-def test_nobody_is_written_into_a_hidden_row_or_under_a_merge() -> None:
+def test_a_hidden_row_is_skipped_and_a_merge_of_empty_rows_is_undone() -> None:
     def hide(sheet: Any) -> None:
         sheet.row_dimensions[4].hidden = True
 
+    # The form merges 户主 over rows 2 and 3, for a household of two. Left merged, it would hide the second name.
     form_file = draw_workbook("#户主|姓名", "#|", "#^|", "#|", "#|", then=hide)
     filled = fill_form(form_file, [{1: name, 2: name} for name in NAMES[:3]])
 

@@ -1,4 +1,16 @@
-"""Filled files open in LibreOffice, which computes them anew and shows what was written."""
+"""Filled files open in LibreOffice, which computes them anew and shows what was written.
+
+A form is drawn as one text for each row, with bars between the cells; "#" rules the row and "!" also makes it a red
+example. A row to fill in maps column numbers to values. A value that begins with "=" must stay a text.
+
+`test_filling.ALLOWANCE` is this list:
+
+    rows 1, 2   the title, and a line for the sender and the date
+    row 3       the heads: A 序号, B 姓名, C 身份证号码, D 出生年月, E 年龄, F 月标准
+    rows 4, 5   empty, except for a formula in F that pays 200 from the age of 90, and 100 below it
+    row 6       合计, with the sum of F
+    row 7       a note that asks for dates of birth in the form 1940.03
+"""
 
 from __future__ import annotations
 
@@ -44,14 +56,13 @@ def decorate_sheet(sheet: Any) -> None:
     sheet.add_data_validation(DataValidation("list", formula1='"沈桂英,陆阿根"', sqref="B4:B5"))
     sheet["A7"].comment = Comment("请照此填写", "民政")
     sheet.print_area = "A1:F7"
-    sheet["A6"] = '="合计"&COUNTIF(E4:E5,">=90")'  # only a spreadsheet computes this
+    # The label of the total is followed by the number of people from the age of 90. Only a spreadsheet computes this.
+    sheet["A6"] = '="合计"&COUNTIF(E4:E5,">=90")'
 
 
-def test_filled_sheets_and_a_filled_document_open(tmp_path: Path) -> None:
-    # A form is drawn as one text for each row, with bars between the cells; "#" rules the row and "!" also makes it
-    # a red example. A row to fill in maps column numbers to values.
-
-    # A list with two empty rows grows to three. Its formula pays 200 from the age of 90, and 100 below it.
+def test_filled_sheets_open(tmp_path: Path) -> None:
+    """The three sheets share a test, because LibreOffice is slow to start and converts them in one run."""
+    # The allowance list grows from two rows to three.
     allowance_form = draw_workbook(*test_filling.ALLOWANCE, then=decorate_sheet)
     allowance_rows = [{2: "=1+1", 3: "990101194010120516", 4: date(1940, 10, 12), 5: age} for age in (91, 85, 93)]
     grown_list = test_filling.fill_form(allowance_form, allowance_rows).files[0]
@@ -68,19 +79,29 @@ def test_filled_sheets_and_a_filled_document_open(tmp_path: Path) -> None:
     sheets = {"list.xlsx": grown_list, "copy.xlsx": second_copy, "open.xlsx": continued_list}
     grown_lines, second_copy_lines, continued_lines = convert_with_libreoffice(tmp_path, sheets, CSV)
 
-    # The slices leave out the titles, heads and notes.
-    assert grown_lines[3:7] == [
+    first_row_to_total = grown_lines[3:7]  # rows 4 to 7
+    assert first_row_to_total == [
         "1,=1+1,990101194010120516,1940.10,91,200",
         "2,=1+1,990101194010120516,1940.10,85,100",
         "3,=1+1,990101194010120516,1940.10,93,200",
-        "合计2,,,,,500",
+        "合计2,,,,,500",  # two people are over 90, and 200 + 100 + 200 = 500
     ]
+    # The other two lists have one row of heads. 字数 is the length of the name.
     assert second_copy_lines[1:] == ["1,周德明,3", "2,,0"]
     assert continued_lines[1:] == ["甲,2026/6/3", "乙,2026/6/3", "丙,2026/6/3"]
 
-    # A Word form is filled with the values of `test_documents`.
+
+def test_a_filled_word_form_opens(tmp_path: Path) -> None:
+    # In this form, 出生日期 is printed as "年 月 日", and 有关情况 as the boxes "□独居   □低保   □残疾".
     application_form = draw_document(*test_documents.APPLICATION)
-    document = test_documents.fill_by_heads(application_form, test_documents.VALUES).files[0]
+    values = {
+        "社区": "桂花",
+        "姓名": "=沈桂英",
+        "出生日期": date(1935, 3, 8),
+        "有关情况": ["独居", "低保"],
+        "民族": None,
+    }
+    document = test_documents.fill_by_heads(application_form, values).files[0]
     (lines,) = convert_with_libreoffice(tmp_path, {"form.docx": document}, "txt:Text (encoded):UTF8")
 
     cell_texts = {cell.strip() for line in lines for cell in line.split("\t")}

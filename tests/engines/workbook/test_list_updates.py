@@ -1,4 +1,8 @@
-"""Taking entries out of a list, and writing over what it came with."""
+"""Taking entries out of a list, and writing over what it came with.
+
+Forms are drawn as text, a line for each row: `|` parts the cells, `#` begins a ruled row, and `^` merges a cell with
+the one above. Rows and columns count from 1.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,7 @@ from tests.engines.workbook.forms import (
     read_sheet_lines,
 )
 
-# Row 1 is the title and row 2 the heads; rows 3 to 5 share one merged amount. forms.py explains the notation.
+# Row 1 is the title and row 2 the heads; rows 3 to 5 share one merged amount.
 HOUSEHOLDS = ("名册", "#序号|姓名|金额", "#1|周德明|300", "#2|吴月娥|^", "#3|周建华|^", "#4|沈桂英|100")
 
 
@@ -32,8 +36,8 @@ def remove_rows(data: bytes, *row_numbers: int, **more: Any) -> bytes:
 
 
 def decorate_sheet(sheet: Any) -> None:
-    sheet["H1"] = 2
-    sheet["E4"] = "表外的话"
+    sheet["H1"] = 2  # the rate that the formula of row 4 refers to
+    sheet["E4"] = "表外的话"  # a remark beside the table, in row 4
     sheet["B3"].fill = PatternFill("solid", fgColor="FF0000")
     sheet["B4"].fill = PatternFill("solid", fgColor="FFFF00")
     sheet["B3"].comment = Comment("已故", "社工")
@@ -43,12 +47,20 @@ def decorate_sheet(sheet: Any) -> None:
 
 
 def test_entries_close_up_with_their_formats_formulas_and_comments():
-    lines = ("名册", "#序号|姓名|月数|金额", "#1|周德明|1|=50*3", "#2|吴月娥|3|=C4*H1", "#|||", "#合计|||=SUM(D3:D5)")
+    lines = (
+        "名册",
+        "#序号|姓名|月数|金额",  # columns A to D
+        "#1|周德明|1|=50*3",  # row 3, which is removed
+        "#2|吴月娥|3|=C4*H1",  # row 4, which moves up
+        "#|||",  # row 5 is empty
+        "#合计|||=SUM(D3:D5)",  # row 6
+    )
     form_file = draw_workbook(*lines, then=decorate_sheet)
 
     filled = remove_rows(form_file, 3, rows=[{2: "陆阿根"}])
 
     sheet = open_sheet(filled, results=False)
+    # 吴月娥's formula and remark have moved with her to row 3, and the new entry follows in row 4.
     assert [[cell.value for cell in row] for row in sheet["A3:E4"]] == [
         [1, "吴月娥", 3, "=C3*H1", "表外的话"],
         [2, "陆阿根", None, None, None],
