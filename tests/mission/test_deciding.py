@@ -64,7 +64,8 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     site.sent_forms.clear()
     members = PARTY_MEMBERS[:6]
 
-    # A talk is written up, and a member's words become a matter and lead to a council.
+    # Forms 1 to 3: a talk is written up, and a member's words become a matter and lead to a council.
+    # `note-0` is the talk's first point, and `report-0` also files it as a resident's report.
     form = site.open_branch().follow("补记")
     words = {"note-0": "贺敏建议，办事很不方便，建一个服务中心。", "report-0": "on"}
     talk = form.submit(
@@ -74,9 +75,10 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     matter = form.press("受理", title="建服务中心", category="other", ask="百果街道办事处")
     council = talk.follow("召开后续会议").submit(starts_at="2026-12-09T14:00", posted_on="2026-12-01")
     assert "服务中心议事会" in council.text
+    # A talk that was written up afterwards is not public, so the council's public page must not name it.
     assert "服务中心恳谈会" not in site.open(council.url.removeprefix("/desk"), PASSER_BY).text
 
-    # The council resolves to build the centre, and the office computes a site for it.
+    # Forms 4 to 6: the council resolves to build the centre, and the office computes a site for it.
     site.move_to(time_machine, "2026-12-10T09:00")
     form = site.open(council.url, SECRETARY).follow("登记表决结果")
     motion = {"text": "建设社区服务中心", "mover": "贺敏", "seconder": "高立群", "yes": 6, "no": 0}
@@ -86,7 +88,7 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     job = site.open("/desk/nearby/sites/new/", OFFICE).press("开始测算", need="办事窗口", place="桂花社区")
     assert "已证明最优" in finish_job(job).follow("查看结果").text
 
-    # The resolution comes into force, and the office plans its milestones.
+    # Forms 7 and 8: the resolution comes into force, and the office plans its milestones.
     site.move_to(time_machine, "2026-12-24T09:00")
     site.open(resolution.url, SECRETARY).open("?do=force").submit()
     form = site.open(matter.url, OFFICE).follow("列入计划")
@@ -96,7 +98,7 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
 
     public_url = matter.follow("预览公开页面").url
 
-    # Half a year later the members appraise the progress.
+    # Forms 9 to 11: half a year later the members appraise the progress. `result-1` is the outcome of agenda item 1.
     site.move_to(time_machine, "2027-07-01T09:00")
     appraisal = site.open(council.url, SECRETARY).follow("召开后续会议").submit(starts_at="2027-06-30T14:00")
     form = appraisal.follow("补记")
@@ -113,7 +115,11 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
 
 
 def count_papers(site: Installation, election_url: str, papers_label: str, votes: list[int]) -> None:
-    """Record seven returned papers, and have two counters type the same `votes`, one for each candidate."""
+    """Record seven returned papers, and have two counters type the same `votes`, one for each candidate.
+
+    `votes` follows the ballot, which lists the candidates for each post by the number of strokes in their names.
+    The first two are those for secretary: 贺敏 (9 strokes in 贺) and then 高立群 (10 in 高).
+    """
     election = site.open(election_url, SECRETARY).follow(papers_label).submit(issued=7, left=2, returned=7)
     crew = {"caller": "甲一 不在册", "first": "乙二 不在册", "second": "丙三 不在册", "scrutineer": "丁四 不在册"}
     tables = election.follow("设置计票桌").submit(declared="on", **crew)
@@ -166,7 +172,8 @@ def test_a_party_day_counts_in_the_branchs_year(site: Installation) -> None:
     form = site.open_branch().follow("补记")
     form.submit(category="party_day", title="清理楼道", day="2026-11-15", **form.choose(*PARTY_MEMBERS[:6]))
 
-    record_list = site.open_branch().follow("1 / 3")  # party days held and due
+    # The branch's page shows the party days held and due in each quarter. One is due every month, so 3 in a quarter.
+    record_list = site.open_branch().follow("1 / 3")
     record = read_word_text(record_list.follow("下载").content)
     assert "党员人数|7人|实到人数|6人" in record
     assert "未到人员|吕福生" in record

@@ -1,4 +1,7 @@
-"""The mission's rows 1, 5, 19 and 21, through the pages alone: from a resident's words to the judged result."""
+"""The mission's rows 1, 5, 19 and 21, through the pages alone: from a resident's words to the judged result.
+
+Each test begins on 1 December 2026. The only residents are the ten `RESIDENTS`, each at a door of their own.
+"""
 
 from __future__ import annotations
 
@@ -66,6 +69,7 @@ def test_a_survey_on_paper_is_published(site: Installation, time_machine: TimeMa
         form = form.press("保存本份", code=code, age=3, q1=1)
     survey.open(survey.url).follow("结束回收").submit()
 
+    # Results cannot be published while the closing can still be undone, so the office waits until the next day.
     site.move_to(time_machine, "2026-12-02T09:00")
     site.open(survey.url, OFFICE).follow("公布结果").submit()
     public_text = site.open(survey.url.removeprefix("/desk"), PASSER_BY).text
@@ -76,9 +80,11 @@ def test_a_survey_on_paper_is_published(site: Installation, time_machine: TimeMa
 def test_the_four_distances_count_an_activity_that_was_written_up(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
+    """The "four distances" are the public monthly indicators of voice, care, culture and contact with residents."""
     form = site.open("/desk/worklog/", WORKER).follow("补记")
     form.submit(category="activity", title="健康讲座", day="2026-11-20", names="\n".join(RESIDENTS))
 
+    # A nightly job stores the indicators of a month once it has ended; this run stores December's.
     site.move_to(time_machine, "2027-01-02T09:00")
     queue_due_nightly_jobs(timezone.now())
     run_jobs()

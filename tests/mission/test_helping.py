@@ -1,4 +1,9 @@
-"""The mission's rows 7 to 10, 14 and 18, through the pages alone: pairs, hours, what lies near and what is lent."""
+"""The mission's rows 7 to 10, 14 and 18, through the pages alone: pairs, hours, what lies near and what is lent.
+
+Each test begins on 1 December 2026, with ten residents: five in building 1 (1幢) and five in building 2. There is no
+facility yet. `site.add_map` adopts a map of one straight road, and puts the two buildings and then any facilities on
+it at the given longitudes. There, 0.001 degree is 96 m.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +24,7 @@ from tests.mission.installation import (
 def test_a_computed_pair_visits_and_the_hour_reaches_the_helpers_card(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
-    # A helper and a household are paired, both agree, and a visit is arranged.
+    # A helper and a household are paired, both agree, and the suggested visit of 60 minutes is arranged.
     site.import_list(
         "helpers", WORKER, "姓名,门牌,以什么身份,会帮什么,培训管到哪天", "许志远,2幢106,党员,有人说说话,2027-12-01"
     )
@@ -35,7 +40,7 @@ def test_a_computed_pair_visits_and_the_hour_reaches_the_helpers_card(
     form = site.open("/desk/care/week/", WORKER)
     form.submit(**form.choose("已约定"))
 
-    # The visit's slip is entered, and a colleague approves the hour.
+    # The next afternoon the visit's slip is entered, and a colleague approves the hour.
     site.move_to(time_machine, "2026-12-02T15:00")
     form = site.open("/desk/care/slips/", WORKER)
     (outcome_field,) = form.main.xpath(".//select/@name")
@@ -51,9 +56,10 @@ def test_an_uploaded_map_shows_who_cannot_walk_to_a_facility(site: Installation)
     site.add_activity_room()
     site.add_map("120.002", "120.018", "120.003")  # the two buildings, then the room, which is near the first
 
+    # For each everyday need, the page counts the people who cannot walk to a facility for it.
     gaps = site.open("/desk/nearby/", OFFICE).text
-    assert "活动室 5 人" in gaps
-    assert "药店 10 人" in gaps
+    assert "活动室 5 人" in gaps  # building 2 is 1.4 km from the activity room
+    assert "药店 10 人" in gaps  # a pharmacy is one of the default needs, and there is none
 
 
 def test_the_rooms_of_a_centre_are_computed_and_published(site: Installation) -> None:
@@ -74,6 +80,7 @@ def test_a_book_and_a_wheelchair_are_lent_and_returned(site: Installation) -> No
 
     counter = site.open("/desk/lend/", WORKER).press("确定", code="贺敏 2幢102")
     book_lent = counter.press("办理借出", code="B0001")
+    # A book is lent for 30 days, of which today is the first.
     assert "已借出：《平凡的世界》，借用人贺敏，12月30日前归还。" in book_lent.text
 
     wheelchair_lent = counter.press("办理借出", code="T0001")

@@ -1,4 +1,9 @@
-"""Broken, foreign, newer and wrongly keyed backups are refused in both languages before anything is restored."""
+"""Broken, foreign, newer and wrongly keyed backups are refused in both languages before anything is restored.
+
+A backup folder (a shelf) has the backup sets in `sets/` and their keys files in `keys/`. A set holds personal texts
+("sealed texts") only in encrypted form, and the keys file has one key for each. `populate_town` creates two such texts
+and one photo. Besides that, a whole backup can be encrypted with age, for a recipient whose private key is an identity.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,11 @@ IDENTITY = pyrage.x25519.Identity.generate()
 
 @pytest.fixture
 def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> creation.BackupResult:
-    """A set and its keys, made once and copied for each test; the second is sealed."""
+    """Return a plain backup, in this test's own copy of a shelf.
+
+    The shelf is made once and holds two backups, which `CACHED_BACKUPS` remembers: the plain one, and one that is
+    encrypted for `IDENTITY`.
+    """
     if not CACHED_BACKUPS:
         populate_town()
         shelf = BackupFolder(tmp_path_factory.mktemp("made"))
@@ -206,11 +215,12 @@ def test_keys_that_do_not_belong_to_the_set_are_refused(made: creation.BackupRes
 
     assert len(keys.keys) == opened_backup.manifest.counts["records_sealed"]
 
+    # `fit` raises unless the keys belong to the set's installation and are at least as recent as the set.
     restoring.fit(opened_backup, keys)
     for wrong_keys, sentence in (
-        (replace(keys, first="0" * 64), "其他街道"),
-        (replace(keys, sequence=keys.sequence - 1), "早于备份"),
-        (replace(keys, heads={"register": [1, ""]}), "早于备份"),
+        (replace(keys, first="0" * 64), "其他街道"),  # the hash of the first register entry identifies the installation
+        (replace(keys, sequence=keys.sequence - 1), "早于备份"),  # the keys of the backup before
+        (replace(keys, heads={"register": [1, ""]}), "早于备份"),  # from when the register had only 1 entry
     ):
         with pytest.raises(Unusable, match=sentence) as error:
             restoring.fit(opened_backup, wrong_keys)
@@ -234,9 +244,9 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResu
         read_keys(tmp_path / "nothing", tmp_path)
 
 
-def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_path: Path) -> None:
-    _plain_backup, sealed_backup = CACHED_BACKUPS
-    sealed_set = made.folder.parent / sealed_backup.folder.name
+def test_an_encrypted_backup_opens_only_with_its_own_identity(made: creation.BackupResult, tmp_path: Path) -> None:
+    _plain_backup, encrypted_backup = CACHED_BACKUPS
+    encrypted_set = made.folder.parent / encrypted_backup.folder.name
     own_identity = tmp_path / "own"
     other_identity = tmp_path / "other"
     invalid_identity = tmp_path / "none"
@@ -250,15 +260,15 @@ def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_pa
         (tmp_path, "没有 age"),
     ):
         with pytest.raises(Unusable, match=sentence) as error:
-            open_backup(sealed_set, tmp_path, identity)
+            open_backup(encrypted_set, tmp_path, identity)
         assert_bilingual(error)
 
-    assert open_backup(sealed_set, tmp_path, own_identity).manifest.recipient == str(IDENTITY.to_public())
+    assert open_backup(encrypted_set, tmp_path, own_identity).manifest.recipient == str(IDENTITY.to_public())
 
-    keys = made.keys.parent / sealed_backup.keys.name
+    keys = made.keys.parent / encrypted_backup.keys.name
     with pytest.raises(Unusable, match="无法解密"):
         read_keys(keys, tmp_path, pyrage.x25519.Identity.generate())
-    assert len(read_keys(keys, tmp_path, IDENTITY).keys) == 2
+    assert len(read_keys(keys, tmp_path, IDENTITY).keys) == 2  # one for each sealed text
 
     truncate_file(keys)
     with pytest.raises(Unusable, match=r"无法解密|不完整"):

@@ -1,4 +1,9 @@
-"""Which set a restore takes after a wrong clock, what becomes of a lost photo, and the copies in a second place."""
+"""Which set a restore takes after a wrong clock, what becomes of a lost photo, and the copies in a second place.
+
+A backup is a set and a keys file. The set holds personal texts only in encrypted form, and the keys file has their
+keys. Both carry the backup's `sequence`, a running number that does not depend on the clock. Every night the set is
+also copied to the folder "copy", and the keys file to the folder "safe".
+"""
 
 from __future__ import annotations
 
@@ -42,11 +47,16 @@ def run_nightly_backup(shelf: BackupFolder, days: int) -> creation.BackupResult:
 
 
 def choose_set_to_restore(root: Path, keys: Path | None = None) -> tuple[str, int]:
-    """The set that a restore takes from there, and the sequence of the keys."""
-    with opening.opened(root, None, root) as opened_backup:
+    """Take the first steps of a restore from `root`; return the chosen set's name and its keys file's `sequence`.
+
+    `keys` is the folder of the keys files, if they do not lie beside the sets.
+    """
+    # `opened` chooses the set and verifies it. These sets are not encrypted as a whole, so they need no identity.
+    with opening.opened(root, identity=None, scratch=root) as opened_backup:
         keys_files = opening.keys_files(opened_backup.folder, keys)
-        newest_keys = restoring.newest_keys(opened_backup, keys_files, root / "plain")
-        restoring.fit(opened_backup, newest_keys)
+        scratch_file = root / "plain"
+        newest_keys = restoring.newest_keys(opened_backup, keys_files, scratch_file)
+        restoring.fit(opened_backup, newest_keys)  # raises if the keys are another installation's or older than the set
         return opened_backup.folder.name, newest_keys.sequence
 
 
@@ -67,9 +77,11 @@ def test_the_last_state_is_taken_even_without_a_new_entry(
 
 def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: BackupFolder) -> None:
     first_backup = run_nightly_backup(shelf, days=0)
+    # `heads` has the length and last hash of the register (the audit log), so this set claims a million entries.
     manifest.write_manifest(first_backup.folder, replace(first_backup.manifest, heads={"register": [10**6, ""]}))
     second_backup = run_nightly_backup(shelf, days=100)
 
+    # Sets are listed with the oldest data first, and a restore takes the last.
     assert shelf.list_complete_sets() == [second_backup.folder, first_backup.folder]
     assert status.find_latest_backup().overtaken_by == first_backup.folder.name
 
@@ -107,12 +119,16 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
         (home.folder / "mulin.sqlite3").touch()  # as `mulin check` leaves it on a new machine
         process = home.run("restore", str(tmp_path / "copy"), "--keys", str(tmp_path / "safe"))
         assert process.returncode == 0, process.stderr
+        # The restore warns of the lost photo, with the number of the report that it belongs to.
         assert town.first in process.stdout
+        # It says "erased again" if the keys file lacks something that the set has, but nothing was erased here.
         assert "erased again" not in process.stdout
         assert "最后一句" in home.ask("from mulin.core.records.models import Sealed; print(*Sealed.objects.values())")
 
 
 def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
+    # By default, daily sets are kept for 14 days, weekly ones for 8 weeks, and keys files for 3 days. So on day 105
+    # the set of day 0 is gone, and of day 100 only the set is left.
     _first_backup, second_backup, last_backup = [run_nightly_backup(shelf, days=day) for day in (0, 100, 105)]
     copy = BackupFolder(tmp_path / "copy")
     safe = BackupFolder(tmp_path / "safe")

@@ -55,7 +55,7 @@ def test_nightly_jobs_are_queued_only_when_backups_are_on(backup_environment: py
 def test_the_worker_makes_the_set_and_says_what_it_holds(
     backup_environment: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
 ) -> None:
-    populate_town()
+    populate_town()  # stores one photo
     job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
 
     job_that_ran = running.run_next_job(timezone.now)
@@ -66,7 +66,7 @@ def test_the_worker_makes_the_set_and_says_what_it_holds(
 
     latest_backup = status.find_latest_backup()
     assert latest_backup is not None
-    assert json.loads(job.told)["files"] == 1
+    assert json.loads(job.told)["files"] == 1  # `told` holds the counters that a job reports as its result
     assert latest_backup.files == 1
     assert BackupFolder(tmp_path / "backups").list_complete_sets()
 

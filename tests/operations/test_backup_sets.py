@@ -1,4 +1,9 @@
-"""Sets of backups: what is in them, what must not be in them, when there is one and when there is none."""
+"""Sets of backups: what is in them, what must not be in them, when there is one and when there is none.
+
+`populate_town` records two residents' reports, with the words `SAID` and `SECOND` and the register numbers `town.first`
+and `town.second`. The first is by 王桂芳 and has the only photo. Such words are backed up encrypted, and their keys
+(`SealKey`) go into a separate keys file.
+"""
 
 from __future__ import annotations
 
@@ -79,6 +84,7 @@ def test_a_set_holds_neither_keys_nor_words_nor_sessions(town: Town, shelf: Back
         assert text.encode() not in content
     assert str(session.session_key).encode() not in content
 
+    # The keys file has the secrets in Base64, never as raw bytes. Its last line marks it as complete.
     keys_content = gzip.decompress(backup.keys.read_bytes())
     assert secrets[0] not in keys_content
     assert json.loads(keys_content.splitlines()[-1])["end"]

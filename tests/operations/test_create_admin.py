@@ -59,8 +59,10 @@ def test_a_steward_who_lost_phone_and_password_comes_back_in() -> None:
     _name, old_password = create_steward()
     login = Login.objects.get()
     start_second_factor_setup(login)
-    create_steward(username="second", name="胡兰")
+    create_steward(username="second", name="胡兰")  # the last steward could not be disabled
     disable_login(login, by=SYSTEM, now=NOW)
+
+    # For an existing username the call is a reset, and the street's name is needed only on an empty installation.
     _name, new_password = create_steward(street_name="")
 
     assert new_password != old_password

@@ -105,12 +105,15 @@ def test_the_template_for_several_streets_differs_only_in_names_and_size() -> No
 
 @pytest.mark.parametrize(("file", "street"), [("mulin.service", []), ("mulin@.service", ["@baiguo"])])
 def test_run_asks_for_the_user_folders_and_settings_of_the_unit(file: str, street: list[str], tmp_path: Path) -> None:
+    """`deploy/run` starts any mulin command through systemd-run, and must set it up as the service's unit file does."""
+
     def read_with_local_paths(name: str) -> str:
         return (DEPLOY / name).read_text(encoding="utf-8").replace("/etc/mulin", str(tmp_path)).replace("%i", "baiguo")
 
     settings_file = "baiguo.env" if street else "mulin.env"
     (tmp_path / settings_file).touch()
-    # The script prints the arguments that it would give to systemd-run.
+    # The script prints the arguments that it would give to systemd-run. After `sh -c SCRIPT` come the script's name and
+    # its arguments, so this is `run [@baiguo] steward "周 敏"`.
     script = read_with_local_paths("run").replace("systemd-run", r"printf '%s\n'")
     command = ["/bin/sh", "-c", script, "run", *street, "steward", "周 敏"]
     arguments = subprocess.check_output(command, text=True).splitlines()
@@ -118,6 +121,8 @@ def test_run_asks_for_the_user_folders_and_settings_of_the_unit(file: str, stree
     program, *_serve_arguments = read_service_section()["ExecStart"].split()
     assert arguments[-3:] == [program, "steward", "周 敏"]
 
+    # Each of the unit's settings must come back as an option. For example, "User=mulin" becomes "--uid=mulin", and
+    # "UMask=0077", which has no option of its own, becomes "--property=UMask=0077".
     options = {"User": "--uid", "Group": "--gid", "Environment": "--setenv", "WorkingDirectory": "--working-directory"}
     unit_text = read_with_local_paths(file)
     unit_settings = re.findall(r"(?m)^(User|Group|UMask|Environment\w*|\w+Directory\w*)=(.*)", unit_text)

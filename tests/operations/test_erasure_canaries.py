@@ -328,7 +328,8 @@ def test_one_person_is_forgotten_everywhere(
     assert not missing_canaries, "the copy does not hold everything"
     assert "a.csv" in data_copy
 
-    # Before the erasure the scans find the canaries.
+    # Before the erasure each scan must find canaries, or its finding none afterwards would prove nothing. For that it
+    # need not find all: the telephone and the list's remark are optional, and so is the photo's caption in the bytes.
     locations = find_canaries(caplog)
     seen_canaries = {canary for place in locations for canary in CANARIES if place.endswith(canary)}
     assert seen_canaries >= {NAME, *WORDS.values()}, "the scan sees"
