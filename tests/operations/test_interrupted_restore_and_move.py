@@ -95,7 +95,11 @@ def run_until_killed(home: Home, kill_point: KillPoint, *arguments: str) -> None
 
 
 def assert_restore_survives_kills(kill_points: list[KillPoint], tmp_path: Path) -> None:
-    """Cut a restore off at each place in turn, then let one run through."""
+    """Cut a restore off at each place in turn, then let one run through.
+
+    The last place must be `BEFORE_MARKER_IS_DROPPED`. The restored data has been verified by then, so the next run does
+    not begin anew but only moves it into place.
+    """
     town = populate_town()
     shelf = BackupFolder(tmp_path / "backups")
     backup = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
@@ -117,10 +121,12 @@ def assert_restore_survives_kills(kill_points: list[KillPoint], tmp_path: Path) 
         process = home.run(*arguments)
 
         assert process.returncode == 0, process.stdout + process.stderr
-        assert "finished" in process.stdout, "what was checked already is only put in its place"
+        assert "finished" in process.stdout, "it reports that the interrupted restore is finished"
 
         texts, person_count, entry_count, files, findings = json.loads(home.ask(PRINT_CONTENTS_SCRIPT))
-        assert {SAID, SECOND} <= set(texts), "the keys of its own night give everything back"
+        # `populate_town` records two residents' complaints, in the words `SAID` and `SECOND`. A backup encrypts such
+        # words, and the keys that were saved with it must decrypt them all.
+        assert {SAID, SECOND} <= set(texts)
         assert person_count == backup.manifest.counts["people_person"]
         assert entry_count == backup.manifest.counts["records_entry"]
         assert files == [town.photo.path]

@@ -105,6 +105,8 @@ def test_one_line_for_a_request_and_nothing_of_what_was_sent(lines: Lines) -> No
     client.get(f"/t/{CANARY}/")
     client.get("/static/css/mulin.css")
     client.get("/robots.txt")
+
+    # A static file that was served is not logged, so the six requests leave five lines.
     request_lines = [line for line in lines.all() if line["logger"] == "mulin.request"]
     home_line, slip_line, unknown_path_line, thread_line, robots_line = request_lines
 

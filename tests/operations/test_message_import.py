@@ -139,7 +139,7 @@ def test_every_fault_of_a_row_is_sent_back_by_column(tmp_path: Path, world: Worl
 
     assert line == 3
     assert re.findall("诉求内容为空|不能晚于当前时间", reason) == ["诉求内容为空", "不能晚于当前时间"]
-    assert reason.count("：") == 2
+    assert reason.count("：") == 2  # each fault is written as "<column>：<what is wrong>"
 
     message_import.write_rejects_file(tmp_path / "back.csv", outcome)
     assert reason in (tmp_path / "back.csv").read_text("utf-8-sig")
@@ -181,7 +181,8 @@ def test_what_is_no_table_is_refused_in_words(tmp_path: Path, world: World, name
 
 
 def test_a_formula_stays_text(tmp_path: Path, world: World) -> None:
-    rows = [[1, "=cmd|' /C calc'!A0", "=1+1", "x", "=SUM(A1)"]]
+    invalid_time = "x"  # gets the row rejected, so that it is written to the rejects file
+    rows = [[1, "=cmd|' /C calc'!A0", "=1+1", invalid_time, "=SUM(A1)"]]
     outcome = run_import(write_csv(tmp_path / "m.csv", rows), world)
     message_import.write_rejects_file(tmp_path / "back.csv", outcome)
 
@@ -198,6 +199,7 @@ def test_the_words_are_asked_for_where_two_columns_could_hold_them(tmp_path: Pat
 
 
 def test_the_command_reads_a_list_as_the_desk_does(tmp_path: Path, world: World) -> None:
+    # The columns: ticket, date, time, community, where it happened, the caller's home, title, text.
     head = "工单编号,受理日期,受理时间,所属社区,事发地址,家庭住址,诉求标题,诉求内容\n"
     first_line = "2025110011,2025.11.3,9:05,银杏里,小广场东边,3-201,路灯,\n"
     second_line = "2025110012,2025年11月4日,下午3点,桂花新村,3-201,,,漏水\n"
@@ -210,7 +212,11 @@ def test_the_command_reads_a_list_as_the_desk_does(tmp_path: Path, world: World)
         "place__path", "spot__path", "where", "ticket", "words__text"
     )
     assert list(stored_fields) == [
+        # It happened at 小广场东边, which is no known place in 银杏里 (BG/YX/). The caller's home, 3-201, would be used
+        # only if the row did not say where it happened.
         ("BG/YX/", None, "小广场东边", "2025110011", "路灯"),
+        # It happened at 3-201 in 桂花新村 (BG/GH/), and that door becomes the `spot`. A door in `place` would mean that
+        # the caller lives there, so `place` gets only the building.
         ("BG/GH/3/", "BG/GH/3/201/", "3-201", "2025110012", "漏水"),
     ]
     assert [voice.heard_at.isoformat() for voice in Voice.objects.order_by("pk")] == [

@@ -56,6 +56,7 @@ def test_the_application_writes_rows_and_can_do_nothing_else(two_roles: tuple[st
     with psycopg.connect(app, autocommit=True) as connection:
         count = connection.execute("SELECT count(*) FROM records_entry").fetchone()
 
+        # `mulin steward` switched the optional features off, opened a login, granted its role and issued a password.
         assert count == (4,)
 
         for statement in (

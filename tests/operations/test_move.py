@@ -70,59 +70,84 @@ from mulin.core.people.models import Person
 print(a.list_missing_triggers(), Sealed.objects.create(text='').pk)
 print(Sealed.objects.filter(text={SAID!r}).count(), Person.objects.filter(name__contains='𪚥').count())
 """
+
+# The next three scripts are parts of programs. A program consists of a line that sets its constants, then
+# `READY_TABLES_SCRIPT`, and then one of the other two, which use its imports and its function.
+#
 # Migrating from nothing takes over a minute, so a target gets its tables ready-made and `migrate` finds nothing to do.
 READY_TABLES_SCRIPT = """
 import os, sys
 from pathlib import Path
 from mulin.operations.moving import command
 from tests import schema_dump
+
 def create_target_tables(url, *_):
     if url.startswith("sqlite"):
         schema_dump.create_home_tables(Path(command.build_database_env(url)["MULIN_HOME"]))
     else:
-        schema_dump.create_home_tables(Path(os.environ["MULIN_HOME"]), TARGET, url.rpartition("schema=")[2])
+        # A move fills a temporary schema, so `url` is TARGET with "schema=<name>_moving" at its end.
+        # `create_home_tables` takes the database and the schema separately.
+        temporary_schema = url.rpartition("schema=")[2]
+        schema_dump.create_home_tables(Path(os.environ["MULIN_HOME"]), TARGET, temporary_schema)
 """
-# Needs the names that `build_move_script` sets before it.
+
+# Runs `mulin move`. Its constants are TARGET, SCHEMA and SIGNAL, which `build_move_script` sets.
 MOVE_SCRIPT = """
 from mulin.project import cli
-plain = command._run_command_on_target_database
-def run(url, words, failed):
-    if words == command.MIGRATE:
+
+real_run_command = command._run_command_on_target_database
+
+def run_command_with_ready_tables(url, arguments, failure_message):
+    if arguments == command.MIGRATE:
         create_target_tables(url)
         if SIGNAL:
             os.kill(os.getpid(), SIGNAL)
-    plain(url, words, failed)
-command._run_command_on_target_database = run
+    real_run_command(url, arguments, failure_message)
+
+command._run_command_on_target_database = run_command_with_ready_tables
 sys.exit(cli.main(["move", "--to", TARGET, "--schema", SCHEMA]))
 """
-# Tries two moves and prints why each is refused: a row changes while it is copied, then a text holds a NUL character.
+
+# Tries two moves and prints why each is refused. Its constants are FILE, the SQLite source, and TARGET, the URL of a
+# PostgreSQL database.
 HINDERED_MOVES_SCRIPT = """
 import sqlite3
+from pathlib import Path
 from unittest.mock import patch
-from mulin.operations.moving import copying
-plain = copying.copy_all_tables
-def change(sign):
+from mulin.operations.moving import command, copying
+
+real_copy_all_tables = copying.copy_all_tables
+
+def put_character_into_a_source_row(code_point):
     with sqlite3.connect(FILE) as other:
-        other.execute("UPDATE people_person SET phone = 'a' || char(?) || 'b' WHERE id = 1", [sign])
-def copy(source, target, progress):
-    change(65)
-    return plain(source, target, progress)
-def attempt(*target):
+        other.execute("UPDATE people_person SET phone = 'a' || char(?) || 'b' WHERE id = 1", [code_point])
+
+def write_to_source_and_copy(source, target, progress):
+    put_character_into_a_source_row(ord("A"))
+    return real_copy_all_tables(source, target, progress)
+
+def print_why_move_is_refused(url, schema):
     try:
-        command.move_database(*target, progress=lambda *_: None)
-    except command.NotMoved as no:
-        print(no)
+        command.move_database(url, schema, progress=lambda *_: None)
+    except command.NotMoved as refusal:
+        print(refusal)
+
 command._run_command_on_target_database = create_target_tables
-with patch.object(copying, "copy_all_tables", copy):
-    attempt(f"sqlite:///{Path(FILE).parent}/other/mulin.sqlite3", "")
-change(0)
-attempt(TARGET, "street_w")
+
+# The first move, to another SQLite file: somebody writes to the source after the move has begun.
+with patch.object(copying, "copy_all_tables", write_to_source_and_copy):
+    print_why_move_is_refused(f"sqlite:///{Path(FILE).parent}/other/mulin.sqlite3", schema="")
+
+# The second move: a text holds a NUL character, which PostgreSQL cannot store.
+put_character_into_a_source_row(0)
+print_why_move_is_refused(TARGET, schema="street_w")
 """
 
 
 def build_move_script(target: str, schema: str = "", killed_by: int = 0) -> str:
-    """The script of a move; that signal ends it as soon as the target has its tables."""
-    return f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n{READY_TABLES_SCRIPT}{MOVE_SCRIPT}"
+    """Build a program that moves to `target`; the signal `killed_by`, if any, ends it once the target has tables."""
+    constants = f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n"
+    return constants + READY_TABLES_SCRIPT + MOVE_SCRIPT
 
 
 @pytest.fixture(scope="module")
@@ -175,10 +200,11 @@ def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, d
 def test_concurrent_write_and_unstorable_text_abort_the_move_cleanly(
     source: Home, database: str, tmp_path: Path
 ) -> None:
-    """Somebody writes between the first and the last row; then a text the target cannot hold."""
+    """The first move is spoilt by a concurrent write to the source, and the second by a NUL character in a text."""
     file = tmp_path / "mulin.sqlite3"
     file.write_bytes((source.folder / "mulin.sqlite3").read_bytes())
-    script = f"FILE, TARGET = {str(file)!r}, {database!r}\n{READY_TABLES_SCRIPT}{HINDERED_MOVES_SCRIPT}"
+    constants = f"FILE, TARGET = {str(file)!r}, {database!r}\n"
+    script = constants + READY_TABLES_SCRIPT + HINDERED_MOVES_SCRIPT
 
     concurrent_write_message, unstorable_text_message, *_rest = Home(tmp_path).ask(script).splitlines()
 

@@ -89,6 +89,7 @@ def test_streets_of_one_bucket_see_only_their_own_files(store: dict[str, str]) -
 
     assert storage.read_file("ab/one.jpg", range(2, 5)) == b"234"
 
+    # The `store` fixture's own prefix is "a". These others contain it, begin like it or lie inside it.
     for prefix in ("", "ab", "a/b"):
         with use_storage(store | {"MULIN_S3_PREFIX": prefix}):
             assert list_names() == []

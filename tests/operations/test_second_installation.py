@@ -25,7 +25,8 @@ from tests.browsers import read_logins_once
 from tests.fast_hasher import use_quick_hasher
 from tests.trust.crawler import Form, Page, identify_page
 
-# Once: it asks about links and words, and tests/trust walks every page on PostgreSQL.
+# The `once` mark leaves this out of the run on PostgreSQL. Links and wording do not depend on the database, and
+# tests/trust opens every page there.
 pytestmark = [pytest.mark.django_db, pytest.mark.full, pytest.mark.once, pytest.mark.usefixtures("_unset_paper")]
 
 PLACES = """类别,代号,名称,在哪里下面,电话
@@ -185,7 +186,10 @@ def build_blank_list() -> bytes:
 
 
 def begin_every_practice(office: Client) -> None:
-    """Take the first step of each practice. The four distances have none: they are counted from these."""
+    """Take the first step of each practice, that is, each optional feature.
+
+    The practice called "the four distances" has no step here, because it is only statistics about the others.
+    """
     uuid = find_first_person_uuid(open_page(office, "/desk/people/?q=王桂芳"))
     day = str(timezone.localdate() + timedelta(days=60))
     community = "桂花社区"
@@ -302,7 +306,7 @@ def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     assert "12345" not in read_text(open_page(visitor, "/near-you/?community=GH"))
     begin_every_practice(roles["office"])
 
-    # Each of them follows every link.
+    # Each of them follows every link. No login or role changes from here on, so those are cached to save queries.
     read_logins_once(monkeypatch)
     faults = []
     page_count = 0

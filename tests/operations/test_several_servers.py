@@ -23,7 +23,9 @@ from mulin.operations import nightly
 from mulin.operations.serving import peer_checks
 from mulin.operations.storage_settings import build_storage_settings
 
-READ_VERSION = state._read_feature_switch_version  # tests/conftest.py replaces it
+# Returns a number that must change whenever a feature is switched on or off, so that a process reloads its switches.
+# It is taken at import, because tests/conftest.py replaces the function.
+READ_VERSION = state._read_feature_switch_version
 STORE = {
     "MULIN_S3_ENDPOINT": "https://store.example.cn",
     "MULIN_S3_BUCKET": "mulin",
@@ -69,6 +71,11 @@ def test_a_nightly_job_is_asked_for_once_at_the_streets_minute(settings: Any) ->
 @pytest.mark.postgresql
 @pytest.mark.django_db
 def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> None:
+    """A street waits 7 minutes, modulo 60, for each older schema that has a `records_chain` table.
+
+    Every installation has that table, so an empty one stands for a street. As 7 and 60 share no factor, sixty streets
+    all get different minutes.
+    """
     delays = []
     with connection.cursor() as cursor:
         for number in range(60):
@@ -115,6 +122,10 @@ def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any
 def test_a_process_hears_of_dropped_values_and_of_switches_on_one_connection(
     channel: str, cached_value: str | None
 ) -> None:
+    """A notification on "mulin_cache" drops the cached value that it names, and one on "mulin_practices" does not.
+
+    The version is a count of all notifications that the connection has received, so it rises on either channel.
+    """
     connection.ensure_connection()
     shared_cache._start_cache_invalidation_listener(connections["default"])
     version_before = READ_VERSION()

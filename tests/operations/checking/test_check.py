@@ -165,6 +165,7 @@ def test_clock_behind_the_last_entry_is_unsafe() -> None:
     place = world.build_world().gh
     intake.record_voice(by=SYSTEM, now=NOW + timedelta(minutes=6), words="话", channel="counter", place=place)
 
+    # The last entry may be up to five minutes ahead of the clock. It is six ahead, and two minutes later only four.
     assert run_checks() == {"clock": UNSAFE}
     assert {finding.code for finding in command.run_deployment_checks(NOW + timedelta(minutes=2))} == set()
 
@@ -185,9 +186,11 @@ def test_disabled_old_or_misplaced_backups_are_reported(monkeypatch: pytest.Monk
     def list_backup_findings() -> list[str]:
         return [finding.code for finding in machine.check_backups(NOW)]
 
+    # `tmp_path` is the data folder (`settings.HOME`), so one failed disk would take the backups along.
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
     assert list_backup_findings() == ["backup-place"]
 
+    # The folder is right again, but there is no backup, and the last trial restore (drill) found something wrong.
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
     monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: None)
     drill = status.find_latest_restore_drill(None)
@@ -196,6 +199,7 @@ def test_disabled_old_or_misplaced_backups_are_reported(monkeypatch: pytest.Monk
     monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: failed_drill)
     assert list_backup_findings() == ["backup-old", "drill"]
 
+    # If backups are off, or their settings cannot be read, only that is reported and the two faults above are not.
     monkeypatch.setenv("MULIN_BACKUP", "off")
     assert list_backup_findings() == ["backup"]
 
