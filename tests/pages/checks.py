@@ -21,7 +21,21 @@ SMALLEST = 16
 WITH_A_MOUSE = {"target": 34, "link": 24, "smallest": 14}  # only staff pages on a wide screen without touch
 LEAST_LINE = 1.5
 
-# One visit to the browser for everything that can be measured there.
+# One visit to the browser for everything that can be measured there. The result has these keys:
+#
+#   small     links and controls that are smaller than the least target size
+#   tiny      texts in a font below the smallest size
+#   tight     running texts whose lines are closer than `line` times their font size
+#   wide      elements that stick out to the right, if the page scrolls sideways
+#   outside   addresses that were loaded from another origin
+#   styled    the number of elements with a `style` attribute
+#   inline    the number of <style> elements, and of <script> elements without a `src`
+#   adopted   the number of style sheets that scripts have added (`document.adoptedStyleSheets`)
+#   keyless   whether a box scrolls sideways but holds nothing that the keyboard can focus. Only axe can judge that.
+#             It is never set on an English page, because the pass in English is made without axe.
+#   body      the body's font size in pixels
+#   phone     the number of telephone links
+#   title     the document's title
 MEASURE = """({frame, target, smallest, mouse, line}) => {
   if (!frame) document.querySelector(".side")?.remove();
   let link = target;

@@ -108,12 +108,15 @@ def windows(browser: Browser) -> Iterator[Callable[..., Page]]:
         server: LiveServer, size: str, *, script: bool = True, cookies: dict[str, str] | None = None, width: int = 0
     ) -> Page:
         if (size, script) not in open_windows:
+            # `CONTEXT` sets the Chinese locale and reduced motion. `AXE` lets each page load the accessibility checker.
             context = browser.new_context(viewport=WINDOWS[size], has_touch=True, java_script_enabled=script, **CONTEXT)
             context.add_init_script(AXE)
             open_windows[size, script] = context, context.new_page()
 
         context, page = open_windows[size, script]
-        if "/count/" in page.url:  # a seat that polls without its cookie reloads, and aborts the test's next `goto`
+        # The window may still show the page on which an election's ballots are counted. That page polls the server, and
+        # reloads itself once its cookie is cleared below, which would abort the test's next `goto`.
+        if "/count/" in page.url:
             page.goto("about:blank")
 
         context.clear_cookies()

@@ -82,6 +82,7 @@ class Phone:
         return page
 
     def kill(self) -> None:
+        """Kill the browser without warning, and start it again with the same profile and nobody signed in."""
         for pid in list_browser_processes(self.profile):
             os.kill(pid, signal.SIGKILL)
 
@@ -91,7 +92,9 @@ class Phone:
 
         (self.profile / "SingletonLock").unlink(missing_ok=True)
         self.context = self._open()
-        self.context.clear_cookies()  # the browser remembers who was signed in only when it lived for half a minute
+        # Chromium saves cookies to disk only about every half minute, so whether the session survived the kill depends
+        # on timing. Clearing the cookies gives every test the same start.
+        self.context.clear_cookies()
 
 
 def edit_first_draft(page: Page, text: str) -> None:

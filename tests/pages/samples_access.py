@@ -1,4 +1,9 @@
-"""Sample pages for signing in, cards and links, and the administrator's desk."""
+"""Sample pages for signing in, cards and links, and the administrator's desk.
+
+`page` registers a page for the browser tests: its URL name, a function that returns the URL's arguments, and the steps
+that sign the visitor in. A sample is named by its URL name and query, so a bare query such as "?erasure" only tells two
+samples of one page apart. `not_a_page` accounts for an address that shows no HTML page, and gives the reason.
+"""
 
 from __future__ import annotations
 
@@ -124,6 +129,7 @@ def with_first_password(client: Client) -> None:
 
 
 def with_locked_card(client: Client) -> None:
+    """Sign in a worker, and give the resident a revoked card and a locked one; a new card revokes the one before it."""
     as_worker(client)
     for _ in range(2):
         actions.issue_neighbour_card(_person(), by=SYSTEM, now=timezone.now())
@@ -188,7 +194,11 @@ not_a_page("access:looks_sheet_for", "a PDF")
 
 
 def _create_data_requests() -> dict[str, DataRequest]:
-    """One request of each kind, and one that was refused."""
+    """One request of each kind, and one that was refused.
+
+    Several samples call this. A `key` that was used before returns the request made with it, so later calls create
+    nothing, and find the last request refused already. `wrong` takes the correction that is asked for.
+    """
     worker = Viewer(
         ref="login:00000000-0000-4000-8000-00000000a9e5",
         grants=tuple(Grant(verb, "BG/GH/") for verb in ("people.edit", "people.read")),
@@ -233,8 +243,10 @@ def get_active_card_arguments() -> dict[str, Any]:
 
 
 def get_appraisal_arguments() -> dict[str, Any]:
-    """A list that a colleague made."""
+    """A list of expired archives, which a colleague proposes to destroy and a second person has yet to approve."""
     _ensure_street()
+    # The list has the words of one report, which had been kept for their period (`days`) by the time `until`.
+    # `listed` maps each row's key to the name that the page shows for it.
     defaults = {"until": world.NOON, "listed": '{"Voice:1": "GH-2026-000123-7"}', "size": 1, "reason": "看过，没有价值"}
     appraisal, _created = Appraisal.objects.get_or_create(
         kind="voice.words", days=1, asked_by="login:x", defaults=defaults
@@ -283,8 +295,6 @@ page("access:keys", query="?do=new", sign_in=as_steward, desk=True)
 page("access:revoke_key", get_active_key_arguments, sign_in=as_steward, desk=True)
 page("records:kept", lambda: {"name": "access.looks"}, query="?do=change", sign_in=as_steward, desk=True)
 for name in (
-    "revoke_card",
-    "unlock_card",
     "first_password",
     "disable",
     "enable",

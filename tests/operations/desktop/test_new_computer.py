@@ -78,6 +78,7 @@ def test_an_unused_installation_is_put_aside_unless_it_is_running(computer):
     init_run = computer.run("init", "--street", "稻香社区")
     assert init_run.returncode == 0
 
+    # Instead of the key on paper, `--recovery-key` also takes the former computer's settings file.
     former_settings = computer.folder / "former.env"
     former_settings.write_text(f"MULIN_SECRET_KEY={SECRET}\n")
     command = ("restore", str(computer.stick), "--recovery-key", str(former_settings))
@@ -88,7 +89,7 @@ def test_an_unused_installation_is_put_aside_unless_it_is_running(computer):
     restore_run = computer.run(*command)
 
     assert restore_run.returncode == 0, restore_run.stderr
-    assert "!" not in restore_run.stdout
+    assert "!" not in restore_run.stdout  # every warning begins with "!"
     assert empty_home.read_site_name(computer.home) == "百果街道"
     replaced_home = next(computer.home.glob("replaced-*"))
     assert empty_home.read_site_name(replaced_home) == "稻香社区"

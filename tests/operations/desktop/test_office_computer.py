@@ -44,6 +44,11 @@ def windows(tmp_path: Path) -> Computer:
 
 
 def set_up_community(browser: Browser, link: str) -> Papers:
+    """Go through the first pages: name the community, create the first login, and import the list of residents.
+
+    `browser.submit` sends the form that has the first of the given fields. `browser.wait` follows a page that reloads
+    itself while work goes on, until that work is done.
+    """
     assert "欢迎使用睦邻" in browser.open(link).text
     # No other browser gets in, by the link or by the page that it led to.
     assert Browser().open(link).status == 403
@@ -60,10 +65,13 @@ def set_up_community(browser: Browser, link: str) -> Papers:
     assert "开通清单" in checklist_page.text
 
     browser.open("/desk/setup/phones/")
+    # The field is named after the community's path, DXA/DX. DX are the initials of 稻香 (Dao Xiang), and DXA is the
+    # code of the top place, which is created above a community that stands alone.
     browser.submit(phone_DXA_DX="0571-88001234")
     browser.open("/desk/import/people/")
     browser.submit(file=build_upload("居民.csv", ROLL))
     browser.wait()
+    # The file has only been previewed. Sending the preview's form, which is found by its `key`, imports it.
     form_key = browser.page.tree.xpath("//main//input[@name='key']/@value")[0]
     browser.submit(key=form_key)
     browser.wait()
@@ -176,8 +184,10 @@ def test_loss_and_restore_work_on_windows_and_the_drill_and_check_pass(windows: 
 
 @pytest.mark.windows
 def test_a_newer_zip_backs_up_and_then_migrates(windows: Computer) -> None:
+    # The archive holds an invented installation as version 0.3.0 (commit 613e4a60) wrote it.
     subprocess.run(["tar", "-xf", ARCHIVES / "613e4a60.tar.xz", "-C", windows.folder], check=True)
     (windows.folder / "home").rename(windows.home)
+    # This row marks a database as the demo, which the server refuses to serve in production.
     with closing(sqlite3.connect(windows.home / "mulin.sqlite3")) as database, database:
         database.execute("DELETE FROM records_once WHERE key = 'demo:built'")
     values = {"MULIN_MODE": "production", "MULIN_HOSTS": "http://127.0.0.1:8000", "MULIN_HTTPS": "0"}

@@ -41,6 +41,7 @@ ADMIN_FIELDS = {
     ("typed", "origin", "bind"),
     [
         ("Mulin.example.cn/", "https://mulin.example.cn", "127.0.0.1:8000"),
+        # HTTPS is served by a proxy. Here the proxy needs port 8000 itself, so Mulin listens behind it on the next.
         ("https://mulin.example.cn:8000", "https://mulin.example.cn:8000", "127.0.0.1:8001"),
         ("192。168。1。20：8080", "http://192.168.1.20:8080", "192.168.1.20:8080"),
         ("localhost", "http://localhost:8000", "127.0.0.1:8000"),
@@ -120,6 +121,7 @@ class Browser:
         return self
 
     def press(self, **typed: object) -> Browser:
+        """Send the page's first form with the values that it shows, and these typed over them."""
         form = self.page.xpath("//main//form[@method='post']")[0]
         body = encode_multipart(BOUNDARY, dict(form.form_values()) | typed)
         return self.open(urllib.request.Request(self.url, body, {"Content-Type": MULTIPART_CONTENT}))  # noqa: S310
@@ -169,15 +171,18 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
         admin.press(code=f"{totp(secret):06d}")
         assert admin.url == f"{site}/desk/setup/"
 
+        # Adding a community takes two steps: its name is typed, and the preview is confirmed.
         admin.open(f"{site}/desk/setup/communities/").press(lines="桂花社区").press()
+        # The form for the sub-district's office is accepted as it is, and `then` leads on to the import of residents.
         admin.open(f"{site}/desk/setup/office/?then=imports:people").press()
         sheet = io.BytesIO("姓名,社区\n赵春兰,桂花社区\n".encode())
         sheet.name = "list.csv"
-        [without_doors] = admin.press(file=sheet).page.xpath("//input[@type='radio'][@value='none']/@name")
-        admin.press(do="check", **{without_doors: "none"}).press(do="store")
+        # The list has no doors, so the preview asks what to do. The answer "none" imports it without them.
+        [door_question] = admin.press(file=sheet).page.xpath("//input[@type='radio'][@value='none']/@name")
+        admin.press(do="check", **{door_question: "none"}).press(do="store")
         assert "赵春兰" in admin.open(f"{site}/desk/people/").page.text_content()
 
         resident = Browser().open(f"{site}/say/")
         community = resident.page.xpath("//*[@name='community']/descendant-or-self::*/@value[. != '']")[0]
         resident.press(community=community, kind="complaint", words="楼道灯不亮")
-        assert "/said/GH-" in resident.url
+        assert "/said/GH-" in resident.url  # the community's code was made from the initials of 桂花 (Gui Hua)

@@ -20,7 +20,7 @@ MONTH = timedelta(days=30)
 
 
 def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
-    populate_town()
+    populate_town()  # its records begin three days ago, so three days are over and can be sealed
     now = timezone.now()
     detector = ClockJumpDetector()
     observations = []

@@ -87,7 +87,14 @@ def wait_for_another_post(speakers: list[Speaker]) -> None:
 
 
 def kill_server_under_load(times: int, home: Path) -> None:
+    """Kill parts of the server this many times while two residents post, and check that no answered post is lost.
+
+    The server runs a "worker" for jobs and a master, "web", whose child, the "web process", answers requests.
+    `server.part` waits until such a part is running and returns its pid. `server.answers` waits for the home page.
+    """
     build_world()
+    # This kind of job is registered only in the test's process. The server's worker therefore fails the job as an
+    # "unknown kind", which shows that it was taking jobs.
     register_counting_job()
     job = enqueue_counting_job(rows=40)
     with run_live_server(home) as server:
@@ -106,7 +113,7 @@ def kill_server_under_load(times: int, home: Path) -> None:
         while killed_pid in list_child_pids(server.process.pid):
             time.sleep(0.02)
 
-        server.part("web process")
+        server.part("web process")  # only to wait for it
         server.answers()
         for speaker in speakers:
             speaker.stop.set()

@@ -25,7 +25,10 @@ from tests.trust.servers import Visit
 pytestmark = [pytest.mark.soak, pytest.mark.django_db]
 NUMBERS = "from mulin.core.records.models import Thread; print(*Thread.objects.values_list('number', flat=True))"
 MONTH = 30 * 24 * 3600
+# What is killed in each turn. A "web process" answers requests, "web" is the master that starts such processes, and the
+# "worker" runs jobs. A "connection" is one session of the database, and "everything" is a power cut.
 ROUND = ("web process", "connection", "web process", "database", "worker", "web process", "connection", "database")
+# These 25 turns are repeated eight times, so the master is killed eight times and the power is cut eight times.
 VICTIMS = (*ROUND, *ROUND, "web", *ROUND[:-1], "everything")
 
 

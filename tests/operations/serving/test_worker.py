@@ -71,6 +71,7 @@ def test_worker_stopped_mid_job_hands_the_job_back(tmp_path: Path, where: str) -
 
 @pytest.mark.django_db
 def test_a_database_in_trouble_does_not_end_the_worker(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The worker ticks at once and then once a minute, and looks for a job again and again. Here both always fail."""
     stop = threading.Event()
     calls: list[str] = []
 
@@ -78,14 +79,14 @@ def test_a_database_in_trouble_does_not_end_the_worker(monkeypatch: pytest.Monke
         calls.append("tick")
         raise OperationalError
 
-    def run_one(_clock: object, _stopping: object) -> None:
+    def look_for_job(_clock: object, _stopping: object) -> None:
         calls.append("look")
-        if len(calls) > 3:
+        if calls.count("look") >= 3:
             stop.set()
         raise OperationalError
 
     monkeypatch.setattr(worker, "run_minute_tick", tick)
-    monkeypatch.setattr(worker, "run_next_job", run_one)
+    monkeypatch.setattr(worker, "run_next_job", look_for_job)
     monkeypatch.setattr(worker, "ERROR_BACKOFF_SECONDS", 0)
     monkeypatch.setattr(worker.connections, "close_all", lambda: None)
 

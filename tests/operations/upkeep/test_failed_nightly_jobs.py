@@ -24,6 +24,7 @@ STEWARD = Viewer(ref="login:1", grants=(Grant("system.run"),))
 
 @pytest.fixture(autouse=True)
 def _failed_backup(db: None, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the night's backup fail, by giving it an invalid key to encrypt to."""
     monkeypatch.setenv("MULIN_BACKUP_RECIPIENT", "age1nonsense")
     jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
     running.run_next_job(lambda: NIGHT)
@@ -67,6 +68,7 @@ def test_alert_is_sent_each_morning_and_retried_after_a_gateway_error(monkeypatc
         (9, 1, 2),
         (31, 2, 3),  # the next morning
     ):
+        # The sender takes each call for one minute, and looks for problems only on the last call of each interval.
         for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
             sender.send_due_alerts(NIGHT + timedelta(hours=hours_later))
         assert gateways["sms"].send.call_count == sms_tries, hours_later
@@ -74,7 +76,7 @@ def test_alert_is_sent_each_morning_and_retried_after_a_gateway_error(monkeypatc
 
     message = gateways["sms"].send.call_args.kwargs
     assert message["to"] == "00000000001"
-    assert "校验失败" in message["text"]
+    assert "校验失败" in message["text"]  # one sentence serves for a failed backup, restore drill or verification
 
 
 def test_unreachable_database_is_a_grave_problem(monkeypatch: pytest.MonkeyPatch) -> None:

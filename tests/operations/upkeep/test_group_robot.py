@@ -77,18 +77,22 @@ def test_a_danger_is_told_once_at_night_without_name_door_or_words(group):
 
 @pytest.mark.django_db
 def test_a_failed_backup_is_told_in_the_morning_and_not_while_the_computer_wakes(group):
+    """The sender is called each minute and looks for problems on every tenth call; after a sleep it counts anew."""
     build_world()
     job = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
     Job.objects.filter(pk=job.pk).update(state=State.FAILED, ended_at=NIGHT)
     sender = AlertSender()
 
-    # Nothing is sent at night, nor in the first moment after seven hours of sleep.
+    # The tenth call finds the failure, but it is night.
     for minute in range(19):
         sender.send_due_alerts(NIGHT + timedelta(minutes=minute))
+    # Urgent tasks are announced even at night, but a failed backup is none.
     announce_new_urgent_tasks(NIGHT)
+    # The twentieth call would look again, but it comes after hours of sleep and so counts as the first.
     sender.send_due_alerts(NIGHT + timedelta(hours=7))
     assert group.texts == []
 
+    # Calls 2 to 30 look three times, and the failure is told only once.
     for minute in range(1, 30):
         sender.send_due_alerts(NIGHT + timedelta(hours=7, minutes=minute))
 
