@@ -18,7 +18,12 @@ from tests.pages.offline_phone import CONTEXT, cut_off
 from tests.world import build_world
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
-# A ballot has one mark for each candidate: "o" in favour, "x" against, "-" none.
+
+# A ballot has one mark for each candidate: "o" in favour, "x" against, "-" none. `nominate_seven` puts up 丁一 and 王二
+# for the one seat of head, and then 冯三, 刘四, 李五, 陈六 and 黄七 for the four seats of members.
+#
+# These ballots give 丁一 6 votes, 王二 1, 冯三 5, 刘四 6, 李五 6, 陈六 3 and 黄七 1. A winner needs more than half of
+# the 7 ballots, so one member's seat stays open.
 PAPERS = ["o-ooo--"] * 4 + ["ox-ooo-"] * 2 + ["-oo--oo"]
 KEY_PRESSES = {"-": 0, "o": 1, "x": 2}  # how often the candidate's number is typed for each mark
 
@@ -123,7 +128,7 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
     end_count()
     expect(keeper.get_by_text("尚有 1 个缺额")).to_be_visible()
 
-    # Second vote: two candidates for the seat that is left.
+    # Second vote: 陈六 and 黄七 stand for the seat that is left. A third of the ballots is now enough, and 陈六 gets 3.
     begin_count()
     second_papers = ["o-"] * 3 + ["-o"] * 2 + ["xx"] * 2
     for number, marks in enumerate(second_papers, start=1):
@@ -133,6 +138,7 @@ def test_committee_is_elected_despite_a_typing_difference_and_a_lost_connection(
 
     submit_action(keeper, "offices")
     scrutineer.goto(url + reverse("community", args=["GH"]))
+    # The head, the three members of the first vote by their votes, and the winner of the second.
     expect(scrutineer.locator("[aria-labelledby=holders] li > b")).to_have_text(
         ["丁一", "刘四", "李五", "冯三", "陈六"]
     )

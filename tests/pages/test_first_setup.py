@@ -99,6 +99,8 @@ def work_through_checklist(page: Page, checklist: str) -> None:
     import_residents(page)
     type_lines(page, "填写承办单位", "安和物业 0571-88005678 桂花园")
     type_lines(page, "填写工作人员", "王芳 书记 桂花社区\n吴明 安和物业 wuming")
+
+    # Saving the staff leads to the page of their first passwords, whose main button issues them.
     with page.expect_navigation():
         page.locator("main .button--primary").click()
 
@@ -124,6 +126,7 @@ def work_through_checklist(page: Page, checklist: str) -> None:
         pass
 
     page.goto(checklist)
+    # The step that is left is the first report, which the test goes on to make.
     expect(page.locator("main")).to_contain_text("共 10 步，已完成 9 步")
 
 

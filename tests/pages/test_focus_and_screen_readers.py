@@ -1,4 +1,7 @@
-"""What automatic checks miss: the focus, what a screen reader says, and drafts on a shared computer."""
+"""What automatic checks miss: the focus, what a screen reader says, and drafts on a shared computer.
+
+`windows(server, "m")` gives a browser page at the standard text size, "m". It is phone-sized unless `width` is given.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +15,7 @@ from tests.pages import samples
 
 pytestmark = pytest.mark.browser
 WORDS = "已经请物业换了灯泡"
+# Whether the focused element is at least partly hidden behind `.bar`, the bar that is fixed to the foot of the screen.
 BELOW_THE_BAR = """() => document.activeElement.getBoundingClientRect().bottom
   > document.querySelector(".bar").getBoundingClientRect().top"""
 
@@ -32,7 +36,8 @@ def test_outcome_takes_the_focus_and_a_mistake_leads_to_its_question(
     expect(page.locator("#id_answer_0")).to_be_focused()
     expect(page.locator("fieldset:has(#id_answer_0) legend")).to_be_in_viewport(ratio=0.9)
 
-    # as in a browser that does not know scroll-padding
+    # A browser without `scroll-padding` can leave the focused field behind the bar. After each Tab, the page's script
+    # must then scroll it into view.
     page.evaluate("document.documentElement.style.scrollPadding = '0'")
     page.locator("#id_answer_0").evaluate("(one) => one.scrollIntoView(false)")
     assert page.evaluate(BELOW_THE_BAR)

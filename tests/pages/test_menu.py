@@ -1,4 +1,8 @@
-"""The staff frame in a browser: its numbers, its drop-down menu, and its measures with a mouse."""
+"""The staff frame in a browser: its numbers, its drop-down menu, and its measures with a mouse.
+
+"m" is the standard text size. `check_page` opens a page and asserts the rules for all pages, such as the least sizes of
+text and of click targets, and that the accessibility checker axe finds nothing.
+"""
 
 from __future__ import annotations
 
@@ -48,6 +52,9 @@ def test_with_a_mouse_the_frame_keeps_its_measures_and_menus_close(server: LiveS
         page = context.new_page()
         page.route("**/desk/menu/counts/", lambda route: route.fulfill(json={}))
         check_page(page, server.url + "/gallery/?density=desk", "m", desk=True)
+
+        # No text may be smaller than 16px, except on a staff page with a wide screen and a mouse, where 14px is
+        # allowed. The times in a timeline are such small text.
         font_size = page.locator(".timeline time").first.evaluate("(one) => getComputedStyle(one).fontSize")
         assert font_size == "14px"
 

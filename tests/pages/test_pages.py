@@ -68,7 +68,16 @@ def check_in_english(sample: Sample, url: str, window: Page, served_html: str, *
 def check_sample(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
     """Check one state of a page; with `frame`, also the parts that all pages share.
 
-    The text sizes are "m" (standard), "l" (large) and "xl" (largest). With MULIN_SOAK every sample gets every check.
+    The text sizes are "m" (standard), "l" (large) and "xl" (largest). `WINDOWS` gives each size its viewport: 320 px
+    wide for "xl", and 390 px for the others. The window arrives at 320 px and is left so. The checks are, in order:
+
+        size  width                        extras             for which samples
+        xl    320                          without scripts    all
+        l     390                                             the first of each residents' page
+        m     390, or 320 on a staff page  axe                all
+        xl    320                          in English         the first of each page
+
+    With MULIN_SOAK every sample gets every check, and staff pages are resized too.
     """
     first_sample_of_page = next(other for other in samples.PAGES if other.name == sample.name)
     check_fully = SOAK or sample is first_sample_of_page

@@ -144,10 +144,11 @@ def test_silent_recording_and_unopened_microphone_are_reported(phones: Phones) -
     assert page.input_value("[name=words]") == "楼道灯不亮"
 
 
-def test_recording_stops_at_a_minute_and_is_sent_without_data_transfer(phones: Phones) -> None:
+def test_recording_stops_at_a_minute_and_is_sent_even_by_an_old_browser(phones: Phones) -> None:
     world = street.build_world()
     phone = phones()
     page = phone.page()
+    # Old iPhones can record, but lack the `DataTransfer` API with which the script puts a recording into a file input.
     page.add_init_script("window.DataTransfer = undefined")
     page.goto(f"{phone.url}/say/")
     page.get_by_label("您住在哪个社区").select_option(label=world.gh.name)

@@ -16,12 +16,14 @@ def test_options_that_both_changed_are_both_shown(live_server, windows) -> None:
     for name in NAMES[:5]:
         evening.submit_form("come", who=name)
     evening.submit_form("open")
-    evening.submit_form("options", **OPTIONS_FORM)
+    evening.submit_form("options", **OPTIONS_FORM)  # 8,000 yuan, three options, and at most two ticks on a ballot
 
-    page = windows(live_server, "m", cookies=read_cookies(evening.keeper), width=1280)
+    page = windows(live_server, "m", cookies=read_cookies(evening.keeper), width=1280)  # "m" is the standard text size
     page.goto(live_server.url + evening.address)
     page.wait_for_selector("[data-open=yes]")
-    expect(page.locator("#room[data-count]")).to_have_count(0)  # the menu's script would replace the room by a number
+
+    # The menu's script overwrites the content of every element that has `data-count`, so the room must not have it.
+    expect(page.locator("#room[data-count]")).to_have_count(0)
 
     page.click("#options summary")
     page.fill("#listed", "长凳 5000\n凉亭 6000")
@@ -32,6 +34,7 @@ def test_options_that_both_changed_are_both_shown(live_server, windows) -> None:
     expect(page.locator("#room")).to_contain_text("同事刚将此项改为", timeout=30_000)
     expect(page.locator("#room")).to_contain_text("凉亭 6000")
 
+    # The conflicting form was not saved, so what is stored is the colleague's.
     fen, option_names, ticks_per_ballot = read_listed_options()
     assert fen == 9000_00
     assert option_names == ["长凳", "花坛"]

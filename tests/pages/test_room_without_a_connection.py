@@ -169,7 +169,7 @@ def test_meeting_is_recorded_by_keyboard(laptop: Laptop) -> None:
 
     expect(page.locator("#queue li")).to_have_count(3)
 
-    # The down arrow gives the floor to the next speaker.
+    # While nobody has the floor, the down arrow gives it to the next speaker. Saving the speaker's words ends the turn.
     page.focus("#words")
     page.keyboard.press("ArrowDown")
     expect(page.locator("[data-speaker]")).to_have_text("1 陆春梅")
@@ -182,22 +182,24 @@ def test_meeting_is_recorded_by_keyboard(laptop: Laptop) -> None:
     page.focus("#words")
     page.keyboard.press("ArrowDown")
     expect(page.locator("[data-speaker]")).to_have_text("3 顾秀英")
-    for _repeat in range(12):  # held down: nobody is written down, nobody else is called
+    for _repeat in range(12):  # a key that is held down acts only once, so nothing more happens
         page.keyboard.down("ArrowDown")
 
     page.keyboard.up("ArrowDown")
     page.keyboard.type("a b")
     expect(page.locator("#words")).to_have_value("a b")
 
+    # While somebody has the floor, the down arrow only moves the focus to the button that calls the next speaker.
+    # Enter on that button records the current speech, even one without words, and passes the floor on.
     page.fill("#words", "")
     page.keyboard.press("ArrowDown")
     expect(page.locator("[data-call]")).to_be_focused()
     expect(page.locator("[data-speaker]")).to_have_text("3 顾秀英")
-    for _repeat in range(12):  # the speaker said nothing to write down; only the next one gets the floor
+    for _repeat in range(12):  # held down, it again acts only once
         page.keyboard.down("Enter")
 
     page.keyboard.up("Enter")
-    expect(page.locator("#said-1 li")).to_have_count(2)
+    expect(page.locator("#said-1 li")).to_have_count(2)  # the speeches of 陆春梅 and 顾秀英 on the first item
     expect(page.locator("[data-speaker]")).to_have_text("2 沈国强")
 
     # Escape leads back to the sign-in, where an unknown name stays in the field.
@@ -231,7 +233,10 @@ def test_an_item_that_a_colleague_removed_leaves_the_open_page(laptop: Laptop) -
     page = laptop.open()
     evening = laptop.evening
 
+    # The agenda is 第1件事 and 第2件事. Posting a `reason` to an item's page removes that item.
     evening.keeper.post(f"/desk/meetings/{evening.number}/items/1/", {"reason": "写错了"})
     enter_text(page, "coming", NAMES[0])  # brings the colleague's entry without waiting for the next poll
+
+    # The second item is now shown as number 1, and `#work`, the forms for recording the current item, has moved to it.
     expect(page.locator(".room__item > summary h2")).to_have_text(["1 第2件事"])
     expect(page.locator("#item-2 #work")).to_have_count(1)

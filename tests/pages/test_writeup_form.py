@@ -1,4 +1,8 @@
-"""The script of the write-up form in a real browser: fields by kind, members to tick and pasted points."""
+"""The script of the write-up form in a real browser: fields by kind, members to tick and pasted points.
+
+`NewStreet` has a party branch, 第二党支部, and `add_members` gives it seven members, among them 吕福生. The "m" that is
+passed to `windows` is the standard text size.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,9 @@ PASTE = """(box, text) => {
     clipboardData.setData("text", text);
     box.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
 }"""
-# The first request is answered without members, once it is released; the release ends after the page has reacted.
+# Intercepts only the page's next `fetch`, and leaves it unanswered; later ones reach the server. `releaseFirstAnswer()`
+# then answers it with a list that has no members. It returns a promise that waits for a timer, so that the page's
+# script has handled the answer when the test goes on.
 HOLD_FIRST_ANSWER = """() => {
     const fetchFromServer = window.fetch;
     window.fetch = () => new Promise((answer) => {
@@ -67,6 +73,7 @@ def test_a_late_answer_about_the_day_does_not_replace_the_groups_members(live_se
     page.goto(f"{live_server.url}/desk/worklog/new/")
     page.evaluate(HOLD_FIRST_ANSWER)
 
+    # Changing the day or the group reloads the members. The answer for the day is held back until after the group's.
     page.locator("[name=day]").dispatch_event("change")
     page.locator("[name=group]").select_option(label="第二党支部")
     expect(page.get_by_label("吕福生")).to_be_visible()

@@ -53,7 +53,11 @@ class Recount:
             self.sums[key, place] = (figure, len(values))
 
     def add(self, key, path, value):
-        """Count one case, good if `value` is true, for the street and the community that contain `path`."""
+        """Count one case for the street and the community that contain `path`.
+
+        A true `value` adds to the indicator's numerator. Such a case is called "good", although some indicators count
+        what is undesirable, such as "left-waiting". For "walk", `value` is a number of minutes.
+        """
         codes = path.split("/")
         street_path = f"{codes[0]}/"
         community_path = "/".join(codes[:2]).rstrip("/") + "/"
@@ -84,6 +88,9 @@ class Recount:
             if round_.end_month == month and round_.result not in {"merged", "unjudged", "withdrawn", ""}:
                 self.add("solved", round_.place_path, round_.result == "solved")
 
+        # A voice is a resident's report. "closed-at-once" is the share that was answered, referred or withdrawn without
+        # being linked to a matter. "left-waiting" is the share that nobody has dealt with. A voice gets a day for that,
+        # so it belongs to the month in which it became a day old.
         for voice in Voice.objects.all():
             if self.is_within(voice.heard_at) and voice.state != "mistake":
                 self.add("closed-at-once", voice.place_path, voice.state not in {"waiting", "linked"})
@@ -118,7 +125,8 @@ class Recount:
 
     def _list_visit_days(self):
         """Return by person the days of visits in the month and the 30 days before, and whether each is confirmed."""
-        # Confirmed visits come last, so that they win over unconfirmed ones of the same day.
+        # In descending order "ended" (not yet confirmed) comes before "confirmed". A confirmed visit therefore
+        # overwrites an unconfirmed one of the same day.
         visits = defaultdict(dict)
         for visit in Visit.objects.select_related("pair").order_by("-state"):
             if visit.state not in {"ended", "confirmed"}:
@@ -139,16 +147,22 @@ class Recount:
                 is_late = self._was_visited_late(confirmed_by_day, first_due_on, interval_days)
                 self.add("visited", self.people[person_id].place_path, not is_late)
 
-    def _was_visited_late(self, confirmed_by_day, due_on, interval_days):
-        """Whether no visit was confirmed at all, or one was overdue on some day of the month."""
+    def _was_visited_late(self, confirmed_by_day, first_due_on, interval_days):
+        """Whether no visit was confirmed at all, or one was overdue on some day of the month.
+
+        Each confirmed visit makes the next one due `interval_days` later, and a visit on the due day is in time. For
+        example, after a visit on the 1st with an interval of 7, the next is late unless it happens by the 8th.
+        """
         if not any(confirmed_by_day.values()):
             return True
 
-        # Go from 30 days before the month to its end; each confirmed visit sets the day on which the next is due.
+        # The 30 days before the month only serve to find the first due day; being overdue then does not count.
+        due_on = first_due_on
         for offset in range(-30, self.last.day):
             day = self.first + offset * DAY
             is_visited = confirmed_by_day.get(day)
-            is_overdue = day > due_on or (day == due_on and not is_visited)
+            is_due_day_missed = day == due_on and not is_visited
+            is_overdue = day > due_on or is_due_day_missed
             if day >= self.first and is_overdue:
                 return True
             if is_visited:
@@ -203,19 +217,22 @@ class Recount:
             (occasion.room.lon_e7, occasion.room.lat_e7) for occasion in occasions if occasion.came and occasion.room
         }
         points = np.array(list(room_positions))
-        seconds = np.full((len(walking_map.buildings), 1), -1)  # from each building to each room; -1 is out of reach
+        # The walk from each building (row) to each room (column). It is -1 if it takes more than 600 seconds.
+        seconds = np.full((len(walking_map.buildings), 1), -1)
         if len(points):
             cost = reach.costs(walking_map.net, reach.walkers()["old"])
             longitudes, latitudes = points.T
             rooms = reach.snap(walking_map.net, longitudes, latitudes)
             seconds = reach.many_to_many(cost, walking_map.doors, rooms, limit_s=600).dense()
 
+        # `walking_map.number` gives a building's row by its path. `doors.edge` has, for each building, the way that its
+        # entrance is attached to, or a negative number if there is none.
         for door in self.doors:
             *building_codes, _door_code = door.removesuffix("/").split("/")
             building_index = walking_map.number.get("/".join(building_codes) + "/")
             is_on_the_network = building_index is not None and walking_map.doors.edge[building_index] >= 0
             if is_on_the_network:
-                reaches_a_room = seconds[building_index].max() >= 0
+                reaches_a_room = seconds[building_index].max() >= 0  # at least one walk is not -1
                 self.add("nearby", door, reaches_a_room)
 
     def _count_participation(self):
@@ -251,7 +268,12 @@ class Recount:
         return False
 
     def _count_activity_places(self):
-        """Count who got a place, in activities with a limit whose sign-up closed in the month."""
+        """Count who got a place, in activities with a limit whose sign-up closed in the month.
+
+        The cases are the people who got a place ("in") and those who wanted one and went without. These are on the
+        waiting list ("waiting"), were turned away ("full"), did not confirm a later offer in time ("lapsed"), or
+        withdrew ("gone") after they had `lost` the draw. Somebody who gave up a place that they had is no case.
+        """
         for sign_up in SignUp.objects.select_related("activity", "person"):
             activity = sign_up.activity
             is_helper = bool(sign_up.occasion_id)  # a helper signs up for one occasion

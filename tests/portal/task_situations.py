@@ -1,4 +1,10 @@
-"""Set-up for the tasks that no app's scenario creates; each function continues a scene."""
+"""Set-up for the tasks that no app's scenario creates; each function continues a scene.
+
+`test_every_task` names, for each type of task, the function that brings it about. A `Scene` is the test street with a
+clock: `scene.wait` advances the clock and returns the new time, and `scene.system` holds the arguments `by` and `now`
+for acting as the system. A `Sitting` is a meeting that has been called, and its `how` holds the arguments `number`,
+`by` and `now` for acting on that meeting.
+"""
 
 from __future__ import annotations
 
@@ -57,6 +63,7 @@ def add_year_old_mark(scene: Scene) -> None:
 
 
 def add_child(scene: Scene) -> None:
+    """Make the resident `li` a child. Holding a minor's data calls for a yearly audit, the task "privacy.audit"."""
     Person.objects.filter(pk=scene.world.li.pk).update(birth_year=2018)
 
 
