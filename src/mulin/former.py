@@ -18,8 +18,9 @@ from typing import Any
 
 _TABLES = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 MODULES: dict[str, str] = {f"mulin.{old}": f"mulin.{new}" for old, new in _TABLES["modules"].items()}
-# `from old.package import module` looks for the module under the package's path of today. So a module of a renamed
-# package gets a second alias: the package's new path with the module's old name.
+# "core.typed" is now "core.parsing", and its module "clocks" is now "times". For `from mulin.core.typed import clocks`,
+# Python follows the package's alias first, and then imports "mulin.core.parsing.clocks", a path that never existed.
+# So each renamed module of a renamed package also gets such an alias: the new package path with the old module name.
 for _old, _new in list(MODULES.items()):
     _package, _dot, _name = _old.rpartition(".")
     if _package in MODULES and f"{MODULES[_package]}.{_name}" != _new:

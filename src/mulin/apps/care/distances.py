@@ -136,26 +136,26 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
 
     A visit is first reported, and later confirmed by a third person. Only confirmed visits count. A household that
     would be on time if its unconfirmed visits counted too is a failure, and is also reported as `silent`.
+
+    The schedule belongs to the household: it starts with its first pair ever, and a new helper does not restart it.
     """
     interval_by_person = dict(_select_assessments_current_at_time(span.end).values_list("person", "every"))
     first_began_at = dict(
         Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at"))
     )
     reported_days, confirmed_days = _load_visit_days(span)
+    default_interval = FIRST_DAYS  # a household without a current assessment counts as due every week
 
     path_by_person = {walk.person_id: walk.path for walk in _list_pair_walking_times(span)}
     for person_id, path in path_by_person.items():
         began_on = to_local_date(first_began_at[person_id])
-        interval = interval_by_person.get(person_id, FIRST_DAYS)
+        interval = interval_by_person.get(person_id, default_interval)
         is_first_visit_ahead = compute_first_visit_due(began_on, interval) > span.last
         if is_first_visit_ahead and not reported_days[person_id]:
             continue
 
-        # While the first visit is not due yet, an empty list of days passes as on time. Such a household is only
-        # counted because a visit was reported, so it needs at least one confirmed visit as well.
-        is_all_unconfirmed = bool(reported_days[person_id]) and not confirmed_days[person_id]
-        are_confirmed_on_time = _were_visits_on_time(began_on, interval, confirmed_days[person_id], span)
-        if are_confirmed_on_time and not is_all_unconfirmed:
+        has_confirmed_visit = bool(confirmed_days[person_id])
+        if has_confirmed_visit and _were_visits_on_time(began_on, interval, confirmed_days[person_id], span):
             yield Observation(path, good=1)
         else:
             are_reported_on_time = _were_visits_on_time(began_on, interval, reported_days[person_id], span)
@@ -214,14 +214,14 @@ def _map_households_to_timely_answer(span: MonthRange) -> dict[str, bool]:
 def _count_households_by_answer_speed(span: MonthRange, covered_paths: tuple[str, ...]) -> Counter[Observation]:
     """Count households by whether their contact requests were answered in time.
 
-    A household that never asked is counted without a result if it lies under one of the `covered_paths`, and as a
-    failure if not.
+    `covered_paths` are the paths of the places that have a contact person. A door's path begins with the path of
+    every place above it. A household that never asked is left out of the figure if it is covered, and fails if not.
     """
     is_timely_by_path = span.memoize("asking", lambda: _map_households_to_timely_answer(span))
     counts = Counter(Observation(path, good=int(is_timely)) for path, is_timely in is_timely_by_path.items())
     for building, doors in group_doors_by_building(span).items():
         never_asked_doors = [door for door in doors if door not in is_timely_by_path]
-        if building.startswith(covered_paths):
+        if building.startswith(covered_paths):  # a shortcut that saves testing each door
             covered_count = len(never_asked_doors)
         else:
             covered_count = sum(door.startswith(covered_paths) for door in never_asked_doors)

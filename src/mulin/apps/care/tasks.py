@@ -66,7 +66,9 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
 
 def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet[FollowUp]:
     """Return the open follow-ups that the viewer may decide, which excludes those that involve the viewer."""
-    _kind, _colon, login_uuid = viewer.ref.partition(":")  # a signed-in viewer's is "login:<uuid>"
+    # A visit names who began and who recorded it by uuid. `get_actor_uuid` gives the person's uuid for a viewer who
+    # is a resident, and otherwise the login's. Both are matched here.
+    _kind, _colon, login_uuid = viewer.ref.partition(":")  # a signed-in viewer's `ref` is "login:<uuid>"
     actor_uuids = {get_actor_uuid(viewer), login_uuid} - {""}
     # The viewer is involved by having begun or recorded a visit that is denied, or by being one of the people.
     involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actor_uuids) | Q(visit__recorder__in=actor_uuids))
@@ -75,8 +77,9 @@ def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet
         involved |= Q(contact__person__uuid=viewer.person)
 
     # A follow-up has either a `contact` (a worker's own visit or call) or a `pair`. One with a `contact` is dropped
-    # once its resident has left. One with a `pair` always passes this filter, as the helper still has to be told.
-    open_follow_ups = FollowUp.objects.filter(condition, done_at=None, contact__person__left_on=None).exclude(involved)
+    # once its resident has left. One with a `pair` is kept, as the helper still has to be told.
+    is_still_relevant = Q(contact__person__left_on=None)  # also true where `contact` is NULL
+    open_follow_ups = FollowUp.objects.filter(condition, is_still_relevant, done_at=None).exclude(involved)
     resident_uuid = Coalesce("pair__person__uuid", "contact__person__uuid")
     return gate.filter_visible(open_follow_ups, viewer, "list").annotate(resident_uuid=resident_uuid)
 

@@ -32,7 +32,8 @@ from mulin.core.records.models import Thread
 from mulin.core.refusals import require
 
 ACCESS_DURATION = timedelta(hours=24)  # also the time allowed for the review
-TRUST = "care.trust"
+TRUST = "care.trust"  # the permission to review an emergency access
+# Emergency access has no permission of its own: whoever may confirm care visits in any place may open one.
 EMERGENCY = "care.confirm"
 REVIEWER_ROLES = [role.code for role in ROLES.values() if TRUST in role.verbs]
 
@@ -60,6 +61,8 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
             "why": emergency.get_reason_display(),
             "hours": ACCESS_DURATION // timedelta(hours=1),
         }
+        # An addressee without a `person` is looked up later by its `number`. For care threads, the notifications
+        # app does that by calling `find_emergency_reviewers`, which is registered in `apps.py`.
         notifications.queue_notifications(
             app=KIND,
             about=number,

@@ -19,6 +19,8 @@ from mulin.core.refusals import require
 
 Kind = FollowUp.Kind
 Result = FollowUp.Result
+_KEEP_LOOKING = Result.MISSING  # the result of a failed try after which the same worker goes on searching
+_ESCALATED_SEARCH = Kind.MISSING  # the kind of a search that has been handed up
 LONGEST_PAUSE = timedelta(days=92)
 VISIT_DUE_AFTER_PAUSE = timedelta(days=3)  # somebody just home again is visited soon
 
@@ -37,18 +39,15 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
     """
     with transaction.atomic():
         cause = {"pair": row.pair, "visit": row.visit, "contact": row.contact}
-        # `Result.MISSING` closes a try after which the same worker keeps looking. `Kind.MISSING` is something
-        # else: the kind of a search that has been escalated.
-        was_tried_before = FollowUp.objects.filter(**cause, result=Result.MISSING).exists()
-        is_already_escalated = row.kind == Kind.MISSING
-        goes_up = escalate or was_tried_before or is_already_escalated
-        result = Result.ESCALATED if goes_up else Result.MISSING
-        closed = _close_urgent_follow_up(row, result, by, now)
+        was_tried_before = FollowUp.objects.filter(**cause, result=_KEEP_LOOKING).exists()
+        is_already_escalated = row.kind == _ESCALATED_SEARCH
 
-        if goes_up:
-            kind = Kind.MISSING
+        if escalate or was_tried_before or is_already_escalated:
+            closed = _close_urgent_follow_up(row, Result.ESCALATED, by, now)
+            kind = _ESCALATED_SEARCH
             owner = follow_ups.find_escalation_recipient(closed, by)
         else:
+            closed = _close_urgent_follow_up(row, _KEEP_LOOKING, by, now)
             # NOT_MET is a search after a helper's visit, and UNREACHED one after a worker's own visit or call.
             kind = Kind.NOT_MET if closed.pair else Kind.UNREACHED
             owner = closed.owner

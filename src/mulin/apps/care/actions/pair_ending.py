@@ -206,8 +206,10 @@ def _restore_pair(pair: Pair, *, ended_at: datetime, now: datetime) -> None:
         return
 
     notices.notify_pair_resumed(pair, now)
+    # The end gave a worker an ENDED follow-up: the task of telling both sides. If that is still open, closing it is
+    # enough. If it is already done, the worker gets a RESUMED follow-up, to tell them that the pair goes on.
     closed_count = follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), now)
-    if not closed_count:  # a worker has already passed the wrong news on
+    if not closed_count:
         follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, now)
 
     restored_visits = restore_cancelled_visits(pair, ended_at, now)
@@ -221,8 +223,9 @@ def _can_restore_pair(pair: Pair, since: datetime) -> bool:
     if open_pairs.filter(helper=pair.helper_id).count() >= pair.helper.capacity:
         return False
 
-    taken_over = Q(helper=pair.helper_id) | Q(began_at__gt=since)
-    if open_pairs.filter(taken_over, person=pair.person_id).exists():
+    is_same_two_paired_again = Q(helper=pair.helper_id)
+    is_taken_over = Q(began_at__gt=since)
+    if open_pairs.filter(is_same_two_paired_again | is_taken_over, person=pair.person_id).exists():
         return False
 
     if not Assessment.objects.filter(person=pair.person_id, ended_at=None).exists():

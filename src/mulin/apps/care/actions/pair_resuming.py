@@ -41,7 +41,14 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         other_person = locked_pair.person if side == HELPER else locked_pair.helper.person
         require(not is_actor_among_people(by, other_person.uuid), _("您是该结对的一方，另一方的意见须由同事征求。"))
 
-        _prepare_pair_restore(locked_pair, ended_at, now)  # may set `locked_pair.extra`, which is saved below
+        helper = Helper.objects.select_for_update(no_key=True).get(pk=locked_pair.helper_id)
+        _require_pair_restorable(locked_pair, helper, ended_at)
+        is_helper_full = helper.pairs.filter(state=Pair.State.ACTIVE).count() >= helper.capacity
+        if is_helper_full:
+            _raise_capacity_for_stand_in(locked_pair, helper, ended_at)
+            locked_pair.extra = True
+        _withdraw_replacement_proposals(locked_pair, helper, ended_at, now)
+
         locked_pair.state = Pair.State.ACTIVE
         locked_pair.end = ""
         locked_pair.ended_at = None
@@ -57,22 +64,23 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
             if visit not in restored_visits:
                 notices.notify_visit_cancelled(visit, by, now)
 
-        closed_count = follow_ups.close_obsolete_follow_ups(
-            locked_pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), now
-        )
-        if not closed_count:  # a worker has already passed the wrong news on
-            follow_ups.create_follow_up(FollowUp.Kind.RESUMED, locked_pair, now)
+        _correct_follow_up_about_end(locked_pair, now)
 
     return corrected_count
 
 
-def _prepare_pair_restore(pair: Pair, ended_at: datetime, now: datetime) -> None:
-    """Refuse if an ended pair can no longer be restored; otherwise make room for it.
+def _correct_follow_up_about_end(pair: Pair, now: datetime) -> None:
+    """Close the ENDED follow-up, which is the task that a worker got at the end: to tell both sides about it.
 
-    Making room may raise the helper's capacity and set `pair.extra`, which the caller saves. Pairs that were
-    proposed in its place are withdrawn.
+    If the worker has already done that task, a RESUMED follow-up asks to tell them that the pair goes on.
     """
-    helper = Helper.objects.select_for_update(no_key=True).get(pk=pair.helper_id)
+    closed_count = follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), now)
+    if not closed_count:
+        follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, now)
+
+
+def _require_pair_restorable(pair: Pair, helper: Helper, ended_at: datetime) -> None:
+    """Refuse if either side has left care, the two are barred, or another helper has taken over."""
     both_remain = helper.left_at is None and pair.helper.person.left_on is None and pair.person.left_on is None
     needs_help = Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
     require(both_remain and needs_help, _("其中一方已退出帮扶，无法撤销。"))
@@ -85,28 +93,27 @@ def _prepare_pair_restore(pair: Pair, ended_at: datetime, now: datetime) -> None
     resident_pairs = Pair.objects.filter(person=pair.person_id, state__in=OPEN)
     require(not resident_pairs.filter(began_at__gte=ended_at).exists(), _("该户已由其他帮扶人接手，无法撤销。"))
 
-    _make_room_for_pair(pair, helper, ended_at)
 
+def _withdraw_replacement_proposals(pair: Pair, helper: Helper, ended_at: datetime, now: datetime) -> None:
     # A successor was proposed after the end for the same role: as the regular helper (`covers` is None for both)
     # or as the stand-in for the same regular pair.
     is_successor = Q(made_at__gte=ended_at, covers=pair.covers_id)
     is_duplicate = Q(helper=helper)  # two people can have only one open pair
-    for proposed_pair in resident_pairs.filter(is_successor | is_duplicate, state=Pair.State.PROPOSED):
+    proposed_pairs = Pair.objects.filter(person=pair.person_id, state=Pair.State.PROPOSED)
+    for proposed_pair in proposed_pairs.filter(is_successor | is_duplicate):
         close_pair(proposed_pair, Pair.End.WITHDRAWN, now)
 
 
-def _make_room_for_pair(pair: Pair, helper: Helper, ended_at: datetime) -> None:
-    """Refuse if the helper is at full capacity, unless the pair was `extra`; then raise the capacity again."""
-    active_pairs = helper.pairs.filter(state=Pair.State.ACTIVE)
-    if active_pairs.count() < helper.capacity:
-        return
+def _raise_capacity_for_stand_in(pair: Pair, helper: Helper, ended_at: datetime) -> None:
+    """Raise a full helper's capacity by one if the ended pair was `extra`, and refuse otherwise.
 
-    # Ending an `extra` pair clears the flag and lowers the capacity, so the flag has to be inferred. A stand-in who
-    # is full although no pair has begun since the end can only have had room for this pair as an extra one.
+    The end cleared `extra` and lowered the capacity, so the flag is inferred. Ending an ordinary pair frees a place,
+    which only a newer pair can fill. So a stand-in who is full without a newer pair had this one as an extra.
+    """
     is_stand_in = pair.last_on is not None
-    was_extra_stand_in = is_stand_in and not active_pairs.filter(began_at__gte=ended_at).exists()
-    require(was_extra_stand_in, _("帮扶人已另行结对且户数已满，无法撤销。"))
+    newer_pairs = helper.pairs.filter(state=Pair.State.ACTIVE, began_at__gte=ended_at)
+    was_extra = is_stand_in and not newer_pairs.exists()
+    require(was_extra, _("帮扶人已另行结对且户数已满，无法撤销。"))
 
-    pair.extra = True
     helper.capacity += 1
     helper.save(update_fields=["capacity"])
