@@ -1,4 +1,9 @@
-"""Pages of associations and of the classroom in the air."""
+"""Pages of associations and of the classroom in the air.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows.
+"""
 
 from __future__ import annotations
 
@@ -39,6 +44,7 @@ def create_associations_and_lessons() -> None:
     leader = Person.objects.create(name="周雅琴", name_key="周雅琴", place=place, place_path=place.path, added_at=now)
     search.index_person(leader)
 
+    # By default an association needs more members than its leader to be filed, so the requirement is lowered.
     terms = replace(associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED], starts_on=today, members=1)
     associations.set_filing_requirements(step=associations_rules.FILED, terms=terms, **common_kwargs)
     filed_association = associations.found_association(about=CHOIR, place=place, leader=leader, **common_kwargs)
@@ -63,6 +69,7 @@ def create_associations_and_lessons() -> None:
     published_lesson = lessons.create_lesson(words=content, place=place, **common_kwargs)
     draft_lesson = lessons.create_lesson(words=content, place=place, **common_kwargs)
 
+    # A recording is stored under its SHA-256 hash. This stand-in has a made-up hash, and only an MP3's first bytes.
     recording_name = f"{'0' * 64}.mp3"
     recordings_folder = recording_storage.get_recordings_folder()
     recordings_folder.mkdir(parents=True, exist_ok=True)
@@ -73,8 +80,8 @@ def create_associations_and_lessons() -> None:
     lessons.publish_lesson(number=published_lesson.number, by=REVIEWER, now=now)
     NUMBERS.update(
         filed=filed_association.number,
-        idea=unfiled_association.number,
-        out=published_lesson.number,
+        unfiled=unfiled_association.number,
+        published=published_lesson.number,
         draft=draft_lesson.number,
     )
 
@@ -87,11 +94,12 @@ page("culture:associations")
 page("culture:association", number_arguments_for("filed"))
 page("culture:associations_desk", sign_in=as_office, desk=True)
 page("culture:association_keep", number_arguments_for("filed"), sign_in=as_worker, desk=True)
-page("culture:association_keep", number_arguments_for("idea"), query="?idea", sign_in=as_office, desk=True)
-page("culture:association_keep", number_arguments_for("idea"), query="?do=file", sign_in=as_office, desk=True)
+# A sample is named by its URL name and its query, so "?idea", which the view ignores, tells it from the one above.
+page("culture:association_keep", number_arguments_for("unfiled"), query="?idea", sign_in=as_office, desk=True)
+page("culture:association_keep", number_arguments_for("unfiled"), query="?do=file", sign_in=as_office, desk=True)
 not_a_page("culture:association_pdf", "a PDF")
 page("culture:lessons")
-page("culture:lesson", number_arguments_for("out"))
+page("culture:lesson", number_arguments_for("published"))
 page("culture:lessons_desk", sign_in=as_worker, desk=True)
 page("culture:lesson_keep", number_arguments_for("draft"), sign_in=as_worker, desk=True)
 page("culture:lesson_keep", number_arguments_for("draft"), query="?do=upload", sign_in=as_worker, desk=True)

@@ -21,9 +21,14 @@ from tests.pages.samples_voice import as_office
 
 
 def store_street_answers(street: MockStreet) -> None:
+    """Store what the street would answer when the district polls its five endpoints."""
     now = timezone.now()
     last_month, this_month = Period.ending_this_month(now, count=2).months
-    query = {"entry": "5", "last": this_month.text, "month": last_month.text}
+    query = {
+        "entry": "5",  # "history" gives the hash of this entry; a mock street's register has five
+        "last": this_month.text,  # "figures" gives the twelve months that end with this one
+        "month": last_month.text,  # "distances" gives the indicators of this month, which has ended
+    }
     answers = {part: street.answer(part, query) for part in ("status", "history", "figures", "distances", "methods")}
     polling.store_poll_result(Street.objects.get(name=street.name), PollResult(**answers), now)
 
@@ -36,6 +41,7 @@ def create_streets() -> None:
     responding_street.counts = {"opened": 40, "judged": 30, "solved": 21}
     responding_street.files = [build_card_file()]
     for street in (responding_street, refusing_street):
+        # A street is identified by the hash of the first entry of its register.
         Street.objects.create(
             identity=street.entries[0], name=street.name, address="https://street.example", added_at=now
         )

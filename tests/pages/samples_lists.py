@@ -1,4 +1,8 @@
-"""Pages of places and of importing lists."""
+"""Pages of places and of importing lists.
+
+A sample is named by its URL name and its query, so a query may serve only to tell samples apart. A `page` that is
+no number, as in "?page=long", shows the first page, just as "?page=1" does.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +30,9 @@ from tests.pages.samples_voice import as_worker
 
 GOOD = "姓名,门牌,手机\n赵建国,3-201,13800001234\n阿依古丽·买买提,3-202,\n"
 ASSETS = "单位：万元\n名称,类别,原值\n" + "".join(f"{index}号仓库,仓库,{index}.5\n" for index in range(7))
+# There is no building 99, so a row with a door in it has a problem.
+_ALL_DOORS_UNKNOWN = GOOD.replace("3-20", "99-")
+_ONE_DOOR_UNKNOWN = GOOD.replace("3-201", "99-1")
 LONG = "姓名,门牌,手机\n" + "".join(f"住户{index},3-{index},\n" for index in range(600))
 
 
@@ -33,7 +40,7 @@ def upload_arguments_for(text: str, kind: str = "people") -> Any:
     """A list that the secretary has brought."""
 
     def arguments() -> dict[str, Any]:
-        as_secretary(Client())
+        as_secretary(Client())  # creates the secretary's login, "gh-colleague", if it is not there yet
         owner = f"login:{Login.objects.get(username='gh-colleague').uuid}"
         staged = staging.stage_upload(text.encode(), kind=kind, owner=owner, name="名单.csv", now=timezone.now())
         return {"uuid": staged.uuid}
@@ -97,22 +104,10 @@ for _kind in ("places", "people", "units", "voices"):
     page(f"imports:{_kind}", sign_in=as_secretary, desk=True)
 page("imports:staged", upload_arguments_for(GOOD), sign_in=as_secretary, desk=True)
 page("imports:staged", upload_arguments_for(LONG), query="?page=long", sign_in=as_secretary, desk=True)
-page(
-    "imports:staged",
-    upload_arguments_for(GOOD.replace("3-20", "99-")),
-    query="?page=1",
-    sign_in=as_secretary,
-    desk=True,
-)
+page("imports:staged", upload_arguments_for(_ALL_DOORS_UNKNOWN), query="?page=1", sign_in=as_secretary, desk=True)
 for _kind in ("facilities", "helpers", "homes", "pairs"):
     page(f"imports:{_kind}", sign_in=as_worker, desk=True)
-page(
-    "imports:staged",
-    upload_arguments_for(GOOD.replace("3-201", "99-1")),
-    query="?page=1",
-    sign_in=as_secretary,
-    desk=True,
-)
+page("imports:staged", upload_arguments_for(_ONE_DOOR_UNKNOWN), query="?page=1", sign_in=as_secretary, desk=True)
 page("imports:staged", upload_arguments_for(ASSETS, "assets"), query="?page=units", sign_in=as_secretary, desk=True)
 page("imports:past", sign_in=as_secretary, desk=True)
 page("imports:one", import_arguments_for(), sign_in=as_secretary, desk=True)

@@ -1,4 +1,8 @@
-"""Pages of the ten-minute circle: a house with a way to something, and one that no mapped way leads to."""
+"""Pages of the ten-minute circle: a house with a way to something, and one that no mapped way leads to.
+
+`street_map.build_street_map` adds the ways, a market, a pharmacy, a clinic and a canteen. It puts building 3 on the
+ways, and building 88 far from any.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +34,10 @@ from tests.pages.samples_voice import as_office, as_worker
 
 
 def _create_map_files(community: Place, now: datetime) -> None:
-    """Two map files. The second is in use, and names a bus stop and building 77, which can be taken over from it."""
+    """Two map files. The second is in use, and names a bus stop and building 77, which can be taken over from it.
+
+    A `Survey` is one import of the walking network. A map file is in use once its `survey` points to one.
+    """
     ways = Survey.objects.latest("pk").data
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，map.osm", state="ready", data=ways, added_at=now)
 
@@ -41,8 +48,8 @@ def _create_map_files(community: Place, now: datetime) -> None:
     lon_e7 = spot["lon_e7"]
     lat_e7 = spot["lat_e7"]
     features = {
-        "facilities": [["node/1", "bus", "桂花路口", lon_e7, lat_e7]],
-        "buildings": [["77幢", community.name, lon_e7, lat_e7]],
+        "facilities": [["node/1", "bus", "桂花路口", lon_e7, lat_e7]],  # OpenStreetMap id, need, name and position
+        "buildings": [["77幢", community.name, lon_e7, lat_e7]],  # name, the place that it lies in, and position
     }
     active_map_fields = {
         "survey": Survey.objects.latest("pk"),
@@ -92,6 +99,7 @@ def create_ways_and_facilities() -> None:
 def create_siting_studies() -> None:
     place = Place.objects.get(path="BG/GH/")
     now = timezone.now()
+    # A study places facilities for the people who would walk to them, so building 3 gets residents of all ages.
     household = Household.objects.create(door=Place.objects.get(path="BG/GH/3/"))
     for number in range(200):
         Person.objects.create(
@@ -111,7 +119,7 @@ def create_siting_studies() -> None:
     question = RoomPlanQuestion(
         area_m2=5000,
         at=(spot["lon_e7"], spot["lat_e7"]),
-        wishes=tuple((code, WANTED) for code in ROOMS),
+        wishes=tuple((code, WANTED) for code in ROOMS),  # every type of room
         pace="adult",
         source="问卷",
     )
@@ -120,6 +128,7 @@ def create_siting_studies() -> None:
 
 
 def study_arguments_for(*, answered: bool = True, kind: str = SITING) -> Callable[[], Mapping[str, Any]]:
+    """Return a function for the URL kwargs of the first study of a kind: `SITING`, or `CENTRE` for room plans."""
     studies = Study.objects.filter(thread__kind=kind).select_related("thread").order_by("pk")
     studies = studies.exclude(answer="") if answered else studies.filter(answer="")
     return lambda: {"number": studies[0].thread.number}

@@ -1,4 +1,9 @@
-"""Sample pages of working methods (工作法): an original, and another community's adaptation of it."""
+"""Sample pages of working methods (工作法): an original, and another community's adaptation of it.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
+before that, and creates the rows.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +29,7 @@ CARD = MethodCard(
     result="贴图纸的那面墙现在天天有人看。",
     figures=("meetings", "solved", "hours"),
 )
-NUMBERS: dict[str, str] = {}
+NUMBERS: dict[str, str] = {}  # the cards' register numbers, which are known only once `create_method_cards` has run
 
 
 @world

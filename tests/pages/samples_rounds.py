@@ -1,4 +1,10 @@
-"""Pages of rounds, for workers and for residents."""
+"""Pages of rounds, for workers and for residents.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. Here these are `create_stops`
+and the `name_*` functions, which also create the rows that the page needs. A round is a list of residents to visit,
+with a stop for each.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +53,7 @@ def name_round(kind: str) -> dict[str, Any]:
 
 
 def name_stop() -> dict[str, Any]:
+    """Give 王桂芳 an open stop in each of two rounds, and return the URL kwargs of that in the welfare round."""
     get_or_create_round("check")
     return {"uuid": get_or_create_round("welfare").stops.get(person__name="王桂芳").uuid}
 

@@ -1,4 +1,9 @@
-"""Pages of 填表."""
+"""Pages of 填表 (filling in forms).
+
+`page` registers a URL name for the tests that open every page. Its second argument is a function that returns the URL's
+kwargs when the page is opened. Here these are the `name_*` functions or their results, which also create the rows that
+the page needs. A fill is one occasion of filling in an uploaded form.
+"""
 
 from __future__ import annotations
 
@@ -22,12 +27,14 @@ from tests.apps.sheets.form_filling import build_sheet, build_workbook
 from tests.pages.samples import page
 from tests.pages.samples_voice import as_office, as_worker
 
+# After the title, each text is a row of cells separated by blanks, where _ is an empty cell; the * is part of its
+# heading. `free` is the number of empty rows below, by default 4, and `lists` gives column C a drop-down.
 LIST = build_sheet("老年人名册", "序号 姓名 性别 身份证号 家庭住址 *银行账号", lists={"C": "1-男,2-女"})
 COUNTS = build_sheet("人口统计表", "指标 人数 其中：女", "老年人 _ _", "沿街商铺 _ _", free=0)
 
 
 def _find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
-    sign_in(Client())
+    sign_in(Client())  # creates the login if it is not there yet
     login = Login.objects.get(username=username)
     return get_viewer_by_ref(f"login:{login.uuid}", today=to_local_date(timezone.now()))
 

@@ -1,4 +1,12 @@
-"""Pages of the savings card: help at every step, a card with something on it, and one without."""
+"""Pages of the savings card: help at every step, a card with something on it, and one without.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened. The `name_*` functions serve
+for that.
+
+A sample is named by its URL name and its query. A query without a value, such as "?asked", is ignored by the view and
+only tells apart the samples of one page.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +38,10 @@ def _build_hours_keeper(name: str) -> Viewer:
 
 @world
 def create_help_in_every_state() -> None:
-    """Everything between two neighbours: asked, planned, given, to approve, credited, and held because of a circle."""
+    """Everything between two neighbours: asked, planned, given, to approve, credited, and held because of a circle.
+
+    A circle is help for somebody who has recently helped the helper in turn. Its hours are held for review.
+    """
     wang = Person.objects.get(name="王桂芳")
     li = Person.objects.get(name="李志强")
     planner = _build_hours_keeper("a")

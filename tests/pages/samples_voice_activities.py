@@ -28,19 +28,22 @@ FESTIVAL = "桂花睦邻节"
 def create_activities() -> None:
     community = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    leader, pupil, grandparent, other_pupil, helper = add_neighbours(community, many=5)
+    leader, pupil, grandparent, other_pupil, helper = add_neighbours(community, many=5)  # named `NAMES[0]` to `[4]`
 
     description = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
+    # The course was announced four days ago, so the first of its four daily dates was yesterday. One of its three seats
+    # is kept out of the lottery, for people who cannot sign up themselves.
     course = Class(community, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=leader, words=description)
     course.sign_up(pupil, [grandparent, "小孙女"], other_pupil)
     sign_ups.sign_up_helpers(order=1, people=[helper], **course.build_arguments())
     course.draw()
     attendance.record_attendance(order=1, came=[helper, "路过的邻居"], number=course.number, by=SYSTEM, now=now)
 
-    for name in (NAMES[4], "马兰"):
+    for name in (helper.name, "马兰"):
         details = {"name": name, "door": "3 幢 201", "phone": "00000001077"}
         cardless.sign_up_without_card(number=course.number, by=ANONYMOUS, now=now, **details)
 
+    # `hoped` is the expected attendance.
     description = ActivityDescription(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
     garden = get_or_create_room("桂花园", seats=None)
     festival = Class(community, day=0, kind="festival", room=garden, words=description)
@@ -65,6 +68,7 @@ def name_activity(title, **more):
 
 
 def as_pupil(client: Client) -> None:
+    """Sign in as the grandparent, who signed up for the course together with her granddaughter."""
     issued = issue_neighbour_card(Person.objects.get(name=NAMES[2]), by=SYSTEM, now=timezone.now())
     response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     assert response.status_code == 302

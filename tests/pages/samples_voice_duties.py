@@ -1,4 +1,8 @@
-"""Pages of statutory duties: formal complaints, mandatory reports, data protection."""
+"""Pages of statutory duties: formal complaints, mandatory reports, data protection.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened.
+"""
 
 from __future__ import annotations
 
@@ -43,18 +47,20 @@ def create_duty_records() -> None:
     )
 
 
-def name_petition() -> dict[str, str]:
+def get_petition_arguments() -> dict[str, str]:
     return {"number": Petition.objects.earliest("pk").voice.thread.number}
 
 
 office = partial(page, sign_in=as_office, desk=True)
 office("voice:petitions")
 office("voice:petition_rules")
-office("voice:petition_desk", name_petition)
+office("voice:petition_desk", get_petition_arguments)
+# `name_voice` gives the URL kwargs of one of the reports of `samples_voice`; "waiting" is the one nobody has answered.
 office("voice:petition_new", partial(name_voice, "waiting"))
-page("voice:petition", name_petition, sign_in=as_office)
+page("voice:petition", get_petition_arguments, sign_in=as_office)
 office("data_protection:desk")
 office("data_protection:new", lambda: {"kind": "audit"})
+# A sample is named by its URL name and its query, so "?access", which the view ignores, tells it from the one above.
 office("data_protection:new", lambda: {"kind": "access"}, query="?access")
 office("data_protection:sheet", lambda: {"uuid": Sheet.objects.earliest("pk").uuid})
 page("reporting:new", sign_in=as_worker, desk=True)

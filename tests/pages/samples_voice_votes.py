@@ -1,4 +1,4 @@
-"""Pages of elections: one in preparation, and one whose second vote is being counted."""
+"""Pages of elections: one in preparation, and one whose runoff is being counted."""
 
 from __future__ import annotations
 
@@ -49,18 +49,26 @@ def _create_election_in_preparation() -> None:
 
 
 def _create_election_being_counted() -> None:
-    """A ballot is written with one mark for each candidate, "o" for a vote."""
+    """Create a party branch's election with a recommendation round, a first vote and a runoff that is being counted.
+
+    Seven candidates stand: the first two for the one seat of the head, and the other five for four seats of members.
+    A ballot is written with one mark for each candidate in that order, "o" for a vote and "-" for none.
+    """
     place = Place.objects.get(path="BG/YX/")
     branch = create_group(key=COUNTING, kind="branch", name="银杏里党支部", place=place, by=SYSTEM, now=timezone.now())
     poll = Poll(branch, "party")
 
     voters.register_voters(people=[f"党员{index}" for index in range(12)], ground="member", **poll.how)
+
+    # The recommendation round elects nobody. With `checker=""`, the nominees are not yet confirmed as eligible.
     poll.nominate_seven(checker="").vote(["o-oooo-"] * 12)
     for order in range(1, 8):
         candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)
+
+    # The first vote elects the head and three members, which leaves one seat open.
     poll.vote(["o-ooo--"] * 12)
 
-    # The last vote is still being counted: the two typists disagree on the second paper.
+    # The two remaining candidates for it go into a runoff. Its two typists disagree on the second paper.
     poll.print_ballots().open(issued=12).create_table()
     poll.type("first", ["o-", "o-"]).type("second", ["o-", "-o"])
     poll.create_table(("唱票老吴", "小钱", "小孙", "监票老郑"), on_paper=True)

@@ -1,4 +1,8 @@
-"""Pages of the work log, with a branch whose party day was written up afterwards."""
+"""Pages of the work log, with a branch whose party day was written up afterwards.
+
+`page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
+argument of `page` is a function that returns the URL's kwargs when the page is opened.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ from tests.pages.samples_meetings import as_secretary
 BRANCH_KEY = "GH:second-branch"
 
 
-def write_up_party_day() -> dict[str, Any]:
+def _get_or_create_party_day() -> Writeup:
     if not Writeup.objects.exists():
         now = timezone.now()
         place = Place.objects.get(path="BG/GH/")
@@ -43,23 +47,29 @@ def write_up_party_day() -> dict[str, Any]:
         content = WriteupInput(notes=[NoteInput("清理了两个楼道。")], agreed="下个月清理5幢。")
         secretary = Viewer(ref="system", grants=(Grant("activity.run"), Grant("meeting.call")))
         write_up_event(facts=facts, content=content, by=secretary, now=now)
-    return {"number": Writeup.objects.get().thread.number, "order": 0}
+    return Writeup.objects.get()
 
 
-def create_party_day() -> dict[str, Any]:
-    write_up_party_day()
+def get_event_arguments() -> dict[str, Any]:
+    # `order` numbers the dates of an activity from 1. A party day is a meeting, for which it is 0.
+    return {"number": _get_or_create_party_day().thread.number, "order": 0}
+
+
+def get_no_arguments() -> dict[str, Any]:
+    """Create the party day for a page that has no URL kwargs."""
+    _get_or_create_party_day()
     return {}
 
 
-def name_branch() -> dict[str, Any]:
-    write_up_party_day()
+def get_branch_arguments() -> dict[str, Any]:
+    _get_or_create_party_day()
     return {"group": Group.objects.get(key=BRANCH_KEY).uuid}
 
 
 for name in ("worklog:list", "worklog:new", "reports:summary"):
-    page(name, create_party_day, sign_in=as_secretary, desk=True)
-page("worklog:event", write_up_party_day, sign_in=as_secretary, desk=True)
-page("group", name_branch, query="?year=", sign_in=as_secretary, desk=True)
+    page(name, get_no_arguments, sign_in=as_secretary, desk=True)
+page("worklog:event", get_event_arguments, sign_in=as_secretary, desk=True)
+page("group", get_branch_arguments, query="?year=", sign_in=as_secretary, desk=True)
 not_a_page("worklog:record", "a Word file")
 not_a_page("worklog:file", "a photo or a PDF")
 not_a_page("worklog:archive", "a ZIP file")

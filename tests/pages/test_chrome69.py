@@ -41,6 +41,7 @@ def test_oversized_photo_is_scaled_down_and_sent_with_a_report(
     server: LiveServer, chrome: Chrome69, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     photo = build_rotated_photo()
+    # `BYTES` is the largest upload that the server accepts, so the photo arrives only if the browser shrinks it.
     monkeypatch.setattr(attachments, "BYTES", len(photo) // 2)
 
     chrome.open(server.url + "/say/")
@@ -62,6 +63,7 @@ def test_oversized_photo_is_scaled_down_and_sent_with_a_report(
     """)
     chrome.until("location.pathname.startsWith('/said/')")
 
+    # The photo has 3000 by 4000 pixels once it is turned upright, and a stored photo's longer edge is at most 2000.
     assert Attachment.objects.values_list("width", "height").latest("pk") == (1500, 2000)
 
 

@@ -1,6 +1,7 @@
 """Entries in a stairwell without a connection, the browser killed, opened again: each arrives once.
 
-In the scripts, `kept` is the phone's store of drafts and `o` is the login that owns them.
+In the scripts, `kept` is the phone's store of drafts and `o` is the login that owns them. `phone.page()` returns the
+browser's first tab as it is. `phone.open()` loads the diary in that tab, as a worker does who comes back to it.
 """
 
 from __future__ import annotations
@@ -50,13 +51,15 @@ def phone(
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("entry_count", [4, pytest.param(40, marks=pytest.mark.soak)])
 def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, entry_count: int) -> None:
+    # The diary is opened once with a connection, so that the phone keeps it, and then again without.
     phone.sign_in("gh-worker")
     page = phone.open()
     page.wait_for_selector("[data-diary][data-ready]")
     cut_off(phone.page())
     page = phone.open()
 
-    # The entries are not written in the order in which things were heard.
+    # The entries are not written in the order in which things were heard. As 7 has no factor in common with 4 or 40,
+    # each minute comes once: for four entries the order is 0, 3, 2, 1.
     minutes = [(7 * index) % entry_count for index in range(entry_count)]
     for minute in minutes:
         write_draft(page, f"第{minute}件", f"2026-03-02T10:{minute:02}")

@@ -108,6 +108,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     second.wait_for_selector("[data-door-outbox]:has-text('704')")
 
     # What the phone keeps is unreadable: no name, title, telephone or answer.
+    # An answer would be stored as URL-encoded form data, so the start of 不舒服 is looked for in that form.
     stored_text = second.evaluate(STORED_TEXT)
     for word in (*DOORS, "低保老人", "137001", quote("不舒")):
         assert word not in stored_text
@@ -137,6 +138,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     ]
     assert Answer.objects.count() == 10  # two for each of the five doors that opened
     assert ContactRecord.objects.count() == 6
+    # A stop is one resident on the round. The merge joins those of 703 and 704, and 701 stays despite the death.
     assert Stop.objects.filter(outcome="reached").count() == 3
     assert list(ContactRecord.objects.filter(finding="help").values_list("person__name", flat=True)) == ["沈桂英"]
 

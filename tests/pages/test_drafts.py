@@ -1,4 +1,8 @@
-"""What is typed survives a lost connection, and goes only when the server has it."""
+"""What is typed survives a lost connection, and goes only when the server has it.
+
+`windows(server, "m")` gives the browser window for the medium text size. It is the same `Page` on every call, with its
+cookies replaced by those given. `sample.cookies()` signs in anew and returns the cookies of that session.
+"""
 
 from __future__ import annotations
 
@@ -144,7 +148,7 @@ def test_words_typed_past_the_end_of_a_session_are_there_after_signing_in(
     page.get_by_role("link", name="重新登录").click()
     assert parse_qs(urlsplit(page.url).query) == {"next": [answer_url]}
 
-    page = windows(server, "m", cookies=sample.cookies(), width=1280)  # the same window, signed in again
+    windows(server, "m", cookies=sample.cookies(), width=1280)  # signs in again, in the window of `page`
     page.goto(server.url + answer_url)
     expect(answer_form.get_by_role("textbox")).to_be_visible()
     expect(answer_form.get_by_role("textbox")).to_have_value(WORDS)
