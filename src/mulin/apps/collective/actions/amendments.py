@@ -166,13 +166,23 @@ def apply_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
     )
 
 
-def revert_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
-    """Revert an amendment whose resolution was revoked.
+def _restore_end_date(lease: Contract, previous_end: date) -> None:
+    """Make `previous_end` a lease's agreed end date again, unless the lease would then overlap another."""
+    was_terminated_early = lease.agreed_until is not None
+    if was_terminated_early:
+        # The termination stands, unless the restored term ends before it.
+        lease.agreed_until = previous_end
+        lease.ends_on = min(lease.ends_on, previous_end)
+        return
 
-    The earlier end date is restored, unless the asset has been leased again for that time.
-    """
+    # If the amendment had shortened the lease, another may have taken the freed time. The shorter term then stays.
+    if not find_overlapping_lease(lease, previous_end):
+        lease.ends_on = previous_end
+
+
+def revert_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
+    """Undo an amendment's changes to the rent and the end date, because its resolution was revoked."""
     lease = amendment.contract
-    later_amendments = amendment.contract.amendments.filter(state=State.APPLIED, order__gt=amendment.order)
     changed_amendments: list[Amendment] = []
 
     amendment.state = State.DROPPED
@@ -181,18 +191,16 @@ def revert_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
     amendment.save()
 
     if previous_end := amendment.was:
+        later_amendments = lease.amendments.filter(state=State.APPLIED, order__gt=amendment.order)
         next_amendment = later_amendments.exclude(ends_on=None).order_by("order").first()
         if next_amendment:
-            # A later amendment also set the end date and stays in force; it inherits the date to fall back to.
+            # For example, this amendment moved the end from 2030 to 2032, and the next one from 2032 to 2035. The
+            # lease still ends in 2035, but revoking the next one as well must now restore 2030.
             next_amendment.was = previous_end
             next_amendment.save()
             changed_amendments = [next_amendment]
-        elif lease.agreed_until:
-            # The lease has since been terminated early. Its end can only move earlier here, so no overlap can arise.
-            lease.agreed_until = previous_end
-            lease.ends_on = min(lease.ends_on, previous_end)
-        elif not find_overlapping_lease(lease, previous_end):
-            lease.ends_on = previous_end
+        else:
+            _restore_end_date(lease, previous_end)
 
     _rebuild_rent_adjustments(lease)
     facts: dict[str, Any] = {

@@ -126,28 +126,32 @@ def _describe_lease_overlap(asset: Asset, contract: Contract, other_contract: Co
 
 
 def compute_rent_tracking_start(contract: Contract, paid_through: date | None, today: date) -> date:
-    """Return the day from which an old contract's rent is tracked: `paid_through`, or today if that is unknown.
-
-    An instalment is due on the first day of its period, and is tracked if that is on or after the returned day. So
-    with quarterly rent, 31 March and 1 April both mean that the second quarter is the first one owed. A day in the
-    middle of a period, such as 2 April, is refused, because the unpaid rest of that period would never be tracked.
-    """
+    """Return the day from which an old contract's rent is tracked: `paid_through`, or today if that is unknown."""
     if paid_through is None:
         return today
 
+    _require_period_boundary(contract, paid_through)
+    return paid_through
+
+
+def _require_period_boundary(contract: Contract, paid_through: date) -> None:
+    """Refuse a `paid_through` in the middle of a rent period.
+
+    An instalment is due on its period's first day (`day`), and is tracked only if that is on or after `paid_through`.
+    So with quarterly rent, 31 March and 1 April both make the second quarter the first one owed. 2 April is refused,
+    because the unpaid rest of that quarter would never be tracked.
+    """
     # Start more than one period back, so that the instalment that covers `paid_through` is listed.
     since = add_months(paid_through, -contract.months - 1) if contract.months else None
     for instalment in rent.list_instalments(contract.terms, since):
-        if instalment.day >= paid_through:
-            break
-        is_mid_period = paid_through < instalment.last_day
-        if is_mid_period:
+        if instalment.day < paid_through < instalment.last_day:
             message = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
             previous_end = instalment.day - rent.DAY
             raise Refusal(
                 message % {"one": format_full_date(previous_end), "other": format_full_date(instalment.last_day)}
             )
-    return paid_through
+        if instalment.day >= paid_through:
+            return  # the remaining periods begin later still
 
 
 def update_next_rent_due_date(contract: Contract, paid: dict[date, int]) -> None:
@@ -245,29 +249,37 @@ def _has_conflicted_board_member_recused(contract: Contract) -> bool:
     )
 
 
-def _require_signing_approval(
-    locked: BooksTransaction, contract: Contract, minutes: str, minutes_on: date | None, *, has_recused: bool
-) -> date:
-    """Return the day on which a resolution or board minutes approved a contract; refuse if neither did.
+def _approve_by_board_minutes(contract: Contract, minutes: str, minutes_on: date | None, today: date) -> date:
+    """Set board minutes as a small contract's legal basis and return their date. The caller saves the contract."""
+    require(
+        is_small_contract(contract, LocalRule.get_in_force(today)),
+        _("该合同尚无生效决议，不能签订。请先提交会议表决。"),
+    )
+    if not minutes or minutes_on is None or minutes_on > today:
+        raise Refusal(_("小额合同须以理事会或业委会纪要为依据，请填写会议日期和纪要名称。"))
 
-    Minutes are noted on the contract as its legal basis.
+    contract.ground = Ground.MINUTES
+    contract.minutes = minutes
+    contract.decided_on = minutes_on
+    return minutes_on
+
+
+def _require_signing_approval(
+    locked: BooksTransaction, contract: Contract, minutes: str, minutes_on: date | None, *, minutes_show_recusal: bool
+) -> date:
+    """Return the day on which a contract was approved; refuse if it was not.
+
+    A draft is approved by a meeting's resolution, and `contract.in_force_on` is the day that resolution took effect.
+    Without one, board minutes can approve a small contract. Either way, a board member who is behind the tenant
+    (`contract.insider`) must have stood aside from the decision.
     """
-    if contract.in_force_on:
-        approved_on = contract.in_force_on
-        # For a resolution, the meeting's record counts and not what the bookkeeper states.
+    resolution_in_force_on = contract.in_force_on
+    if resolution_in_force_on:
+        approved_on = resolution_in_force_on
         has_recused = bool(contract.insider) and _has_conflicted_board_member_recused(contract)
     else:
-        require(
-            is_small_contract(contract, LocalRule.get_in_force(locked.today)),
-            _("该合同尚无生效决议，不能签订。请先提交会议表决。"),
-        )
-        if not minutes or minutes_on is None or minutes_on > locked.today:
-            raise Refusal(_("小额合同须以理事会或业委会纪要为依据，请填写会议日期和纪要名称。"))
-
-        approved_on = minutes_on
-        contract.ground = Ground.MINUTES
-        contract.minutes = minutes
-        contract.decided_on = minutes_on
+        approved_on = _approve_by_board_minutes(contract, minutes, minutes_on, locked.today)
+        has_recused = minutes_show_recusal
 
     message = _("%(name)s在本组织任职且为承租方，纪要须载明本人已回避，方可签订合同。")
     require(has_recused or not contract.insider, message % {"name": contract.insider})
@@ -302,7 +314,7 @@ def sign_contract(
         contract.starts_on = starts_on
         ContractValidator(locked.books, locked.today).validate_and_reserve(contract, list(contract.assets.all()))
 
-        approved_on = _require_signing_approval(locked, contract, minutes, minutes_on, has_recused=aside)
+        approved_on = _require_signing_approval(locked, contract, minutes, minutes_on, minutes_show_recusal=aside)
         message = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
         require(min(signed_on, starts_on) >= approved_on, message % {"day": format_full_date(approved_on)})
 

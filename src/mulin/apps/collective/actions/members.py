@@ -1,4 +1,9 @@
-"""Actions on a collective's members and their stakes (shareholdings)."""
+"""Actions on a collective's members and their stakes (shareholdings).
+
+A `Stake` row covers a date range. A change of shares or of `kind` ends the row and creates a successor, with no foreign
+key between the two. The `kind` says who holds the stake: a member (`MEMBER`), the household of a member who has died
+(`KEPT`), or the collective itself (`COLLECTIVE`). A household's money is paid to one of its members, the payee.
+"""
 
 from __future__ import annotations
 
@@ -106,7 +111,11 @@ class StakeValidator:
         return [other_stake for other_stake in namesake_stakes if _may_be_same_member(stake, other_stake)]
 
     def validate_new_stake(self, books: Books, stake: Stake) -> None:
-        """Refuse a second shareholding in this collective or another village; hamlet plus own village is allowed."""
+        """Refuse an invalid stake; otherwise set its `books` and `place_path` and remember it for later checks.
+
+        A person may hold only one stake at a time in these books, and none in another village. A stake in a hamlet's
+        collective may be held together with one in the collective of the hamlet's own village.
+        """
         require(books.has_members, NO_STAKES)
         stake.books = books
         stake.place_path = books.place_path
@@ -123,7 +132,8 @@ class StakeValidator:
             if other_stake.ends_on is None or other_stake.ends_on >= stake.starts_on
         ]
         require(not overlapping_stakes, _("%(name)s在该日期已是成员，不能重复登记。") % {"name": stake.name})
-        self.list_namesakes(books, stake.name).append(stake)  # the list is cached, so later stakes meet this one
+        # `list_namesakes` returns the cached list itself, so the next stakes are checked against this one too.
+        self.list_namesakes(books, stake.name).append(stake)
         if stake.person_id is not None:
             self._require_no_stake_in_other_village(books, stake)
             self.stakes_by_person[stake.person_id].append(stake)
@@ -162,22 +172,34 @@ def validate_stake_start(stake: Stake, old_start: date, by: Viewer) -> None:
 
 
 def _choose_household_payees(books: Books, stakes: Sequence[Stake]) -> None:
-    """Choose a payee for each new household: the marked member, else one with an account, else the first.
+    """Set the `payee` flag of new stakes, so that a household has only one payee and one bank account.
 
-    Only a household's payee keeps an account; the others must give the same one, or none.
+    A household that has a payee keeps that one. Otherwise its payee is the new member who was entered with the flag
+    set, else one with an account, else the first.
     """
-    payees = households.get_household_payees(books)
-    by_preference = sorted(stakes, key=lambda stake: (bool(stake.payee), bool(stake.account)), reverse=True)
-    for stake in by_preference:
-        if stake.household and stake.kind == Stake.Kind.MEMBER:
-            payees.setdefault(stake.household, stake)
+    payee_by_household = households.get_household_payees(books)
+    best_candidates_first = sorted(stakes, key=lambda stake: (bool(stake.payee), bool(stake.account)), reverse=True)
+    for stake in best_candidates_first:
+        can_be_payee = bool(stake.household) and stake.kind == Stake.Kind.MEMBER
+        if can_be_payee and stake.household not in payee_by_household:
+            payee_by_household[stake.household] = stake
 
-        payee = payees.get(stake.household)
-        stake.payee = payee is stake
-        if payee and not stake.payee:
-            message = _("%(household)s 户的领款人为%(name)s，每户只能登记一个账号。如需更换，请使用“变更银行账号”。")
-            require(stake.account in {"", payee.account}, message % {"household": stake.household, "name": payee.name})
-            stake.account = ""
+        payee_stake = payee_by_household.get(stake.household)
+        if payee_stake is stake:
+            stake.payee = True
+        else:
+            stake.payee = False
+            if payee_stake:
+                _clear_non_payee_account(stake, payee_stake)
+
+
+def _clear_non_payee_account(stake: Stake, payee_stake: Stake) -> None:
+    """Clear an account that repeats that of the household's payee; refuse a different account."""
+    message = _("%(household)s 户的领款人为%(name)s，每户只能登记一个账号。如需更换，请使用“变更银行账号”。")
+    require(
+        stake.account in {"", payee_stake.account}, message % {"household": stake.household, "name": payee_stake.name}
+    )
+    stake.account = ""
 
 
 def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key: str = "") -> None:
@@ -355,6 +377,7 @@ def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, n
             books.statements.filter(kind="members").exclude(posted_on=None).values_list("content", flat=True)
         )
         paid_ids = set(books.stakes.exclude(portions=None).values_list("pk", flat=True))
+        # A change ends one row and creates a successor with a new pk and the same name. Matching by name keeps both.
         changed_names = set(books.stakes.exclude(ended="").values_list("name", flat=True))
 
         kept_stakes = [

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, datetime
+from itertools import accumulate
 
 from django.utils.translation import gettext_lazy as _
 
@@ -24,28 +25,27 @@ def _spread_payment_over_instalments(
 ) -> list[rent.Instalment]:
     """Return the part of a payment that is booked on each due date, from `due` on.
 
-    The payment fills the unpaid instalments in order, so only its last part can fall short of an instalment. Such a
-    short part is accepted when the bookkeeper has named the last due date to be paid (`through`). For example, with
-    100 due each month, 200 is split into 100 + 100, but 150 is split into 100 + 50 only if `through` is given.
+    `through` is the last due date that the payment is for, if the bookkeeper named one. Without it, a payment is spread
+    only if it pays whole instalments. For example, with 100 due each month:
+
+        200                     is booked as 100 + 100
+        150 with `through`      is booked as 100 + 50
+        150 without `through`   is left as 150 on `due`, which `record_rent_payments` refuses as too much
     """
     instalments = queries.list_contract_instalments(contract, since=due)
     unpaid_instalments = list(rent.list_unpaid_instalments(instalments, queries.get_rent_paid(contract)))
-    last_due = through or date.max
-    chosen_instalments = [instalment for instalment in unpaid_instalments if instalment.day <= last_due]
-    parts = rent.allocate_to_instalments(chosen_instalments, fen)
-    max_fen = sum(instalment.fen for instalment in chosen_instalments)
     if through:
         require(through >= due, _("截止期次不能早于租金期次。"))
+        unpaid_instalments = [instalment for instalment in unpaid_instalments if instalment.day <= through]
+        max_fen = sum(instalment.fen for instalment in unpaid_instalments)
         require(fen <= max_fen, _("所选期次的未收租金合计仅 %(left)s。") % {"left": format_yuan(max_fen)})
 
-    filled_instalments = chosen_instalments[: len(parts)]
-    pays_whole_periods = fen <= max_fen and parts == filled_instalments
-    starts_at_due_date = bool(parts) and parts[0].day == due
-    if starts_at_due_date and (through or pays_whole_periods):
+    parts = rent.allocate_to_instalments(unpaid_instalments, fen)
+    starts_at_due_date = bool(parts) and parts[0].day == due  # false if nothing is owed on `due`
+    running_totals = accumulate(instalment.fen for instalment in unpaid_instalments)  # 100, 200, 300, ...
+    pays_whole_instalments = fen in running_totals
+    if starts_at_due_date and (through or pays_whole_instalments):
         return parts
-
-    # Either nothing is owed on `due`, or no `through` was given and the sum does not match whole instalments.
-    # The whole sum is put on `due`, and `record_rent_payments` refuses it if that is more than is owed there.
     return [rent.Instalment(day=due, last_day=due, fen=fen)]
 
 

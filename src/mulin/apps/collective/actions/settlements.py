@@ -62,7 +62,10 @@ def set_carried_over_arrears(
 
         require_actor_not_tenant(contract, by)
         require(contract.earns_rent and contract.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
-        require(queries.get_arrears_due_date(contract) < locked.today, _("租金已交至今天之后，不应有欠租，请核对。"))
+        # Old arrears count as due on the day before rent tracking starts, and tracking starts on the day up to which
+        # the rent was paid. If that day is still to come, the tenant has paid ahead and cannot be in arrears.
+        is_paid_ahead = queries.get_arrears_due_date(contract) >= locked.today
+        require(not is_paid_ahead, _("租金已交至今天之后，不应有欠租，请核对。"))
         require(fen != contract.arrears, _("内容与原来相同，未作修改。"))
 
         old_arrears = contract.arrears

@@ -47,7 +47,11 @@ ALL = ListTab(_("全部"))
 def serve_account_books_tab(
     request: Request, books: Books, section: str, names: Sequence[str] = (), **listing_options: Any
 ) -> HttpResponse:
-    """Serve one list tab of a group's books with the named actions; the last is the primary button."""
+    """Serve one list tab of a group's books.
+
+    `names` are the keys of the actions from `build_bookkeeping_actions` that the tab offers as buttons. The last one is
+    the primary button.
+    """
     offered_actions = {
         name: action for name, action in build_bookkeeping_actions(request, books).items() if name in names
     }
@@ -85,9 +89,10 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     contracts = gate.filter_visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
     paid_by_thread = queries.get_rent_paid_by_thread(books)
 
+    # A draft may be signed once a meeting's resolution on it has taken effect, on the day `in_force_on`.
     state_conditions = {
-        "draft": Q(state="draft", in_force_on=None),
-        "allowed": Q(state="draft", in_force_on__isnull=False),
+        "draft": Q(state="draft", in_force_on=None),  # awaits a resolution
+        "allowed": Q(state="draft", in_force_on__isnull=False),  # awaits signing
         "running": Q(state="signed", ends_on__gte=today),
         "ended": Q(state="signed", ends_on__lt=today),
         "dropped": Q(state="dropped"),
@@ -113,7 +118,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         request,
         books,
         section="contracts",
-        names=("earlier", "draft"),
+        names=("earlier", "draft"),  # buttons to enter a contract that is already signed, and to draft a new one
         rows=contracts,
         columns=[
             Column(
@@ -190,7 +195,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
         request,
         books,
         section="assets",
-        names=("asset",),
+        names=("asset",),  # the button to register an asset
         rows=assets.order_by("pk"),
         columns=[
             Column(
@@ -266,7 +271,7 @@ def list_transactions(request: Request, number: str) -> HttpResponse:
         request,
         books,
         section="money",
-        names=("counter", "money"),
+        names=("counter", "money"),  # buttons to reverse a line, and to record income or spending
         rows=lines.select_related("thread", "receipt").order_by("-day", "-pk"),
         columns=[
             Column(_("摘要"), _build_money_line_cell),
@@ -305,7 +310,7 @@ def list_statements(request: Request, number: str) -> HttpResponse:
         request,
         books,
         section="statements",
-        names=("months", "account"),
+        names=("months", "account"),  # buttons to set the posting interval, and to create an account statement
         rows=statements.order_by("-pk"),
         columns=[
             Column(
@@ -340,7 +345,7 @@ def list_payouts(request: Request, number: str) -> HttpResponse:
         request,
         books,
         section="payouts",
-        names=("plan",),
+        names=("plan",),  # the button to draft a payout plan
         rows=gate.filter_visible(books.payouts.select_related("thread"), request.viewer, "list").order_by("-pk"),
         columns=[
             Column(

@@ -46,17 +46,23 @@ def build_payout_actions(
 ) -> dict[str, Action]:
     """Return the bookkeeper's actions on a payout; `payments` holds each household's payment, made or not.
 
-    `payable`, `paid` and `unpaid` are sums in fen: what is due to the members in all, what they have received, and
-    what is owed to households that a payment left out or whose money came back. So `unpaid` is 0 before the first
-    payment, and it is 0 again once everybody is paid and the state is PAID.
+    `payout.payable` is the total due to the members. `payout.unpaid` counts only what is owed to households that a
+    payment left out or whose money came back. For example, with a `payable` of 1000:
+
+        not yet approved          state DRAFT,   paid 0,    unpaid 0
+        approved, nothing paid    state DECIDED, paid 0,    unpaid 0
+        one household left out    state DECIDED, paid 700,  unpaid 300
+        every household paid      state PAID,    paid 1000, unpaid 0
     """
+    is_draft = payout.state == Payout.State.DRAFT
+    awaits_payment = payout.state == Payout.State.DECIDED
     has_unpaid_households = payout.unpaid > 0
     has_payment_begun = payout.state == Payout.State.PAID or has_unpaid_households
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
     made_payments = []
     if payout.paid:
-        # A household's payment consists of its members' portions. These are marked as unpaid together, so the first
-        # one stands for all.
+        # A household's payment consists of its members' portions. Their boolean `unpaid` fields are set together, so
+        # the first one stands for all.
         made_payments = [payment for payment in payments if not payment.portions[0].unpaid]
 
     return {
@@ -66,7 +72,7 @@ def build_payout_actions(
             _("登记补发") if has_unpaid_households else _("登记发放"),
             forms.PayoutPaymentForm,
             partial(payouts.record_payout_payment, payout=payout),
-            offered=payout.state == Payout.State.DECIDED,
+            offered=awaits_payment,
             note=_("将记账 %(sum)s 并公开，个人金额不公开。如有未发放的户，请使用“登记部分发放”。")
             % {"sum": board_text.format_yuan(payout.payable - payout.paid)},
             icon="check",
@@ -76,7 +82,7 @@ def build_payout_actions(
             _("登记部分发放"),
             partial(member_forms.PartlyPaidForm, payments=outstanding_payments),
             partial(payouts.record_payout_payment, payout=payout),
-            offered=len(outstanding_payments) > 1,
+            offered=len(outstanding_payments) > 1,  # at least one household to pay and one to leave out
             note=_("仅将已发放的总额记账。未发放的户保留在待办中，姓名不公开。"),
             icon="check",
         ),
@@ -89,12 +95,13 @@ def build_payout_actions(
             note=_("将记为收入并公开，不显示具体户名。相关各户恢复为待发放。"),
             icon="undo-2",
         ),
+        # This reverses the recorded payments or, for a draft, drops the plan.
         "withdraw": components.build_form_action(
             request,
             _("冲销发放") if has_payment_begun else _("作废"),
             forms.PublicReasonForm,
             partial(payouts.withdraw_payout, payout=payout),
-            offered=has_payment_begun or payout.state == Payout.State.DRAFT,
+            offered=has_payment_begun or is_draft,
             note=_("原因公开，方案恢复为待发放。") if has_payment_begun else _("原因公开，作废后不能恢复。"),
             icon="undo-2",
         ),
