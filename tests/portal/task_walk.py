@@ -35,9 +35,15 @@ from tests.world import NOON
 class Step:
     """One form that the assignee sends.
 
-    Each of `marks` is a pattern for a link to follow; the last may instead match a form's address or one of its fields
-    (`name=value`). Without marks it is the page's first form. `fields` replace what `fill_in` enters. A name stands
-    for a row's field too (`name-<row>`), and a function is given the field and the task.
+    `marks` are regular expressions that lead to the form. All but the last match the address of a link to follow. The
+    last picks a form by its address or by one of its fields, written as `name=value`. If no form matches, it is a link
+    too, and the first form behind it is sent. Without marks, the page's first form is sent.
+
+    `fields` replace what `fill_in` enters. A name also finds the field of a table's row, such as `name-<row>`. If a
+    value is a function, it is called with the field and the task.
+
+    For example, `Step("/judge/", "solved=", solved="yes")` follows a link with /judge/ in its address, finds the form
+    that has a field `solved`, and sends it with "yes".
     """
 
     def __init__(self, *marks: str, **fields: object) -> None:
@@ -48,9 +54,13 @@ class Step:
 class Case:
     """How a task of one type comes about, and the steps that end it.
 
-    `scenario` is `package:name` of a test, or empty for the bare street. It stops when the task appears, but not
-    earlier than just `before` the action of that name; `then` continues from there. The assignee looks `days` later.
-    `ends_by` says what ends the task if no page does.
+    `scenario` is `package:name` of a test, or empty for the bare street. It is stopped just before one of its actions:
+    the first at which the task exists or, with `before`, the first such action of that name.
+
+    `then` is a function that brings the task about after the scenario. With it the scenario does not wait for the
+    task, and stops at its first action, or at the first that `before` names.
+
+    The assignee looks `days` later. `ends_by` says what ends the task if no page does.
     """
 
     def __init__(
@@ -97,9 +107,11 @@ class TaskScene(Scene):
             RoleGrant.objects.create(login=login, role=role, place=place, starts_on=NOON.date())
 
     def do(self, action: Action, /, *args: Any, by: Viewer, **kwargs: Any) -> Any:  # type: ignore[override]
+        """Call an action for the scenario, or stop the scenario; it calls this method for each of its steps."""
         if self.is_playing and self._is_at_cue(action):
             raise _CueReachedError
 
+        # Scenarios pass these two for `Scene.do`, which checks permissions with them. The action does not take them.
         kwargs.pop("allowed", None)
         kwargs.pop("succeeded", None)
         parameters = inspect.signature(action).parameters
@@ -111,9 +123,12 @@ class TaskScene(Scene):
         return action(*args, by=by, **kwargs)
 
     def _is_at_cue(self, action: Action) -> bool:
+        """Return whether the scenario is to stop before this action."""
         if self.case.before and action.__name__ != self.case.before:
             return False
-        return bool(self.case.then or self.find_task())
+        if self.case.then:  # it will bring the task about, so there is none to wait for
+            return True
+        return bool(self.find_task())
 
     def play(self) -> None:
         """Play the case up to the moment at which the assignee looks."""
@@ -189,24 +204,33 @@ class Assignee:
 
     def _find_form(self, marks: Sequence[str], page: Page) -> tuple[Page, Form]:
         """Follow the marks from the given page or, if it lacks the first one, from the task's own page."""
-        if marks:
-            offers_first_mark = list_post_forms(page, marks[0]) or list_links(page, marks[0])
-            if not offers_first_mark:
-                page = self.open_page(self.task.url)
+        if not marks:
+            return page, self._get_first_form(page)
 
-        for position, mark in enumerate(marks, start=1):
-            forms = list_post_forms(page, mark)
-            is_last_mark = position == len(marks)
-            if forms and is_last_mark:
-                return page, forms[0]
+        offers_first_mark = list_post_forms(page, marks[0]) or list_links(page, marks[0])
+        if not offers_first_mark:
+            page = self.open_page(self.task.url)
 
-            links = list_links(page, mark)
-            assert links, f"{page.path} does not offer {mark} to {self.viewer.name}"
-            page = self.open_page(links[0])
+        *link_marks, last_mark = marks
+        for mark in link_marks:
+            page = self._follow_link(page, mark)
 
+        marked_forms = list_post_forms(page, last_mark)
+        if marked_forms:
+            return page, marked_forms[0]
+
+        page = self._follow_link(page, last_mark)
+        return page, self._get_first_form(page)
+
+    def _follow_link(self, page: Page, mark: str) -> Page:
+        links = list_links(page, mark)
+        assert links, f"{page.path} does not offer {mark} to {self.viewer.name}"
+        return self.open_page(links[0])
+
+    def _get_first_form(self, page: Page) -> Form:
         forms = list_post_forms(page)
         assert forms, f"{page.path} has no form for {self.viewer.name}"
-        return page, forms[0]
+        return forms[0]
 
 
 def list_links(page: Page, mark: str) -> list[str]:

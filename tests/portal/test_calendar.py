@@ -1,4 +1,8 @@
-"""日历: meetings, last days of surveys and days off, on a page and in everybody's own calendar."""
+"""The calendar (日历): meetings, last days of surveys and days off, on a page and in everybody's own calendar.
+
+The `story` fixture has held two meetings in 桂花新村社区 (BG/GH/), in the room 二楼会议室. `story.talk` and
+`story.council` are their numbers. The council is titled 桂花新村的车怎么停, and began at `story.start`.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +37,7 @@ def parse_events(text: str) -> dict[str, str]:
     return {re.search(r"UID:(.+?)@", event)[1]: event for event in events}  # type: ignore[index]
 
 
-def test_calendars_follow_what_is_called_and_what_is_cancelled(story: Story) -> None:
+def test_calendars_list_only_meetings_that_have_a_time_and_belong_to_the_place(story: Story) -> None:
     unscheduled_meeting = create_meeting(kind="talk", title="还没定", place=story.place, by=SYSTEM, now=timezone.now())
     browser = signed_in("gh-colleague", "secretary", story.place)
 

@@ -1,4 +1,8 @@
-"""What is published follows the records: the calendar feed and the posters."""
+"""What is published follows the records: the calendar feed and the posters.
+
+Creating a `Class` announces an activity of any `kind`, with one date unless `dates` asks for more. With `parent`, the
+activity is a part of that festival. People sign up for an "outing", but not for a "stall".
+"""
 
 from __future__ import annotations
 
@@ -79,7 +83,8 @@ def test_a_postponed_election_gets_a_new_revision(world: World) -> None:
     assert after["sequence"] > before["sequence"]
 
 
-def test_the_feed_holds_every_date_of_a_practice_and_the_parts_that_need_one(world: World) -> None:
+def test_the_feed_holds_every_date_of_a_practice_and_the_festivals_parts_with_a_sign_up(world: World) -> None:
+    """A part without a sign-up that lies within its festival's hours is covered by the festival's own event."""
     Class(world.gh, kind="practice", dates=9, words=ActivityDescription("合唱"))
     festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
     Class(world.gh, kind="stall", parent=festival.row, words=ActivityDescription("磨刀"))

@@ -1,4 +1,12 @@
-"""Visits, calls and helpers write one contact record, from which the last visit and the alarm follow."""
+"""Visits, calls and helpers write one contact record, from which the last visit and the alarm follow.
+
+The residents of `street` were born in 1950 and have a door each in building 3. 高立群 lives at 101 and 贺敏 at 102, and
+nobody lives at 501. The worker is 王芳, and the secretary 桂明月.
+
+Failing to reach somebody raises an alarm, an urgent task, only if nobody else might notice that something happened.
+That holds for one who is marked as living alone. For the very old it holds if no younger adult lives at the same door,
+or if both the telephone and the door went unanswered.
+"""
 
 from __future__ import annotations
 
@@ -127,7 +135,7 @@ def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: Ne
 
 
 def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both_fail(street: NewStreet) -> None:
-    add_resident(street, "祁望山", number="101", birth_year=1943, phone="13900007001")
+    add_resident(street, "祁望山", number="101", birth_year=1943, phone="13900007001")  # with the younger 高立群
     record_call(street, "祁望山", "未接通")
     assert list_urgent_tasks(street) == []
 
@@ -140,10 +148,12 @@ def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both
 
 
 def test_a_call_pressed_by_mistake_is_taken_back_with_its_alarm(street: NewStreet) -> None:
+    # He is alone at this door, so one unanswered call is enough for the alarm.
     add_resident(street, "祁望山", number="501", birth_year=1943, phone="13900007001")
     record = record_call(street, "祁望山", "未接通")
     assert list_urgent_tasks(street) == [("祁望山", "未联系上")]
 
+    # The call's line in his record leads to a page whose form deletes the call.
     record.follow("电话联系").submit()
     assert list_urgent_tasks(street) == []
     assert not ContactRecord.objects.exists()
@@ -157,12 +167,15 @@ def test_a_search_goes_up_to_the_secretary_and_may_end_in_a_death(street: NewStr
 
     page = street.open(f"/desk/care/follow-ups/{follow_up.uuid}/", "worker")
     assert re.search("未联系上.*上门走访 · 王芳", page.text)
+    # The main button opens the form for the result of the search. Finding nobody keeps the task urgent the first time,
+    # and passes it to the secretary the second time.
     page = page.follow_main_button().submit(result="missing")
     page = page.follow_main_button().submit(result="missing")
     assert "请立即电话告知桂明月" in page.text
     assert list_urgent_tasks(street) == [("钱美芳", "查找未果，已上报")]
 
-    page.follow_main_button().submit(result="died").submit()
+    date_of_death_form = page.follow_main_button().submit(result="died")
+    date_of_death_form.submit()
     assert get_person("钱美芳").died
     assert list_urgent_tasks(street) == []
 
@@ -171,7 +184,8 @@ def test_a_search_goes_on_when_the_death_that_ended_it_is_undone(street: NewStre
     mark_as_alone("钱美芳")
     note_visit(street, "钱美芳", result="missed")
     page = street.open(f"/desk/care/follow-ups/{FollowUp.objects.get().uuid}/", "worker")
-    page.follow_main_button().submit(result="died").submit()
+    date_of_death_form = page.follow_main_button().submit(result="died")
+    date_of_death_form.submit()
 
     undo_departure(person=get_person("钱美芳"), by=SYSTEM, now=timezone.now())
 

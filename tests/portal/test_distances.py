@@ -1,4 +1,14 @@
-"""The four distances: recounted independently, stored unchanged, hidden for small groups, and hard to manipulate."""
+"""The four distances: recounted independently, stored unchanged, hidden for small groups, and hard to manipulate.
+
+The "distances" are monthly indicators of how close the communities are to their residents, in four fields: voice, care,
+culture and contact. Most are a share of good cases among all, stored for the sub-district (BG/) and each community.
+
+A figure is hidden if it rests on fewer than ten cases, or if fewer than ten people live in the place. If a total would
+give a hidden figure away by subtraction, the place with the next fewest cases is hidden too.
+
+The world has the communities BG/GH/ (桂花新村社区) and BG/YX/ (银杏里社区), and two households. `NOON` is on
+2 March 2026, and `later` counts from it.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +66,7 @@ APRIL = date(2026, 4, 1)
 def world(db: None, time_machine) -> World:
     time_machine.move_to(start_of_day(APRIL) + timedelta(hours=9))
     new_world = build_world()
-    Street(new_world).record_voice()
+    Street(new_world).record_voice()  # a report that nobody handles
     return new_world
 
 
@@ -80,7 +90,11 @@ def fetch_page(key: str = "", place: str = "") -> str:
 
 @pytest.fixture
 def probe(world: World):
-    """A function that defines the only indicator, "probe", from `{place: (good cases, all cases)}`."""
+    """A function that defines the only indicator, "probe", from `{place: (good cases, all cases)}`.
+
+    Its keywords are those of `IndicatorDefinition`. Pages show a figure as "每百有 50。" and its cases as "10/20。".
+    The fixture also adds twenty residents to each of the two communities.
+    """
     for path in ("BG/GH/", "BG/YX/"):
         add_residents(path, 20)
 
@@ -197,13 +211,18 @@ def open_yearly_survey(world: World, total: int = 300):
 
 
 def answer_yearly_survey(world: World) -> None:
-    """Eighty answer and fifty say yes; a worker writes down the first forty within an hour. Nobody closes it."""
-    create_households(25)
+    """Eighty answer and fifty say yes; a worker writes down the first forty within an hour. Nobody closes it.
+
+    The survey asks for a sample of 300, so it invites every household: the fifty added here, and all earlier ones.
+    """
+    create_households(25)  # in each of the two communities
     survey = open_yearly_survey(world)
     for turn, code in enumerate(list_invitation_codes(survey)[:80]):
         says_yes = turn % 8 < 5
+        # Questions 1 to 4 are answered with yes (1) or no (2).
         choice = 1 if says_yes else 2
         choices = {f"q{question}": [choice] for question in range(1, 5)}
+        # Question 5 asks how long one has lived here: under five years (1), or longer (2).
         choices["q5"] = [2] if turn % 3 == 2 else [1]
         if turn < 40:
             source = {"door": "phone", "by": world.clerk, "proxy": True, "now": later(days=2, minutes=turn)}
@@ -256,13 +275,14 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
             Client().get(f"/distances/{path}")
     assert Client().get("/distances/helped/rows/").status_code == 404
 
-    # The sheet for the wall.
+    # The sheet for the wall. There are 16 reports: the fixture's, and 15 from `add_voices`. One was answered on the
+    # spot and never became a matter, and the fixture's is still waiting. Each of these two is 6 in 100.
     wall_pdf = Client().get("/distances.pdf").content
     wall = "".join(extract_pdf_text(wall_pdf).split())
     for words in (f"{total}件中有{good}件", "有6条当场答复", "有6条已超过一天", "共1页"):
         assert words in wall
 
-    # Wherever the figure is quoted, its caveat goes with it.
+    # Wherever the figure is quoted, its caveat goes with it: the 6 in 100 reports that never became a matter.
     quotable_figure = figures.find_quotable_figure("distance-answered")
     assert quotable_figure.ask("BG/", MARCH, APRIL) == round(100 * good / total)
 
@@ -277,11 +297,14 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     figure_page = Client().get(reverse("figure", args=[quoted.figure]), query).text
     assert f"{caveat}：6<" in figure_page
 
-    card = SimpleNamespace(home="", place_path="BG/", card=SimpleNamespace(figures=[quoted.figure]))
-    statistics = list_statistics_with_caveats(card, APRIL)
+    # A working method's page quotes the figures that its card names. This stands in for a method of the sub-district.
+    method_card = SimpleNamespace(figures=[quoted.figure])
+    working_method = SimpleNamespace(home="", place_path="BG/", card=method_card)
+    statistics = list_statistics_with_caveats(working_method, APRIL)
     assert (caveat, "6") in [(str(statistic.title), statistic.value) for statistic in statistics]
 
-    # A figure from the survey says who was not reached and how the answers came.
+    # A figure from the survey says who was not reached and how the answers came. It invited 112 households: the
+    # world's 2, the 60 neighbours' and 50 more. 80 answered, so 32 did not, which is 29 in 100.
     respect_page = fetch_page("respect")
     assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in respect_page
     assert "每 100 户有 29 户未访问到" in respect_page
@@ -317,22 +340,23 @@ def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
 
 
 def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
-    probe(
-        {"BG/GH/": (20, 40)},
-        shape=Aggregation.ASKED,
-        about=lambda span: ("", MARCH, MARCH) if span.first == MARCH else None,
-    )
+    def find_survey_in(span):
+        """Return the number, first day and last day of the survey in these months; the only one was in March 2026."""
+        return ("", MARCH, MARCH) if span.first == MARCH else None
+
+    # An ASKED indicator comes from a survey, and is stored only for the month in which one ended.
+    probe({"BG/GH/": (20, 40)}, shape=Aggregation.ASKED, about=find_survey_in)
     store_month()
     time_machine.move_to(start_of_day(date(2028, 2, 2)))
     store_month(date(2028, 1, 1))
     html = fetch_page("probe")
 
     assert "近一年未调查" in html
-    assert html.count(">未调查<") == 2
+    assert html.count(">未调查<") == 2  # the rows of 2027 and 2028
 
 
 def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World) -> None:
-    create_households(10)
+    create_households(10)  # in each community, so with the world's two there are 22
     office = signed_in("office-1", "office", world.street)
     survey = yearly.prepare_yearly_survey(by=world.clerk, now=NOON)
     acting = {"number": survey.thread.number, "by": world.clerk}
@@ -359,6 +383,8 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
     assert_refused("不能修改", editing.move_question_up, question="q3", **acting)
     assert_refused("只能修改日期", editing.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **acting)
     assert_refused("请先抽样", lifecycle.open_survey, now=NOON, **acting)
+    # The sample must have 300 households, or all if there are fewer. `fixed=False` shares it out among the parts of the
+    # sub-district in proportion to their households.
     assert_refused(
         "至少为 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **acting
     )
@@ -403,6 +429,7 @@ def test_small_groups_are_hidden_and_cannot_be_derived_by_subtraction(world: Wor
     third = add_community(world, "SL")
     village = add_community(world, "ZW", "village")
     hamlet = add_community(world, "CP", "village")
+    # An old compound of SL. Its community is read from its path, so any parent will do.
     Place.objects.create(kind="compound", code="A", path="BG/SL/A/", parent_id=world.gh.pk, estate="old")
     probe(
         {"BG/GH/": (20, 40), "BG/YX/": (3, 30), f"{third}A/": (9, 45), third: (1, 5), village: (4, 9), hamlet: (6, 12)}
@@ -412,6 +439,7 @@ def test_small_groups_are_hidden_and_cannot_be_derived_by_subtraction(world: Wor
         place for place in ("BG/", "BG/GH/", "BG/YX/", third, village, hamlet) if "每百有" in fetch_page(place=place)
     ]
 
+    # The village has only 9 cases. The hamlet has 12, but the villages' total less the hamlet would reveal the village.
     assert shown_places == ["BG/", "BG/GH/", "BG/YX/", third]
     assert "10 / 21" in fetch_page("probe"), "the villages together"
     assert "9 / 45" not in fetch_page("probe"), "the community less its old compound would be five"
@@ -419,24 +447,27 @@ def test_small_groups_are_hidden_and_cannot_be_derived_by_subtraction(world: Wor
 
 def test_community_of_nine_residents_is_hidden_however_many_doors_it_has(world: World, probe) -> None:
     resident_ids = list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))
-    Person.objects.filter(pk__in=resident_ids[:11]).delete()
+    Person.objects.filter(pk__in=resident_ids[:11]).delete()  # 9 of its 20 residents are left
     third = add_community(world, "SL")
     probe({"BG/GH/": (20, 40), "BG/YX/": (3, 30), third: (9, 50)})
     store_month()
 
     assert "每百有" not in fetch_page(place="BG/YX/")
-    assert "每百有" not in fetch_page(place="BG/GH/")  # or the street less the others would give it away
+    # The street less the others would give YX away. So GH is hidden too, as its 40 cases are fewer than SL's 50.
+    assert "每百有" not in fetch_page(place="BG/GH/")
     assert "每百有" in fetch_page(place="BG/SL/")
 
 
 def test_places_are_ordered_by_the_map_and_only_significant_differences_are_marked(world: World, probe) -> None:
     Place.objects.filter(pk=world.yx.pk).update(lat_e7=2, lon_e7=0)
     Place.objects.filter(pk=world.gh.pk).update(lat_e7=1, lon_e7=0)
+    # With `chance`, each figure gets a confidence interval, which is compared with that of the whole sub-district.
     probe({"BG/GH/": (99, 100), "BG/YX/": (7, 10), add_community(world, "SL"): (160, 200)}, chance=True)
     store_month()
     html = fetch_page("probe")
 
-    assert html.index("银杏里社区") < html.index("桂花新村社区")
+    assert html.index("银杏里社区") < html.index("桂花新村社区")  # from north to south
+    # The sub-district has 266 of 310, or 86%. GH's 99% is clearly above it; the intervals of YX and SL overlap its own.
     assert html.count("明显较高") == 1
     assert html.count("明显较低") == 0
 
@@ -487,17 +518,18 @@ def test_forgetting_borrowers_causes_no_correction(world: World) -> None:
 
 
 def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(world: World, probe, time_machine) -> None:
+    # A SUMMED indicator adds up the months of the last year. Version 2 starts in mid-April, and so holds from May.
     probe({"BG/GH/": (10, 20)}, shape=Aggregation.SUMMED)
     probe({"BG/GH/": (30, 30)}, shape=Aggregation.SUMMED, version=2, starts_on=date(2026, 4, 15))
     store_month()
     time_machine.move_to(start_of_day(date(2026, 5, 2)))
     store_month(APRIL)
 
-    assert "20/40。" in fetch_page()
+    assert "20/40。" in fetch_page()  # March and April, each 10/20 under version 1
 
     time_machine.move_to(start_of_day(date(2026, 6, 2)))
     store_month(date(2026, 5, 1))
-    assert "30/30。" in fetch_page()
+    assert "30/30。" in fetch_page()  # May alone
     assert "以下采用第 1 版统计方法" in fetch_page("probe")
 
 
@@ -531,6 +563,8 @@ def test_last_year_is_compared_unless_the_place_was_split_and_the_paper_tells_it
     assert "两期数据不可比" in fetch_page(place="BG/YX/")
     assert "去年无可比数据" in fetch_page(place="BG/XQ/")
 
+    # The newspaper tells a year's figures in the period in which its December was stored. The run on 1 April 2027
+    # caught up on the months that were missing, December 2026 among them.
     def count_stories_in(month: int) -> int:
         period = news.NewsPeriod("BG/", start_of_day(date(2027, month, 1)), start_of_day(date(2027, month + 1, 1)))
         return sum(story.key == "distances:2026" for story in news.collect_stories(period))

@@ -1,4 +1,19 @@
-"""For every type of task, its assignee can open it and end it through the pages."""
+"""For every type of task, its assignee can open it and end it through the pages.
+
+`CASES` has a `Case` for each type of task, which says how such a task comes about and which forms end it:
+
+- The first argument names a scenario, which is played until the task appears. "apps.care:who_may_pair_and_part" is
+  `test_who_may_pair_and_part` in `tests/apps/care/test_action_permissions.py`. With "", nothing is played.
+- `before` names an action of the scenario, and lets it stop only just before that action.
+- `then` is a function that is called afterwards to bring the task about, and `days` pass before the assignee looks.
+- Each `Step` is a form that the assignee sends, starting from the task's page. `ends_by` takes the place of the steps
+  if no page ends the task.
+
+A bare `Step()` sends the page's first form, with plausible answers to its required fields. A step's strings are regular
+expressions that lead to another form: each matches the address of a link to follow, and the last may instead match a
+form's address or one of its fields as `name=value`. So "so=yes" picks the form whose field `so` has the value "yes",
+and "back=" one that has a field `back`. A step's keywords are typed into the fields of those names.
+"""
 
 from __future__ import annotations
 
@@ -286,8 +301,11 @@ def count_tasks(kind: str, viewer: Viewer) -> int:
     return len(list_open_tasks(viewer, now=timezone.now(), only=kind))
 
 
+# The tasks that `CASES` brings about for these two types are nobody's own affair, so other cases stand in for them.
 OWN_AFFAIRS = {
+    # An article that praises `li`.
     "press.review": Case("apps.press:praise", Step(), before="decline_praise_article", then=situations.submit_praise),
+    # A request by `wang` to erase her record. Staff may answer their own requests of the other kinds.
     "people.request": Case(
         "core.people:who_may_handle_consents_and_data_requests", Step(), before="grant_erasure_request"
     ),
@@ -310,6 +328,11 @@ OWN_AFFAIRS = {
     ],
 )
 def test_staff_get_no_task_about_their_own_affairs(kind: str, party: str, play: Play) -> None:
+    """`party` is the resident whom the task concerns in its scenario: `world.wang` or `world.li`.
+
+    A member of staff may also be a resident, and `Viewer.person` says which. The same assignee is tried as an unrelated
+    resident and as the party.
+    """
     scene = play(kind, OWN_AFFAIRS.get(kind, CASES[kind]))
     colleague = Assignee(scene).viewer
     outsider = replace(colleague, person=str(scene.person("赵春兰").uuid))
@@ -320,7 +343,8 @@ def test_staff_get_no_task_about_their_own_affairs(kind: str, party: str, play: 
 
 
 def test_a_settlement_is_no_task_of_whoever_drew_it_up(play: Play) -> None:
-    scene = play("hours.clearing", CASES["hours.clearing"])
+    scene = play("hours.clearing", CASES["hours.clearing"])  # in this scenario, `scene.clerk` draws up the settlement
+    # The same permissions under another identity; any other login's `ref` would do.
     other_clerk = replace(scene.clerk, ref=scene.steward.ref)
 
     assert count_tasks("hours.clearing", other_clerk) == 1
