@@ -3,6 +3,7 @@
 A `lease` is the dict of `board.serialize_lease`, with amounts in fen. `price` is its yearly rent for a square metre,
 `usual` the median price of the comparable contracts nearby, and `others` their number. `counts_from` is the day from
 which rent is tracked, or "". `insider` names the officer of the collective who is behind the tenant, or is "".
+`ground` is the contract's legal basis, such as a meeting's resolution.
 A board's `came` and `went` are its income and spending, as pairs of kind and amount.
 """
 
@@ -193,10 +194,14 @@ def _list_lease_warnings(lease: BoardData) -> Iterator[str]:
 def build_lease_description(lease: BoardData) -> LeaseDescription:
     """Turn a lease's data for the public notice board into display text."""
     tenant = lease["tenant"]
-    if lease["found"]:
-        tenant = _("%(tenant)s（%(found)s）") % {**lease, "found": FOUND[lease["found"]]}
+    selection_method = lease["found"]  # how the tenant was found, such as by public tender; "" if not recorded
+    if selection_method:
+        tenant = _("%(tenant)s（%(found)s）") % {**lease, "found": FOUND[selection_method]}
 
-    if lease["ground"] == Ground.HOUSEHOLDS:
+    # Farmland contracted to member households is only listed for the record, and no rent is tracked for it. The
+    # rent details and the warnings about leases do not apply, so its only warning is that the contract was voided.
+    is_household_farmland = lease["ground"] == Ground.HOUSEHOLDS
+    if is_household_farmland:
         rent_terms = ""
         price = ""
         payment_status = ""

@@ -50,9 +50,13 @@ def _format_chinese_amount(fen: int) -> str:
 
 
 def _format_lease_motion(contract: Contract) -> str:
+    """Return the motion to lease an asset: the tenant, the term, the first year's rent and how it is paid and rises."""
+    # `months` is the number of months between payments. Its label reads, for example, "paid quarterly".
     with translation.override("zh-hans"):
         payment_interval = str(contract.get_months_display())
 
+    # Every `rise_years` years, the rent may rise by a fixed amount (`rise_fen`) or by a percentage (`rise`). The
+    # percentage is stored in hundredths, so 550 is 5.5%.
     if contract.rise_fen:
         rise = _format_chinese_amount(contract.rise_fen)
     elif contract.rise:
@@ -69,7 +73,8 @@ def _format_lease_motion(contract: Contract) -> str:
 def _format_payout_motion(payout: Payout) -> str:
     funds = (("公积金", payout.reserve), ("公益金", payout.welfare))
     funds_clause = "".join(f"先提{name}{_format_chinese_amount(fen)}，" for name, fen in funds if fen)
-    source = "土地补偿费" if payout.source else "收益"
+    is_land_compensation = bool(payout.source)  # the only other source, `Source.GAIN`, is stored as ""
+    source = "土地补偿费" if is_land_compensation else "收益"
     total = _format_chinese_amount(payout.fen)
     shared_amount = _format_chinese_amount(payout.shared_fen)
     return f"同意“{payout.title}”：{source}{total}，{funds_clause}按表决当天的份额分配{shared_amount}"

@@ -43,7 +43,12 @@ def get_arrears_due_date(contract: Contract) -> date:
 
 
 def list_contract_instalments(contract: Contract, since: date | None = None) -> Iterator[rent.Instalment]:
-    """Return a contract's tracked rent instalments from a day on, with old arrears and less remissions."""
+    """Return a contract's rent instalments that are due on or after `since`, or all of them if it is None.
+
+    Rent is tracked only from `contract.counts_from`. What the tenant still owed from before that day is
+    `contract.arrears`, which becomes an extra first instalment. `terms.adjustments` are the changes of rent that
+    amendments have made: each is either a new yearly rent or a waiver of an amount.
+    """
     if not contract.earns_rent:
         return iter(())
 
@@ -52,7 +57,8 @@ def list_contract_instalments(contract: Contract, since: date | None = None) -> 
     if not (contract.arrears or terms.adjustments):
         return rent.list_instalments(terms, since or contract.counts_from)
 
-    # A remission carries over into later instalments, so start from the beginning and skip ahead afterwards.
+    # What is left of a waiver carries over: waiving 1,500 of two instalments of 1,000 leaves 0 and 500. The waivers
+    # are therefore applied from the first instalment on, and the instalments before `since` are skipped afterwards.
     arrears = [rent.Instalment(day=arrears_day, last_day=arrears_day, fen=contract.arrears)] if contract.arrears else []
     instalments = chain(arrears, rent.list_instalments(terms, contract.counts_from))
     first_day = since or date.min

@@ -1,4 +1,8 @@
-"""Tasks of a collective's bookkeeper."""
+"""Tasks of a collective's bookkeeper.
+
+Transactions, statements and books each have a log thread, whose `holder_ref` is the uuid of the owning group. Two
+rows with the same `thread__holder_ref` therefore belong to the same collective.
+"""
 
 from __future__ import annotations
 
@@ -44,22 +48,30 @@ def _build_local_threshold_subquery(name: str) -> Coalesce:
     return Coalesce(Subquery(started_rules.values(name)[:1]), default_threshold, output_field=BigIntegerField())
 
 
-def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
-    """Return the large transactions that no publicly posted statement covers.
+def _build_days_and_number_key() -> Concat:
+    """Return an SQL expression for the key of a large transaction's task, such as "10:<number of the books>".
 
-    Each becomes a task to post it within `LocalRule.large_days`, as that rule stood on the transaction's date. A task
-    type's `due` function receives only a date and cannot read the row, so the number of days is put into the task's
-    key, in front of the books' reference number: "10:<number>" allows ten days. `_set_task_posting_deadline` then
-    splits the key again.
+    The 10 is the number of days allowed for posting the transaction, `LocalRule.large_days`. It can differ from row to
+    row, and the key is used to carry it to `_set_task_posting_deadline`, which receives the task but not its row.
     """
-    # Transactions, statements and books each have a log thread, whose `holder_ref` is the uuid of the owning group.
-    same_group = {"thread__holder_ref": OuterRef("thread__holder_ref")}
-    day = OuterRef("day")
-    # `upto` is the key of the last transaction that a statement includes.
-    covering_statements = Statement.objects.filter(
-        first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same_group
-    )
+    days_allowed = Cast(_build_local_threshold_subquery("large_days"), TextField())
+    books = Books.objects.filter(thread__holder_ref=OuterRef("thread__holder_ref"))
+    books_number = Subquery(books.values("thread__number")[:1])
+    return Concat(days_allowed, Value(":"), books_number, output_field=TextField())
 
+
+def _build_posted_statements_subquery() -> QuerySet[Statement]:
+    """Return a subquery for the publicly posted statements that include the outer query's transaction."""
+    return Statement.objects.filter(
+        first__lte=OuterRef("day"),
+        last__gte=OuterRef("day"),
+        upto__gte=OuterRef("pk"),  # `upto` is the key of the last transaction that a statement includes
+        thread__holder_ref=OuterRef("thread__holder_ref"),
+    ).filter(posted_on__isnull=False)
+
+
+def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
+    """Return the large transactions that no publicly posted statement includes."""
     lines = Money.objects.filter(
         viewer.build_scope_filter(KEEPER_PERMISSION, "thread__place_path"), thread__kind__in=queries.THREADS
     )
@@ -67,15 +79,8 @@ def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> Quer
     # balance gets a task.
     lines = lines.filter(fen__gte=_build_local_threshold_subquery("large_fen"), countered_by=None).exclude(kind=OPENING)
 
-    books_number = Subquery(Books.objects.filter(**same_group).values("thread__number")[:1])
-    days_and_number = Concat(
-        Cast(_build_local_threshold_subquery("large_days"), TextField()),
-        Value(":"),
-        books_number,
-        output_field=TextField(),
-    )
-    unpublished_lines = lines.exclude(Exists(covering_statements.filter(posted_on__isnull=False)))
-    return unpublished_lines.alias(days_and_number=days_and_number)
+    unpublished_lines = lines.exclude(Exists(_build_posted_statements_subquery()))
+    return unpublished_lines.alias(days_and_number=_build_days_and_number_key())
 
 
 def _set_task_posting_deadline(task: tasks.Task, _today: date) -> tasks.Task:

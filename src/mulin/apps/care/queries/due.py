@@ -25,20 +25,27 @@ def filter_pairs_responsible_for_visit(rows: QuerySet[Pair], today: date) -> Que
     """Return the active pairs that are responsible for a household's next visit.
 
     While a regular helper is away, a stand-in has a pair of their own with the household. That pair lasts from
-    `first_on` to `last_on`, and its `covers` points to the regular pair, which has neither date. The regular pair is
-    responsible again once the stand-in's pair is no longer active; the scheduler ends that pair after `last_on`.
-    While a household's visits are paused, no pair is responsible.
+    `first_on` to `last_on`, and its `covers` points to the regular pair, which has neither date. Each pair has its own
+    `next_due`. For example, with a stand-in from 10 to 20 May:
+
+    - Before 10 May, the regular pair is returned only if its visit is due before 10 May. The stand-in's pair is
+      returned too, but its first visit is due on 10 May at the earliest.
+    - From 10 May, the regular pair is left out until the scheduler ends the stand-in's pair, after 20 May.
+    - Once the stand-in's next visit is due after 20 May, that pair is left out as well. The regular pair takes over
+      that due date when the stand-in's pair ends.
+
+    While a household's visits are paused, no pair is returned for it.
     """
     stand_in_pairs = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
-    # A stand-in takes over before `first_on` if the regular pair has no visit due before that day. For example, with
-    # `first_on` on 10 May and the regular pair's visit due on 12 May, the stand-in is already responsible on 8 May.
-    has_taken_over = Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))
-    covered_ids = stand_in_pairs.filter(has_taken_over).values("covers")
+    has_started = Q(first_on__lte=today)
+    starts_by_next_regular_visit = Q(first_on__lte=F("covers__next_due"))
+    relieved_pair_ids = stand_in_pairs.filter(has_started | starts_by_next_regular_visit).values("covers")
 
     rows = rows.exclude(person__in=select_paused_assessments().values("person"))
     is_regular_pair = Q(last_on=None)
     is_due_by_stand_ins_last_day = Q(next_due__lte=F("last_on"))
-    return rows.filter(is_regular_pair | is_due_by_stand_ins_last_day, ~Q(pk__in=covered_ids), state=Pair.State.ACTIVE)
+    is_relieved = Q(pk__in=relieved_pair_ids)
+    return rows.filter(is_regular_pair | is_due_by_stand_ins_last_day, ~is_relieved, state=Pair.State.ACTIVE)
 
 
 def filter_overdue_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:

@@ -170,6 +170,7 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
     home_by_person = {assessment.person_id: str(assessment.uuid) for assessment in assessments}
     present_helpers = _load_present_helpers(home_by_person)
 
+    # The engine takes bans as (helper, household), whereas `walk_by_edge` below is keyed by (household, helper).
     bans = frozenset(
         (helper_uuid, home_by_person[person_id]) for helper_uuid, person_id in list_barred_pairings(home_by_person)
     )
@@ -257,16 +258,11 @@ def _compute_mean_walking_time(helper_by_home: dict[str, str], walk_by_edge: dic
     return sum(walks) // max(1, len(walks))
 
 
-def _clamp_extra_walking_seconds(seconds: int, problem: pairing.Problem) -> int:
-    """Return `seconds`, the extra cost of the next best helper, or `DISPLACES_OTHERS` if it is too high to be a walk.
-
-    A full helper can take a household only by giving up another. The engine adds the penalty for that to `seconds`,
-    so a figure above what any one pair can cost is taken to mean that the helper is full.
-    """
-    # `load_cost` holds the rising surcharges for a helper's first household, second household and so on.
+def _costs_more_than_any_pair(seconds: int, problem: pairing.Problem) -> bool:
+    # A pair costs its entry in `problem.cost` plus a surcharge for the helper's load. `load_cost` holds these rising
+    # surcharges for a helper's first household, second household and so on.
     highest_load_cost = problem.load_cost[-1]
-    highest_ordinary_cost = int(problem.cost.max()) + highest_load_cost
-    return DISPLACES_OTHERS if seconds > highest_ordinary_cost else seconds
+    return seconds > int(problem.cost.max()) + highest_load_cost
 
 
 class _ComparedPairings(NamedTuple):
@@ -294,7 +290,10 @@ def _build_proposed_pair(
     if explanation.others:
         next_best = explanation.others[0]
         next_best_helper = next_best.helper
-        extra_seconds = _clamp_extra_walking_seconds(next_best.more, problem)
+        # A full helper can take this household only by giving up another, and the engine adds a penalty for that to
+        # the extra cost, `more`. A figure that is too high for any pair is therefore taken to mean a full helper.
+        is_helper_full = _costs_more_than_any_pair(next_best.more, problem)
+        extra_seconds = DISPLACES_OTHERS if is_helper_full else next_best.more
 
     return ProposedPair(
         home=home,
@@ -319,6 +318,74 @@ def _list_recruiting_places(
     )
 
 
+def _map_refused_homes_to_reasons(pairing_input: PairingInput) -> dict[str, str]:
+    """Return the households that the engine left out before planning, each with a code such as "not_assessed"."""
+    return {refusal.household: refusal.code for refusal in pairing_input.candidates.refused if refusal.household}
+
+
+def _count_refused_helpers(pairing_input: PairingInput) -> dict[str, int]:
+    """Count the helpers that the engine left out before planning, by reason, such as {"untrained": 2}."""
+    return dict(Counter(refusal.code for refusal in pairing_input.candidates.refused if refusal.helper))
+
+
+def _build_compared_pairings(
+    pairing_input: PairingInput, problem: pairing.Problem, plan: pairing.Plan, leaving_uuid: str
+) -> _ComparedPairings:
+    present_helpers = pairing_input.present_helper_by_home
+
+    # A refused household is not in the plan. It keeps its present helper, unless that helper is leaving.
+    refused_homes = _map_refused_homes_to_reasons(pairing_input)
+    kept_helpers = {
+        home: helper for home, helper in present_helpers.items() if home in refused_homes and helper != leaving_uuid
+    }
+    planned_helpers = {
+        problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges
+    }
+    return _ComparedPairings(
+        proposed={**planned_helpers, **kept_helpers},
+        present=present_helpers,
+        nearest_first={**pair_households_with_nearest_helper(problem, pairing_input.walk_seconds), **kept_helpers},
+    )
+
+
+def _list_pairs_and_unpaired_households(
+    pairing_input: PairingInput,
+    problem: pairing.Problem,
+    plan: pairing.Plan,
+    proposed_helpers: dict[str, str],
+    report_progress: ProgressCallback,
+) -> tuple[list[ProposedPair], list[UnpairedHousehold]]:
+    """Return the planned pairs and the households left without a helper, each with the highest risk first.
+
+    A refused household that keeps its present helper is in neither list.
+    """
+    risks = pairing_input.risks
+    refusal_by_home = _map_refused_homes_to_reasons(pairing_input)
+
+    pairs = []
+    unpaired_households = []
+    homes_by_risk = sorted(risks, key=lambda home: -risks[home])
+    for done_count, home in enumerate(homes_by_risk):
+        risk = risks[home]
+        report_progress(done_count, len(risks))
+        if home in refusal_by_home:
+            if home not in proposed_helpers:
+                unpaired_households.append(UnpairedHousehold(home, risk, refusal_by_home[home]))
+            continue
+
+        # The explanation lists at most one next best helper in `others`, and its `reason` says why a household got
+        # no helper.
+        explanation = pairing.explain(problem, plan, home, most=1)
+        if home in proposed_helpers:
+            pairs.append(_build_proposed_pair(pairing_input, problem, home, proposed_helpers[home], explanation))
+        else:
+            # How many helpers each rule excluded for this household, such as {"too_far": 3}.
+            obstacle_counts = dict(pairing_input.candidates.counts.get(home, {}))
+            unpaired_households.append(UnpairedHousehold(home, risk, explanation.reason, obstacle_counts))
+
+    return pairs, unpaired_households
+
+
 def _build_pairing_proposal(
     pairing_input: PairingInput,
     problem: pairing.Problem,
@@ -327,62 +394,32 @@ def _build_pairing_proposal(
     report_progress: ProgressCallback,
 ) -> PairingProposal:
     """Build the stored proposal from the engine's `plan`. `leaving_uuid` is "" unless a helper is leaving."""
-    risks = pairing_input.risks
-    present_helpers = pairing_input.present_helper_by_home
-
-    # A refusal names either one household or one helper that the engine left out altogether, with a code such as
-    # "not_assessed" for a household or "untrained" for a helper.
-    refusals = pairing_input.candidates.refused
-    refusal_by_home = {refusal.household: refusal.code for refusal in refusals if refusal.household}
-    refused_helper_counts = Counter(refusal.code for refusal in refusals if refusal.helper)
-
-    # A refused household is not in the plan. It keeps its present helper, unless that helper is leaving.
-    kept_helpers = {
-        home: helper for home, helper in present_helpers.items() if home in refusal_by_home and helper != leaving_uuid
-    }
-    planned_helpers = {
-        problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges
-    }
-    pairings = _ComparedPairings(
-        proposed={**planned_helpers, **kept_helpers},
-        present=present_helpers,
-        nearest_first={**pair_households_with_nearest_helper(problem, pairing_input.walk_seconds), **kept_helpers},
+    pairings = _build_compared_pairings(pairing_input, problem, plan, leaving_uuid)
+    lines, unpaired_households = _list_pairs_and_unpaired_households(
+        pairing_input, problem, plan, pairings.proposed, report_progress
     )
 
-    lines = []
-    unpaired_households = []
-    homes_by_risk = sorted(risks, key=lambda home: -risks[home])
-    for done_count, home in enumerate(homes_by_risk):
-        risk = risks[home]
-        report_progress(done_count, len(risks))
-        if home in refusal_by_home:
-            if home not in kept_helpers:
-                unpaired_households.append(UnpairedHousehold(home, risk, refusal_by_home[home]))
-            continue
-
-        explanation = pairing.explain(problem, plan, home, most=1)
-        if home in planned_helpers:
-            lines.append(_build_proposed_pair(pairing_input, problem, home, planned_helpers[home], explanation))
-        else:
-            obstacle_counts = dict(pairing_input.candidates.counts.get(home, {}))
-            unpaired_households.append(UnpairedHousehold(home, risk, explanation.reason, obstacle_counts))
-
+    # `verify` checks the plan independently of the solver. Either it proves that no plan is cheaper (`optimal`), or
+    # `gap` is the most by which another plan could be cheaper.
     proof = pairing.verify(problem, plan)
     recruiting_places: tuple[tuple[str, int], ...] = ()
     if proof.optimal and problem.households:
         recruiting_places = _list_recruiting_places(pairing_input, problem, plan)
 
+    # A chain is a series of changes in which each household takes the helper that the next one gives up.
+    chains = group_helper_changes_into_chains(pairings.present, pairings.proposed)
+
     return PairingProposal(
         lines=tuple(lines),
         alone=tuple(unpaired_households),
-        cover=_count_cover_by_risk(risks, pairings),
+        cover=_count_cover_by_risk(pairing_input.risks, pairings),
         walks=tuple(
             _compute_mean_walking_time(helper_by_home, pairing_input.walk_seconds) for helper_by_home in pairings
         ),
-        chains=tuple(tuple(chain) for chain in group_helper_changes_into_chains(pairings.present, pairings.proposed)),
+        chains=tuple(tuple(chain) for chain in chains),
         proven=proof.optimal,
         gap=proof.gap,
-        refused=dict(refused_helper_counts),
+        refused=_count_refused_helpers(pairing_input),
         wanted=recruiting_places,
         guessed=bool(pairing_input.unmapped_ids),
     )

@@ -76,8 +76,14 @@ def get_need_codes(pair: Pair) -> str:
 
 
 def list_pairs_awaiting_helper(viewer: Viewer) -> list[tuple[Pair, list[str | Promise]]]:
-    """Return the proposed pairs that the viewer must answer as helper, with their needs; show no name or address."""
-    pairs = list(gate.filter_visible(Pair.objects.filter(helper_yes_at=None), viewer, "asked").order_by("pk"))
+    """Return the proposed pairs that the viewer has yet to accept as helper, each with the resident's needs.
+
+    The helper is shown the needs, but must not be shown the resident's name or address yet. The needs come from
+    the resident's current assessment, and a pair whose resident has none is left out.
+    """
+    unaccepted_pairs = Pair.objects.filter(helper_yes_at=None)
+    # For the purpose "asked", the access policy keeps only the proposed pairs in which the viewer is the helper.
+    pairs = list(gate.filter_visible(unaccepted_pairs, viewer, "asked").order_by("pk"))
     assessments = load_current_assessments(pair.person_id for pair in pairs)
     return [
         (pair, list_code_labels(assessments[pair.person_id].needs, NEEDS))

@@ -5,6 +5,10 @@ Its `lines` are the proposed pairs, and `alone` holds the households left withou
 buildings where one more helper would save the most walking, as (place path, seconds saved). `guessed` means that
 a building is not on the map, so walking times are only estimates.
 
+`chains` groups the changes of helper. A change is (home, old helper, new helper), with "" for no helper. In a chain,
+each household takes the helper that the next one gives up. For example, [(A, Wang, Li), (B, Li, Zhang)] means that
+household A changes from Wang to Li, and Li's household B changes to Zhang.
+
 The page compares three pairings: the proposed one, the present one, and "nearest first". The last is what pairing
 by hand would give: each household, highest risk first, gets the nearest helper who still has room.
 """
@@ -88,6 +92,7 @@ class _MeanWalks(NamedTuple):
 
 
 def _list_cover_by_risk(proposal: PairingProposal) -> list[_RiskCover]:
+    # Rows are stored with exactly the columns of `_RiskCover`. The slice only guards against a longer row.
     return [_RiskCover(*row[: len(_RiskCover._fields)]) for row in proposal.cover]
 
 
@@ -202,7 +207,10 @@ def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int
 def _name_replacing_chains(
     proposal: PairingProposal, assessments: dict[str, Assessment], helpers: dict[str, Helper]
 ) -> list[list[tuple[str, str, str]]]:
-    """Return the chains of changes in which a helper is replaced, as names of resident, old helper and new helper."""
+    """Return the chains with each change as the names of resident, old helper and new helper.
+
+    A chain in which no household had a helper before replaces nobody, and is left out.
+    """
 
     def name_change(home: str, old_helper: str, new_helper: str) -> tuple[str, str, str]:
         return (
