@@ -99,52 +99,72 @@ def load_pairing_proposal(run: Run) -> PairingProposal:
 
 
 def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ()) -> list[Pair]:
-    """Create the proposed pairs of a pairing run, except for excluded households; both sides are then asked."""
+    """Create the proposed pairs of a pairing run; both sides are then asked.
+
+    `without` holds the `home` of each line that the worker has excluded.
+    """
     gate.require_permission(by, CARE_PERMISSION, run)
     with care_transaction(run.place_path, by=by, now=now) as entries:
         locked_run = _close_pairing_run(run, Run.State.ADOPTED, by, now)
-        chosen_lines = [
-            line for line in load_pairing_proposal(locked_run).lines if not line.stays and line.home not in without
-        ]
-        assessments = Assessment.objects.filter(
-            uuid__in=[line.home for line in chosen_lines], ended_at=None, person__left_on=None
-        )
-        available_helpers = Helper.objects.filter(
-            uuid__in=[line.helper for line in chosen_lines], left_at=None, person__left_on=None
-        )
-        person_ids = {str(uuid): person_id for uuid, person_id in assessments.values_list("uuid", "person")}
-        helper_ids = {str(uuid): helper_id for uuid, helper_id in available_helpers.values_list("uuid", "pk")}
+        new_pairs = Pair.objects.bulk_create(_build_proposed_pairs(locked_run, excluded_homes=without, now=now))
+        entries.add_entry("pairs_adopted", run=str(locked_run.uuid), asked=suppress_small_count(len(new_pairs)))
 
-        # Things may have changed since the proposal was computed. A line is dropped if either side has left, if
-        # the two people have been barred from pairing, or if they have an open pair by now.
-        barred_pairings = list_barred_pairings(person_ids.values())
-        open_pairs = list(
-            Pair.objects.filter(state__in=OPEN, person__in=person_ids.values())
-            .select_related("helper")
-            .order_by("state", "pk")
-        )
-        barred_pairings |= {(str(pair.helper.uuid), pair.person_id) for pair in open_pairs}
-        current_lines = [line for line in chosen_lines if line.home in person_ids and line.helper in helper_ids]
-        allowed_lines = [line for line in current_lines if (line.helper, person_ids[line.home]) not in barred_pairings]
+    return new_pairs
 
-        # A new pair replaces the resident's regular pair. If the resident has both an active and a proposed one,
-        # it replaces the proposed one: "proposed" sorts after "active", and the last entry for a key wins.
-        pairs_to_replace = {pair.person_id: pair for pair in open_pairs if pair.last_on is None}
-        new_pairs = Pair.objects.bulk_create(
+
+def _build_proposed_pairs(run: Run, *, excluded_homes: Collection[str], now: datetime) -> list[Pair]:
+    """Return an unsaved pair for each line of a run that proposes a new helper and is still possible.
+
+    Things may have changed since the proposal was computed. A line is dropped if either side has left, if the two
+    people have been barred from pairing, or if they have an open (proposed or active) pair by now.
+    """
+    lines = [line for line in load_pairing_proposal(run).lines if not line.stays and line.home not in excluded_homes]
+    assessments = Assessment.objects.filter(uuid__in=[line.home for line in lines], ended_at=None, person__left_on=None)
+    helpers = Helper.objects.filter(uuid__in=[line.helper for line in lines], left_at=None, person__left_on=None)
+    person_id_by_home = {str(uuid): person_id for uuid, person_id in assessments.values_list("uuid", "person")}
+    helper_id_by_uuid = {str(uuid): helper_id for uuid, helper_id in helpers.values_list("uuid", "pk")}
+
+    # A pairing is a tuple of the helper's uuid and the resident's person id.
+    person_ids = person_id_by_home.values()
+    barred_pairings = list_barred_pairings(person_ids)
+    open_pairs = list(
+        Pair.objects.filter(state__in=OPEN, person__in=person_ids).select_related("helper").order_by("pk")
+    )
+    open_pairings = {(str(pair.helper.uuid), pair.person_id) for pair in open_pairs}
+    regular_pair_by_person = _pick_regular_pair_per_person(open_pairs)
+
+    new_pairs = []
+    for line in lines:
+        has_either_side_left = line.home not in person_id_by_home or line.helper not in helper_id_by_uuid
+        if has_either_side_left:
+            continue
+
+        person_id = person_id_by_home[line.home]
+        pairing = (line.helper, person_id)
+        if pairing in barred_pairings or pairing in open_pairings:
+            continue
+
+        new_pairs.append(
             Pair(
-                helper_id=helper_ids[line.helper],
-                person_id=person_ids[line.home],
-                run=locked_run,
-                replaces=pairs_to_replace.get(person_ids[line.home]),
+                helper_id=helper_id_by_uuid[line.helper],
+                person_id=person_id,
+                run=run,
+                replaces=regular_pair_by_person.get(person_id),
                 walk=line.walk,
                 walk_guessed=line.guessed,
                 made_at=now,
             )
-            for line in allowed_lines
         )
-        entries.add_entry("pairs_adopted", run=str(locked_run.uuid), asked=suppress_small_count(len(new_pairs)))
 
     return new_pairs
+
+
+def _pick_regular_pair_per_person(open_pairs: list[Pair]) -> dict[int, Pair]:
+    """Return each resident's regular pair by person id; a proposed pair takes precedence over an active one."""
+    regular_pairs = [pair for pair in open_pairs if pair.last_on is None]
+    active_by_person = {pair.person_id: pair for pair in regular_pairs if pair.state == Pair.State.ACTIVE}
+    proposed_by_person = {pair.person_id: pair for pair in regular_pairs if pair.state == Pair.State.PROPOSED}
+    return active_by_person | proposed_by_person
 
 
 def discard_pairing_run(*, run: Run, by: Viewer, now: datetime) -> None:
@@ -286,30 +306,48 @@ def begin_agreed_pairs(*, now: datetime) -> int:
 def _choose_pairs_to_begin(
     ready_pairs: dict[int, Pair], capacity_by_helper: dict[int, int]
 ) -> tuple[list[Pair], dict[int, str]]:
-    """Return the agreed pairs that fit their helpers' capacity, and the reason for each pair that ends in turn."""
-    person_ids = [ready_pair.person_id for ready_pair in ready_pairs.values()]
-    related_pairs = Pair.objects.filter(Q(helper__in=capacity_by_helper) | Q(person__in=person_ids), state__in=OPEN)
-    open_pairs = list(related_pairs.only("state", "helper", "person", "last_on").order_by("pk"))
-    active_ids_by_helper: dict[int, set[int]] = defaultdict(set)
-    for pair in open_pairs:
-        if pair.state == Pair.State.ACTIVE:
-            active_ids_by_helper[pair.helper_id].add(pair.pk)
+    """Return the pairs that begin now, and `{old pair's pk: reason}` for the pairs that they end.
 
-    replaced_by_new_pair = _compute_pairs_to_be_replaced(list(ready_pairs.values()), open_pairs, active_ids_by_helper)
-    candidates = [
-        ReadyPair(pair_id, ready_pair.helper_id, frozenset(replaced_by_new_pair[pair_id]))
-        for pair_id, ready_pair in ready_pairs.items()
-    ]
-    fitting_candidates = list_pairs_within_capacity(candidates, active_ids_by_helper, capacity_by_helper)
-    fitting_ids = [candidate.pair for candidate in fitting_candidates]
+    `ready_pairs` are the pairs that both sides have agreed to, by pk.
+    """
+    endings_by_pair_id = _find_fitting_pairs_with_endings(list(ready_pairs.values()), capacity_by_helper)
 
     end_reason_by_pair_id: dict[int, str] = {}
-    for pair_id in fitting_ids:
-        end_reason_by_pair_id |= replaced_by_new_pair[pair_id]
+    for endings in endings_by_pair_id.values():
+        end_reason_by_pair_id |= endings
 
     # A pair that fits may itself be replaced by another that fits, and then never begins.
-    begun_pairs = [ready_pairs[pair_id] for pair_id in fitting_ids if pair_id not in end_reason_by_pair_id]
+    begun_pairs = [ready_pairs[pair_id] for pair_id in endings_by_pair_id if pair_id not in end_reason_by_pair_id]
     return begun_pairs, end_reason_by_pair_id
+
+
+def _find_fitting_pairs_with_endings(
+    ready_pairs: list[Pair], capacity_by_helper: dict[int, int]
+) -> dict[int, dict[int, str]]:
+    """Return `{new pair's pk: {old pair's pk: reason}}` for those ready pairs that fit their helpers' capacity.
+
+    A new pair may end old ones, which makes room with their helpers. The endings are therefore worked out first.
+    """
+    person_ids = [pair.person_id for pair in ready_pairs]
+    related_pairs = Pair.objects.filter(Q(helper__in=capacity_by_helper) | Q(person__in=person_ids), state__in=OPEN)
+    open_pairs = list(related_pairs.only("state", "helper", "person", "last_on").order_by("pk"))
+    active_ids_by_helper = _group_active_pair_ids_by_helper(open_pairs)
+    endings_by_pair_id = _compute_pairs_to_be_replaced(ready_pairs, open_pairs, active_ids_by_helper)
+
+    candidates = [
+        ReadyPair(pair=pair.pk, helper=pair.helper_id, replaced_pair_ids=frozenset(endings_by_pair_id[pair.pk]))
+        for pair in ready_pairs
+    ]
+    fitting_candidates = list_pairs_within_capacity(candidates, active_ids_by_helper, capacity_by_helper)
+    return {candidate.pair: endings_by_pair_id[candidate.pair] for candidate in fitting_candidates}
+
+
+def _group_active_pair_ids_by_helper(pairs: list[Pair]) -> dict[int, set[int]]:
+    active_ids_by_helper: dict[int, set[int]] = defaultdict(set)
+    for pair in pairs:
+        if pair.state == Pair.State.ACTIVE:
+            active_ids_by_helper[pair.helper_id].add(pair.pk)
+    return active_ids_by_helper
 
 
 def _activate_pairs(pairs: list[Pair], interval_by_person: Mapping[int, int], now: datetime) -> None:

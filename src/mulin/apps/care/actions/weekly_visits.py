@@ -110,6 +110,7 @@ def plan_weekly_visits(*, agreed: Sequence[AgreedVisit], by: Viewer, now: dateti
             )
             for visit in visits_to_plan
         )
+        # `rung` means that the worker has just agreed these visits by telephone, so nobody is called about them again.
         notices.notify_visits_planned(new_visits, by, now, rung=True)
 
     return new_visits

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from datetime import timedelta
+from datetime import date, timedelta
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -166,42 +166,73 @@ def _list_care_history(person: Person, pairs: list[Pair]) -> Iterator[TimelineIt
             )
 
 
+def _find_current_helper(person: Person) -> Helper | None:
+    """Return a person's `Helper` row, or None if the person has never been a helper or has retired."""
+    helper: Helper | None = getattr(person, "helper", None)
+    has_retired = helper is not None and helper.left_at is not None
+    return None if has_retired else helper
+
+
+def _build_care_record_context(
+    viewer: Viewer, person: Person, assessment: Assessment | None, helper: Helper | None, today: date
+) -> dict[str, Any]:
+    """Log that the viewer reads a person's care record, and return the record's template context."""
+    log_care_access([person], viewer)
+    involves_person = Q(person=person) | Q(helper__person=person)
+    pairs = gate.filter_visible(Pair.objects.filter(involves_person), viewer, "list").select_related(
+        "person", "helper__person"
+    )
+    bans = gate.filter_visible(Ban.objects.filter(involves_person), viewer, "read")
+    history = _list_care_history(person, list(pairs.order_by("-pk")))
+    return {
+        "person": person,
+        "today": today,
+        "stands": assessment,  # the assessment that currently stands, if any
+        "needs": list_code_labels(assessment.needs, NEEDS) if assessment else [],
+        "tips": list_code_labels(assessment.tips, TIPS) if assessment else [],
+        "slots": list_code_labels(assessment.slots, SLOTS) if assessment else [],
+        "helper": helper,
+        "skills": list_code_labels(helper.skills, NEEDS) if helper else [],
+        # A `parted` pair was ended or declined by one side. It stays listed because the two are not paired again
+        # until a worker allows it on the pair's page.
+        "pairs": pairs.filter(Q(state__in=OPEN) | Q(parted=True)).order_by("pk"),
+        # Every item has a date; the fallback is for the type, in which `at` is optional.
+        "history": sorted(history, key=lambda item: item.at or today, reverse=True),
+        "contacts": list_nearest_contacts(person.place_path),
+        "bans": bans.select_related("person", "helper__person", "reason"),
+    }
+
+
+def _build_care_record_actions(
+    request: Request, person: Person, assessment: Assessment | None, helper: Helper | None
+) -> dict[str, Action]:
+    actions = build_care_recipient_actions(request, person, assessment) | _build_helper_actions(request, person, helper)
+
+    # "pair" enters a pair that exists already. The keyword says which side of it this person is: `person` is the side
+    # that is helped, and `helper` the side that helps. Both take a `Person`.
+    if person.left_on is None and assessment:
+        actions["pair"] = build_existing_pair_action(request, person=person)
+    elif person.left_on is None and helper:
+        actions["pair"] = build_existing_pair_action(request, helper=person)
+    return actions
+
+
+def _serve_care_action(request: Request, record: Record, action: Action) -> HttpResponse:
+    # The rounds app lists residents who may need a helper, and links to "assess" with its own path in `?back=`.
+    # A saved action redirects to `record.url`, so the worker returns to that list.
+    back_url = request.GET.get("back", "")
+    if back_url.startswith("/desk/") and back_url.isprintable():
+        record = replace(record, url=back_url)
+    return serve_action(request, record, action)
+
+
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     """Show a resident's care record, as recipient and as helper; `action` serves one action at its own URL."""
     viewer, person = _get_viewer_and_resident(request, uuid)
     today = to_local_date(timezone.now())
     assessment = Assessment.objects.filter(person=person, ended_at=None).first()
-    # A helper who retires keeps the `Helper` row, with `left_at` set. The page treats such a person as no helper.
-    helper_record: Helper | None = getattr(person, "helper", None)
-    has_retired = helper_record is not None and helper_record.left_at is not None
-    helper = None if has_retired else helper_record
-
-    def build_context() -> dict[str, Any]:
-        log_care_access([person], viewer)
-        involves_person = Q(person=person) | Q(helper__person=person)
-        pairs = gate.filter_visible(Pair.objects.filter(involves_person), viewer, "list").select_related(
-            "person", "helper__person"
-        )
-        bans = gate.filter_visible(Ban.objects.filter(involves_person), viewer, "read")
-        history = _list_care_history(person, list(pairs.order_by("-pk")))
-        return {
-            "person": person,
-            "today": today,
-            "stands": assessment,
-            "needs": list_code_labels(assessment.needs, NEEDS) if assessment else [],
-            "tips": list_code_labels(assessment.tips, TIPS) if assessment else [],
-            "slots": list_code_labels(assessment.slots, SLOTS) if assessment else [],
-            "helper": helper,
-            "skills": list_code_labels(helper.skills, NEEDS) if helper else [],
-            # A `parted` pair was ended or declined by one side. It stays listed because the two are not paired again
-            # until a worker allows it on the pair's page.
-            "pairs": pairs.filter(Q(state__in=OPEN) | Q(parted=True)).order_by("pk"),
-            # Every item has a date; the fallback is for the type, in which `at` is optional.
-            "history": sorted(history, key=lambda item: item.at or today, reverse=True),
-            "contacts": list_nearest_contacts(person.place_path),
-            "bans": bans.select_related("person", "helper__person", "reason"),
-        }
+    helper = _find_current_helper(person)
 
     record = Record(
         title=person.name,
@@ -209,25 +240,15 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
         parent=build_care_overview_link(),
         template="care/person.html",
         facts="care/person_facts.html",
-        context=build_context,
+        context=lambda: _build_care_record_context(viewer, person, assessment, helper, today),
     )
-    actions = build_care_recipient_actions(request, person, assessment) | _build_helper_actions(request, person, helper)
-    if person.left_on is None and assessment:
-        actions["pair"] = build_existing_pair_action(request, person=person)
-    elif person.left_on is None and helper:
-        actions["pair"] = build_existing_pair_action(request, helper=person)
+    actions = _build_care_record_actions(request, person, assessment, helper)
 
-    # For a helper who has retired already, "leave" is still served, and `retire_helper` refuses it with a message.
-    was_never_helper = helper_record is None
-    if action == "leave" and was_never_helper:
+    # A retired helper keeps the `Helper` row, so "leave" is still served; `retire_helper` refuses it with a message.
+    if action == "leave" and not hasattr(person, "helper"):
         raise Http404
     if action:
-        # The rounds app lists residents who may need a helper, and links to "assess" with its own path in `?back=`.
-        # A saved action redirects to `record.url`, so the worker returns to that list.
-        back_url = request.GET.get("back", "")
-        if back_url.startswith("/desk/") and back_url.isprintable():
-            record = replace(record, url=back_url)
-        return serve_action(request, record, actions[action])
+        return _serve_care_action(request, record, actions[action])
 
     if assessment and assessment.paused_until:
         next_step = "resume"

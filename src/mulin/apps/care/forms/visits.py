@@ -13,6 +13,8 @@ from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, split_codes
 from mulin.core.forms.fields import DayField, MomentField
 
 Result = FollowUp.Result
+_ESCALATED_SEARCH_KIND = FollowUp.Kind.MISSING
+_KEEP_SEARCHING_RESULT = Result.MISSING
 
 
 MINUTES = [(30, _("半小时")), (60, _("一小时")), (90, _("一个半小时")), (120, _("两小时"))]
@@ -57,13 +59,13 @@ class FollowUpResultForm(forms.Form):
             results = [Result.SPOKE, Result.WENT, Result.FAMILY, Result.RESCUE, Result.ARRANGED]
 
         # URGENT are the searches and the other kinds in which the resident may be in danger. They can also have one of
-        # the CONSEQUENTIAL results: MISSING (not found, keep searching), ESCALATED (not found, report it to the next
-        # level up), HOSPITAL or DIED.
+        # the CONSEQUENTIAL results: "keep searching", "escalate" (report it one level up), "hospital" or "died".
         if kind in URGENT:
             results += CONSEQUENTIAL
-            is_already_escalated = kind == FollowUp.Kind.MISSING
-            if is_already_escalated:  # another failed search must be escalated too
-                results.remove(Result.MISSING)
+            # Escalating closes a follow-up and opens a new one of `_ESCALATED_SEARCH_KIND`. If that search fails as
+            # well, it must be escalated again.
+            if kind == _ESCALATED_SEARCH_KIND:
+                results.remove(_KEEP_SEARCHING_RESULT)
 
         self.fields["result"].choices = [(result.value, result.label) for result in results]  # type: ignore[attr-defined]
 

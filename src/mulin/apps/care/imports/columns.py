@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.imports.quantities import QuantityField, build_count_measure
 from mulin.core.imports.roll.columns import PERSON_FIELDS, RESIDENT_STATUSES, VILLAGE_GROUP
 from mulin.core.imports.steps.state_words import GONE, MISSING, PRESENT
-from mulin.core.imports.steps.states import StatusVocabulary
+from mulin.core.imports.steps.states import EndedStatus, StatusVocabulary
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.import_field import ImportField
 
@@ -62,12 +62,14 @@ def _build_care_import_status_words(label: str | Promise, harmless: str) -> Stat
     ended; `label` is the text of that last answer. `harmless` is a pattern of the statuses that mean that the person
     still takes part, such as 在岗 (on duty). Like those of PRESENT, such as 在住 (living here), they raise no question.
     """
-    gone_status = replace(GONE, label=label)  # the person has died or moved away
-    # On the command line, an unanswered question takes `default` for a word in a status column, and `default_elsewhere`
-    # for a word in another column. Both are empty here, so the user has to answer. The MISSING words, such as 失联 (out
-    # of contact), are grouped here for that treatment; they do not end anybody unless the user says so.
-    stopped_status = replace(gone_status, words=f"{_STOPPED_WORDS}|{MISSING}", default="", default_elsewhere="")
-    return replace(RESIDENT_STATUSES, harmless=f"{PRESENT}|{harmless}", endings=(gone_status, stopped_status))
+    # The first ending has the words for a death or a move, as in the import of residents.
+    died_or_moved = replace(GONE, label=label)
+
+    # The second has the words for having stopped, and the MISSING words, such as 失联 (out of contact). It is separate
+    # because of the command-line import: that has a default answer for a death or a move, but none for these words.
+    stopped_or_missing = EndedStatus(code=GONE.code, words=f"{_STOPPED_WORDS}|{MISSING}", label=label)
+
+    return replace(RESIDENT_STATUSES, harmless=f"{PRESENT}|{harmless}", endings=(died_or_moved, stopped_or_missing))
 
 
 HELPER_STATUSES = _build_care_import_status_words(

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from abc import ABC, abstractmethod
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from datetime import date, datetime
 from types import MappingProxyType
 from typing import Any, NamedTuple
@@ -100,9 +100,11 @@ class ChoiceParser:
 class _CareImport(ABC):
     """The base of both care importers, which finds the resident of each row.
 
-    A cell that cannot be parsed adds to the row's `faults` and gives a fallback, so that the other cells are
-    still checked. A row's outcome is "new", "changed" or "same". `validate_import_rows` reports the faults of a row
-    that has any and ignores its outcome, which may therefore be "".
+    `row.parse_field(name, fallback, function, *args)` returns `function(*args)`. If the function refuses, it adds the
+    message to `row.faults` and returns the fallback, so that the other cells are still checked.
+
+    A row's outcome is "new", "changed" or "same". `validate_import_rows` reports the faults of a row that has any and
+    ignores its outcome, which may therefore be "".
     """
 
     fields: tuple[ImportField, ...]
@@ -135,7 +137,9 @@ class _CareImport(ABC):
 
     def _validate_and_queue_ending(self, row: ImportRow) -> str:
         """Validate a row whose status says that the person has stopped helping or needing help."""
-        for code in row.faults.keys() - {field.code for field in PEOPLE}:  # only the person's identity matters now
+        # A row arrives with the faults that were found when its cells were read, such as an empty required cell.
+        # An ending needs only the cells that identify the person (PEOPLE), so the other faults are dropped.
+        for code in row.faults.keys() - {field.code for field in PEOPLE}:
             del row.faults[code]
 
         person = self._find_row_resident(row)
@@ -144,8 +148,10 @@ class _CareImport(ABC):
             return "same"
         if Pair.objects.filter(**{self.pair_side: person}, state__in=OPEN).exists():
             raise Wrong("name", _("该居民仍在结对中，请到“结对帮扶”中办理，以便为另一方安排接替。"))
+
         # Ending a helper deletes the photo, which undoing the import could not bring back.
-        if Helper.objects.filter(person=person).exclude(photo=None).exists() and self.fields is HELPERS:
+        has_helper_photo = Helper.objects.filter(person=person).exclude(photo=None).exists()
+        if has_helper_photo and isinstance(self, HelpersImport):
             raise Wrong("name", _("该帮扶人已上传照片，退出后照片无法恢复，请到“结对帮扶”中办理。"))
 
         row.note_change(person.name, _("帮扶"), "", _("已结束"))
@@ -185,6 +191,9 @@ class _CareImport(ABC):
 
         return person
 
+    def _find_resident_or_add_fault(self, row: ImportRow) -> Person | None:
+        return row.parse_field("name", None, self._find_row_resident, row)
+
     def _queue_row(self, person: Person, parsed_input: Any) -> None:
         self._rows.append((person, parsed_input))
         self._taken.add(person.pk)
@@ -194,6 +203,12 @@ class _CareImport(ABC):
 
     def _parse_choice_cell(self, row: ImportRow, name: str) -> list[Any]:
         return row.parse_field(name, [], self._choice_parsers[name].parse_choices, row.text(name))
+
+    def _parse_date_cell(self, row: ImportRow, name: str, *, fallback: date) -> date:
+        return row.parse_field(name, fallback, parsing.parse_typed_date, row.text(name))
+
+    def _add_fault_if_refused(self, row: ImportRow, name: str, validate: Callable[[], object]) -> None:
+        row.parse_field(name, None, validate)
 
     def _list_affected_person_ids(self) -> list[int]:
         return [person.pk for person in self._ending] + [person.pk for person, _input in self._rows]
@@ -231,22 +246,21 @@ class HelpersImport(_CareImport):
         return person.pk in self._helpers
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
-        person = row.parse_field("name", None, self._find_row_resident, row)
+        person = self._find_resident_or_add_fault(row)
         kind = self._parse_single_choice(row, "kind", row.text("kind") or "volunteer", fallback="")
         capacity = self._parse_single_choice(row, "capacity", row.text("capacity") or "1", fallback=1)
         skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
         sex = ""
         if row.text("sex"):
             sex = self._parse_single_choice(row, "sex", row.text("sex"), fallback="")
-        trained_until = row.parse_field(
-            "trained_until", self._today, parsing.parse_typed_date, row.text("trained_until")
-        )
+        trained_until = self._parse_date_cell(row, "trained_until", fallback=self._today)
         if row.faults or person is None:
             return ""
 
         offer = HelperOffer(kind, trained_until, capacity, skills, dialects, slots, sex)
-        # Called only for its refusal, which becomes the fault of that cell.
-        row.parse_field("trained_until", None, assessments.validate_helper_offer, person, offer, self._today)
+        self._add_fault_if_refused(
+            row, "trained_until", lambda: assessments.validate_helper_offer(person, offer, self._today)
+        )
         existing_helper = self._helpers.get(person.pk)
         if existing_helper and _is_helper_unchanged(existing_helper, offer):
             return "same"
@@ -313,16 +327,15 @@ class CareNeedsImport(_CareImport):
         return person.pk in self._stored_by_person
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
-        person = row.parse_field("name", None, self._find_row_resident, row)
+        person = self._find_resident_or_add_fault(row)
         risk = self._parse_single_choice(row, "risk", row.text("risk"), fallback=1)
         every = self._parse_single_choice(row, "every", row.text("every"), fallback=7)
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
         expires_on = self._today + HALF_YEAR
         if row.text("expires_on"):
-            expires_on = row.parse_field("expires_on", expires_on, parsing.parse_typed_date, row.text("expires_on"))
+            expires_on = self._parse_date_cell(row, "expires_on", fallback=expires_on)
 
-        # This check and `validate_assessment` are called only for their refusals, which become faults of the row.
-        row.parse_field("agreed", None, _require_signed_consent, row.text("agreed"))
+        self._add_fault_if_refused(row, "agreed", lambda: _require_signed_consent(row.text("agreed")))
         if row.faults or person is None:
             return ""
 
@@ -333,7 +346,9 @@ class CareNeedsImport(_CareImport):
             if keeps_expiry:
                 return "same"
 
-        row.parse_field("expires_on", None, assessments.validate_assessment, person, assessment_input, self._today)
+        self._add_fault_if_refused(
+            row, "expires_on", lambda: assessments.validate_assessment(person, assessment_input, self._today)
+        )
         self._queue_row(person, assessment_input)
         return "changed" if stored else "new"
 

@@ -16,6 +16,8 @@ from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler
 
 
 def _remove_imported_care_rows(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
+    """Delete the rows that nothing refers to, and return `{pk: label of the referring model}` for those that stay."""
+    # IMPORT_MODELS are the import's own records. `but` means that a reference from one of them does not keep a row.
     return delete_imported_rows(rows=rows, by=by, now=now, but=IMPORT_MODELS)
 
 

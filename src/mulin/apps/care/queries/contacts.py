@@ -93,11 +93,14 @@ def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime
     """Return a resident's contacts, each with the deadline of an open request to that contact, if any."""
     asks = Ask.objects.filter(person=person, answered_at=None).select_related("contact")
     deadline_by_contact = {ask.contact_id: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+
+    # A grid worker is listed as an unsaved contact, so there is no pk to look up. A request to one points to a stored
+    # copy of that contact. On both of them `set_by` is "grid:<the grid's uuid>", so they are matched by that.
     deadline_by_grid = {ask.contact.set_by: ask.asked_at + ANSWER_DEADLINE for ask in asks}
 
     contacts_with_deadlines = []
     for contact in list_nearest_contacts(person.place_path):
-        is_grid_worker = not contact.pk  # an unsaved contact, known by `set_by`
+        is_grid_worker = not contact.pk
         deadline = deadline_by_grid.get(contact.set_by) if is_grid_worker else deadline_by_contact.get(contact.pk)
         contacts_with_deadlines.append((contact, deadline))
     return contacts_with_deadlines
