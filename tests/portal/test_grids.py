@@ -1,4 +1,16 @@
-"""Grids: making them, their counts, the lists they filter, whose tasks they decide, and 有事找谁."""
+"""Grids: making them, their counts, the lists they filter, whose tasks they decide, and 有事找谁.
+
+A grid is one worker's area. A place is in the grid that names it, or else in that of the nearest place above it. In
+the `town` fixture, 第1网格 names both compounds and 第2网格 names building 3. The residents, by their keys in `roll`:
+
+    grid     compound  building  households
+    第1网格  桂花新村  1         shen91 (lives alone, on welfare); lu and gu
+    第1网格  桂花北院  2         zhou, wu and son at door 201 (all three on welfare)
+    第2网格  桂花新村  3         shen68; jiang; yang and long
+
+xu lives in another community, which has no grids. The test street also has a building of its own outside both
+compounds, which is in no grid and where nobody lives.
+"""
 
 from __future__ import annotations
 
@@ -128,6 +140,8 @@ def test_an_edit_does_not_overwrite_a_newer_one_and_a_worker_cannot_edit(town: T
 
 
 def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town) -> None:
+    # son's age becomes unknown. long is left with only the community as his address, so he is counted in no grid, and
+    # both grids note him as somebody who might be theirs (另 1 人不详).
     Person.objects.filter(pk=town.roll["son"].pk).update(birth_date=None, birth_year=None)
     Person.objects.filter(pk=town.roll["long"].pk).update(place=town.world.gh, place_path="BG/GH/", household=None)
     with no_query_per_row():
@@ -135,9 +149,9 @@ def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town)
 
     first, second, rest = read_rows(page)
 
-    # The columns are the grid, its worker, households, several counts of residents, and running matters.
+    # The columns: grid, worker, households, residents, aged 60+, aged 80+, living alone, on welfare, running matters.
     assert first[:4] == ["第1网格", "未指定", "3", "6 另 1 人不详"]
-    assert first[6:] == ["1", "4", "0"]
+    assert first[6:] == ["1", "4", "0"]  # shen91 lives alone; she and the three of building 2 are on welfare
     assert second[:4] == ["第2网格", "白小雨", "3", "3 另 1 人不详"]
     assert rest[:4] == ["未划入网格", "", "0", "1"]
 
@@ -152,7 +166,7 @@ def test_the_administrator_counts_no_marks(town: Town) -> None:
     page = sign_in_with_role("steward", town.world.street).get("/desk/grids/").text
     assert "独居" not in page
     first_row = read_rows(page)[0]
-    assert len(first_row) == 6
+    assert len(first_row) == 6  # of nine columns; living alone, on welfare and running matters are left out
 
 
 def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
@@ -160,6 +174,8 @@ def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
     record_report(town, "lu", "下水道堵了")
     record_report(town, "zhou", "树枝挡了窗")
 
+    # For each list, filtered by the second grid: the counts in its grid menu, and the number of its rows. The last two
+    # lists hold the reports, of which lu's and zhou's are in the first grid and jiang's in the second.
     expected_by_url = {
         "/desk/people/?": (["第1网格 6", "第2网格 4", "未划入网格 0"], 4),
         "/desk/buildings/?": (["第1网格 2", "第2网格 1", "未划入网格 1"], 1),

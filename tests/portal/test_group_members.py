@@ -1,4 +1,10 @@
-"""A group's member list, and a branch's year of meetings."""
+"""A group's member list, and a branch's year of meetings.
+
+In the `street` fixture it is 28 December 2026, and the party branch, 第二党支部, has no members yet. The residents
+live in 3幢. Two are called 王建国, at doors 401 and 402, and nobody is called 林晓舟, 周新民 or 郑晓东.
+
+A page's `send` posts its form and returns whatever comes back; `submit` also asserts that the form was accepted.
+"""
 
 from __future__ import annotations
 
@@ -139,6 +145,11 @@ def test_a_party_election_and_a_members_meeting_read_the_list(street: NewStreet)
 
 
 def test_a_choirs_leader_counts_towards_the_quorum_and_is_not_named(street: NewStreet) -> None:
+    """Somebody who attends by virtue of an office has no vote, but leading a choir must not be taken for that.
+
+    The branch has no member list, so the meeting only states that 3 are `entitled`, and whoever signs in as a resident
+    is taken for a party member. The quorum is two thirds, so both 贺敏 and 高立群 have to count.
+    """
     system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
     choir = create_group(key="GH:choir", kind="association", name="合唱队", place=street.community, **system)
     appoint_to_office(group=choir, title="负责人", person=street.people["贺敏"], starts_on=date(2026, 1, 1), **system)
@@ -157,6 +168,7 @@ def test_a_choirs_leader_counts_towards_the_quorum_and_is_not_named(street: NewS
 
 
 def test_the_year_shows_held_beside_due(street: NewStreet) -> None:
+    # Seven members in two subgroups: 第一组 and 第1党小组 are the same one.
     street.add_members("高立群 第一组\n贺敏 第1党小组\n段建军 第二组\n程嘉敏\n陆文华\n许志远\n吕福生")
     for day in ("2026-10-08", "2026-11-09"):
         street.write_up(category="party_meeting", title="支委会", day=day)
@@ -176,6 +188,7 @@ def test_a_new_rule_counts_from_its_day_and_future_quarters_show_a_dash(
 ) -> None:
     street.add_members("贺敏\n高立群")
     form = street.open("/desk/procedures/branch_meetings/GH/")
+    # The regulations require a members' assembly each quarter, and a local rule may not make it rarer.
     refused_page = form.send(assembly="每年", starts_on="2027-02-01", source="社区党委")
     assert refused_page.status == 422
 
@@ -185,6 +198,7 @@ def test_a_new_rule_counts_from_its_day_and_future_quarters_show_a_dash(
 
     page = street.open_branch()
 
+    # The monthly lecture is due in February and March, and in April, which is as far as the second quarter has come.
     assert read_year_row(page, "党课") == ["每月", "0 / 2", "0 / 1", "—", "—"]
     assert read_year_row(page, "支委会")[1] == "0 / 0"  # a branch of two has no committee
     assert read_year_row(page.follow("上一年"), "党课") == ["每季度", "0 / 1", "0 / 1", "0 / 1", "0 / 1"]

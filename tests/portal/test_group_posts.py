@@ -1,4 +1,7 @@
-"""发到群里: the text, the picture and the Open Graph tags hold only what is public."""
+"""发到群里: the text, the picture and the Open Graph tags hold only what is public.
+
+The clock of the whole test suite begins on 16 December 2026 (see `tests.clock`).
+"""
 
 from __future__ import annotations
 
@@ -108,6 +111,8 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
 
 
 def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: World) -> None:
+    # The course 手机课 was announced two days ago, so its draw falls on today. It meets on six days from tomorrow, from
+    # 9 to 11 in 二楼. A post lists the first four dates and only counts the rest.
     course = Class(world.gh, day=-2, seats=2, dates=6)
     people = add_neighbours(world.door, many=3)
     codes = course.sign_up(*people)

@@ -60,8 +60,8 @@ def test_list_makes_no_query_per_group(town: world.World, clerk: Client) -> None
     clerk.get(LIST)  # fills the caches that all pages share
     with no_query_per_row():
         page = read_body(clerk.get(LIST))
-    assert "共 55 项" in page
-    assert page.count('scope="row"') == 25
+    assert "共 55 项" in page  # the test street has five groups of its own
+    assert page.count('scope="row"') == 25  # one page
 
 
 def test_unit_page_links_to_its_sign_in_link_only_for_own_units(town: world.World, worker: Client) -> None:

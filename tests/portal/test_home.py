@@ -139,7 +139,9 @@ def test_each_figure_leads_to_as_many_rows(world: World, monkeypatch: pytest.Mon
     monkeypatch.setattr(timezone, "now", lambda: later(days=90))
     links = find_elements("/community/GH/", "tally")[0].findall("a")
 
-    # Solved, not solved, waiting for an evaluation, under way, overdue.
+    # The figures: solved (the first matter), not solved (the second), waiting for an evaluation (the third), under way
+    # and overdue. A matter that was called not solved is reopened. So the second and the fourth are under way, and
+    # after 90 days both are overdue.
     assert [int(link.findtext("b")) for link in links] == [1, 1, 1, 2, 2]
     assert [Client().get(link.get("href")).text.count('href="/t/GH-') for link in links] == [1, 1, 1, 2, 2]
 
@@ -148,7 +150,7 @@ def test_empty_parts_are_left_out(world: World) -> None:
     page = lxml.html.fromstring(Client().get("/").text)
     assert page.xpath("//main//h2/text()") == ["您所在的社区"]
     assert page.find_class("hero__act")[0].get("href") == "/say/"
-    assert len(page.find_class("way")) == 4
+    assert len(page.find_class("way")) == 4  # the shortcuts: my reports, paperwork, neighbours' help and the canteen
     assert world.gh.name in page.text_content()
 
 

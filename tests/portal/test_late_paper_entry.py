@@ -67,15 +67,19 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     street.deliver_commitment(number, later(days=1))
     deliver_all_notifications(later(days=1))
 
+    # The window is the time in which the resident may evaluate the work. After it, only a paper form that was filled in
+    # within the window counts, and only if it is typed in within 14 days.
+    # `filled_on` defaults to the last day of the window.
     window_end = Matter.objects.get().window_ends
     evaluations.close_evaluation_windows(now=window_end)
 
     evaluation = {"voice": number, "heard": True, "solved": solved, "satisfied": 3, "by": world.callback}
     morning = window_end + timedelta(hours=9)
     for late_submission in (
-        {"how": "phone", "now": morning},
+        {"how": "phone", "now": morning},  # not on paper
+        # Filled in after the window.
         {"how": "paper", "now": morning, "filled_on": to_local_date(window_end) + timedelta(days=1)},
-        {"how": "paper", "now": morning + timedelta(days=15)},
+        {"how": "paper", "now": morning + timedelta(days=15)},  # typed in too late
     ):
         with pytest.raises(Refusal):
             evaluations.record_evaluation(**evaluation, **late_submission)
@@ -89,6 +93,11 @@ def test_a_judgement_written_in_time_counts_after_the_window(
 
 
 def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None:
+    """After the list has closed, a sign-up joins the draw only if a worker enters it from paper on the closing day.
+
+    The list closes at 17:00 on day 1. `walk_in` is not from paper, `by_phone` is entered by the resident and not by a
+    worker, and `next_day` comes a day too late. Only those who took part in the draw have a `rank`.
+    """
     course = Class(world.gh, seats=2)
     *early, on_paper, walk_in, by_phone, next_day = add_neighbours(world.door, many=7)
     course.sign_up(*early)

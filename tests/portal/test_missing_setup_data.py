@@ -61,6 +61,7 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     now = timezone.now()
     today = to_local_date(now)
     day = today - timedelta(days=1)
+    # Only an imported facility has a `key`, so the first two come from an import and the third was entered by hand.
     street_map.add_map_facility("market", "老菜场", east=0, key="list", starts_on=day)
     street_map.add_map_facility("pharmacy", "早关了的药店", east=0, key="list", starts_on=day, ends_on=day)
     street_map.add_map_facility("canteen", "新食堂", east=0, starts_on=day)
@@ -76,12 +77,19 @@ def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:
     disable_optional_features(street=world.street, now=timezone.now())
     office = signed_in("office-1", "office", world.street)
 
+    # The rules that Mulin ships are stored as beginning on 1 January 2000, which is only a placeholder.
     assert "2000年" not in office.get("/desk/rules/").text + office.get("/desk/rules/danger/").text
+
+    # Meetings are switched off, so the overview has no count of matters that wait for one.
     assert "待上会" not in office.get("/office/").text
 
+    # The report of a month without records says that 0 only means "not recorded", and does not claim "0 meetings".
     month = office.get("/office/month/2020-01/").text
     assert "0 仅表示未登记" in month
     assert "召开会议0次" not in month
+
+    # An empty list that is opened from the menu explains its purpose (`data-purpose`), as the running matters do. An
+    # empty result of any other filter, such as the late matters, does not.
     assert "data-purpose" in office.get("/desk/matters/?state=running").text
     assert "data-purpose" not in office.get("/desk/matters/?state=late").text
 

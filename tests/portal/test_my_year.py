@@ -17,11 +17,13 @@ pytestmark = pytest.mark.django_db
 
 def test_yearly_summary_holds_only_the_residents_own_records() -> None:
     world = build_world()
+
+    # On 3 March `world.li` pays `world.wang` a visit (上门看望) of two hours, which is approved the next day.
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
-    summary = build_resident_yearly_summary(world.li, later(days=5).date())
     today = date(2026, 3, 7)
+    summary = build_resident_yearly_summary(world.li, today)
 
     assert summary["service"] == [("上门看望", 1, 120)]  # once, for 120 minutes
     assert [membership.group for membership in summary["groups"]] == [team]

@@ -64,16 +64,17 @@ def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: lis
 
 
 def test_a_task_counts_for_the_entry_that_names_it_best_and_once_in_its_group() -> None:
+    """A task counts for the to-do page, "desk", and for the viewer's entry with the longest prefix of its kind."""
     viewer = build_viewer("voice.read", "people.edit", "care.work", "care.confirm")
     sections = build_staff_menu(viewer, "").sections
     kinds = ["care.visit", "care.visit", "care.confirm", "notifications.tell", "election.next"]
 
     assert count_tasks_by_menu_entry(sections, kinds) == {
-        "desk": 5,
-        "notifications:waiting": 1,
-        "group:workbench": 5,
-        "care:desk": 2,
-        "care:confirming": 1,
+        "desk": 5,  # all of them; "election.next" counts only here, because the viewer has no entry for elections
+        "notifications:waiting": 1,  # its prefix is "notifications."
+        "group:workbench": 5,  # it has both entries above, but counts "notifications.tell" only once
+        "care:desk": 2,  # its prefix is "care."
+        "care:confirming": 1,  # its prefix is "care.confirm"
         "group:care": 3,
     }
 

@@ -46,6 +46,8 @@ def test_an_office_is_given_once_ended_and_given_again(town: world.World, secret
 
     office = Office.objects.get(person=person)
     end_url = f"/desk/offices/{office.uuid}/end/"
+
+    # "mistaken" deletes an office, but not one that began before today, as this one did. That can only be ended.
     response = secretary.post(end_url, {"mistaken": "1"})
     assert "只能结束" in response.text
 

@@ -78,6 +78,9 @@ def test_tables_find_what_is_too_new() -> None:
 @pytest.mark.parametrize(
     ("source", "built"),
     [
+        # Old browsers have no layers, so a layer's rank becomes specificity. `:not(#_)` matches everything and counts
+        # as an id. It is added never for "base", once for "layout", and five times for rules outside any layer, which
+        # must win over all layers.
         ("@layer a, b; @layer layout { p::before { top: 0 } }", "p:not(#_)::before{top:0}"),
         ("p { top: 0 }", "p" + ":not(#_)" * 5 + "{top:0}"),
         ("@layer base { :is(a, b) > :is(i, u) { top: 0 } }", "a > i,a > u,b > i,b > u{top:0}"),

@@ -43,12 +43,16 @@ def test_every_resident_form_has_an_offline_equivalent_or_is_exempt() -> None:
 @pytest.mark.parametrize("name", sorted(OFFLINE_EQUIVALENTS))
 def test_offline_equivalent_has_a_counter_page_and_a_printable_form(name: str, db: None) -> None:
     equivalent = OFFLINE_EQUIVALENTS[name]
-    counter = PAGES[equivalent.counter]
-    # A page that serves residents and workers alike is its own counter.
-    equivalent_of_counter = OFFLINE_EQUIVALENTS.get(equivalent.counter)
-    is_shared = equivalent_of_counter is not None and equivalent_of_counter.counter == equivalent.counter
 
-    assert counter.verb or is_shared, "a counter is for whoever holds a verb, or serves residents and workers alike"
+    # The counter is the page on which a worker enters the same thing for a resident.
+    counter_name = equivalent.counter
+    counter = PAGES[counter_name]
+    needs_staff_permission = bool(counter.verb)  # `verb` is the permission that a page requires, or ""
+
+    # A page that serves residents and workers alike requires none. It is listed in the table, as its own counter.
+    is_own_counter = counter_name in OFFLINE_EQUIVALENTS and OFFLINE_EQUIVALENTS[counter_name].counter == counter_name
+
+    assert needs_staff_permission or is_own_counter
     assert "POST" in counter.methods
 
     if equivalent.print_view:
