@@ -182,15 +182,19 @@ class AssetMatcher:
         if row.code not in self.numbers:
             return self.inventory.find_matching_asset(row.code, row.name, row.where)
 
-        # From the strongest evidence to the weakest: number, name and location; number and name; name; number.
-        exact_matches = self._find_exact_matches(row)
-        matches = [asset for asset in exact_matches if _is_asset_location_compatible(asset, row.where)]
-        if not matches and not other_list:
-            matches = exact_matches
-        if not matches:
-            matches = self._find_renumbered_assets(row)
-        if not matches and not other_list:
-            matches = self._find_renamed_assets(row)
+        same_number_and_name = self._find_exact_matches(row)
+        same_location_too = [asset for asset in same_number_and_name if _is_asset_location_compatible(asset, row.where)]
+        if other_list:
+            # A row of another form matches only an asset that has its name and is not at a different location.
+            matches = same_location_too or self._find_renumbered_assets(row)
+        else:
+            # On the same form, an asset may also have been moved or renamed.
+            matches = (
+                same_location_too
+                or same_number_and_name
+                or self._find_renumbered_assets(row)
+                or self._find_renamed_assets(row)
+            )
 
         require(len(matches) < 2, _("名称为“%(name)s”的资产有多项，请填写编号。") % {"name": row.name})
         return matches[0] if matches else None
@@ -322,8 +326,8 @@ class AssetsImport(CollectiveImport):
         # `super().check` calls `validate_and_queue_row` for each row, which works with the following attributes.
         self.other_list = answers.get(NUMBERS) == OTHER_LIST
         self.matchers = _build_asset_matchers(sheet, get_cell_text, self.owners)
-        # A sheet may cover several collectives, but `other_list` is one answer for all of them. These are the ones
-        # whose own rows look like another form.
+        # A sheet may cover several collectives, but the user gives one answer for all of them. Rows are matched by that
+        # answer in every collective. This set holds the collectives whose own rows also look like another form.
         self.books_with_other_list = {
             books for books, matcher in self.matchers.items() if matcher.looks_like_another_list()
         }
@@ -353,10 +357,7 @@ class AssetsImport(CollectiveImport):
             "name", otherwise=None, clean=lambda: matcher.find_asset(asset_row, other_list=self.other_list)
         )
 
-        is_identified_by_code = bool(asset_row.code) and asset_row.code not in matcher.numbers
-        name_key = "" if is_identified_by_code else build_name_key(f"{asset_row.name}@{asset_row.where}")
-        new_asset_key = (build_name_key(asset_row.code), name_key)
-        identity = stored_asset.pk if stored_asset else (books.pk, new_asset_key)
+        identity = stored_asset.pk if stored_asset else (books.pk, _build_new_asset_key(asset_row, matcher.numbers))
         if identity in self.seen_identities:
             row.faults.setdefault("name", _("与前面的行重复。"))
 
@@ -376,16 +377,27 @@ class AssetsImport(CollectiveImport):
             return "new"
 
         updated_asset = _build_updated_asset(row, stored_asset, filled_values)  # also fills `row.changes`
-        # A stored asset with a code has its place on a form already. A row of another form may describe a different
-        # asset with the same name, so it must not overwrite that one.
+        if not row.changes:
+            return "same"
+
+        self._refuse_overwrite_from_another_list(stored_asset, books)
+        self.rows[books].append(updated_asset)
+        return "changed"
+
+    def _refuse_overwrite_from_another_list(self, stored_asset: Asset, books: Books) -> None:
+        """Refuse to let a row of one paper form change an asset that was numbered on a different form.
+
+        Two forms can have the same number and name for different assets. For example, "3 Pump" is stored from the form
+        for machines, and the form for waterworks has its own "3 Pump" with another value. The row matches the stored
+        pump, and saving it would overwrite that pump's value.
+
+        The refusal applies only if the user has said that the sheet is another form, and this collective's rows look
+        like one too.
+        """
         is_from_another_list = self.other_list and books in self.books_with_other_list
-        if row.changes and is_from_another_list and stored_asset.code:
+        if is_from_another_list and stored_asset.code:
             message = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")
             raise Wrong("name", message % {"code": stored_asset.code})
-        if row.changes:
-            self.rows[books].append(updated_asset)
-
-        return "changed" if row.changes else "same"
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated assets, and flag those missing from the list."""
@@ -395,6 +407,18 @@ class AssetsImport(CollectiveImport):
             journal.track_changes(Asset, [row.pk for row in (*rows, *missing) if row.pk])
             assets.save_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
             journal.track_created(rows)
+
+
+def _build_new_asset_key(row: AssetRow, row_numbers: set[str]) -> tuple[str, str]:
+    """Return a key that two rows share if they list the same new asset.
+
+    A real asset code is enough. With a mere row number or no code, the name and the location must be equal as well.
+    """
+    code_key = build_name_key(row.code)
+    has_real_code = bool(row.code) and row.code not in row_numbers
+    if has_real_code:
+        return code_key, ""
+    return code_key, build_name_key(f"{row.name}@{row.where}")
 
 
 def _parse_asset_cells(row: ImportRow) -> dict[str, Any]:

@@ -52,7 +52,14 @@ class ContractsImport(CollectiveImport):
     resolution. Land contracted to households gets `Ground.HOUSEHOLDS`: it is only registered, and no rent is tracked.
 
     A cell that cannot be parsed adds to the row's `faults` and gives a fallback, such as `date.min`, so that the
-    other cells are still checked. The row's `values` are what the preview shows.
+    other cells are still checked. A problem with the contract as a whole raises a `Refusal`, which the caller adds to
+    the `faults`. The row's `values` are what the preview shows.
+
+    Besides the cells of `fields`, `row.text` gives these texts, which are set before the rows are checked:
+
+    - "ended" is filled if the sheet calls the contract ended, and the user has chosen to import it as such.
+    - "ended_on" is the cell of a column for the day of termination (解除日期).
+    - "asset_names" comes from `read_contract_asset_names`.
     """
 
     fields = CONTRACTS
@@ -106,8 +113,7 @@ class ContractsImport(CollectiveImport):
         """
         contract.why = ENDED
         if row.text("ended_on"):
-            # An earlier step copies that day to "ended_on", which is not one of the import's fields. Only a field can
-            # have a fault, so an unreadable day is reported under "ends_on".
+            # Only one of `fields` can have a fault, so an unreadable "ended_on" is reported under "ends_on".
             ended_on = row.parse_field("ends_on", contract.ends_on, self.day, row.text("ended_on"))
             contract.ends_on = min(ended_on, contract.ends_on)
             row.values["ends_on"] = contract.ends_on
@@ -116,22 +122,25 @@ class ContractsImport(CollectiveImport):
             row.values["ends_on"] = _("已结束，不再收租")
 
     def _build_contract(self, row: ImportRow) -> Contract:
+        """Return an unsaved contract with the row's terms.
+
+        `row.parse_field(code, fallback, parse, *args)` calls `parse(*args)`. `parse_optional_cell` is called in the
+        same way, but passes the cell's text before `args`, and also returns the fallback for an empty cell.
+        """
         is_household_contract = parse_optional_cell(
             row, "ground", otherwise=False, read=terms.is_household_land_contract
         )
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if is_household_contract else _("租赁")
 
-        # `parse_optional_cell(row, code, otherwise, read, *more)` returns `read(cell_text, *more)`, or `otherwise` for
-        # an empty or invalid cell.
         rise_heading = self.headings.get("rise", "")
-        rise, rise_years, rise_fen = parse_optional_cell(row, "rise", _NO_RISE, _parse_rent_increase, rise_heading)
+        increase = parse_optional_cell(row, "rise", _NO_RISE, _parse_rent_increase, rise_heading)
         starts_on, ends_on = self._read_contract_dates(row)
         if not (is_household_contract or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能为空。"))
 
         rent_heading = self.headings.get("yearly", "")
-        rent_unit = row.text(format_measurement_unit_key("yearly"))
+        rent_unit = row.text(format_measurement_unit_key("yearly"))  # the unit of a bare figure, such as 万元
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if is_household_contract else Contract.Ground.BEFORE,
             code=row.parse_field("code", "", clean_cell_text, row.text("code"), _MAX_CODE_LENGTH),
@@ -141,11 +150,11 @@ class ContractsImport(CollectiveImport):
             signed_on=parse_optional_cell(row, "signed_on", otherwise=None, read=self.day),
             yearly=parse_optional_cell(row, "yearly", 0, measures.parse_yearly_rent, rent_heading, rent_unit),
             months=parse_optional_cell(row, "months", otherwise=12, read=terms.parse_payment_interval),
-            # How the tenant was found, such as by tender.
+            # `found` is how the tenant was selected, such as by tender.
             found=parse_optional_cell(row, "found", otherwise="", read=terms.parse_tenant_selection),
-            rise=rise,
-            rise_years=rise_years,
-            rise_fen=rise_fen,
+            rise=increase.percent_hundredths,
+            rise_years=increase.years,
+            rise_fen=increase.fen,  # a fixed increase, instead of a percentage
         )
 
     def _require_unchanged(self, stored_contract: Contract, contract: Contract, *, has_same_assets: bool) -> None:
@@ -168,7 +177,10 @@ class ContractsImport(CollectiveImport):
         require(has_same_terms and has_same_assets, message % message_values)
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
-        """Validate one contract row and queue it for writing; return its outcome, which is ignored if it has faults."""
+        """Validate one contract row; return "same" if its contract is already stored, or else queue it as "new".
+
+        The caller ignores the result for a row with faults.
+        """
         if books not in self.lookups:
             self.lookups[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)
 
@@ -186,33 +198,35 @@ class ContractsImport(CollectiveImport):
         if row.faults:
             return ""
 
-        # A contract is listed under each of its assets, so the first asset is enough to look it up.
-        first_asset = leased_assets[0]
-
-        # A dropped contract reserves no asset and is not in `leases_by_asset`, so it is looked for separately.
-        identity = (first_asset.pk, contract.tenant, contract.starts_on, contract.ends_on, contract.yearly)
-        if contract.state == Contract.State.DROPPED and identity in self.ended_identities:
+        if self._is_dropped_contract_known(contract, leased_assets):
             return "same"
 
-        # These are the signed contracts, stored or queued by earlier rows. One with the same tenant and start is the
-        # row's contract, and must then agree with the row in its other assets and its terms.
-        leases_by_asset = validator.leases_by_asset
-        for other_contract in leases_by_asset[first_asset.pk]:
-            is_same_tenant = build_name_key(other_contract.tenant) == build_name_key(contract.tenant)
-            if is_same_tenant and other_contract.starts_on == contract.starts_on:
-                has_same_assets = all(other_contract in leases_by_asset[asset.pk] for asset in leased_assets)
-                self._require_unchanged(other_contract, contract, has_same_assets=has_same_assets)
-                return "same"
+        leases_by_asset = validator.leases_by_asset  # the signed contracts, stored or queued by earlier rows
+        known_contract = _find_same_contract(contract, leases_by_asset[leased_assets[0].pk])
+        if known_contract is not None:
+            has_same_assets = all(known_contract in leases_by_asset[asset.pk] for asset in leased_assets)
+            self._require_unchanged(known_contract, contract, has_same_assets=has_same_assets)
+            return "same"
 
         self._set_rent_tracking(row, contract, paid_through, arrears)
         if not row.faults:
-            self._queue_contract(books, contract, leased_assets, identity)
+            self._queue_contract(books, contract, leased_assets)
         return "new"
+
+    def _is_dropped_contract_known(self, contract: Contract, leased_assets: list[Asset]) -> bool:
+        """Return whether the contract is a dropped one that an earlier import or row has recorded with equal values.
+
+        A dropped contract is void and does not occupy its assets. A row that differs from it therefore conflicts with
+        nothing, and counts as another contract.
+        """
+        identity = _build_contract_identity(contract, leased_assets)
+        return contract.state == Contract.State.DROPPED and identity in self.ended_identities
 
     def _set_rent_tracking(self, row: ImportRow, contract: Contract, paid_through: date | None, arrears: int) -> None:
         """Set the day from which a lease's rent is tracked, and the arrears from before that day."""
         is_lease = contract.ground == Contract.Ground.BEFORE
-        if is_lease and contract.starts_on < contract.ends_on:
+        has_valid_dates = contract.starts_on < contract.ends_on  # `_queue_contract` refuses any other contract
+        if is_lease and has_valid_dates:
             contract.counts_from = row.parse_field(
                 "paid_through", None, contracts.compute_rent_tracking_start, contract, paid_through, self.today
             )
@@ -227,17 +241,34 @@ class ContractsImport(CollectiveImport):
             )
             row.values["arrears"] = arrears
 
-    def _queue_contract(self, books: Books, contract: Contract, leased_assets: list[Asset], identity: Any) -> None:
+    def _queue_contract(self, books: Books, contract: Contract, leased_assets: list[Asset]) -> None:
         _inventory, validator = self.lookups[books]
         validator.validate_and_reserve(contract, leased_assets)
         self.rows[books].append((contract, leased_assets))
         if contract.state == Contract.State.DROPPED:
-            self.ended_identities.add(identity)
+            self.ended_identities.add(_build_contract_identity(contract, leased_assets))
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated contracts."""
         for books, rows in self.rows.items():
             journal.track_created(contracts.create_contracts(books=books, contracts=rows, by=self.by, now=self.now))
+
+
+def _build_contract_identity(contract: Contract, leased_assets: list[Asset]) -> tuple[Any, ...]:
+    """Return a contract's entry for `ended_identities`; its first asset stands for all of them."""
+    return leased_assets[0].pk, contract.tenant, contract.starts_on, contract.ends_on, contract.yearly
+
+
+def _find_same_contract(contract: Contract, signed_contracts: list[Contract]) -> Contract | None:
+    """Return the one of an asset's signed contracts that has the same tenant and start date, if any.
+
+    An asset cannot be leased twice from the same day, so that is the same contract even if its other terms differ.
+    """
+    for signed_contract in signed_contracts:
+        is_same_tenant = build_name_key(signed_contract.tenant) == build_name_key(contract.tenant)
+        if is_same_tenant and signed_contract.starts_on == contract.starts_on:
+            return signed_contract
+    return None
 
 
 def _parse_lease_term(text: str, starts_on: str) -> tuple[date, date]:
@@ -267,7 +298,7 @@ def _parse_rent_increase(text: str, head: str) -> measures.RentIncrease:
 
 
 def _find_contract_assets(text: str, names: str, inventory: assets.AssetIndex) -> list[Asset]:
-    """Find a contract's assets; a name outweighs a row number, which may come from another inventory form."""
+    """Find a contract's assets from its cell of asset codes (`text`) and its cell of asset names."""
     # A cell may list several assets, one a line; the names are used only if they pair up with the codes.
     if text.count("\n") == names.count("\n"):
         codes_and_names = list(zip(text.split("\n"), names.split("\n"), strict=True))
@@ -276,19 +307,33 @@ def _find_contract_assets(text: str, names: str, inventory: assets.AssetIndex) -
 
     contract_assets: list[Asset] = []
     for code, name in codes_and_names:
-        is_code_doubtful = code.isdecimal() or len(inventory.list_by_code(code)) > 1
-        named_assets = inventory.list_by_name(name) if is_code_doubtful else []
-        exact_matches = [asset for asset in named_assets if build_name_key(asset.code) == build_name_key(code)]
-        matches = exact_matches or named_assets
-        if len(matches) == 1:
-            contract_assets += matches
+        if named_asset := _resolve_doubtful_code(code, name, inventory):
+            contract_assets.append(named_asset)
         elif code.strip():
             contract_assets += _parse_asset_list(code, inventory)
 
     return list(dict.fromkeys(contract_assets))
 
 
+def _resolve_doubtful_code(code: str, name: str, inventory: assets.AssetIndex) -> Asset | None:
+    """Return the asset with this name if the code is doubtful; return None to let the code decide.
+
+    Each inventory form numbers its rows from 1, so a code is doubtful if it is a bare number or several assets have it.
+    For example, code 2 with the name Pond finds the only Pond even if that is stored as number 5. If there are several
+    Ponds, it finds the one with number 2.
+    """
+    is_code_doubtful = code.isdecimal() or len(inventory.list_by_code(code)) > 1
+    if not is_code_doubtful:
+        return None
+
+    same_name = inventory.list_by_name(name)
+    same_name_and_code = [asset for asset in same_name if build_name_key(asset.code) == build_name_key(code)]
+    matches = same_name_and_code or same_name
+    return matches[0] if len(matches) == 1 else None
+
+
 def _parse_asset_list(text: str, inventory: assets.AssetIndex) -> list[Asset]:
+    """Return the asset that the whole text names, or else those that it lists, as in "A01、A02"."""
     try:
         return [inventory.get_by_code_or_name(collapse_whitespace(text))]  # a name may have a comma in it
     except Refusal:

@@ -133,38 +133,62 @@ def assign_row_households(draft: ImportDraft) -> None:
     rows = [row for row in draft.sheet.lines if not _COLLECTIVE_STAKE_NAME.fullmatch(draft.get_row_text(row, "name"))]
     blank_joins_above = _ask_about_blank_households(draft, column, rows)
 
-    head_counts = Counter[str]()
-    household_above = ""
-    previous_label = ""
+    if column == "household":
+        _assign_households_by_number(draft, rows, blank_joins_above=blank_joins_above)
+    else:
+        _assign_households_by_head(draft, rows, column, blank_joins_above=blank_joins_above)
+
+
+def _get_name_if_head(draft: ImportDraft, row: SheetRow) -> str:
+    return draft.get_row_text(row, "name") if _is_household_head(draft, row) else ""
+
+
+def _assign_households_by_number(draft: ImportDraft, rows: Sequence[SheetRow], *, blank_joins_above: bool) -> None:
+    """Name each row's household after its team and number; a head's own name stands in for a missing number."""
     team = ""  # the villagers' group (村民小组), which may be named only in its first row
-
+    household = ""  # carried over to the rows that join the one above
     for row in rows:
-        is_head = _is_household_head(draft, row)
         team = draft.get_row_text(row, "team") or team
-        # The `label` is the household's number or its head's name, or "" if the row gives neither.
-        label = draft.get_row_text(row, column) if column != "relation" else ""
-        if not label and is_head:
-            label = draft.get_row_text(row, "name")
-        starts_household = label != previous_label or (is_head and column == "relation")
-
-        if not label:
-            joins_above = blank_joins_above or draft.get_row_text(row, "relation")
-            household = household_above if joins_above else ""
-        elif column == "household":
-            household = f"{team}-{label}" if team else label  # numbering restarts in each team
-        elif starts_household:
-            head_counts[label] += 1  # two heads may have the same name
-            household = label if head_counts[label] == 1 else f"{label}{head_counts[label]}"
-        else:
-            household = household_above
+        number = draft.get_row_text(row, "household") or _get_name_if_head(draft, row)
+        if number:
+            household = f"{team}-{number}" if team else number  # numbering restarts in each team
+        elif not (blank_joins_above or draft.get_row_text(row, "relation")):
+            household = ""
 
         draft.set_text(row.number, "household", household)
-        household_above = household
-        previous_label = label or previous_label
+
+
+def _assign_households_by_head(
+    draft: ImportDraft, rows: Sequence[SheetRow], column: str, *, blank_joins_above: bool
+) -> None:
+    """Name each row's household after its head, who is known from the `column` "head" or "relation"."""
+    head_counts = Counter[str]()  # two heads may have the same name
+    previous_head = ""
+    household = ""  # carried over to the rows that join the one above
+    for row in rows:
+        if column == "head":
+            head = draft.get_row_text(row, "head") or _get_name_if_head(draft, row)
+            starts_household = bool(head) and head != previous_head
+        else:
+            head = _get_name_if_head(draft, row)
+            starts_household = bool(head)
+
+        if starts_household:
+            head_counts[head] += 1
+            household = head if head_counts[head] == 1 else f"{head}{head_counts[head]}"
+            previous_head = head
+        elif not (head or blank_joins_above or draft.get_row_text(row, "relation")):
+            household = ""
+
+        draft.set_text(row.number, "household", household)
 
 
 def _choose_payee(draft: ImportDraft, rows: Sequence[SheetRow]) -> None:
-    """Mark one of a household's rows as its payee, and move the household's only account to that row."""
+    """Mark one of a household's rows as its payee, and move the household's only account to that row.
+
+    The candidates are the living members named as payee, else those with an account, else all living members. The head
+    is chosen if among them, and otherwise the first. A household with no living member gets no payee.
+    """
     living_members = [row for row in rows if not draft.get_row_text(row, ENDED_STATUS_KEY)]
     account_holders = [row for row in living_members if draft.get_row_text(row, "account")]
     accounts = {draft.get_row_text(row, "account").replace(" ", "") for row in account_holders}
@@ -172,7 +196,7 @@ def _choose_payee(draft: ImportDraft, rows: Sequence[SheetRow]) -> None:
     if payee_names:
         candidates = [row for row in living_members if build_name_key(draft.get_row_text(row, "name")) in payee_names]
     else:
-        candidates = account_holders
+        candidates = account_holders or living_members
 
     head_count = sum(_is_household_head(draft, row) for row in rows)
     require(head_count < 2, _("该户号下有两位户主。如为两户，请填写不同的户号。"))
@@ -180,10 +204,8 @@ def _choose_payee(draft: ImportDraft, rows: Sequence[SheetRow]) -> None:
     require(len(accounts) < 2 and len(payee_names) < 2, message)
     require(candidates or not payee_names, _("领款人不是该户的在世成员。"))
 
-    # The head if eligible, else the first who is.
-    eligible_members = candidates or living_members
-    eligible_heads = [row for row in eligible_members if _is_household_head(draft, row)]
-    payee = next(iter(eligible_heads or eligible_members), None)
+    heads = [row for row in candidates if _is_household_head(draft, row)]
+    payee = next(iter(heads or candidates), None)
     account = next(iter(accounts), "")
     for row in rows:
         draft.set_text(row.number, "account", account if row is payee else "")
@@ -263,14 +285,15 @@ class StakesImport(CollectiveImport):
             bare_name = members.NON_RESIDENT_SUFFIX.sub("", row.text("name"))
             name = row.parse_field("name", "", clean_place_name, bare_name, _MAX_TEXT_LENGTH)
 
-        # An earlier step of the import puts the value of `Stake.Kind.KEPT` under ENDED_STATUS_KEY if the member has
-        # died. Otherwise that text is empty, which is the value of `Stake.Kind.MEMBER`.
-        kind = Stake.Kind.COLLECTIVE if _COLLECTIVE_STAKE_NAME.fullmatch(name) else row.text(ENDED_STATUS_KEY)
+        # A stake is the collective's own (`Kind.COLLECTIVE`), a dead member's (`Kind.KEPT`, "kept") or a living
+        # member's (`Kind.MEMBER`, ""). An earlier step of the import sets the ended status of a dead member to "kept".
+        member_kind = row.text(ENDED_STATUS_KEY)
+        kind = Stake.Kind.COLLECTIVE if _COLLECTIVE_STAKE_NAME.fullmatch(name) else member_kind
         if not person and kind != Stake.Kind.COLLECTIVE:
             row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}  # shown in the preview only
 
         # A dead member's money goes to the household's payee, and the collective's own stays with the collective.
-        needs_no_account = bool(kind)
+        needs_no_account = kind != Stake.Kind.MEMBER
 
         shares_unit = row.text(format_measurement_unit_key("shares"))
         shares_text = append_column_measurement_unit(row.text("shares"), shares_unit)

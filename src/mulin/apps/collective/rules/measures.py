@@ -9,7 +9,7 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from mulin.core import parsing
-from mulin.core.refusals import catch_refusal
+from mulin.core.refusals import Refusal, catch_refusal
 
 TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year": 1}
 _PERIOD = re.compile("|".join(TIMES_A_YEAR))
@@ -24,16 +24,15 @@ _NO_RISE = {"", "0", "无", "否", "不递增", "无递增", "不涨", "不变",
 # as it was typed, because the normalised text no longer has Chinese numerals.
 _APPROXIMATE_NUMBER = re.compile("(?<!点)[一二两三四五六七八九]{2}")
 _RISE_VERB = "(?:递增|上涨|上浮|上调|增加|增长|涨|增)"
-# The interval stands before the percentage (每3年递增5%) or after it (5%/3年).
-# 每隔一年 is refused: it means every year to some people, every other year to others.
-# The pattern reads normalised text, in which 一 has become 1. Its second line matches the words between the interval
-# and the percentage: 递增 in 每年递增5%, 一涨 in 三年一涨5%, 递增一次 in 每三年递增一次5%, or 按 in 每年按5%递增.
-_RISE_BY_PERCENT = re.compile(
-    r"(?P<interval_before>(?:每隔(?=\d)(?!1年)|每|逐)?(?P<years_before>[1-9]\d?)?年)?"
-    rf"(?:1?{_RISE_VERB}(?:1次,?)?|按)?"
-    rf"(?P<percent>百分之[\d.点]+|[\d.]+%){_RISE_VERB}?"
-    r"(?P<interval_after>(?:/|每|every)(?P<years_after>[1-9]\d?)?(?:年|years?))?"
-)
+# The following parts read normalised text, in which 一 has become 1 and 三 has become 3.
+# 每隔 must be followed by a number other than 1: 每隔一年 means every year to some people, every other year to others.
+_EVERY = r"(?:每隔(?=\d)(?!1年)|每|逐)"
+_INTERVAL_BEFORE = rf"(?P<interval_before>{_EVERY}?(?P<years_before>[1-9]\d?)?年)"  # 每年, 每3年, 3年
+_LINKING_WORDS = rf"(?:1?{_RISE_VERB}(?:1次,?)?|按)"  # 递增, 1涨 (三年一涨5%), 递增1次, 按 (每年按5%递增)
+_PERCENT = r"(?P<percent>百分之[\d.点]+|[\d.]+%)"
+_INTERVAL_AFTER = r"(?P<interval_after>(?:/|每|every)(?P<years_after>[1-9]\d?)?(?:年|years?))"  # /年, /3年
+# This matches 每3年递增5%, 5%/3年 and a bare 5%.
+_RISE_BY_PERCENT = re.compile(rf"{_INTERVAL_BEFORE}?{_LINKING_WORDS}?{_PERCENT}{_RISE_VERB}?{_INTERVAL_AFTER}?")
 # The first line matches 每2年递增500元, and the second 500元/2年.
 _RISE_BY_SUM = re.compile(
     rf"(?:每|逐)(?P<years_first>[1-9]\d?)?年,?{_RISE_VERB}?加?(?P<sum_last>[\d.,]+[万千]?[元块]){_RISE_VERB}?"
@@ -48,9 +47,9 @@ def parse_amount_in_fen(text: str, head: str = "") -> int:
 
 
 def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
-    """Parse a rent cell into fen per year; the cell or its column heading must name the period.
+    """Parse a rent cell into fen per year; the cell's `text` or its column's heading (`head`) must name the period.
 
-    A bare figure is in `unit`; without one, in the unit that the head names.
+    A figure without a unit of money is in `unit`. If `unit` is None, the heading gives the unit, as in 年租金（万元）.
 
     >>> parse_yearly_rent("1500元/月", "租金"), parse_yearly_rent("1.8", "年租金", "万元")
     (1800000, 1800000)
@@ -61,16 +60,27 @@ def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
     if is_price_per_unit:
         raise parsing.build_invalid_input_refusal(_("“%(text)s”可能是单价，请填写该合同的年租金总额。"), text)
 
-    covered_period = _NOT_THE_COVERED_PERIOD.sub("", period_text)
-    periods_per_year = {TIMES_A_YEAR[word] for word in _PERIOD.findall(covered_period)}
-    names_one_period = len(periods_per_year) == 1
-    # This searches the whole `period_text`, so a count is refused even in a payment interval: 年租金（3年付）.
-    if not names_one_period or _SEVERAL_PERIODS.search(parsing.convert_chinese_numerals(period_text)):
+    periods_per_year = _find_periods_per_year(period_text)
+    if periods_per_year is None:
         message = _("无法判断“%(text)s”是年租金还是月租金。请将列名改为“年租金”，或按“1500元/月”的格式填写。")
         raise parsing.build_invalid_input_refusal(message, text)
 
     fen = parse_amount_in_fen(figure, head) if unit is None else parsing.parse_money(figure, unit).hundredths
-    return fen * periods_per_year.pop()
+    return fen * periods_per_year
+
+
+def _find_periods_per_year(period_text: str) -> int | None:
+    """Return how often the period that a rent covers fits into a year, such as 12 for 月租金, or None if unclear.
+
+    The period is unclear if the text names none (租金) or two (年月租金), or has a count of periods anywhere (3年租金).
+    """
+    covered_period = _NOT_THE_COVERED_PERIOD.sub("", period_text)
+    frequencies = {TIMES_A_YEAR[word] for word in _PERIOD.findall(covered_period)}
+    if len(frequencies) != 1:
+        return None
+    if _SEVERAL_PERIODS.search(parsing.convert_chinese_numerals(period_text)):
+        return None
+    return frequencies.pop()
 
 
 def _normalize_increase_text(text: str) -> str:
@@ -91,15 +101,32 @@ def parse_percent_increase(text: str) -> tuple[int, int]:
         return 0, 1
 
     match = _RISE_BY_PERCENT.fullmatch(normalized)
-    has_two_intervals = match and match["interval_before"] and match["interval_after"]
-    if match and not has_two_intervals and not _APPROXIMATE_NUMBER.search(text):
-        with catch_refusal():  # an unreadable percentage gets the refusal below
-            percent = parsing.parse_percent(match["percent"])
-            if percent.hundredths <= MOST_RISE and not percent.rounded:
-                years = int(match["years_before"] or match["years_after"] or 1)
-                return percent.hundredths, years
+    if match is None:
+        raise _build_increase_refusal(text)
 
-    raise parsing.build_invalid_input_refusal(_("无法识别“%(text)s”，请按“每年3%%”或“每3年5%%”的格式填写。"), text)
+    has_two_intervals = match["interval_before"] and match["interval_after"]
+    if has_two_intervals or _APPROXIMATE_NUMBER.search(text):
+        raise _build_increase_refusal(text)
+
+    hundredths = _parse_exact_percent(match["percent"])
+    if hundredths is None or hundredths > MOST_RISE:
+        raise _build_increase_refusal(text)
+
+    years = int(match["years_before"] or match["years_after"] or 1)
+    return hundredths, years
+
+
+def _parse_exact_percent(text: str) -> int | None:
+    """Return a percentage in hundredths of a percent, or None if it is unreadable or would have to be rounded."""
+    with catch_refusal():
+        percent = parsing.parse_percent(text)
+        if not percent.rounded:
+            return percent.hundredths
+    return None
+
+
+def _build_increase_refusal(text: str) -> Refusal:
+    return parsing.build_invalid_input_refusal(_("无法识别“%(text)s”，请按“每年3%%”或“每3年5%%”的格式填写。"), text)
 
 
 def parse_fixed_increase(text: str) -> tuple[int, int] | None:

@@ -80,13 +80,31 @@ def _sum_rent_paid_by_due_date(lines: list[Money]) -> dict[date, int]:
 def _list_comparable_leases(
     contract: Contract, comparison_prices: dict[str, list[board.Price]], viewer: Viewer
 ) -> list[tuple[Contract, int]]:
-    """Return some comparable leases that the viewer may see, each with its price, cheapest first."""
+    """Return some comparable leases that the viewer may see, each with its price, cheapest first.
+
+    The prices come in no particular order, so the `NEIGHBOURS` that are kept are an arbitrary sample.
+    """
     prices = board.list_comparable_prices(contract, comparison_prices)[-NEIGHBOURS:]
     fen_by_contract = {price.contract_id: price.fen for price in prices}
     leases = Contract.objects.filter(pk__in=fen_by_contract).select_related("thread")
     visible_leases = gate.filter_visible(leases, viewer, "list")
     cheapest_first = sorted(visible_leases, key=lambda lease: fen_by_contract[lease.pk])
     return [(lease, fen_by_contract[lease.pk]) for lease in cheapest_first]
+
+
+def _build_lease_context(contract: Contract, paid: dict[date, int], viewer: Viewer, today: date) -> dict[str, Any]:
+    """Return the context that describes a contract in the words of the public board, beside comparable leases."""
+    comparison_prices = board.load_comparison_prices([contract], today)
+    comparable_leases = _list_comparable_leases(contract, comparison_prices, viewer)
+    board_data = board.serialize_lease(contract, paid, comparison_prices, today)
+    return {
+        "contract": contract,
+        "books": contract.books,
+        "said": board_text.build_lease_description(board_data),
+        "area": amounts.format_area(contract.area),
+        "beside": comparable_leases,
+        "earlier": board_text.describe_untracked_rent(board_data) if contract.earns_rent else "",
+    }
 
 
 @declare_page_access(everybody=True, post=True)
@@ -100,24 +118,18 @@ def show_contract(request: Request, number: str) -> HttpResponse:
 
     lines = list(money.list_money_lines(contract.thread))
     paid = _sum_rent_paid_by_due_date(lines)
-    comparison_prices = board.load_comparison_prices([contract], today)
-    comparable_leases = _list_comparable_leases(contract, comparison_prices, by)
+    lease_context = _build_lease_context(contract, paid, by, today)
 
+    # A meeting decides on a draft contract, and later on each amendment to the signed contract.
     pending_amendment = queries.find_pending_amendment(contract)
-    lease = board.serialize_lease(contract, paid, comparison_prices, today)
     awaits_decision = contract.state == Contract.State.DRAFT and not contract.in_force_on
     undecided_draft = contract if awaits_decision else pending_amendment
     decision_context = build_meeting_decision_context(contract.thread, undecided_draft)
     # By `date.max` every instalment is due, so whatever is still paid ahead then has been overpaid.
     overpaid_fen = rent.compute_rent_balance(queries.list_contract_instalments(contract), paid, date.max).paid_ahead
     context: dict[str, Any] = {
-        "contract": contract,
-        "books": contract.books,
-        "said": board_text.build_lease_description(lease),
-        "area": amounts.format_area(contract.area),
-        "beside": comparable_leases,
+        **lease_context,
         **decision_context,
-        "earlier": board_text.describe_untracked_rent(lease) if contract.earns_rent else "",
         "heads": [_("应交日期"), _("应交"), _("已交"), _("情况")],
         "dues": _build_instalment_rows(contract, paid, today, is_bookkeeper=is_bookkeeper),
         "ahead": overpaid_fen,
@@ -131,6 +143,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     actions = components.build_propose_to_meeting_action(request, pending_amendment or contract)
     actions = actions | build_contract_actions(request, contract, paid, lines)
     actions |= build_contract_change_actions(request, contract, pending_amendment, overpaid_fen)
+    # An undecided draft goes to a meeting next, unless it is a small contract, which may be signed without one.
     if undecided_draft and not actions["sign"].offered:
         agenda_items = decision_context["items"]
         hint, next_step = get_next_approval_step(undecided_draft, agenda_items, by)

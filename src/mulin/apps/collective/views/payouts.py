@@ -28,7 +28,11 @@ from mulin.core.workbench import Record, serve_record
 
 
 def _build_payment_hint(payout: Payout, outstanding_count: int) -> str:
-    """Return what the bookkeeper is to do about a decided payout, or "" in any other state."""
+    """Return what the bookkeeper is to do about a decided payout, or "" in any other state.
+
+    `payout.unpaid` is 0 until the first payment is recorded. If that payment leaves households out, it holds the amount
+    that they are still owed, and the payout stays DECIDED.
+    """
     if payout.state != Payout.State.DECIDED:
         return ""
     if payout.unpaid:
@@ -94,7 +98,9 @@ def show_payout(request: Request, number: str) -> HttpResponse:
         return render(request, "collective/payout.html", context)
 
     payments = households.list_household_payments(payout)
+    # Before the first payment every household is outstanding. The page lists them only once some have been left out.
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
+    has_left_households_out = bool(payout.unpaid)
     if is_draft:
         agenda_items = decision_context["items"]
         hint, next_step = get_next_approval_step(payout, agenda_items, by)
@@ -106,7 +112,7 @@ def show_payout(request: Request, number: str) -> HttpResponse:
         "turn": hint,  # the sentence shown after "Next step:"
         "status": components.build_payout_state_cell(payout),
         "no_account": sum(not payment.payee.account for payment in outstanding_payments),
-        "unpaid": outstanding_payments if payout.unpaid else [],
+        "unpaid": outstanding_payments if has_left_households_out else [],
     }
     if is_draft:
         context |= build_payout_exclusions_context(request, payout)
