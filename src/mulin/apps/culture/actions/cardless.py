@@ -215,6 +215,8 @@ def cancel_sign_up_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer
     """Cancel the sign-up or shift that a receipt identifies, and admit pending sign-ups."""
     with activity_transaction(number, by=by, now=now, check_permission=False):
         sign_up = _get_sign_up_or_404(number, receipt)
+        # `cancel_sign_up` cancels only a sign-up that is on the list and ignores any other. A PENDING one is not on
+        # the list yet, so it is cancelled here.
         SignUp.objects.filter(pk=sign_up.pk, state=State.PENDING).update(state=State.GONE)
         sign_ups.cancel_sign_up(number=number, code=sign_up.code, by=SYSTEM, now=now)
 

@@ -61,31 +61,51 @@ def _find_matching_verified_guest(guest: Person) -> Person:
     return guest
 
 
-def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, twin: SignUp) -> None:
-    """Close either the `sign_up` under review or its `twin`, the same person's other sign-up on the list.
+def _choose_duplicate_to_close(sign_up: SignUp, twin: SignUp) -> SignUp:
+    """Return either the `sign_up` under review or its `twin`, the same person's other sign-up on the list."""
+    if sign_up.state == State.PENDING:  # the twin is the person's only place on the list
+        return sign_up
 
-    The earlier one normally stays, whatever their ranks in the lottery. In two cases the twin stays even if it is
-    the later one. A PENDING sign-up is not on the list, so keeping it would cost the person their place there. And a
-    twin made with a card or by a worker is preferred, provided that the person is no worse off with it: it has a
-    seat, or the offer of one, or the same state as `sign_up`.
-    """
-    is_twin_earlier = twin.pk < sign_up.pk
-    is_twin_trusted = not twin.secret_mac  # only a sign-up made without a card has a `secret_mac`
+    is_twin_trusted = not twin.secret_mac  # made with a card or by a worker
     is_twin_no_worse = twin.state in (State.IN, State.OFFERED, sign_up.state)
-    keep_twin = is_twin_earlier or sign_up.state == State.PENDING or (is_twin_trusted and is_twin_no_worse)
-    duplicate = sign_up if keep_twin else twin
-    _close_sign_up(locked, duplicate, State.DOUBLE)
+    if is_twin_trusted and is_twin_no_worse:
+        return sign_up
+
+    # Otherwise the later one is closed, whatever their ranks in the lottery.
+    return sign_up if sign_up.pk > twin.pk else twin
+
+
+def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, twin: SignUp) -> None:
+    _close_sign_up(locked, _choose_duplicate_to_close(sign_up, twin), State.DOUBLE)
 
 
 def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person, resident: Person | None) -> None:
     """Confirm the `guest` who was created for a sign-up as the `resident`, or with no resident as a guest."""
+    person = _identify_person(guest, resident)
+    _resolve_clashes(locked, sign_up, person)
+    # The guest is merged into the person even if `sign_up` has just been closed as a duplicate.
+    _assign_sign_up_to_person(locked, sign_up, guest, person)
+
+    if sign_up.state == State.PENDING:
+        cardless.resolve_pending_sign_up(locked, sign_up, cardless.choose_sign_up_state(locked, sign_up.occasion))
+    _join_draw_if_signed_up_in_time(locked, sign_up)
+
+
+def _identify_person(guest: Person, resident: Person | None) -> Person:
+    """Return the record that a confirmed sign-up will belong to: the chosen resident, or else a guest."""
     person = resident or _find_matching_verified_guest(guest)
     require(not person.left_on, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
-    # If the guest's record has meanwhile been merged into a resident's, the sign-up belongs to that resident, and
-    # `guest` is the resident's record. It must not be merged again with somebody else.
-    is_still_guest = guest.guest
-    require(person == guest or is_still_guest, _("该报名已合并到居民档案，请刷新页面。"))
 
+    # Somebody may have merged the guest into a resident since the sign-up was made. `guest` is then that resident's
+    # record, and it must not be merged with a different person.
+    was_merged_into_resident = not guest.guest
+    if was_merged_into_resident:
+        require(person == guest, _("该报名已合并到居民档案，请刷新页面。"))
+    return person
+
+
+def _resolve_clashes(locked: ActivityTransaction, sign_up: SignUp, person: Person) -> None:
+    """Close one sign-up if the person is already on this list; refuse a shift during which the person is busy."""
     shift = sign_up.occasion
     active_sign_ups = locked.activity.sign_ups.filter(person=person, occasion=shift, state__in=ACTIVE)
     twin = active_sign_ups.exclude(pk=sign_up.pk).first()
@@ -95,13 +115,14 @@ def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person
         # The shift passes to another person, who must be free at that time.
         availability.require_helpers_available([availability.BusyPeriod(person.pk, shift.starts_at, shift.ends_at)])
 
-    # Even if `sign_up` has just been closed as a duplicate, its guest must still be merged into the person. The two
-    # steps after that leave it alone, because they affect only a PENDING or a WAITING sign-up.
-    _assign_sign_up_to_person(locked, sign_up, guest, person)
 
-    if sign_up.state == State.PENDING:
-        cardless.resolve_pending_sign_up(locked, sign_up, cardless.choose_sign_up_state(locked, sign_up.occasion))
+def _join_draw_if_signed_up_in_time(locked: ActivityTransaction, sign_up: SignUp) -> None:
+    """Add a sign-up to the draw if it was made before the deadline and is confirmed on the closing day.
 
+    A sign-up that was still PENDING at the deadline missed the draw's list, so it is WAITING once it is confirmed.
+    Paper sign-ups typed in after the deadline have the same problem, and their function serves for both. It does
+    nothing for a sign-up in another state, or on another day.
+    """
     closes_at = locked.activity.closes_at
     signed_up_in_time = closes_at and sign_up.signed_at < closes_at
     if signed_up_in_time and not sign_up.occasion:
@@ -129,14 +150,12 @@ def _assign_sign_up_to_person(locked: ActivityTransaction, sign_up: SignUp, gues
 def confirm_or_decline_unverified_sign_ups(
     *, number: str, answers: Mapping[UUID, CheckDecision], by: Viewer, now: datetime
 ) -> int:
-    """Confirm or decline sign-ups of unverified identity, oldest first; return how many were still unverified.
-
-    A person who signed up in time and is confirmed on the closing day still joins the draw.
-    """
+    """Confirm or decline sign-ups of unverified identity, oldest first; return how many were still unverified."""
     with activity_transaction(number, by=by, now=now) as locked:
         if not may_verify_sign_up_identities(by, locked.activity.place_path):
             raise Http404
 
+        # Close the list or hold the draw if that is due and the scheduler has not done it yet.
         lottery.advance_lottery(locked)
         unverified_sign_ups = cardless_review.list_unverified_sign_ups(now).filter(
             activity=locked.activity, uuid__in=answers
@@ -152,6 +171,7 @@ def confirm_or_decline_unverified_sign_ups(
                 resident = answer if isinstance(answer, Person) else None
                 _confirm_sign_up(locked, sign_up, guest=sign_up.person, resident=resident)
 
+        # Declined and duplicate sign-ups may have freed seats, which are now offered to the waiting list.
         lottery.advance_lottery(locked)
         for shift in dict.fromkeys(sign_up.occasion for sign_up in answered_sign_ups):
             cardless.admit_pending_sign_ups(locked, shift)

@@ -360,6 +360,31 @@ def _is_festival_held_on(locked: ActivityTransaction, day: date) -> bool:
     return is_festival and locked.list_upcoming_occasions().filter(_build_day_filter(day)).exists()
 
 
+def _move_activity_day(
+    locked: ActivityTransaction,
+    occasions: Sequence[Occasion],
+    *,
+    old_day: date | None,
+    new_day: date | None,
+    room: Facility | None,
+    reason: str,
+    includes_parts: bool,
+) -> None:
+    """Move one activity's occasions to a new day or room.
+
+    There is one exception. When a festival's parts move to a day on which the festival is held anyway, they join that
+    date, and the festival's own occasions on the old day are cancelled. For example, when the Saturday of a weekend
+    festival moves to Sunday, the stalls move, but the festival does not get a second Sunday.
+    """
+    is_held_on_new_day = new_day and new_day != old_day and _is_festival_held_on(locked, new_day)
+    if is_held_on_new_day and includes_parts:
+        _cancel_occasions_and_notify(locked, occasions, reason)
+        return
+
+    offset = new_day - old_day if new_day and old_day else timedelta()
+    _move_occasions_and_notify(locked, occasions, offset=offset, room=room, reason=reason)
+
+
 def move_or_cancel_activity_day(
     *,
     number: str,
@@ -394,20 +419,25 @@ def move_or_cancel_activity_day(
         # The activities with occasions to change: the main one, its parts, or both.
         numbers = list(dict.fromkeys(occasions.order_by("activity").values_list("activity__thread__number", flat=True)))
         require(numbers, _("当天没有可调整的场次。"))
-        offset = to - day if to and day else timedelta()
         includes_parts = len(numbers) > 1
 
         for activity_number in numbers:
+            # Each activity is locked in turn, inside the main one's transaction, so that all of them change or none.
             with activity_transaction(activity_number, by=by, now=now) as locked:
                 own_occasions = list(
                     occasions.filter(activity=locked.activity).select_related("room").order_by("starts_at")
                 )
-                # A festival that already has a date on the new day needs no second one. For example, when the
-                # Saturday of a weekend festival moves to Sunday, the stalls move and its own Saturday is cancelled.
-                is_festival_on_new_day = to and to != day and _is_festival_held_on(locked, to)
-                if not is_move or (is_festival_on_new_day and includes_parts):
-                    _cancel_occasions_and_notify(locked, own_occasions, why)
+                if is_move:
+                    _move_activity_day(
+                        locked,
+                        own_occasions,
+                        old_day=day,
+                        new_day=to,
+                        room=room,
+                        reason=why,
+                        includes_parts=includes_parts,
+                    )
                 else:
-                    _move_occasions_and_notify(locked, own_occasions, offset=offset, room=room, reason=why)
+                    _cancel_occasions_and_notify(locked, own_occasions, why)
 
         _update_activity_state(locked_main)

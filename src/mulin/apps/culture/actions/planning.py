@@ -56,14 +56,14 @@ MAX_TEXT_LENGTH = 2000
 
 @dataclass(frozen=True)
 class ActivityDescription:
-    """An activity's public description; `hoped` is the expected attendance, summed over all occasions."""
+    """An activity's public description."""
 
     title: str
     text: str = ""
     needs: str = ""
     rain_plan: str = ""
-    hope: str = ""
-    hoped: int | None = None
+    hope: str = ""  # the activity's goal, as text
+    hoped: int | None = None  # the expected attendance, summed over all occasions
 
     def copy_to_activity(self, activity: Activity) -> None:
         """Validate the texts and set them on the activity, without saving."""
@@ -77,15 +77,12 @@ class ActivityDescription:
 
 @dataclass(frozen=True)
 class PlaceSettings:
-    """The settings for allotting an activity's seats; omitted values follow from the room and first day.
+    """The settings for allotting an activity's seats; omitted values follow from the room and first day."""
 
-    `kept` of the `places` are reserved for people who cannot sign up, and `words` seed the draw.
-    """
-
-    places: int | None = None
-    kept: int = 0
-    closes_at: datetime | None = None
-    words: str = ""
+    places: int | None = None  # the number of seats
+    kept: int = 0  # how many of those are reserved for people who cannot sign up
+    closes_at: datetime | None = None  # the sign-up deadline
+    words: str = ""  # the phrase that seeds the lottery
 
 
 def _open_sign_up_period(
@@ -102,8 +99,8 @@ def _open_sign_up_period(
         return
 
     first_start = min(plan.starts for plan in plans)
-    # The default is 17:00, one to three days before the first date. It is None if even the last of these times is
-    # less than six hours away.
+    # The default is 17:00 three days before the first date. If that is past or less than six hours away, it is two days
+    # before, and failing that one day before. If that is too soon as well, there is no default (None).
     closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first_start, now)
     room_capacities = [plan.room.capacity for plan in plans if plan.room and plan.room.capacity]
     if seats.places:
@@ -155,7 +152,8 @@ def announce_activity(
 ) -> Activity:
     """Create and publish an activity with all its dates.
 
-    `place` is a community or the street; a part of a larger activity takes its parent's place.
+    `place` is the community or street that the activity belongs to; a part of a larger activity takes its parent's.
+    `words` is the public description, and `seats` holds the number of seats and the lottery's settings.
     """
     place = parent.place if parent else place
     if not _may_announce_activity(by, place, group, parent, now):
@@ -195,10 +193,10 @@ def announce_activity(
             "kind": kind,
             "part_of": parent.number if parent else "",
             "hoped": activity.hoped,
-            "places": activity.places,
-            "kept": activity.kept,
+            "places": activity.places,  # the number of seats
+            "kept": activity.kept,  # the reserved seats among them
             "closes": closes,
-            "words": activity.words,
+            "words": activity.words,  # the lottery's seed phrase, from `seats.words`
             "occasions": occasions,
         }
         writer.add_entry(activity.thread, "activity_announced", facts)

@@ -243,24 +243,37 @@ def sweep_recordings(*, now: datetime) -> None:
 
     # First, because it works even if the file store is unavailable.
     recording_storage.prune_proxy_folder(published_names)
-
-    files = storage.list_files(recording_storage.get_recording_storage_name(""))  # the recordings' whole folder
-    # Unfinished uploads keep their parts in these folders too. With no files and no working folder there is nothing
-    # to clean up, so the periodic tick, which calls this, is spared the queries.
-    if files or upload_parts.get_working_folder().is_dir():
-        Upload.objects.filter(touched_at__lt=now - UPLOAD_EXPIRY).delete()
-        upload_names = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}
-        upload_parts.clear_working_folder(upload_names)
-        all_recording_names = lessons.list_recording_names(published=False)  # False means published or not
-        names_in_use = upload_names | all_recording_names
-        recording_storage.remove_stray_files(files, known=names_in_use, before=now - timedelta(hours=1))
+    _delete_abandoned_uploads_and_stray_files(now)
 
     missing_from_proxy = [name for name in published_names if _is_missing_from_proxy(name)]
     if missing_from_proxy:
-        server = servers.get_server_id()
-        # The key allows one job an hour for each server and first missing file.
-        key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing_from_proxy)[:16]}"
-        jobs.enqueue_job(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})
+        _enqueue_proxy_copy_job(missing_from_proxy, now)
+
+
+def _delete_abandoned_uploads_and_stray_files(now: datetime) -> None:
+    """Clean up the recordings' folder in the file store, and this server's working folder for uploads.
+
+    The store's folder holds finished recordings and also the temporary files of uploads, whose names begin with the
+    upload's uuid. So a file there is stray only if it belongs to neither a recording nor an upload.
+    """
+    files = storage.list_files(recording_storage.get_recording_storage_name(""))  # the whole folder
+    if not files and not upload_parts.get_working_folder().is_dir():
+        return  # nothing to clean up, so the periodic sweep is spared the queries
+
+    Upload.objects.filter(touched_at__lt=now - UPLOAD_EXPIRY).delete()
+    upload_names = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}
+    upload_parts.clear_working_folder(upload_names)
+    all_recording_names = lessons.list_recording_names(published=False)  # False means published or not
+    names_in_use = upload_names | all_recording_names
+    recording_storage.remove_stray_files(files, known=names_in_use, before=now - timedelta(hours=1))
+
+
+def _enqueue_proxy_copy_job(missing_names: list[str], now: datetime) -> None:
+    """Queue `_run_proxy_copy_job`, which is registered under the name `lessons.OFFER`, for this server."""
+    server = servers.get_server_id()
+    # The key allows one job an hour for each server and first missing file.
+    key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing_names)[:16]}"
+    jobs.enqueue_job(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})
 
 
 def register_recording_jobs() -> None:

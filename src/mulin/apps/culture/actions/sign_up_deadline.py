@@ -33,8 +33,8 @@ def _store_sign_up_deadline(locked: ActivityTransaction, closes_at: datetime) ->
 def bring_sign_up_deadline_forward(locked: ActivityTransaction, starts: datetime) -> None:
     """Move the sign-up deadline to before a new first date, if enough time is left.
 
-    The new deadline is the default one: 17:00, one to three days before `starts`. There is no default if even the
-    last of these times is less than six hours away, and the deadline is then 23:00 on the day before.
+    The new deadline is the default one: 17:00 three days before `starts`, or else two days or one day before, taking
+    the first that is at least six hours away. If none is, the deadline is 23:00 on the day before.
     """
     activity = locked.activity
     now = locked.writer.now
@@ -58,6 +58,7 @@ def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now
             return
 
         activity = locked.activity
+        # The old deadline may have passed without the scheduler having closed the list yet. This closes it.
         lottery.advance_lottery(locked)
         require(activity.stage == Activity.Stage.OPEN, _("报名已截止，不能再修改截止时间。居民仍可报名候补。"))
         if closes_at == activity.closes_at:

@@ -5,7 +5,8 @@ everybody, and otherwise to CLOSED and then, after the lottery, to DRAWN.
 
 A sign-up is ENTERED until the seats are allotted. It is then IN if it has a seat and WAITING if it is on the waiting
 list. A waiting sign-up is OFFERED while it may accept a seat that became free. A cancelled one is GONE.
-A party is a group of people who signed up together.
+A party is a group of people who signed up together. `slips` is a sign-up's number of lottery tickets. They are given
+out when the list closes, so a sign-up that was GONE at that moment has none and is not in the draw.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from django.db.models import F, Min
 
 from mulin.apps.culture.actions.locking import ActivityTransaction
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
-from mulin.apps.culture.models import Activity, SignUp
+from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.notifications import delivery_records, private_notices
 from mulin.core.people import availability
@@ -42,34 +43,43 @@ def restore_sign_up(
     The caller advances the waiting list afterwards, which offers the free seats in order.
     """
     activity = locked.activity
-    is_helper_shift = sign_up.occasion is not None  # a helper signs up for one date, a participant for all of them
-    if is_helper_shift:
-        return _restore_helper_shift(locked, sign_up)
+    if shift := sign_up.occasion:  # a helper signs up for one date, a participant for all of them
+        return _restore_helper_shift(locked, sign_up, shift)
     if activity.places is None:
         return _restore_seat_without_lottery(locked, sign_up)
+    if _can_return_to_reserved_place(activity, sign_up):
+        return _save_sign_up_state(sign_up, state=State.IN)
+    if _can_still_take_part_in_draw(activity, sign_up):
+        return _save_sign_up_state(sign_up, state=State.ENTERED, kept=False)
+    return _restore_after_deadline(locked, sign_up, state, since, offered)
 
+
+def _can_return_to_reserved_place(activity: Activity, sign_up: SignUp) -> bool:
     had_reserved_place = sign_up.kept
     reserved_place_count = activity.kept
-    if had_reserved_place and sign_up_lists.compute_sign_up_totals(activity).reserved < reserved_place_count:
-        return _save_sign_up_state(sign_up, state=State.IN)
+    return had_reserved_place and sign_up_lists.compute_sign_up_totals(activity).reserved < reserved_place_count
 
-    has_lottery_tickets = sign_up.slips > 0  # they are given out when the list is closed
-    is_in_closed_list = activity.stage == Stage.CLOSED and has_lottery_tickets
-    if activity.stage == Stage.OPEN or is_in_closed_list:  # the draw is still to come
-        return _save_sign_up_state(sign_up, state=State.ENTERED, kept=False)
 
-    # From here on there is no draw to come for this sign-up. One that was ENTERED has a claim to a seat only if
-    # there were seats for everybody or if its ticket won while it was cancelled.
-    is_left_without_seat = (
-        state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, sign_up)
-    )
-    if is_left_without_seat:
-        # `lost` earns an extra ticket in later lotteries, so it is set only for a sign-up that was in the draw.
-        sign_up.lost = has_lottery_tickets
+def _can_still_take_part_in_draw(activity: Activity, sign_up: SignUp) -> bool:
+    return activity.stage == Stage.OPEN or (activity.stage == Stage.CLOSED and sign_up.slips > 0)
 
-    if state == State.WAITING or is_left_without_seat:
-        return _restore_waiting_list_position(locked, sign_up, since, offered)
-    return _restore_activity_seat(locked, sign_up, state, since, offered)
+
+def _restore_after_deadline(
+    locked: ActivityTransaction, sign_up: SignUp, former_state: str, since: datetime, offered: Collection[int]
+) -> str:
+    """Give a seat or a position on the waiting list to a sign-up that can no longer take part in a draw."""
+    activity = locked.activity
+    if former_state == State.WAITING:
+        return _restore_waiting_list_position(locked, sign_up, since, offered, lost=sign_up.lost)
+
+    if former_state == State.ENTERED:
+        would_have_seat = activity.stage == Stage.FITS or _has_won_seat_lottery(activity, sign_up)
+        if not would_have_seat:
+            was_in_draw = sign_up.slips > 0
+            return _restore_waiting_list_position(locked, sign_up, since, offered, lost=was_in_draw)
+
+    # It was IN or OFFERED, or it would have got a seat while it was cancelled.
+    return _restore_activity_seat(locked, sign_up, former_state, since, offered)
 
 
 def _restore_seat_without_lottery(locked: ActivityTransaction, sign_up: SignUp) -> str:
@@ -80,17 +90,19 @@ def _restore_seat_without_lottery(locked: ActivityTransaction, sign_up: SignUp) 
 
 
 def _restore_waiting_list_position(
-    locked: ActivityTransaction, sign_up: SignUp, since: datetime, offered: Collection[int]
+    locked: ActivityTransaction, sign_up: SignUp, since: datetime, offered: Collection[int], *, lost: bool
 ) -> str:
     """Put a sign-up back on the waiting list at its own rank.
 
     Offers made while it was cancelled may have gone to parties behind it. Those not yet delivered are withdrawn, so
     that the seats are offered again in the right order. Delivered offers stay, as this sign-up had no seat to reclaim.
+
+    `lost` records that the sign-up lost the draw, which earns the person an extra ticket in later lotteries.
     """
     for party in _list_parties_newly_offered_seats(locked.activity, offered):
         if not _was_seat_offer_delivered(party, since):
             _withdraw_mistaken_seat_offer(locked, party, since)
-    return _save_sign_up_state(sign_up, state=State.WAITING, lost=sign_up.lost)
+    return _save_sign_up_state(sign_up, state=State.WAITING, lost=lost)
 
 
 def _restore_activity_seat(
@@ -98,7 +110,8 @@ def _restore_activity_seat(
 ) -> str:
     """Give a sign-up back the seat that it had, had won or had been offered, or else put it first in line.
 
-    To free a seat, even a delivered offer is withdrawn. A seat that somebody has accepted stays that person's.
+    To free a seat, even a delivered offer is withdrawn. A seat that somebody has accepted stays that person's. While
+    the draw is still to come, the empty seats are for its winners, so the sign-up can only be put first in line.
     """
     are_seats_held_for_draw = locked.activity.stage == Stage.CLOSED
     if not are_seats_held_for_draw and _try_to_free_seat(locked, since, offered):
@@ -116,11 +129,12 @@ def _has_won_seat_lottery(activity: Activity, sign_up: SignUp) -> bool:
     return any(lot.placed for lot in lots if lot.ticket.code == sign_up.code)
 
 
-def _restore_helper_shift(locked: ActivityTransaction, sign_up: SignUp) -> str:
-    shift = sign_up.occasion
-    if shift is None or shift.helpers.filter(state=State.IN).count() >= shift.helpers_wanted:
+def _restore_helper_shift(locked: ActivityTransaction, sign_up: SignUp, shift: Occasion) -> str:
+    """Put a helper back on a shift, unless it is full or the helper now has another appointment at that time."""
+    if shift.helpers.filter(state=State.IN).count() >= shift.helpers_wanted:
         return _save_sign_up_state(sign_up, state=State.GONE)
 
+    # A cancelled or finished shift takes none of the helper's time, so it is restored without looking for a clash.
     is_coming = not shift.cancelled and shift.ends_at > locked.writer.now
     if sign_up.person_id and is_coming:
         busy_period = availability.BusyPeriod(sign_up.person_id, shift.starts_at, shift.ends_at)
