@@ -11,6 +11,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Collection, Sequence
 from datetime import date, datetime
+from typing import NamedTuple
 
 from django.db.models import Min, Q
 from django.http import Http404
@@ -94,23 +95,31 @@ class _SignUpRoster:
     """The people on an activity's or shift's list, kept in memory to refuse duplicates as more are added."""
 
     def __init__(self, locked: ActivityTransaction, occasion: int | None = None) -> None:
-        columns = ("code", "person", "person__name", "person__guest", "name", "state", "occasion", "unchecked")
-        rows = locked.activity.sign_ups.values_list(*columns)
-        self.codes: set[str] = set()
-        self.people: set[int] = set()
-        self._resident_name_keys: set[str] = set()
-        self._unlinked_name_keys: set[str] = set()  # of guests, and of names without any record
+        """Load the helpers of the shift whose primary key is `occasion`, or the attendees if that is None."""
+        self.codes: set[str] = set()  # every code used in the activity, on any list and in any state
+        self.people: set[int] = set()  # the ids of the residents and guests on this list
         self.size = 0
 
-        for code, person_id, record_name, is_guest, name, state, occasion_id, unchecked in rows:
-            self.codes.add(code)
-            if state not in ACTIVE or occasion_id != occasion:
+        # The names on this list, for finding namesakes. A name is unlinked if it has a guest record or none at all.
+        self._resident_name_keys: set[str] = set()
+        self._unlinked_name_keys: set[str] = set()
+
+        columns = ("code", "person", "person__name", "person__guest", "name", "state", "occasion", "unchecked")
+        for row in locked.activity.sign_ups.values(*columns):
+            self.codes.add(row["code"])
+            is_on_this_list = row["state"] in ACTIVE and row["occasion"] == occasion
+            if not is_on_this_list:
                 continue
-            if unchecked and is_guest:  # anybody can type a name, so an unverified one blocks no namesake
+
+            # An `unchecked` sign-up was made without a neighbour card, so anybody could have typed its name. Such a
+            # guest is counted, but the name is not recorded and therefore cannot block a namesake.
+            is_guest = row["person__guest"]
+            if row["unchecked"] and is_guest:
                 self.size += 1
-                self.people.add(person_id)
+                self.people.add(row["person"])
             else:
-                self._record_member(person_id, record_name or name, resident=bool(person_id) and not is_guest)
+                is_resident = bool(row["person"]) and not is_guest
+                self._record_member(row["person"], row["person__name"] or row["name"], resident=is_resident)
 
     def _record_member(self, person: int | None, name: str, *, resident: bool) -> None:
         self.size += 1
@@ -287,6 +296,58 @@ def _notify_companions_signed_up_by_name(locked: ActivityTransaction, companion_
     )
 
 
+class _SavedParties(NamedTuple):
+    """The result of signing up several parties."""
+
+    codes: list[str]  # one for each party, in the order given
+    new_codes: list[str]  # without the codes of existing sign-ups that were linked to a resident
+    companion_sign_ups: list[SignUp]  # the new sign-ups of everybody but each party's first person
+
+
+def _link_or_save_parties(
+    locked: ActivityTransaction,
+    parties: Sequence[Sequence[Participant]],
+    *,
+    by: Viewer,
+    kept: bool,
+    namesake: bool,
+    same: bool,
+) -> _SavedParties:
+    """Link each party to an existing sign-up under its name, or else save new sign-ups for it."""
+    # Nothing is linked if the actor says that the namesake is somebody else. Nor is it if reserved places are asked
+    # for, because a linked sign-up keeps the state that it has.
+    may_link = not namesake and not kept
+
+    roster = _SignUpRoster(locked)
+    codes = []
+    linked_codes = set()
+    new_sign_ups = []
+    for party in parties:
+        linked_code = _link_to_namesake(locked, roster, party, same=same) if may_link else ""
+        if linked_code:
+            codes.append(linked_code)
+            linked_codes.add(linked_code)
+            continue
+
+        party_sign_ups = _add_party_to_roster(locked, roster, party, by=by, kept=kept, namesake=namesake)
+        codes.append(party_sign_ups[0].code)
+        new_sign_ups += party_sign_ups
+
+        # The seats left for the next party are counted in the database, so a party is saved at once. Only entrants
+        # for the draw take no seat yet, and they are saved together after the loop to spare queries.
+        if party_sign_ups[0].state != State.ENTERED:
+            SignUp.objects.bulk_create(party_sign_ups)
+
+    draw_entrants = [sign_up for sign_up in new_sign_ups if sign_up.state == State.ENTERED]
+    SignUp.objects.bulk_create(draw_entrants, batch_size=500)
+
+    return _SavedParties(
+        codes=codes,
+        new_codes=[code for code in codes if code not in linked_codes],
+        companion_sign_ups=[sign_up for sign_up in new_sign_ups if not sign_up.first],
+    )
+
+
 def sign_up_parties(
     *,
     number: str,
@@ -324,39 +385,14 @@ def sign_up_parties(
         # A new sign-up's state depends on the stage, so close the list or draw first if that is due.
         lottery.advance_lottery(locked)
 
-        roster = _SignUpRoster(locked)
-        codes = []
-        draw_entrants = []
-        companion_sign_ups = []
-        linked_codes = set()
-        # A linked sign-up keeps the state that it has, so linking could not give the party a reserved place.
-        may_link = not namesake and not kept
-        for party in parties:
-            linked_code = _link_to_namesake(locked, roster, party, same=same) if may_link else ""
-            if linked_code:
-                codes.append(linked_code)
-                linked_codes.add(linked_code)
-                continue
-
-            party_sign_ups = _add_party_to_roster(locked, roster, party, by=by, kept=kept, namesake=namesake)
-            first_sign_up, *companions = party_sign_ups
-            codes.append(first_sign_up.code)
-            companion_sign_ups += companions
-
-            if first_sign_up.state == State.ENTERED:  # it takes no seat yet, so it is saved after the loop
-                draw_entrants += party_sign_ups
-            else:  # saved at once, because it takes seats that the next party cannot have
-                SignUp.objects.bulk_create(party_sign_ups)
-
-        SignUp.objects.bulk_create(draw_entrants, batch_size=500)
-        _notify_companions_signed_up_by_name(locked, companion_sign_ups)
+        saved = _link_or_save_parties(locked, parties, by=by, kept=kept, namesake=namesake, same=same)
+        _notify_companions_signed_up_by_name(locked, saved.companion_sign_ups)
         if on_paper:
-            new_codes = [code for code in codes if code not in linked_codes]
-            paper_sign_ups.add_sign_ups_to_lottery(locked, new_codes)
+            paper_sign_ups.add_sign_ups_to_lottery(locked, saved.new_codes)
 
-        locked.store_result(" ".join(codes[:_MAX_STORED_CODES]))
+        locked.store_result(" ".join(saved.codes[:_MAX_STORED_CODES]))
 
-    return codes
+    return saved.codes
 
 
 def sign_up_party(

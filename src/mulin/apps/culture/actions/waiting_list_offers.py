@@ -1,8 +1,9 @@
 """Offering free places to people on an activity's waiting list.
 
 The time to answer starts when the first person of a party has been told of the offer; until then its sign-ups are
-`untold`. A deadline with `rung` allows for being told by a worker's call. An activity's `look_at` is when the
-periodic tick must next process it, and its `kept` places are the reserved ones.
+`untold`. That time is one day. If a worker tells the person by telephone or at the door (`rung`), it lasts at least
+until the office closes on the next working day. An activity's `look_at` is when the periodic tick must next process
+it, and its `kept` places are the reserved ones.
 """
 
 from __future__ import annotations
@@ -92,6 +93,23 @@ def _get_annotated_last_start(sign_up: SignUp) -> datetime | None:
     return last_start
 
 
+def _compute_deadline_for_message(
+    message: Notification, sign_up: SignUp, now: datetime, open_days: OpenDays
+) -> datetime | None:
+    """Return the deadline that an offer's message states if delivered now, or None if the activity has no date left."""
+    last_start = _get_annotated_last_start(sign_up)
+    if not last_start:
+        return None
+
+    if sign_up.offer_until and not sign_up.untold:  # the time to answer is already running
+        return min(sign_up.offer_until, last_start)
+
+    by_worker = deadlines.is_delivered_by_worker(message)
+    return deadlines.compute_response_deadline(
+        ANSWER_ALLOWANCE, now, rung=by_worker, latest=last_start, open_days=open_days
+    )
+
+
 def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     """Return each message's wording with the deadline as of now, or None if its offer is no longer open."""
     offers = {format_sign_up_reference(sign_up): sign_up for sign_up in _list_open_seat_offers()}
@@ -101,17 +119,9 @@ def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime)
         sign_up = offers.get(message.about)
         if sign_up is None:
             continue
-        last_start = _get_annotated_last_start(sign_up)
-        if not last_start:
-            continue
 
-        by_worker = deadlines.is_delivered_by_worker(message)
-        until = deadlines.compute_response_deadline(
-            ANSWER_ALLOWANCE, now, rung=by_worker, latest=last_start, open_days=open_days
-        )
-        if sign_up.offer_until and not sign_up.untold:  # the time to answer is already running
-            until = min(sign_up.offer_until, last_start)
-        if until > now:
+        until = _compute_deadline_for_message(message, sign_up, now, open_days)
+        if until and until > now:
             wordings[message.pk] = _build_seat_offer_message(sign_up.activity, until)
 
     return wordings
@@ -209,20 +219,32 @@ def _renew_untold_offer(locked: ActivityTransaction, party: list[SignUp], new_de
         _notify_of_seat_offer(locked, [contact], new_deadline)
 
 
-def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetime:
-    """Return when unused reserved seats go to the waiting list: noon on the working day before the start."""
-    activity = locked.activity
+def _compute_usual_release_time(activity: Activity) -> datetime:
+    """Return when unused reserved seats are normally released: noon on the working day before the first date.
+
+    For example, that is Friday noon for an activity on Monday. If the list was only closed on that Friday, the release
+    waits until noon on the next day. In any case, it is no later than three hours before the start.
+    """
     first_start: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
     working_day_before = OpenDays().calendar.subtract_working_days(to_local_date(first_start), 1)
-    noon = start_of_day(working_day_before) + NOON
-    if activity.closed_on:  # not before noon on the day after the list was closed
-        noon = max(noon, end_of_day(activity.closed_on) + NOON)
+    release_at = start_of_day(working_day_before) + NOON
+    if activity.closed_on:
+        noon_after_closing_day = end_of_day(activity.closed_on) + NOON
+        release_at = max(release_at, noon_after_closing_day)
+    return min(release_at, first_start - BEFORE_START)
 
-    entries = locked.writer.list_thread_entries(activity.thread)
-    grace_ends = [
-        entry.at + KEPT_PLACE_GRACE for entry in entries if entry.verb == "places_changed" and entry.actor != SYSTEM.ref
-    ]
-    usual_release_at = min(noon, first_start - BEFORE_START)
+
+def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetime:
+    """Return when unused reserved seats go to the waiting list.
+
+    A worker who changes the number of places may have just reserved one for somebody. The release therefore waits
+    until `KEPT_PLACE_GRACE` after every change that was not made by the system.
+    """
+    usual_release_at = _compute_usual_release_time(locked.activity)
+
+    entries = locked.writer.list_thread_entries(locked.activity.thread)
+    manual_changes = [entry for entry in entries if entry.verb == "places_changed" and entry.actor != SYSTEM.ref]
+    grace_ends = [entry.at + KEPT_PLACE_GRACE for entry in manual_changes]
     return max([usual_release_at, *grace_ends])
 
 

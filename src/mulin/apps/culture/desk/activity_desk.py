@@ -60,6 +60,8 @@ def list_activity_history(activity: Activity, order: int | None = None) -> list[
     """Return the timeline of an activity, or of its occasion with the number `order`."""
 
     def describe_entry(line: EntryData) -> str:
+        # The timeline shows this text in addition to the entry's title. A sentence without placeholders, such as "The
+        # activity was announced", would only repeat the title, so only sentences with figures are shown.
         sentence = str(entry_text.ENTRY_TEXTS.get(line.verb, ""))
         has_placeholders = "%(" in sentence
         return sentence % line.payload if has_placeholders else ""

@@ -2,7 +2,8 @@
 
 A `place` is the community or street (sub-district) that holds the activity, whereas `places` is its number of seats.
 In an `ActivityActionForm`, `self.file` holds the activity's details: `file.row` is the `Activity`, and each of
-`file.slots` describes one date, whose `Occasion` is `slot.row`.
+`file.slots` describes one date, whose `Occasion` is `slot.row`. A festival has sub-activities, and its `slots` include
+their dates too. `self.occasion` is the date that the form is about, or None if it is about the whole activity.
 """
 
 from __future__ import annotations
@@ -277,9 +278,9 @@ class AddOccasionsForm(ActivityActionForm, _ScheduleForm):
         self.order_fields(self.WHEN)
         self.set_room_choices(self.file.rooms, self.file.row.place_path)
 
-        if self.occasion:
+        if self.occasion:  # the subclass `MoveOccasionForm` has one: the date to be changed
             occasions = [self.occasion]
-        else:
+        else:  # the activity's own dates, without those of its sub-activities
             occasions = [slot.row for slot in self.file.slots if slot.activity == self.file.row]
         if not occasions:
             return

@@ -39,12 +39,30 @@ def build_textarea_field(label: Any, max_length: int, rows: int = 2, **options: 
     return forms.CharField(label=label, max_length=max_length, widget=forms.Textarea(attrs={"rows": rows}), **options)
 
 
+def _strip_phone_and_marker(typed: str) -> str:
+    """Return a typed name without a telephone number or the marker 不在册: "王芳，不在册 13800001234" gives "王芳"."""
+    name, _phone = guests.split_name_and_phone(typed)
+    before_marker, _marker, _rest = name.partition(UNREGISTERED)
+    return before_marker.rstrip("，,")
+
+
+def _clean_guest_name(name: str) -> str:
+    """Remove what `_strip_phone_and_marker` can leave: the English marker, or the bracket of "王芳（不在册）"."""
+    return parse_unregistered_name(name) or name.rstrip(" （(")
+
+
 class NameResolver:
     """A resolver of typed names to residents or guests, limited to the people the viewer may find.
 
-    A worker searches the residents of the worker's places. With a neighbour card there is no search: whoever `runs`
-    the activity finds those on its lists and in its group, or types a card's number; anybody else finds only their
-    own household.
+    What the viewer may find depends on who they are:
+
+    - A worker (`searches`) searches all the residents of the worker's places.
+    - An organiser (`runs`) finds the people on the activity's lists and in its group, or types the number of a
+      resident's neighbour card.
+    - Any resident finds the members of their own household.
+
+    A guest is somebody without a resident's record. Typing the marker 不在册 or "not registered" after a name says
+    that the person is a guest, and `parse_unregistered_name` returns None for a text without that marker.
     """
 
     def __init__(self, viewer: Viewer, activity: Activity | None, *, runs: bool) -> None:
@@ -73,8 +91,9 @@ class NameResolver:
     def resolve_name(self, typed: str, *, strangers: bool) -> Person | GuestDetails | str:
         """Resolve a typed name to a resident (`Person`) or a guest (`GuestDetails`), or return it as it was typed.
 
-        It is a guest if the text says so or gives a telephone number. A text that matches nobody is returned only if
-        `_refuse_unknown_name` lets it pass; `strangers` says that the caller accepts people known by a name alone.
+        It is a guest if the text has the marker or gives a telephone number. A text that matches nobody is refused
+        unless `_may_keep_unmatched_text` accepts it. `strangers` is true for a roll call, which can record an
+        attendee by name alone, and false for signing up or naming a leader.
         """
         name, phone = guests.split_name_and_phone(typed)
         if (guest_name := parse_unregistered_name(name)) is not None:
@@ -97,7 +116,9 @@ class NameResolver:
         if namesakes:
             return namesakes[0]
 
-        self._refuse_unknown_name(typed, strangers=strangers)
+        if not self._may_keep_unmatched_text(typed, strangers=strangers):
+            message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
+            raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
         return typed
 
     def _search_for_resident(self, typed: str) -> Person | None:
@@ -110,25 +131,25 @@ class NameResolver:
         # This is called for its refusal, which lists the doors of namesakes and asks for one of them.
         return people.get_person_by_typed_name(typed, self.viewer)
 
-    def _refuse_unknown_name(self, typed: str, *, strangers: bool) -> None:
-        """Refuse a text that matched nobody, unless it may be kept as a bare name."""
-        # A name has no digits. With digits, the text is a door or a card number that has led to nobody.
+    def _may_keep_unmatched_text(self, typed: str, *, strangers: bool) -> bool:
+        """Return whether a text that matched nobody may be passed on as it was typed."""
+        # A name has no digits, so a text with digits contains a door or a card number.
         has_digits = any(character.isdigit() for character in typed)
-        if self.searches:
-            # The search has covered the residents, so this can only be a stranger. A text that is all ASCII is taken
-            # for a failed search by initials or card number, not for a name.
-            is_refused = has_digits or typed.isascii() or not strangers
-        elif self.runs or strangers:
-            is_refused = has_digits
-        else:
-            # A resident who cannot search may name a neighbour with the door, as in "王芳 3-201", and the sign-up
-            # action looks that up. So digits are allowed after a Chinese name.
-            starts_with_chinese = not typed[:1].isascii()
-            is_refused = has_digits and not starts_with_chinese
 
-        if is_refused:
-            message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
-            raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
+        # A worker's search has found no such resident. A roll call takes the name anyway; elsewhere the worker must
+        # correct it or add the guest marker. A text that is all ASCII is taken for a failed search by initials.
+        if self.searches:
+            return strangers and not has_digits and not typed.isascii()
+
+        # Other viewers find only a few people, so an unmatched name may well be right, and is accepted.
+        if not has_digits:
+            return True
+
+        # With digits, only one case is accepted: an ordinary resident who signs up a neighbour by name and door, as in
+        # "王芳 3-201". That resident cannot search, so the sign-up action looks the neighbour up.
+        is_ordinary_sign_up = not self.runs and not strangers
+        starts_with_chinese = not typed[:1].isascii()
+        return is_ordinary_sign_up and starts_with_chinese
 
     def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
         """Resolve several names separated by line breaks, commas or spaces."""
@@ -154,31 +175,34 @@ class NameResolver:
         visible_guests = gate.filter_visible(known_guests, self.viewer, "search")[:2]
         return visible_guests[0] if len(visible_guests) == 1 else None
 
-    def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
-        """Resolve the one name in a form field; a worker is asked to choose if several residents match.
+    def _search_for_person_in_field(self, form: forms.Form, field_name: str, *, has_phone: bool) -> Person | None:
+        """Return the resident or known guest whom a worker's search finds for a field, or None.
 
-        `phone` is a guest's number from another field.
+        Unlike `_search_for_resident`, this also uses inexact matches: the form then asks the worker to choose one.
+        """
+        typed: str = form.cleaned_data[field_name]
+        residents, _is_certain = person_lookup.find_people_by_typed_text(typed, self.viewer)
+        if residents:
+            return person_lookup.resolve_person_field(form, field_name, self.viewer)
+        return None if has_phone else self._find_only_guest_named(typed)
+
+    def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
+        """Resolve the form field `name`, which holds a single person, to a resident, a guest or the typed text.
+
+        `phone` is the value of a separate field for a guest's telephone number. Filling it in declares the person a
+        guest, unless a worker's search finds a resident or the text is a neighbour card's number.
         """
         typed: str = form.cleaned_data[name]
-        if self.searches and parse_unregistered_name(typed) is None:
-            residents, _is_certain = person_lookup.find_people_by_typed_text(typed, self.viewer)
-            if residents:
-                return person_lookup.resolve_person_field(form, name, self.viewer)
+        may_search = self.searches and parse_unregistered_name(typed) is None
+        if may_search and (person := self._search_for_person_in_field(form, name, has_phone=bool(phone))):
+            return person
 
-            if not phone and (guest := self._find_only_guest_named(typed)):
-                return guest
-
-        # The name without a telephone number and without the marker 不在册 ("not registered").
-        typed_name, _typed_phone = guests.split_name_and_phone(typed)
-        before_marker, _marker, _rest = typed_name.partition(UNREGISTERED)
-        bare_name = before_marker.rstrip("，,")
+        bare_name = _strip_phone_and_marker(typed)
         require(not NAME_SEPARATORS.search(bare_name), _("此处只能填写一人。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
-            # Only the Chinese marker has been cut off; `parse_unregistered_name` also removes the English one.
-            guest_name = parse_unregistered_name(bare_name) or bare_name.rstrip(" （(")
-            return GuestDetails(guest_name, phone)
+            return GuestDetails(_clean_guest_name(bare_name), phone)
 
-        # `resolve_name` gets the whole text, because it reads the marker and a telephone number itself.
+        # The remaining cases are the same as for a name in a list. If a search failed above, it fails there again.
         return self.resolve_name(typed, strangers=False)
 
     def resolve_leader(self, form: forms.Form, name: str) -> Person | GuestDetails | None:
