@@ -88,8 +88,10 @@ def deliver_matter(world: World, *, recorder: str = WORKER, writer: str = "") ->
     voice = record_sample_voice(world, by=get_viewer(recorder)).voice
     number = open_sample_matter(world, voice.thread.number).thread.number
     answering_viewer = get_viewer(writer) if writer else None
-    # The hour is also the form token of `delivered`, so each matter needs its own.
-    promise_and_deliver(world, number, by=answering_viewer, start=1 + Matter.objects.count())
+    # `promise_and_deliver` promises `start` hours after noon, and makes the promise's idempotency key from that number.
+    # A repeated key would be taken for a form sent twice, so each matter gets an hour of its own.
+    hours_after_noon = 1 + Matter.objects.count()
+    promise_and_deliver(world, number, by=answering_viewer, start=hours_after_noon)
     return number
 
 
@@ -267,7 +269,13 @@ def test_an_absence_ended_early_gives_the_tasks_back(world: World) -> None:
     assert list_own_kinds(WORKER) == ["voice.assign"]
 
 
-@pytest.mark.parametrize(("second_stand_in", "expected"), [(OFFICE, OFFICE), (WORKER, SECRETARY)])
+@pytest.mark.parametrize(
+    ("second_stand_in", "expected"),
+    [
+        (OFFICE, OFFICE),  # from the worker to the colleague, and on to the office
+        (WORKER, SECRETARY),  # the two stand in for each other and both are away, so it falls to the community's head
+    ],
+)
 def test_tasks_pass_a_stand_in_who_is_away_herself(world: World, second_stand_in: str, expected: str) -> None:
     open_unassigned_matter(world)
     record_absence(world, absent=COLLEAGUE, stand_in=second_stand_in, march_days=(3, 4))

@@ -1,4 +1,8 @@
-"""The tasks of 待办: piles, their list, and who has each."""
+"""The tasks of 待办 (the to-do page): piles, their list, and who has each.
+
+A pile is the tasks of one kind, folded into one row. A listed task's `hand` is its `Assignee`. `later()` is noon on
+2 March 2026, or so many hours or days after it.
+"""
 
 from __future__ import annotations
 
@@ -67,17 +71,17 @@ def test_a_task_names_its_community_in_english() -> None:
 
 def test_news_to_pass_on_is_one_task_until_it_is_told() -> None:
     world = build_world()
-    drafts = [direct_recipients.build_person_addressee(world.wang), direct_recipients.build_person_addressee(world.li)]
+    addressees = [direct_recipients.build_person_addressee(person) for person in (world.wang, world.li)]
     notifications.queue_notifications(
-        app=direct_recipients.APP, about="GH-1", text="明天开会。", drafts=drafts, now=later()
+        app=direct_recipients.APP, about="GH-1", text="明天开会。", drafts=addressees, now=later()
     )
 
     def list_due_days() -> list[date]:
         return [task.due for task in tasks.list_open_tasks(world.worker, now=later()) if task.url == "/desk/told/"]
 
-    assert list_due_days() == [date(2026, 3, 3)]
+    assert list_due_days() == [date(2026, 3, 3)]  # a call is due on the day after the news
 
-    numbers = [draft.number for draft in drafts]
+    numbers = [addressee.number for addressee in addressees]
     notifications.record_contact_attempt(numbers=numbers, reached=True, by=world.worker, now=later())
     assert list_due_days() == []
 
@@ -143,6 +147,7 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
 
     head_name = world.colleague.name
     worker = signed_in("gh-worker", "worker", world.gh)
+    # `supervised` says that the assignee works at a lower level than the viewer, as the head does for the office.
     for browser, supervised in ((office, True), (worker, False)):
         (item,) = browser.get("/desk/tasks/?kind=notifications.tell").context["page"]
         assert item.hand == Assignee(head_name, head=True, supervised=supervised)
@@ -153,6 +158,7 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
 def test_task_type_with_the_deprecated_sign_is_still_listed() -> None:
     world = build_world()
     (judgement,) = (kind for kind in tasks.list_task_types() if kind.name == "voice.judgement")
+    # Apps written for version 0.2.0 still pass a `Sign`. It now only warns, and ignores its arguments.
     with pytest.deprecated_call():
         kind = replace(judgement, rows=lambda _viewer, _now: Matter.objects.all(), sign=tasks.Sign(Matter, Q()))
     with tasks._KINDS.override({kind.name: kind}, clear=True):

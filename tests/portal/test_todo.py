@@ -1,4 +1,10 @@
-"""待办 for each role: its numbers, tabs, urgent rows, appointments and topics."""
+"""待办 (the to-do page) for each role: its numbers, tabs, urgent rows, appointments and topics.
+
+The page folds the tasks of one kind into one row, a pile. Posting `take` with a task's token, its kind and key, claims
+that task. Posting `pile` with a kind claims those of its tasks that have no handler yet.
+
+`later()` is noon on 2 March 2026, when the sample records are made. The pages are opened at 09:00 on the next day.
+"""
 
 from __future__ import annotations
 
@@ -60,21 +66,23 @@ def read_figures(browser: Client) -> dict[str, int]:
 
 
 def test_menu_numbers_count_what_awaits_the_viewer(world: World, worker: Client) -> None:
+    """The menu counts the viewer's own tasks and those without a handler, but none that the viewer only supervises."""
     colleague = signed_in("gh-colleague", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
     for _ in range(2):  # sent in by a resident, since a request that staff record is in their name already
         record_sample_voice(world, by=Viewer(), channel="web", speaker=Speaker(name="王阿姨"))
     first_row, _href = colleague.get("/desk/").context["rows"][0]
-    claimed = first_row.first
+    claimed = first_row.first  # the first task of the pile
 
     colleague.post("/desk/tasks/", {"take": claimed.token})
 
     def read_menu_number(browser: Client) -> int:
+        """Return the number beside the menu's entry for the waiting voices, whose URL name is "voice:pile"."""
         return browser.get("/desk/menu/counts/").json().get("voice:pile", 0)
 
-    assert read_menu_number(colleague) == 2
-    assert read_menu_number(worker) == 1
-    assert read_menu_number(office) == 0
+    assert read_menu_number(colleague) == 2  # the claimed one and the other
+    assert read_menu_number(worker) == 1  # only the other
+    assert read_menu_number(office) == 0  # it supervises the community, so both are only listed on its page
     assert (claimed.task.kind.name, 2) in read_rows(office)
 
 
@@ -94,7 +102,7 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
     assert [figure.number for figure in figures] == [1, 2, 1, 1, 0]
     assert linked_row_counts == [1, 2, 1, 1, 0]
     assert read_rows(worker, "?view=late") == [
-        ("notifications.tell", 1),
+        ("notifications.tell", 1),  # the matters' steps queued news for the speaker, and nobody has called her
         ("voice.waiting", 1),
         ("voice.overdue", 1),
     ]
@@ -149,8 +157,10 @@ def test_a_pile_without_a_handler_is_claimed_with_one_press(world: World, worker
 
     assert read_rows(worker, "?view=mine") == []
 
+    # `view` is the tab on which the button was pressed, and only the tasks on it are claimed. "mine" shows none.
+    # `"back": "today"` asks for a redirect to the to-do page.
     worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today", "view": "mine"})
-    assert read_rows(worker, "?view=mine") == []  # the tab showed none of them
+    assert read_rows(worker, "?view=mine") == []
 
     response = worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today"})
     assert response["Location"] == "/desk/"
@@ -249,7 +259,7 @@ def test_todays_visits_are_appointments_and_tomorrows_are_not(world: World, work
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     (pair,) = pair_everybody(world)
-    for days in (1, 2):
+    for days in (1, 2):  # counted from 2 March, so at noon today and at noon tomorrow
         plan_hour_visit(pair, world.worker, days)
 
     (appointment,) = worker.get("/desk/").context["appointments"]

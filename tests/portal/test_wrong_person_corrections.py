@@ -48,6 +48,7 @@ def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, nam
     session = claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
     card = Holder.objects.get(person=world.li).account
 
+    # The correction reverses the hours, which whoever approved them may not do.
     with pytest.raises(Refusal, match="其他同事"):
         claims.correct_help_people(
             row=session, helper=namesake, recipient=world.wang, by=world.colleague, now=later(hours=31)

@@ -181,7 +181,14 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def choose_visitors(method: str, pattern: URLPattern, url: str, world: World, *, turn: int) -> Sequence[str]:
-    """Choose who sends a request. Where one response stands for several visitors, they take turns, except in soak."""
+    """Choose who sends a request. Where one response stands for several visitors, they take turns, except in soak.
+
+    `turn` is the address's position in `ALL`, so that neighbouring addresses are tried by different visitors.
+
+    - A method that the address does not take is sent by one visitor.
+    - Of the visitors who are refused, one sends the request.
+    - Of those who are admitted, all do. One is enough for a GET without arguments, and for a URL that names no row.
+    """
     rule = get_page_access(pattern)
 
     assert rule is not None
@@ -192,7 +199,8 @@ def choose_visitors(method: str, pattern: URLPattern, url: str, world: World, *,
         return [VISITORS[turn % len(VISITORS)]]
 
     admitted = [visitor for visitor in VISITORS if may_enter(rule, visitor, world)]
-    refused = [visitor for visitor in VISITORS if visitor not in admitted]  # by `page`, before the view runs
+    # `declare_page_access` refuses these before the view runs, so they all meet the same code.
+    refused = [visitor for visitor in VISITORS if visitor not in admitted]
     argument_count = pattern.pattern.regex.groups
     names_no_row = argument_count > 0 and url.count(NOBODYS) == argument_count
     if method == "get" and argument_count == 0:
@@ -201,7 +209,7 @@ def choose_visitors(method: str, pattern: URLPattern, url: str, world: World, *,
     elif names_no_row:  # no row is there that only some may see
         admitted = pick_by_turn(admitted, turn)
 
-    refused_turn = turn + 1 if method == "post" else turn
+    refused_turn = turn + 1 if method == "post" else turn  # so that the POST comes from the next visitor after the GET
     return [*admitted, *pick_by_turn(refused, refused_turn)]
 
 
@@ -215,7 +223,10 @@ def pick_by_turn(visitors: list[str], turn: int) -> list[str]:
 def test_the_whole_map_for_every_visitor(
     visitor: str, world: World, visitors: dict[str, Client], numbers: dict[str, str]
 ) -> None:
-    """Whoever is not admitted gets 404 or the sign-in page; nobody gets a 500 or sees private words."""
+    """Whoever is not admitted gets 404 or the sign-in page; nobody gets a 500 or sees private words.
+
+    `_unset_paper` replaces each PDF by the text that it would show, so that it can be searched for private words.
+    """
     request_count = 0
     for turn, (route, pattern) in enumerate(ALL):
         rule = get_page_access(pattern)
@@ -226,7 +237,9 @@ def test_the_whole_map_for_every_visitor(
         thread_numbers = numbers.values() if enters else [numbers["running"]]
         urls = [build_url(route, pattern, world, number) for number in thread_numbers]
         for url in dict.fromkeys(urls):
-            methods = ["get"] if url.startswith(("/in/out/", "/tour", "/demo")) else ["get", "post"]
+            # A POST to /in/out/ would sign the visitor out. The pages of the demo and its tour are only read too.
+            is_only_read = url.startswith(("/in/out/", "/tour", "/demo"))
+            methods = ["get"] if is_only_read else ["get", "post"]
             for method in methods:
                 if visitor in choose_visitors(method, pattern, url, world, turn=turn):
                     response = getattr(visitors[visitor], method)(url)

@@ -98,7 +98,10 @@ def test_rates_give_no_share_for_too_few_matters(world: World) -> None:
 
     assert set(rates) >= {"answered", "solved", "satisfied", "places", "least"}
     assert rates["answered"]["share"] is None, "a share of too few"
-    assert [place_rates["place"] for place_rates in fetch_json("rates")["places"]] in ([], ["BG/GH/"])
+    # A community is listed only if one of its matters counts towards a rate, which depends on the matters' dates.
+    # Only BG/GH/ has matters, so no other may be listed.
+    listed_places = [place_rates["place"] for place_rates in fetch_json("rates")["places"]]
+    assert listed_places in ([], ["BG/GH/"])
 
 
 def test_one_matter_with_its_timeline(world: World) -> None:
@@ -124,19 +127,22 @@ def test_a_merged_matter_says_where_it_went(world: World) -> None:
 def test_nothing_private_is_in_any_answer_whoever_asks(world: World) -> None:
     first = create_sample_matters(world)[0]
     paths = ["matters", f"matters/{first}", "places", "rates", "register?limit=100", "meetings", "matters.csv"]
-    bodies = {}
+    passer_by = Client()
+    worker = signed_in("gh-worker", "worker", world.gh)
 
-    for client in (Client(), signed_in("gh-worker", "worker", world.gh)):
-        is_signed_in = bool(client.cookies)
-        for path in paths:
-            response = client.get(f"{API}/{path}")
-            body = b"".join(response) if response.streaming else response.content
-            first_body = bodies.setdefault(path, body)
-            assert body == first_body, "a cookie changed the answer"
-            for private in (WORDS, NAME, PHONE, "3 幢 201", "GH/3/"):
-                assert private.encode() not in body, path
-            if not is_signed_in:  # a sign-in is at most prolonged
-                assert not response.cookies
+    def read_body(response) -> bytes:
+        return b"".join(response) if response.streaming else response.content
+
+    for path in paths:
+        public_response = passer_by.get(f"{API}/{path}")
+        public_body = read_body(public_response)
+        for private in (WORDS, NAME, PHONE, "3 幢 201", "GH/3/"):
+            assert private.encode() not in public_body, path
+        # Only the passer-by's cookies are checked, because a worker's session cookie may be renewed by any request.
+        assert not public_response.cookies
+
+        workers_body = read_body(worker.get(f"{API}/{path}"))
+        assert workers_body == public_body, "a cookie changed the answer"
 
 
 def test_unchanged_resource_returns_304(world: World) -> None:

@@ -103,6 +103,7 @@ def parting(street: Street, how: str) -> Story:
     """One of a pair has had enough, moves, dies, or is recorded as dead by mistake."""
     pair = _pick_active_pair(street)
     person = street.dice.choice([pair.person, pair.helper.person])
+    # `wang` is the resident secretary, who is the first of the staff to try every step. She never moves or dies.
     if how == "enough" or person == street.world.wang:
         street.do(pair_ending.end_pair, pair=pair, side=street.dice.choice([pairing.HELPER, pairing.HOME]))
     elif how == "moves":
@@ -118,8 +119,10 @@ def parting(street: Street, how: str) -> Story:
 def favour(street: Street, service: str, row: Help | None = None) -> Story:
     """Asked for, arranged, given, approved; or nobody is found, or the record is objected to."""
     people = street.list_residents(street.world.gh)
+    seat_holders = people[:4]  # the secretary and three supervisors; they give all the favours
+    other_neighbours = people[50:]  # beyond the helpers and households of `enrol`; they ask for the favours
     if row is None:
-        asking_person = street.dice.choice(people[50:])
+        asking_person = street.dice.choice(other_neighbours)
         row = street.do(
             helping.request_or_offer_help, person=asking_person, service=service, words="麻烦", is_offer=False
         )
@@ -130,10 +133,16 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
         do(helping.cancel_help)
         return
 
-    helper = street.dice.choice([person for person in people[:4] if person != row.served])
+    helper = street.dice.choice([person for person in seat_holders if person != row.served])
     starts_at = street.now + DAY
     plan = helping.HelpPlan(
-        service, helper, row.served, starts_at, starts_at + HOUR, row.from_card, insurance="街道统一投保"
+        service=service,
+        helper=helper,
+        recipient=row.served,
+        starts=starts_at,
+        ends=starts_at + HOUR,
+        from_card=row.from_card,  # whether the recipient pays with saved hours, as after a `redemption`
+        insurance="街道统一投保",
     )
     do(helping.schedule_help_session, plan=plan, place_path=street.world.gh.path)
     yield 2

@@ -2,6 +2,7 @@
 
 `street.do` runs an action as the viewer given after it, or else as the first of the staff who may.
 `world.gh` is the urban community and `world.yx` the village.
+`street.is_nth_call(3, label)` is true every third time that it is asked with that label, so that rare turns do occur.
 """
 
 from __future__ import annotations
@@ -97,6 +98,7 @@ def _deliver_and_evaluate(street: Street, number: str, by: Viewer | None) -> Sto
 
 
 def _draw_unit_other_than_property(street: Street) -> Group:
+    """Draw a unit of the whole sub-district, as suits either place; the property company belongs to `world.gh` only."""
     _property_company, *other_units = street.units
     return street.dice.choice(other_units)
 
@@ -159,11 +161,14 @@ def _seat_attendees(street: Street, number: str, procedure: Procedure, place: Pl
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
     seats = [do(meetings.sign_in_attendee, listed=line.uuid).uuid for line in lines]
     if not seats:
-        # Without a quorum six come; with one, enough for a place with five more residents than it has now.
+        # Without a quorum six come. A quorum rests on the number of residents when the meeting was called, and some may
+        # have left since, so five are added to today's number.
         attendee_count = procedure.quorum.least(len(people) + 5) if procedure.quorum else 6
         attendees = people[SEAT_HOLDERS : SEAT_HOLDERS + attendee_count]
         seats = [do(meetings.sign_in_attendee, person=person).uuid for person in attendees]
 
+    # `supervisor_chairs` says that the supervisory committee presides, as at an appraisal, and `neutral_chair` that the
+    # chair takes no part in the debate. In both cases a supervisor comes as a guest to chair, instead of a member.
     needs_outside_chair = procedure.supervisor_chairs or procedure.neutral_chair
     if needs_outside_chair:
         supervisor = people[1]  # the first resident is on the committee, the next three are supervisors
@@ -190,6 +195,8 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
         do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
 
     yield days_ahead
+    # Each day's clock starts at the same time and gains a second with each action, so it may still be short of the
+    # meeting's start. Half an hour later it is past it.
     street.now += timedelta(minutes=30)
     seats = _seat_attendees(street, number, procedure, place)
     do(meetings.open_meeting_sitting)
