@@ -97,6 +97,7 @@ def _write_meeting_story_opening(page: MeetingPage, day_text: str, kind: str) ->
     location = meeting.room or meeting.place.name
 
     notice = ensure_full_stop(meeting.notice)
+    # `page.powers` has one entry for each unit or office that was invited or attended. The story calls both units.
     unit_count = sum(official.came for official in page.powers)
     units_clause = f"，{format_chinese_count(unit_count)}家相关单位到会" if unit_count else ""
     if not notice:

@@ -1,4 +1,8 @@
-"""Meetings in the work log: listing them, telling what was said and decided, and recording them afterwards."""
+"""Meetings in the work log: listing them, telling what was said and decided, and recording them afterwards.
+
+A meeting that was requested or announced in Mulin has a public thread. One that was only recorded afterwards, in the
+work log, has `thread.public` set to False.
+"""
 
 from __future__ import annotations
 
@@ -66,6 +70,9 @@ def _build_event(meeting: Meeting, seat_count: int) -> Event:
     else:
         category = Category.TALK
 
+    # A meeting that was only recorded afterwards is managed in the work log, which then links to no page of its own.
+    own_url = reverse("meetings:keep", args=[meeting.thread.number]) if meeting.thread.public else ""
+
     return Event(
         source=SOURCE,
         thread=meeting.thread,
@@ -78,7 +85,7 @@ def _build_event(meeting: Meeting, seat_count: int) -> Event:
         headcount=seat_count + meeting.unnamed,
         default_category=category,
         default_counts_as=(party_form,) if party_form else (),
-        own_url=reverse("meetings:keep", args=[meeting.thread.number]) if meeting.thread.public else "",
+        own_url=own_url,
         is_held=meeting.state in HELD_STATES,
     )
 

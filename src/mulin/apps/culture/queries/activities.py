@@ -44,8 +44,10 @@ def build_count_subquery(
     return Coalesce(Subquery(counts), 0)
 
 
-_HELPING = build_count_subquery(SignUp.objects.filter(state=State.IN))
-_HELPED = build_count_subquery(Presence.objects.filter(helped=True))
+# A sign-up has an `occasion` only if it is a helper's, for a shift on that date. A participant signs up for the whole
+# activity and has none. So the sign-ups that point to an occasion are its helpers.
+_HELPERS_SIGNED_UP = build_count_subquery(SignUp.objects.filter(state=State.IN), by="occasion")
+_HELPERS_PRESENT = build_count_subquery(Presence.objects.filter(helped=True), by="occasion")
 _OF_A_PART = ("title", "kind", "needs", "thread__number", "places", "closes_at")  # the fields loaded for a sub-activity
 
 
@@ -100,7 +102,7 @@ class ActivityDetails:
             activities_by_id |= {part.pk: part for part in parts.only(*_OF_A_PART)}
 
         occasions = Occasion.objects.filter(activity__in=list(activities_by_id)).annotate(
-            helping=_HELPING, helped=_HELPED
+            helping=_HELPERS_SIGNED_UP, helped=_HELPERS_PRESENT
         )
         slots = []
         for occasion in sorted(occasions.select_related("room"), key=lambda row: (row.starts_at, row.pk)):
@@ -222,7 +224,7 @@ def list_visible_activities(
 def list_understaffed_occasions(now: datetime) -> QuerySet[Occasion]:
     """Return the coming occasions that have fewer helpers than they need."""
     occasions = Occasion.objects.filter(cancelled=False, ends_at__gt=now, helpers_wanted__gt=0)
-    return occasions.alias(helping=_HELPING).filter(helping__lt=F("helpers_wanted"))
+    return occasions.alias(helping=_HELPERS_SIGNED_UP).filter(helping__lt=F("helpers_wanted"))
 
 
 def list_activity_room_bookings(rooms: Collection[int], first: datetime, last: datetime) -> Iterator[Booking]:
@@ -239,6 +241,7 @@ def list_activity_room_bookings(rooms: Collection[int], first: datetime, last: d
 
 def list_helper_shift_periods(people: Collection[int], first: datetime, last: datetime) -> Iterator[BusyPeriod]:
     """Yield the times at which these people have shifts, for `people.availability`."""
+    # Only a helper's sign-up has an `occasion`, so these filters leave out the participants.
     shifts = SignUp.objects.filter(person__in=people, state=State.IN, occasion__cancelled=False)
     shifts = shifts.filter(occasion__starts_at__lt=last, occasion__ends_at__gt=first)
     rows = shifts.values_list("person", "occasion__starts_at", "occasion__ends_at", "uuid")

@@ -6,7 +6,7 @@ That page also serves the counter: a worker signs others up where residents sign
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse
@@ -44,6 +44,18 @@ ROWS = 20
 MOST_DATES = 60
 MOST_CODES = 300
 _MAX_ECHOED_CODE_LENGTH = 40
+
+
+class _SignUpRights(NamedTuple):
+    """What a viewer may do on an activity's page.
+
+    Organisers and workers may sign up other people, and a signed-in resident may sign up once. Anybody else has no
+    `may_sign_up`, and gets the forms for signing up without a card.
+    """
+
+    is_organiser: bool
+    may_sign_up_others: bool
+    may_sign_up: bool
 
 
 def _build_list_context(request: Request) -> dict[str, Any]:
@@ -163,69 +175,92 @@ def _build_cardless_context(request: Request, details: ActivityDetails, *, takes
     return context
 
 
+def _compute_sign_up_rights(viewer: Viewer, details: ActivityDetails) -> _SignUpRights:
+    is_organiser = policies.may_run_activity(viewer, details.row, to_local_date(details.now))
+    may_sign_up_others = is_organiser or viewer.can_somewhere(policies.RUN_PERMISSION)
+    return _SignUpRights(is_organiser, may_sign_up_others, may_sign_up=may_sign_up_others or bool(viewer.person))
+
+
+def _build_receipt_context(activity: Activity, viewer: Viewer, typed_code: str) -> dict[str, Any]:
+    """Return the context for the receipts of the viewer's own parties and of the party whose code was typed.
+
+    A party is the people who signed up together under one code, and its `head` is the sign-up that stands for them.
+    """
+    code = parse_sign_up_code(typed_code)
+    parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code)
+    is_code_unknown = typed_code and not any(party.head.code == code for party in parties)
+    return {
+        "parties": parties,
+        "asked": typed_code[:_MAX_ECHOED_CODE_LENGTH],  # quoted in the message about an unknown code
+        "unknown": is_code_unknown,
+    }
+
+
+def _build_sign_up_context(
+    request: Request, details: ActivityDetails, page_forms: InlineForms, rights: _SignUpRights, *, is_signed_up: bool
+) -> dict[str, Any]:
+    """Return the context for the forms that sign up for a seat ("come") and for a helper's shift ("help")."""
+    takes_sign_ups = details.row.traits.signs_up and details.open
+    shows_seat_form = rights.may_sign_up and takes_sign_ups and (rights.may_sign_up_others or not is_signed_up)
+    shows_shift_form = rights.may_sign_up and details.slots_needing_helpers
+    context: dict[str, Any] = {
+        "forms": page_forms.get_shown_forms(come=shows_seat_form, help=shows_shift_form),
+        "sums": sign_up_lists.compute_sign_up_totals(details.row) if takes_sign_ups else None,
+    }
+    if not rights.may_sign_up:
+        context |= _build_cardless_context(request, details, takes_sign_ups=takes_sign_ups)
+    return context
+
+
+def _build_activity_page_context(
+    request: Request, number: str, details: ActivityDetails, page_forms: InlineForms, rights: _SignUpRights
+) -> dict[str, Any]:
+    activity = details.row
+    # After a refused form, the previous sign-up's receipt must not be shown above the error.
+    typed_code = "" if page_forms.posted_name else request.GET.get("code", "").strip()
+    receipt_context = _build_receipt_context(activity, request.viewer, typed_code)
+    is_signed_up = _has_own_sign_up(receipt_context["parties"], request.viewer)
+
+    return {
+        "file": details,
+        "row": activity,
+        "runs": rights.is_organiser,
+        "writes": rights.may_sign_up_others,
+        "beside": _get_cached_activity_sidebar(details, number),
+        # The telephone number to ring. If it is empty, the template shows the site's general number.
+        "ring": choose_duty_phone(activity.place) if activity.place.phone else "",
+        "room_closed": has_closed_room(details),
+        **receipt_context,
+        **_build_sign_up_context(request, details, page_forms, rights, is_signed_up=is_signed_up),
+        "draw": _build_lottery_context(activity),
+        "rule": formatting.describe_lottery_rules(),
+        "method": formatting.describe_lottery_algorithm(),
+        "learnt": _can_request_certificate(details, request.viewer),
+        "has_receipt": bool(cardless.read_receipt_cookie(request, number)),
+    }
+
+
 @declare_page_access(everybody=True, post=True)
 def show_activity(request: Request, number: str) -> HttpResponse:
-    """Show an activity's public page: dates, sign-up forms, the draw, helpers wanted, money and outcome.
+    """Show an activity's public page: dates, sign-up forms, the draw, helpers wanted, money and outcome."""
+    details = activities.get_activity_or_404(number, request.viewer, timezone.now())
 
-    There are three kinds of viewer. Organisers and workers may sign up other people, a signed-in resident may sign
-    up once, and anybody else gets the forms for signing up without a card.
-    """
-    viewer = request.viewer
-    now = timezone.now()
-    details = activities.get_activity_or_404(number, viewer, now)
+    # A POST comes either from a button, which accepts a seat, cancels a sign-up or requests a certificate...
     buttons = build_activity_buttons(request, details)
     if get_posted_action(request) in buttons:
         code = parse_sign_up_code(request.POST.get("code", ""))
         return serve_button(request, buttons, f"{request.path}?code={code}" if code else request.path)
 
-    activity = details.row
-    is_organiser = policies.may_run_activity(viewer, details.row, to_local_date(now))
-    may_sign_up_others = is_organiser or viewer.can_somewhere(policies.RUN_PERMISSION)
-    may_sign_up = may_sign_up_others or viewer.person
-    if request.method == "POST" and not may_sign_up:
+    # ...or from one of the sign-up forms.
+    rights = _compute_sign_up_rights(request.viewer, details)
+    if request.method == "POST" and not rights.may_sign_up:
         raise Http404
 
-    page_forms = InlineForms(request, build_sign_up_actions(request, details, is_organiser=is_organiser))
+    page_forms = InlineForms(request, build_sign_up_actions(request, details, is_organiser=rights.is_organiser))
     if redirection := page_forms.submit(request.path):
         return redirection
 
-    # After a refused form, the previous sign-up's receipt must not be shown above the error.
-    typed_code = "" if page_forms.posted_name else request.GET.get("code", "").strip()
-    code = parse_sign_up_code(typed_code)
-    # A party is the people who signed up together under one code, and its `head` is the sign-up that stands for
-    # them. The page shows the viewer's own parties and the one whose code was typed.
-    parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code)
-    is_code_unknown = typed_code and not any(party.head.code == code for party in parties)
-    is_signed_up = _has_own_sign_up(parties, viewer)
-
-    sidebar_html = _get_cached_activity_sidebar(details, number)
-
-    takes_sign_ups = activity.traits.signs_up and details.open
-    may_join = may_sign_up and takes_sign_ups and (may_sign_up_others or not is_signed_up)  # for a seat
-    may_help = may_sign_up and details.slots_needing_helpers  # for a shift as a helper
-    context = {
-        "file": details,
-        "row": activity,
-        "runs": is_organiser,
-        "writes": may_sign_up_others,
-        # The telephone number to ring. If it is empty, the template shows the site's general number.
-        "ring": choose_duty_phone(activity.place) if activity.place.phone else "",
-        "beside": sidebar_html,
-        "room_closed": has_closed_room(details),
-        "parties": parties,
-        "asked": typed_code[:_MAX_ECHOED_CODE_LENGTH],  # quoted in the message about an unknown code
-        "unknown": is_code_unknown,
-        "forms": page_forms.get_shown_forms(come=may_join, help=may_help),
-        "sums": sign_up_lists.compute_sign_up_totals(activity) if takes_sign_ups else None,
-        "draw": _build_lottery_context(activity),
-        "rule": formatting.describe_lottery_rules(),
-        "method": formatting.describe_lottery_algorithm(),
-        "learnt": _can_request_certificate(details, viewer),
-    }
-    context["has_receipt"] = bool(cardless.read_receipt_cookie(request, number))
-    if not may_sign_up:
-        context |= _build_cardless_context(request, details, takes_sign_ups=takes_sign_ups)
-
+    context = _build_activity_page_context(request, number, details, page_forms, rights)
     return render(request, "culture/activity.html", context, status=get_form_status_code(request))
 
 

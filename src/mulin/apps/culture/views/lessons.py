@@ -35,7 +35,11 @@ _downloads = threading.BoundedSemaphore(1)  # whole files under way in this proc
 
 
 def get_lesson_or_404(request: Request, number: str, purpose: str = "read") -> Lesson:
-    """Return the lesson with this number, or raise 404 if the viewer may not see it."""
+    """Return the lesson with this number, or raise 404 if the viewer may not see it for this purpose.
+
+    The purpose "list" finds only published lessons. "read" also finds unpublished ones, for a writer at the lesson's
+    place. "desk" finds only the lessons of the places where the viewer is a writer.
+    """
     lessons = Lesson.objects.select_related("thread", "place", "course__thread")
     return gate.get_visible_or_404(lessons, request.viewer, purpose, thread__number=number)
 
@@ -81,8 +85,9 @@ def build_player_context(lesson: Lesson, *, desk: bool = False) -> dict[str, Any
 
 @declare_page_access(everybody=True)
 def show_lesson(request: Request, number: str) -> HttpResponse:
-    """Show a published lesson."""
-    return render(request, "culture/lesson.html", build_player_context(get_lesson_or_404(request, number, "list")))
+    """Show a published lesson; an unpublished one is not found here, even by its writers."""
+    lesson = get_lesson_or_404(request, number, purpose="list")
+    return render(request, "culture/lesson.html", build_player_context(lesson))
 
 
 class _LimitedDownload:
@@ -90,7 +95,9 @@ class _LimitedDownload:
 
     def __init__(self, stream: IO[bytes]) -> None:
         self.read = stream.read
-        # Django calls `close` when the response ends.
+        # Django calls `close` when the response ends. A `finalize` object can be called like a function, runs at most
+        # once, and also runs if this object is garbage collected. So the semaphore is released exactly once, even if
+        # `close` is called twice or never.
         self.close = weakref.finalize(self, _close_stream_and_release_semaphore, stream)
 
 

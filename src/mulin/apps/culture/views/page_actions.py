@@ -30,17 +30,18 @@ def build_activity_buttons(request: Request, details: ActivityDetails) -> dict[s
         attendance.issue_course_certificates(person=Person.objects.get(uuid=viewer.person), **arguments)
         return reverse("culture:paper", args=[details.row.number, "certificate"])
 
+    def cancel_sign_up(_form: object) -> None:
+        # The people who signed up together share one code. A button that cancels just one of them posts the uuid of
+        # that person's sign-up as `only`. Without it, the whole party is cancelled.
+        sign_ups.cancel_sign_up(code=code, only=request.POST.get("only", ""), **arguments)
+
     return {
         "accept": Action(
             _("确认参加"),
             lambda _form: sign_ups.accept_offered_seat(code=code, **arguments),
             success=_("名额已确认。"),
         ),
-        "give_back": Action(
-            _("取消报名"),
-            lambda _form: sign_ups.cancel_sign_up(code=code, only=request.POST.get("only", ""), **arguments),
-            success=_("报名已取消，感谢您的告知。"),
-        ),
+        "give_back": Action(_("取消报名"), cancel_sign_up, success=_("报名已取消，感谢您的告知。")),
         "certify": Action(_("我的学习证明"), issue_own_certificate, success=""),
     }
 
@@ -48,14 +49,15 @@ def build_activity_buttons(request: Request, details: ActivityDetails) -> dict[s
 def build_sign_up_actions(request: Request, details: ActivityDetails, *, is_organiser: bool) -> dict[str, Action]:
     """Build the actions that sign up to attend and to help; each leads to its receipt."""
     arguments: dict[str, Any] = {"number": details.row.number, "by": request.viewer, "now": details.now}
+    # The forms take the activity's details as `file`, and whether the viewer runs the activity as `runs`.
     form_options: dict[str, Any] = {"file": details, "viewer": request.viewer, "runs": is_organiser}
 
     def sign_up_to_attend(form: SignUpForm) -> str:
-        code = sign_ups.sign_up_party(**arguments | form.build_action_arguments())
+        code = sign_ups.sign_up_party(**(arguments | form.build_action_arguments()))
         return f"{request.path}?code={code}"
 
     def sign_up_to_help(form: ShiftSignUpForm) -> str:
-        codes = sign_ups.sign_up_helpers(**arguments | form.build_action_arguments())
+        codes = sign_ups.sign_up_helpers(**(arguments | form.build_action_arguments()))
 
         # A festival's page also offers the shifts of its parts, and the receipt is on the part's page.
         shift = next(slot for slot in details.slots if str(slot.row.uuid) == form.cleaned_data["shift"])

@@ -30,12 +30,14 @@ from mulin.core.refusals import Refusal
 _ACTIVE_STATES = ("in_force", "delivered", "evaluated")
 
 
-def _record_matter_event_on_resolutions(matter_number: str, verb: str, at: datetime, **facts: bool) -> None:
-    """Record a matter's event on every active resolution that covers the matter."""
+def _record_matter_event_on_resolutions(
+    matter_number: str, verb: str, at: datetime, *, notify_unfeasible: bool = False, **facts: bool
+) -> None:
+    """Record a matter's event on every active resolution that covers the matter; `facts` go into the entry."""
     for resolution_number in _list_active_resolution_numbers(matter_number):
         with resolution_transaction(resolution_number, by=SYSTEM, now=at, check_permission=False) as locked:
             locked.apply_entry(verb, {"number": matter_number, **facts})
-            if facts.get("explained"):  # the matter was closed because it cannot be done
+            if notify_unfeasible:
                 notifying.notify_duties_unfeasible(locked, matter_number)
 
 
@@ -89,8 +91,11 @@ def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
 
 def on_matter_closed(event: MatterClosed) -> None:
     """Record on a matter's resolutions that it is closed, whether or not those who raised it evaluated it."""
-    facts = {"explained": True} if event.outcome == "explained" else {}
-    _record_matter_event_on_resolutions(event.number, "matter_closed", event.at, **facts)
+    is_unfeasible = event.outcome == "explained"  # the matter was closed with an explanation of why it cannot be done
+    facts = {"explained": True} if is_unfeasible else {}
+    _record_matter_event_on_resolutions(
+        event.number, "matter_closed", event.at, notify_unfeasible=is_unfeasible, **facts
+    )
 
 
 def on_matter_reopened(event: MatterReopened) -> None:
@@ -100,8 +105,8 @@ def on_matter_reopened(event: MatterReopened) -> None:
 
 def on_matter_verdict_undone(event: events.MatterVerdictUndone) -> None:
     """Return a matter's resolutions to where they stood before a resident's mistaken evaluation."""
-    # `event.explained` means that the matter had been explained as impossible. This entry stores that as `unfeasible`,
-    # so the "cannot be done" notification, which only the fact `explained` triggers, is not sent again.
+    # The two facts describe the matter before that evaluation: whether it was closed already, and whether it had been
+    # explained as unfeasible.
     _record_matter_event_on_resolutions(
         event.number, "matter_verdict_undone", event.at, closed=event.closed, unfeasible=event.explained
     )

@@ -121,16 +121,16 @@ def record_vote_count(
     """Record a motion's count of hands and ballots, judged against the attendance at time `at`."""
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
+            # `room.state` holds the meeting's speeches and motions; `meeting_state` holds its agenda and attendance.
+            meeting_state = room.meeting_transaction.state
             motion_state = room.state.motions.get(str(motion))
             if motion_state is None:
                 raise Refusal(_("该动议不存在。"))
 
             require_impartial_vote_counter(room, motion_state)
-            require_votable_agenda_item(room.meeting_transaction.state, motion_state.item, room.at)
+            require_votable_agenda_item(meeting_state, motion_state.item, room.at)
             # The entry stores the verdict with its figures; `apply_vote_counted` recomputes and compares them.
-            vote = vote_counts.compute_motion_vote_result(
-                room.meeting_transaction.state, motion_state.item, room.at, tuple(counts)
-            )
+            vote = vote_counts.compute_motion_vote_result(meeting_state, motion_state.item, room.at, tuple(counts))
             count_dicts = [vote_counts.serialize_vote_count(count) for count in counts]
             room.apply_entry(
                 "counted", {"motion": str(motion), "counts": count_dicts, **vote_counts.serialize_vote_figures(vote)}

@@ -34,7 +34,7 @@ from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.audience import AgendaTopics, Recipient, format_for_quoting, shorten_title
-from mulin.core.meetings.models import AgendaItem, Attendance
+from mulin.core.meetings.models import AgendaItem, Attendance, Meeting
 from mulin.core.notifications import direct_recipients, private_notices
 from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetails
 from mulin.core.notifications.contacts import Contact
@@ -181,6 +181,19 @@ def _list_agenda_item_column_values(
     ]
 
 
+def _list_matter_follower_keys(
+    meeting: Meeting, meeting_state: rules.MeetingState, matter_numbers: list[str]
+) -> set[int | str]:
+    """Return the keys of the recipients who get these matters' own notifications: their speakers and subscribers."""
+    if not matter_numbers:
+        return set()
+
+    # `orders` selects agenda items by their position, and none is wanted here. The list still includes the people of
+    # the meeting as a whole, such as its invitees, so `follows_matter` picks out those who follow a matter.
+    recipients = audience.list_meeting_recipients(meeting, meeting_state, orders=(), numbers=matter_numbers)
+    return {recipient.key for recipient in recipients if recipient.follows_matter}
+
+
 def _notify_resolution_audience(
     locked: ResolutionTransaction,
     news: str,
@@ -195,17 +208,15 @@ def _notify_resolution_audience(
     are left out, so that they do not hear it twice.
     """
     resolution = locked.row
-    state = rules.replay_meeting_entries(locked.writer.list_thread_entries(resolution.meeting.thread))
-    assert state is not None  # noqa: S101  a meeting always has its first entry
+    meeting_state = rules.replay_meeting_entries(locked.writer.list_thread_entries(resolution.meeting.thread))
+    assert meeting_state is not None  # noqa: S101  a meeting always has its first entry
 
-    numbers = [number for number in skip_speakers_of if number]
-    already_told = set()
-    if numbers:
-        matter_recipients = audience.list_meeting_recipients(resolution.meeting, state, orders=(), numbers=numbers)
-        already_told = {recipient.key for recipient in matter_recipients if recipient.follows_matter}
+    skipped_matters = [number for number in skip_speakers_of if number]
+    already_told = _list_matter_follower_keys(resolution.meeting, meeting_state, skipped_matters)
 
+    resolved_matters = locked.state.matters
     everybody = audience.list_meeting_recipients(
-        resolution.meeting, state, orders=[resolution.motion.order], numbers=locked.state.matters
+        resolution.meeting, meeting_state, orders=[resolution.motion.order], numbers=resolved_matters
     )
     text = f"决议“{shorten_title(resolution.text, 40)}”{news}"
     short_title = short.title or shorten_title(resolution.text, MAX_TITLE_LENGTH)
