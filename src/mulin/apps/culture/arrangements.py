@@ -5,6 +5,11 @@ is a helper's shift on that date. People who sign up together are a party and sh
 
 Of an activity's `places`, `kept` are reserved for people who cannot sign up themselves. The rest are given out by
 lottery (`drawn_seats`), and a party larger than that number can never be seated.
+
+An `Arrangement` is one thing that an activity was promised, such as its room. `rests_on` names the rows that it depends
+on, so that staff who change one are shown the effect. An `Obstacle` is a task for staff. If it has a `warning`, that
+is sent to the arrangement's `people`, who get the `all_clear` message once the obstacle is gone. `all_clear_after` has
+other messages to send instead, keyed by the cause of the obstacle.
 """
 
 from __future__ import annotations
@@ -95,8 +100,10 @@ def _find_booked_room_problem(
             Cause.ROOM_SMALL, MessageWording(text, ShortMessage("场地容量不足，请先致电社区", title=activity.title))
         )
 
-    if room.capacity and room.capacity < (activity.places or 0):  # everybody who has a place still has a seat
-        return Obstacle(Cause.ROOM_SMALL)
+    # The room holds everybody admitted so far, but not the full number that was announced. Staff have to put that
+    # right, and no resident needs a warning.
+    if room.capacity and room.capacity < (activity.places or 0):
+        return Obstacle(Cause.ROOM_SMALL, warning=None)
 
     return None
 

@@ -38,7 +38,11 @@ class RegisteredActivity:
 
 
 def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
-    """Replay an activity's register entries in order and return the resulting state."""
+    """Replay an activity's register entries in order and return the resulting state.
+
+    "activity_announced" and "occasions_added" carry a list of `occasions`; "activity_recorded" and "occasion_moved"
+    carry one `occasion`. "activity_announced" and "places_changed" carry `places` and `kept`.
+    """
     registered = RegisteredActivity()
     for entry in lines:
         payload = entry.payload
@@ -51,9 +55,9 @@ def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
 
         if entry.verb in ("occasion_cancelled", "roll_taken"):
             order = payload["order"]
-            # Only a roll has `came`.
+            has_attendance = "came" in payload  # true for "roll_taken"; a cancellation carries only the `order`
             registered.occasions[order] = registered.occasions[order]._replace(
-                cancelled="came" not in payload, attendee_count=payload.get("came", 0)
+                cancelled=not has_attendance, attendee_count=payload.get("came", 0)
             )
         if "kept" in payload:
             registered.places = (payload["places"], payload["kept"])
@@ -86,29 +90,46 @@ def _find_wrong_lottery_results(activity: Activity, tickets: Sequence[sample.Tic
             yield f"报名号 {sign_up.code} 的抽签结果与复核结果不一致"
 
 
+def _is_seeded_by_closing_day(activity: Activity, draw: dict[str, Any] | None) -> bool:
+    """Return whether the draw's seed is the register's check code of the day on which sign-up closed.
+
+    `draw` is the payload of the "places_drawn" entry. Without a draw, the activity must have no seed (`day_code`).
+    """
+    if not draw:
+        return activity.day_code == ""
+
+    closing_day = sign_up_lists.find_sealed_sign_up_closing_day(activity)
+    closing_day_code = closing_day.code if closing_day else ""
+    return bool(activity.day_code == draw["code"] == closing_day_code)
+
+
+def _has_given_out_lottery_places(activity: Activity) -> bool:
+    """Return whether anybody holds, or is offered, one of the places that the lottery decides.
+
+    The lottery decides neither a helper's shift, which is a sign-up with an `occasion`, nor a reserved place (`kept`).
+    """
+    return activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED)).exists()
+
+
 def _find_lottery_inconsistencies(activity: Activity, registered: RegisteredActivity) -> Iterator[str]:
     """Compare the closed list, the draw and the places given with the register."""
     closing = registered.last.get("sign_up_closed")
     draw = registered.last.get("places_drawn")
     tickets = sign_up_lists.list_lottery_tickets(activity)
 
-    # Until the list is closed, there are no tickets and no places to draw for.
+    # Closing the list fixes its tickets and the number of places to draw (`drawn_for`). Until then there are none.
     registered_hash = closing["list"] if closing else sample.list_hash([])
     registered_places = closing["places"] if closing else 0
     if sample.list_hash(tickets) != registered_hash or activity.drawn_for != registered_places:
         yield "报名名单在截止后被修改"
         return
 
-    # The draw is seeded with the register's check code of the closing day. Before the draw, all three codes are empty.
-    closing_day = sign_up_lists.find_sealed_sign_up_closing_day(activity) if draw else None
-    registered_code = draw["code"] if draw else ""
-    closing_day_code = closing_day.code if closing_day else ""
-    placed_sign_ups = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
-    if activity.day_code != registered_code or registered_code != closing_day_code:
+    needs_draw = activity.stage != Activity.Stage.FITS  # FITS means that there were places for everybody
+    if not _is_seeded_by_closing_day(activity, draw):
         yield "抽签未使用截止日的校验码"
     elif draw:
         yield from _find_wrong_lottery_results(activity, tickets)
-    elif activity.stage != Activity.Stage.FITS and placed_sign_ups.exists():  # at FITS no draw is needed
+    elif needs_draw and _has_given_out_lottery_places(activity):
         yield "尚未抽签，但已有人获得名额"
 
     kept_sign_ups = activity.sign_ups.filter(kept=True, state=State.IN)

@@ -1,4 +1,8 @@
-"""The monthly culture indicators (文化惠民): activities near homes, attendance, and requests for a place granted."""
+"""The monthly culture indicators (文化惠民): activities near homes, attendance, and requests for a place granted.
+
+An indicator's `count` gives an `Observation` for each household or person. Its `good` is 1 or 0, or None to leave it
+out of the figure. The `silent` ones have an unknown outcome, and are counted in a sentence of their own.
+"""
 
 from __future__ import annotations
 
@@ -48,6 +52,7 @@ def _find_buildings_near_rooms(walking_map: WalkingMap, room_points: NDArray[np.
 
 
 def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
+    """Count households by whether their building is within a short walk of a room in which an activity was held."""
     held_occasions = Occasion.objects.filter(
         **span.build_range_lookups("starts_at"), cancelled=False, came__gt=0, room__isnull=False
     )
@@ -58,18 +63,19 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
     unsure_communities = tuple(get_community_path(path) for lon, _lat, path in used_rooms if lon is None)
 
     walking_map = load_walking_map(span.end, day=span.last)
-    is_near_by_path = dict[str, int]()  # 1 or 0; a building for which it is unknown is left out
+    is_near_by_path = dict[str, int | None]()  # 1 or 0, or None if it is unknown
     if walking_map:
         is_reached = _find_buildings_near_rooms(walking_map, room_points)
-        for path, index in walking_map.number.items():
+        index_by_building = walking_map.number
+        for path, index in index_by_building.items():
             is_certain = is_reached[index] or not path.startswith(unsure_communities)
-            if walking_map.is_connected(path) and is_certain:
-                is_near_by_path[path] = int(is_reached[index])
+            is_known = walking_map.is_connected(path) and is_certain
+            is_near_by_path[path] = int(is_reached[index]) if is_known else None
 
     door_counts = Counter[Observation]()
     for path, doors in group_doors_by_building(span).items():
-        is_unknown = path not in is_near_by_path
-        door_counts[Observation(path, good=is_near_by_path.get(path), silent=is_unknown)] = len(doors)
+        is_near = is_near_by_path.get(path)  # also None for a building that is not on the map
+        door_counts[Observation(path, good=is_near, silent=is_near is None)] = len(doors)
     return door_counts
 
 
@@ -79,31 +85,42 @@ def _list_attendee_ids(span: MonthRange) -> Iterable[int | None]:
 
 
 def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
+    """Yield whether each resident who asked for one of an activity's limited places got one (the state IN)."""
     sign_ups = SignUp.objects.filter(
-        **span.build_range_lookups("activity__closes_at"), occasion=None, activity__places__isnull=False
+        **span.build_range_lookups("activity__closes_at"),
+        occasion=None,  # a sign-up with an occasion is a helper's shift, not a request for a place
+        activity__places__isnull=False,
     )
     sign_ups = sign_ups.exclude(person__guest=True)
-    undecided_states = {
-        SignUp.State.ENTERED,
-        SignUp.State.OFFERED,
-        SignUp.State.PENDING,
-        SignUp.State.DECLINED,
-        SignUp.State.DOUBLE,
+    left_out_states = {
+        SignUp.State.ENTERED,  # awaits the draw
+        SignUp.State.OFFERED,  # was offered a freed place and has not answered yet
+        SignUp.State.PENDING,  # awaits a worker's check of who signed up
+        SignUp.State.DECLINED,  # failed that check
+        SignUp.State.DOUBLE,  # repeats another sign-up
     }
 
     for home_path, activity_path, state, lost_draw in sign_ups.values_list(
         "person__place_path", "activity__place_path", "state", "lost"
     ):
-        # Leaving after a lost draw counts as getting no place; leaving otherwise withdraws the request.
+        # GONE is a cancelled sign-up. After a lost draw it counts as getting no place; otherwise it is withdrawn.
         is_withdrawn = state == SignUp.State.GONE and not lost_draw
-        # An offer counts only once it is accepted; unchecked, declined and duplicate sign-ups are not requests.
-        is_left_out = state in undecided_states or is_withdrawn
+        is_left_out = state in left_out_states or is_withdrawn
         got_place = None if is_left_out else int(state == SignUp.State.IN)
         yield Observation(home_path or activity_path, good=got_place, silent=is_left_out)
 
 
 def register_distances() -> None:
-    """Register the culture indicators, and attendance at activities as a form of participation."""
+    """Register the culture indicators, and attendance at activities as a form of participation.
+
+    In an `IndicatorDefinition`:
+
+    - `of` is the sentence with the counts behind the figure; `DOORS` words it for households.
+    - `doors` has nothing to do with households: it holds links to pages on which a reader can act.
+    - `lead` marks the main indicator of its `heading`. A `caveat` is shown beside the others, to put them in context.
+    - `rows` says what may be listed as the items behind the figure.
+    - A figure looks `months` back from a month's end, unless its `shape` is SUMMED: then single months are added up.
+    """
     participation.register("culture", _list_attendee_ids)
     attendance_method = _("按近十二个月的点名记录统计，同一人只计一次，计入其居住的社区。未留姓名的不计入。")
     indicator_definitions.register(

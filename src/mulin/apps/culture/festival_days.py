@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date, datetime
 from functools import partial
+from typing import NamedTuple
 
 from mulin.apps.culture.actions.date_notices import list_participants_and_helpers
 from mulin.apps.culture.models import Activity, Occasion
@@ -45,7 +46,7 @@ class _OccasionHistory:
 
     def __init__(self) -> None:
         self.spans: dict[int, Span] = {}  # by the occasion's `order`; a cancelled one is left out
-        self.versions: dict[int, dict[int, Span]] = {}  # `spans` as it stood after each `seq`
+        self.versions: dict[int, dict[int, Span]] = {}  # `spans` as it stood after each `seq`, oldest first
         self.last_change_seq: dict[int, int] = {}  # by the occasion's `order`
         # For each day left without an occasion: the `seq` of that change, and the `order` of the last one to leave.
         self.given_up: dict[date, tuple[int, int]] = {}
@@ -70,9 +71,13 @@ class _OccasionHistory:
         A part may be put on a day before the festival itself has that day. The first spans that the festival later
         scheduled on it are returned then.
         """
-        in_force_seq = max((change_seq for change_seq in self.versions if change_seq < seq), default=0)
-        versions_from_then_on = (spans for change_seq, spans in self.versions.items() if change_seq >= in_force_seq)
-        for spans in versions_from_then_on:  # oldest first
+        earlier_versions = [spans for change_seq, spans in self.versions.items() if change_seq < seq]
+        spans_in_force = earlier_versions[-1] if earlier_versions else {}
+        if hours := _select_time_spans_on_day(spans_in_force, day):
+            return hours
+
+        later_versions = [spans for change_seq, spans in self.versions.items() if change_seq >= seq]
+        for spans in later_versions:
             if hours := _select_time_spans_on_day(spans, day):
                 return hours
         return {}
@@ -131,6 +136,14 @@ def _build_festival_change_warning(cause: Cause, part: Activity, festival: Activ
     return Obstacle(cause, MessageWording(text, ShortMessage(short, title=part.title)))
 
 
+class _Disruption(NamedTuple):
+    """An occasion of a part that has lost time through a change to one of the festival's occasions."""
+
+    part_occasion: Occasion
+    cause: Cause
+    festival_occasion_id: int
+
+
 class FestivalDays:
     """The coming days of festivals and their sub-activities; `dates` holds every activity's coming dates."""
 
@@ -159,6 +172,16 @@ class FestivalDays:
             if not _is_time_span_within_hours((occasion.starts_at, occasion.ends_at), hours)
         ]
 
+    def _list_disruptions(self, part: Activity, festival: Activity, occasions: Sequence[Occasion]) -> list[_Disruption]:
+        disruptions = []
+        for occasion in self._list_occasions_outside_festival(part, occasions):
+            arranged_seq = self.histories[part.thread_id].last_change_seq.get(occasion.order, 0)
+            change = _find_disruptive_festival_change(self.histories[festival.thread_id], occasion, arranged_seq)
+            if change:
+                cause, festival_order = change
+                disruptions.append(_Disruption(occasion, cause, self._occasion_ids[festival.pk, festival_order]))
+        return disruptions
+
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
         """Yield one `Arrangement` for each coming day of a festival's part; nothing if `part` is in no festival.
 
@@ -174,22 +197,22 @@ class FestivalDays:
 
         for day in dict.fromkeys(to_local_date(occasion.starts_at) for occasion in self.dates[part.pk]):
             part_occasions = [occasion for occasion in self.dates[part.pk] if to_local_date(occasion.starts_at) == day]
+            disruptions = self._list_disruptions(part, festival, part_occasions)
+            when = format_brief_time(day)
+
+            obstacle = None
+            affected_occasions = part_occasions
+            if disruptions:
+                # A day has one warning, worded for its last disruption. Only the disrupted occasions' people get it.
+                obstacle = _build_festival_change_warning(disruptions[-1].cause, part, festival, when)
+                affected_occasions = [disruption.part_occasion for disruption in disruptions]
+
+            # The part depends on the festival's occasions of that day, and on any whose change has disrupted it,
+            # which may have been cancelled or moved to another day.
             festival_occasion_ids = [
                 occasion.pk for occasion in self.dates.get(festival.pk, ()) if to_local_date(occasion.starts_at) == day
             ]
-            obstacle = None
-            stranded_occasions = []
-            when = format_brief_time(day)
-            for occasion in self._list_occasions_outside_festival(part, part_occasions):
-                arranged_seq = self.histories[part.thread_id].last_change_seq.get(occasion.order, 0)
-                loss = _find_disruptive_festival_change(self.histories[festival.thread_id], occasion, arranged_seq)
-                if loss:
-                    cause, festival_order = loss
-                    obstacle = _build_festival_change_warning(cause, part, festival, when)
-                    # A festival occasion that was cancelled or moved to another day is not among the day's ids. It must
-                    # be in `rests_on` too, or whoever made that change would not be warned about this part.
-                    festival_occasion_ids.append(self._occasion_ids[festival.pk, festival_order])
-                    stranded_occasions.append(occasion)
+            festival_occasion_ids += [disruption.festival_occasion_id for disruption in disruptions]
 
             yield replace(
                 whole,
@@ -197,7 +220,7 @@ class FestivalDays:
                 day=day,
                 rests_on={(Occasion, occasion_id) for occasion_id in festival_occasion_ids},
                 obstacle=obstacle,
-                people=partial(list_participants_and_helpers, part, stranded_occasions or part_occasions, now),
+                people=partial(list_participants_and_helpers, part, affected_occasions, now),
                 all_clear=MessageWording(
                     f"“{part.title}”：{when}照常举办，请按最新通知的时间参加。",
                     ShortMessage(f"{when}照常举办", title=part.title),

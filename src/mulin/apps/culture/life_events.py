@@ -108,13 +108,44 @@ def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
             lottery.advance_lottery(locked)
 
 
+def _has_time_left(sign_up: SignUp, now: datetime) -> bool:
+    """Return whether a helper's shift, or any date of the activity that a participant signed up for, is not over."""
+    upcoming_occasions = sign_up.activity.occasions.filter(ends_at__gt=now)
+    if sign_up.occasion_id:
+        upcoming_occasions = upcoming_occasions.filter(pk=sign_up.occasion_id)
+    return upcoming_occasions.exists()
+
+
+def _has_signed_up_again(sign_up: SignUp) -> bool:
+    return sign_up.activity.sign_ups.filter(person=sign_up.person, occasion=sign_up.occasion, state__in=ACTIVE).exists()
+
+
+def _restore_and_report_sign_up(
+    work: DepartureUndoContext,
+    locked: ActivityTransaction,
+    sign_up: SignUp,
+    former_state: str,
+    open_offer_ids: list[int],
+) -> None:
+    """Try to restore a sign-up, and report the outcome, which may be that it came too late or found no room."""
+    if _has_time_left(sign_up, work.now):
+        sign_up_restoration.restore_sign_up(locked, sign_up, former_state, since=work.since, offered=open_offer_ids)
+        lottery.advance_lottery(locked)
+    sign_up.refresh_from_db()
+
+    if sign_up.state == State.GONE:
+        # The undo retracts the departure's notices, such as "a helper has left", unless their subject is in `replaced`.
+        work.replaced.add(str(sign_up.uuid))
+    _report_restored_sign_up(locked, sign_up, former_state, worker_warnings=work.said, now=work.now)
+
+
 def _restore_sign_ups(work: DepartureUndoContext) -> None:
     """Restore the sign-ups that a mistaken departure cancelled, unless the person has signed up again.
 
     This also runs, with `work.mistake` False, when somebody who really left moves back. A sign-up that is not restored
     stays cancelled, so the messages about it that were on hold are cancelled too.
     """
-    for sign_up_id, former_state, open_offer_ids in work.notes:
+    for sign_up_id, former_state, open_offer_ids in work.notes:  # as `_cancel_departing_person_sign_ups` wrote them
         sign_up = (
             SignUp.objects.filter(pk=sign_up_id, state=State.GONE)
             .select_related("activity__thread", "occasion")
@@ -123,22 +154,9 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
         if sign_up is None or sign_up.person is None:
             continue
 
-        newer_sign_ups = sign_up.activity.sign_ups.filter(
-            person=sign_up.person, occasion=sign_up.occasion, state__in=ACTIVE
-        )
-        upcoming_occasions = sign_up.activity.occasions.filter(ends_at__gt=work.now)
-        if sign_up.occasion_id:
-            upcoming_occasions = upcoming_occasions.filter(pk=sign_up.occasion_id)
-
         with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
-            if work.mistake and not newer_sign_ups.exists():
-                if upcoming_occasions.exists():
-                    sign_up_restoration.restore_sign_up(
-                        locked, sign_up, former_state, since=work.since, offered=open_offer_ids
-                    )
-                    lottery.advance_lottery(locked)
-                sign_up.refresh_from_db()
-                _report_restored_sign_up(work, locked, sign_up, former_state)
+            if work.mistake and not _has_signed_up_again(sign_up):
+                _restore_and_report_sign_up(work, locked, sign_up, former_state, open_offer_ids)
             else:
                 private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
 
@@ -147,45 +165,47 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
 
 
 def _report_restored_sign_up(
-    work: DepartureUndoContext, locked: ActivityTransaction, sign_up: SignUp, former_state: str
+    locked: ActivityTransaction, sign_up: SignUp, former_state: str, *, worker_warnings: list[str], now: datetime
 ) -> None:
-    """Tell the worker and the person if a restored sign-up differs from what it was before.
+    """Tell the person, and add to `worker_warnings`, if a restored sign-up differs from what it was before.
 
     `sign_up.state` is the state after the attempt to restore it, and `former_state` is the one before it was cancelled.
     """
-    awaited_draw = former_state == State.ENTERED
-    # Lottery tickets (`slips`) are given out when sign-up closes, so a sign-up that was cancelled then has none.
-    was_in_draw = bool(sign_up.slips)
-
-    is_still_cancelled = sign_up.state == State.GONE
-    is_first_in_line = sign_up.state == State.WAITING and sign_up.rank == SignUp.FIRST_IN_LINE
-    was_place_given_away = is_first_in_line and former_state != State.WAITING
-    missed_draw = awaited_draw and not was_in_draw and sign_up.state == State.WAITING
-    was_decided_meanwhile = awaited_draw and sign_up.state in (State.IN, State.WAITING)
+    if sign_up.state == State.OFFERED:  # the offer has its own message, which must still be sent
+        return
 
     details = {"title": locked.activity.title}
-    text = ""  # for the person; it stays empty if there is nothing to tell
-    if is_still_cancelled:
-        work.replaced.add(str(sign_up.uuid))  # so that nobody is told that all is as before
-        work.add_warning(_("“%(title)s”的报名未恢复：活动已满员或已结束。") % details)
-        if locked.list_upcoming_occasions().exists():
-            text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。"
-    elif was_place_given_away:
-        work.add_warning(_("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。") % details)
+    if sign_up.state == State.GONE:
+        worker_warnings.append(_("“%(title)s”的报名未恢复：活动已满员或已结束。") % details)
+        is_activity_over = not locked.list_upcoming_occasions().exists()
+        text = "" if is_activity_over else "很抱歉，因登记有误，您的报名被取消，目前名额已满。"
+    elif _was_place_given_away(sign_up, former_state):
+        warning = _("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。")
+        worker_warnings.append(warning % details)
         text = "很抱歉，因登记有误，您的名额已转给他人。您现排在候补第一位，有空位会立即通知您。"
-    elif missed_draw:
-        work.add_warning(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % details)
+    elif _has_missed_draw(sign_up, former_state):
+        worker_warnings.append(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % details)
         text = "很抱歉，因登记有误，您未能参加抽签。您已列入候补，如有名额空出会通知您。"
-    elif was_decided_meanwhile:
+    elif former_state == State.ENTERED and sign_up.state in (State.IN, State.WAITING):  # decided in the meantime
         text = "您已获得名额。" if sign_up.state == State.IN else "本次未中签。如有名额空出会通知您。"
+    else:
+        return
 
-    # If the sign-up has changed, the unsent messages about it are out of date. But if it has just been offered a
-    # place, that offer is among them and must still be sent.
-    has_changed = bool(text) or is_still_cancelled
-    if has_changed and sign_up.state != State.OFFERED:
-        private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
+    # The sign-up has changed, so the unsent messages about it are out of date.
+    private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=now)
     if text:
         locked.notify_people([(sign_up.person, format_sign_up_reference(sign_up), text)])
+
+
+def _was_place_given_away(sign_up: SignUp, former_state: str) -> bool:
+    """Return whether a restored sign-up found its place taken, which puts it first on the waiting list."""
+    is_first_in_line = sign_up.state == State.WAITING and sign_up.rank == SignUp.FIRST_IN_LINE
+    return is_first_in_line and former_state != State.WAITING
+
+
+def _has_missed_draw(sign_up: SignUp, former_state: str) -> bool:
+    # Lottery tickets (`slips`) are given out when sign-up closes, so a sign-up that was cancelled then has none.
+    return former_state == State.ENTERED and sign_up.state == State.WAITING and not sign_up.slips
 
 
 def _remove_departing_leader(work: DepartureContext) -> None:
@@ -256,6 +276,7 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
     sign_ups = list(
         list_upcoming_sign_ups(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread")
     )
+    merged_at = work.since or work.now  # `since` is always set while a merge is undone
     best_by_list: dict[tuple[int, int | None], SignUp] = {}
     for sign_up in sorted(sign_ups, key=_compute_sign_up_sort_key):
         best_sign_up = best_by_list.setdefault((sign_up.activity_id, sign_up.occasion_id), sign_up)
@@ -266,16 +287,10 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
             # Cancel it again, so that it does not count as holding a seat, and restore it with the check for room.
             former_state = sign_up.state
             SignUp.objects.filter(pk=sign_up.pk).update(state=State.GONE)
-            sign_up_restoration.restore_sign_up(locked, sign_up, former_state, since=work.since or work.now)
+            sign_up_restoration.restore_sign_up(locked, sign_up, former_state, since=merged_at)
             lottery.advance_lottery(locked)
             sign_up.refresh_from_db()
-
-            # The report expects the context of an undone departure. This one has nothing to undo (`notes`, `steps`).
-            # It shares the merge's list of warnings for the worker (`said`), so that the report's warnings land there.
-            undo_context = DepartureUndoContext(
-                since=work.now, notes=[], steps=[], by=work.by, now=work.now, said=work.said
-            )
-            _report_restored_sign_up(undo_context, locked, sign_up, former_state)
+            _report_restored_sign_up(locked, sign_up, former_state, worker_warnings=work.said, now=work.now)
 
 
 def _describe_roles_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:

@@ -20,6 +20,10 @@ from mulin.core.publications import news
 from mulin.core.records import money
 
 AHEAD = timedelta(days=45)
+# A story's weight, from 1 to 10, decides how prominently the newspaper prints it.
+_FESTIVAL_REPORT_WEIGHT = 7
+_INVITATION_WEIGHT = 5
+_REPORT_WEIGHT = 4
 
 
 def _build_activity_news_story(
@@ -82,8 +86,9 @@ def _build_past_activity_news_story(details: ActivityDetails, span: news.NewsPer
     attendance_text = f"到场{attendance}人" if occasion_count == 1 else f"举办{occasion_count}场，到场{attendance}人次"
     host = activity.group.name if activity.group else activity.place.name
     lead = f"{days}，{host}的“{activity.title}”{attendance_text}"
-    if activity.hoped and covers_all_dates:
-        lead += f"，原计划{activity.hoped}人次"
+    expected_attendance = activity.hoped
+    if expected_attendance and covers_all_dates:
+        lead += f"，原计划{expected_attendance}人次"
 
     paragraphs = [
         lead,
@@ -91,11 +96,13 @@ def _build_past_activity_news_story(details: ActivityDetails, span: news.NewsPer
         *_list_cancellation_paragraphs(period_slots),
     ]
     if covers_all_dates:
-        if spent_fen := money.compute_money_totals(details.money).went:
+        spent_fen = money.compute_money_totals(details.money).went  # `went` sums the expenses; 100 fen are one yuan
+        if spent_fen:
             paragraphs.append(f"共支出{amounts.format_hundredths(spent_fen)}元，明细均可查询")
         paragraphs.append(activity.outcome)
 
-    weight = 7 if activity.traits.has_parts else 4
+    is_festival = activity.traits.has_parts  # a kind of activity that has sub-activities, such as stalls
+    weight = _FESTIVAL_REPORT_WEIGHT if is_festival else _REPORT_WEIGHT
     title = f"{activity.title}：{attendance_text}"
     return _build_activity_news_story(activity, "held", title, paragraphs, weight)
 
@@ -119,10 +126,15 @@ def _build_upcoming_activity_news_story(details: ActivityDetails) -> news.Story:
     if missing_helpers := sum(slot.missing_helpers for slot in details.slots_needing_helpers):
         paragraphs.append(f"还需志愿者{missing_helpers}人次")
 
-    return _build_activity_news_story(activity, "coming", f"邀您参加：{activity.title}", paragraphs, weight=5)
+    return _build_activity_news_story(activity, "coming", f"邀您参加：{activity.title}", paragraphs, _INVITATION_WEIGHT)
 
 
 def _list_activity_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
+    """Yield a report of each activity held in the period, then invitations to those that follow it.
+
+    A festival's sub-activities get no story of their own. The festival is reported if it or any of them was held,
+    but it gets an invitation only for a date of its own.
+    """
     street_code, _slash, _rest = span.path.partition("/")
     is_local = Q(place_path__startswith=span.path) | Q(place_path=f"{street_code}/")
     activities = Activity.objects.filter(is_local, parent=None, thread__public=True)
@@ -134,13 +146,14 @@ def _list_activity_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     for activity in activities.filter(was_held):
         yield _build_past_activity_news_story(ActivityDetails(activity, span.until), span)
 
-    if span.past:
+    if span.past:  # the period is being reported long afterwards, so invitations would be out of date
         return
 
     upcoming_occasions = Occasion.objects.filter(
         cancelled=False, starts_at__gt=span.until, starts_at__lt=span.until + AHEAD
     )
-    is_joinable = Q(stage=Activity.Stage.OPEN) | Q(places=None)
+    has_unlimited_places = Q(places=None)
+    is_joinable = Q(stage=Activity.Stage.OPEN) | has_unlimited_places
     for activity in activities.filter(is_joinable, pk__in=upcoming_occasions.values("activity")):
         yield _build_upcoming_activity_news_story(ActivityDetails(activity, span.until))
 

@@ -23,6 +23,11 @@ DAYS = {"association_filed": ("on", _("备案日期")), "association_registered"
 
 
 def _apply_filing_date_correction(association: Association, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    """Copy the corrected days from the register to the association, or refuse the correction.
+
+    This is called when a worker corrects a day, after the correction has been queued in `writer` as a new register
+    entry. `writer.list_thread_entries` returns the original entries with such corrections already applied.
+    """
     holds_office = may_manage_group(writer.by, association.group, to_local_date(writer.now))
     require(not holds_office, _("您在该社团任职，请交由其他同事办理。"))
 

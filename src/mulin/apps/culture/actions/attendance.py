@@ -77,37 +77,41 @@ def _send_shifts_to_timebank(
 
 
 def _get_attendee_key(row: SignUp | Presence) -> int | str:
-    """Return the key that identifies an attendee, like `get_attendee_key` but without loading the person."""
+    """Return the key that identifies an attendee without loading the person: the person's primary key.
+
+    Somebody known only by a written name has a string key instead, made from their sign-up's uuid or, if they have no
+    sign-up, from the name.
+    """
     return row.person_id or attendance.get_attendee_key(row)
+
+
+def _build_presence(occasion: Occasion, attendee: Person | SignUp | str) -> Presence:
+    if isinstance(attendee, str):
+        return Presence(occasion_id=occasion.pk, name=clean_place_name(attendee, _MAX_NAME_LENGTH))
+    if isinstance(attendee, Person):
+        return Presence(occasion_id=occasion.pk, person=attendee)
+    return Presence(occasion_id=occasion.pk, person_id=attendee.person_id, name=attendee.name, sign_up=attendee)
 
 
 def _build_attendance_records(
     occasion: Occasion, attendees: Sequence[Person | SignUp | str], expected: Sequence[SignUp]
 ) -> dict[int | str, Presence]:
     """Build one unsaved presence per attendee, linked to the attendee's shift or, without a shift, to their seat."""
-    # A person may have both a shift and a seat. `expected` lists the shifts first, so it is read backwards to let the
-    # shift overwrite the seat.
-    sign_ups_by_attendee = {
-        _get_attendee_key(expected_sign_up): expected_sign_up for expected_sign_up in reversed(expected)
-    }
+    # A person may have both a shift and a seat. `expected` lists the shifts first, so the first sign-up is kept.
+    expected_by_attendee: dict[int | str, SignUp] = {}
+    for sign_up in expected:
+        expected_by_attendee.setdefault(_get_attendee_key(sign_up), sign_up)
+
     presences = {}
     for attendee in attendees:
-        if isinstance(attendee, str):
-            presence = Presence(occasion_id=occasion.pk, name=clean_place_name(attendee, _MAX_NAME_LENGTH))
-        elif isinstance(attendee, Person):
-            presence = Presence(occasion_id=occasion.pk, person=attendee)
-        else:
-            presence = Presence(
-                occasion_id=occasion.pk, person_id=attendee.person_id, name=attendee.name, sign_up=attendee
-            )
-
-        sign_up = sign_ups_by_attendee.get(_get_attendee_key(presence), presence.sign_up)
-        if sign_up:
-            presence.sign_up = sign_up
-            is_shift_on_this_date = sign_up.occasion_id == occasion.pk
+        presence = _build_presence(occasion, attendee)
+        key = _get_attendee_key(presence)
+        if key in expected_by_attendee:
+            presence.sign_up = expected_by_attendee[key]
+        if presence.sign_up:
+            is_shift_on_this_date = presence.sign_up.occasion_id == occasion.pk
             presence.helped = is_shift_on_this_date
-
-        presences[_get_attendee_key(presence)] = presence
+        presences[key] = presence
 
     return presences
 
@@ -128,9 +132,18 @@ def _is_recorder(leader: Person, occasion: Occasion, by: Viewer) -> bool:
 
 
 def _replace_presences(
-    old_presences: dict[int | str, Presence], new_presences: dict[int | str, Presence], now: datetime
-) -> None:
-    """Make the stored attendance match the new list; both are keyed by attendee."""
+    stored_presences: list[Presence], new_presences: dict[int | str, Presence], now: datetime
+) -> int:
+    """Make the stored attendance match the new list, and return how many presences there now are.
+
+    Erasing a person's data leaves their presence without a person or a name. It cannot be matched with the new list,
+    so it is left alone and still counts.
+    """
+    old_presences = {
+        _get_attendee_key(presence): presence for presence in stored_presences if presence.person_id or presence.name
+    }
+    erased_count = len(stored_presences) - len(old_presences)
+
     removed_presences = [presence for key, presence in old_presences.items() if key not in new_presences]
     for presence in removed_presences:
         # This shift has already gone to the time bank, which must learn that it did not happen.
@@ -145,6 +158,8 @@ def _replace_presences(
         new_presence = new_presences.get(key)
         if new_presence and new_presence.helped and not old_presence.helped:  # took the shift after the first roll call
             Presence.objects.filter(pk=old_presence.pk).update(helped=True, sign_up=new_presence.sign_up)
+
+    return erased_count + len(new_presences)
 
 
 def _confirm_shifts_signed_by_leader(
@@ -191,9 +206,9 @@ def record_attendance(
 ) -> Occasion:
     """Record who attended an occasion, replacing any earlier attendance list.
 
-    `came` lists the attendees known by name, whether or not they signed up. `guests` is the number of further people
-    who were only counted. The total of both is stored as `occasion.came`. With `signed` the leader signed the paper
-    list, which vouches for the helpers.
+    The parameter `came` lists the attendees known by name, whether or not they signed up. `guests` is the number of
+    further people who were only counted; it has nothing to do with `Person.guest`. The field `occasion.came` stores
+    the total of both. With `signed` the leader signed the paper list, which vouches for the helpers.
     """
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         occasion = locked.get_occasion(order)
@@ -211,20 +226,13 @@ def record_attendance(
         expected_sign_ups = attendance.list_expected_sign_ups(occasion, names=False)
         attendees = _get_or_create_attendees(came, activity.place_path, now)
         new_presences = _build_attendance_records(occasion, attendees, expected_sign_ups)
-
-        # Erasing a person's data leaves their presence without a person or a name. It cannot be matched with the new
-        # list, so it is left alone and still counts towards the total.
-        old_presences = list(occasion.presences.select_related("sign_up")) if occasion.came else []
-        replaceable_presences = {
-            _get_attendee_key(presence): presence for presence in old_presences if presence.person_id or presence.name
-        }
-        erased_count = len(old_presences) - len(replaceable_presences)
-        _replace_presences(replaceable_presences, new_presences, now)
+        stored_presences = list(occasion.presences.select_related("sign_up")) if occasion.came else []
+        named_count = _replace_presences(stored_presences, new_presences, now)
 
         excused_ids = {sign_up.pk for sign_up in excused if _get_attendee_key(sign_up) not in new_presences}
         _update_excused_absences(expected_sign_ups, order, excused_ids)
 
-        occasion.came = erased_count + len(new_presences) + guests
+        occasion.came = named_count + guests
         occasion.guests = guests
         occasion.rolled_at = now
         occasion.recorder = _get_timebank_actor_id(by)
@@ -241,7 +249,7 @@ def record_attendance(
         # A leader who records the list cannot also confirm it.
         if signed and has_shifts_to_confirm and leader and not _is_recorder(leader, occasion, by):
             _confirm_shifts_signed_by_leader(
-                locked, occasion, leader, new_presences.values(), is_correction=bool(old_presences)
+                locked, occasion, leader, new_presences.values(), is_correction=bool(stored_presences)
             )
 
     return occasion
