@@ -112,32 +112,39 @@ def list_remove_fields(preview: Preview) -> list[str]:
 @pytest.mark.parametrize(
     ("line", "answer"),
     [
+        # A full name is enough if only one resident has it, or if the door or the telephone tells namesakes apart.
         ("何秀英", "居民：何秀英"),
-        ("幸福一家🌹 5幢302 罗建国", "居民：罗建国"),
         ("孙小梅 6-101", "居民：孙小梅 · 6"),
         ("孙小梅 13900000002", "居民：孙小梅 · 5"),
         ("高明 202", "居民：高明"),
-        ("何阿姨 5幢302 13900000001", "居民：何秀英"),
-        ("何阿姨 5幢302", "请选择"),
         ("孙小梅", "请选择"),
+        # The door and the telephone must not contradict the record. 13900000001 is the telephone of 何秀英.
         ("何秀英 6-202", "请选择"),
         ("何秀英 13700000009", "请选择"),
+        ("高明 13900000001", "请选择"),  # he lives at another door than she does
+        ("罗建国 13900000001", "居民：罗建国"),  # he lives with her
+        # A chat nickname may stand before the name, but no word that suggests an outsider or another person.
+        ("幸福一家🌹 5幢302 罗建国", "居民：罗建国"),
+        ("岁月静好 何秀英", "居民：何秀英"),
+        ("隔壁小区 何秀英", "请选择"),  # "the estate next door"
+        ("罗建国奶奶 何秀英 5-302", "请选择"),
         ("何秀英 5-302 张小宝", "请选择"),
+        ("何秀英 5-302 和马兰一起", "请选择"),
         ("何秀英的妈妈", "请选择"),
         ("何秀英、高明", "请选择"),
+        # A form of address with the resident's surname, such as Auntie He, needs both her door and her telephone.
+        ("何阿姨 5幢302 13900000001", "居民：何秀英"),
+        ("何阿姨 5幢302", "请选择"),
+        ("小何 5幢302 13900000001", "请选择"),  # "young He" may be her child
+        # The worker is also asked about a longer name, a nickname alone, a withdrawal and a line without a name.
         ("高明亮", "请选择"),
         ("开心果 13900000001", "请选择"),
         ("何秀英 不去了", "请选择"),
         ("🌸", "请选择"),
-        ("岁月静好 何秀英", "居民：何秀英"),
-        ("隔壁小区 何秀英", "请选择"),
-        ("罗建国奶奶 何秀英 5-302", "请选择"),
-        ("何秀英 5-302 和马兰一起", "请选择"),
-        ("高明 13900000001", "请选择"),
-        ("罗建国 13900000001", "居民：罗建国"),
-        ("小何 5幢302 13900000001", "请选择"),
-        ("马兰、李四", "请选择"),
+        # One name that is no resident's is a guest (来宾), but several are asked about.
         ("马兰 9-909", "来宾：马兰 9-909"),
+        ("马兰、李四", "请选择"),
+        # A first line that names a social worker (社工) is taken for the organiser's, and left out.
         ("社工小白", "不加入"),
     ],
 )
@@ -188,7 +195,9 @@ def test_cancelled_sign_up_is_not_restored_by_its_old_line(world: World, worker:
     sign_ups.cancel_sign_up(code=course.row.sign_ups.get().code, **course.build_arguments())
     preview = Preview(worker, build_paste_url(course), "1. 高明\n2. 何秀英\n3. 何秀英 5-302")
 
-    assert preview.read_answers()[1] == "不加入"
+    # Line 1 was pasted before, so it has no select. Line 3 repeats the resident of line 2 and is left out.
+    _line_2_answer, line_3_answer = preview.read_answers()
+    assert line_3_answer == "不加入"
 
     preview.send()
     assert list_names(course) == ["何秀英"]
@@ -222,12 +231,16 @@ def test_an_edited_line_keeps_its_place_unless_it_means_other_people(world: Worl
     edited_text = "1. 马兰 13700000009\n2. 高明🌹 6-202\n3. 李四 2人\n4. 罗建国 5-302"
     preview = Preview(worker, build_paste_url(course), edited_text)
 
+    # Lines 1 and 2 still mean the same people, so they need no answer. Line 3 now means two people, and line 4 another
+    # resident, so these count as new lines.
     assert read_short_answers(preview) == ["请选择", "居民：罗建国"]
 
+    # Their old versions count as gone, and the worker may cancel those sign-ups. She cancels only that of 李四.
     remove_fields = list_remove_fields(preview)
     assert len(remove_fields) == 2
 
-    preview.send(who2="guest", **{remove_fields[0]: "on"})
+    remove_li_si, _remove_he_xiuying = remove_fields
+    preview.send(who2="guest", **{remove_li_si: "on"})
     assert list_names(course) == ["马兰", "高明", "何秀英", "李四", "李四的同行人1", "罗建国"]
 
 
@@ -331,6 +344,7 @@ def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world:
     response = preview.send()
     assert response.status_code == 422, "nothing is ticked"
 
+    # `take` records a message as a report, and `join` adds it to the message above.
     for _press in range(2):
         screenshot = io.BytesIO(build_jpeg())
         screenshot.name = "截图.jpg"
@@ -346,7 +360,8 @@ def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world:
     assert Attachment.objects.filter(thread=voices[0].thread).count() == 1
     assert not Sealed.objects.filter(text__contains="早上好").exists()
 
-    # Pasted again, a stored message shows its number, and another can be given to a resident.
+    # Pasted again, a stored message shows its number. That is only a hint, so the joined message can still be taken as
+    # a report of its own, here with a resident as its speaker.
     second_preview = Preview(worker, "/desk/say/chat/", text, community=world.gh.path)
     assert f"已登记：{voices[0].thread.number}" in second_preview.form.text_content()
     second_preview.send(take1="on", person1=second_preview.find_option("person1", "何秀英"))

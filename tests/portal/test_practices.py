@@ -1,4 +1,9 @@
-"""Switching practices, and what follows the switches."""
+"""Switching practices, and what follows the switches.
+
+A practice is a feature that is switched on or off for the street or for one community. "basics" is always on, and
+"notices" and "rounds" are on from the start. "election" and "governance" require "meetings", so switching one of them
+on switches that on too, and switching "meetings" off switches them off.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +38,7 @@ from tests.core.access.sign_in_steps import sign_in
 from tests.queries import record_statements
 
 pytestmark = pytest.mark.django_db
-READ_VERSION = state._read_feature_switch_version  # tests/conftest.py replaces it
+READ_VERSION = state._read_feature_switch_version  # the real one; in tests, tests/conftest.py makes it return 0
 
 
 @pytest.fixture
@@ -73,7 +78,7 @@ def test_a_community_overrides_the_street_until_the_street_is_switched(town: wor
     assert list_enabled_codes("BG/GH/3/") == ["basics", "notices", "rounds", "meetings", "election"]
 
     switch_practice("meetings", town.street, on=False)
-    assert not state.get_feature_switches().is_on_within("election", "")
+    assert not state.get_feature_switches().is_on_within("election", path="")  # anywhere in the street
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -111,9 +116,15 @@ def test_reminders_go_and_urgent_or_promised_tasks_stay(town: world.World) -> No
 def test_a_secretary_switches_her_own_community_only(town: world.World) -> None:
     client = sign_in_as("secretary", town.gh)
 
+    # The page names the open tasks of what would be switched off, here one of "governance", which requires "meetings".
     assert "召开代表会议" in client.get("/desk/practices/?practice=meetings&do=off").text
     assert client.get("/desk/practices/?practice=sharing&do=off").status_code == 200
-    for query in ("place=BG&practice=care", "place=YX&practice=care", "practice=basics", "practice=none"):
+    for query in (
+        "place=BG&practice=care",  # the whole street
+        "place=YX&practice=care",  # another community
+        "practice=basics",  # always on
+        "practice=none",  # no such practice
+    ):
         response = client.post(f"/desk/practices/?{query}", {"do": "off"})
         assert response.status_code == 404
 
@@ -133,12 +144,14 @@ def test_a_secretary_switches_her_own_community_only(town: world.World) -> None:
 def test_another_process_sees_a_change_at_once_and_asks_only_then(
     town: world.World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """Each process caches the switches in `state._memory`, and reloads them when their shared version has changed."""
     monkeypatch.setattr(state, "_read_feature_switch_version", READ_VERSION)
     state.get_feature_switches()
     with record_statements() as queries:
         assert state.get_feature_switches().is_on("care", "BG/GH/")
     assert queries == []
 
+    # A switch that is made with a cache of its own leaves this process's cache untouched, as another process would.
     with monkeypatch.context() as other_process:
         other_process.setattr(state, "_memory", state._SwitchCache())
         switch_practice("care", town.street, on=False)
@@ -199,7 +212,17 @@ def test_nothing_is_overdue_on_the_first_day(day: str) -> None:
 
 @records_tasks._KINDS.override(clear=True)
 def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -> None:
+    """A practice's tasks are hidden while it is off, and are due no earlier than the day it is switched on again.
+
+    The exceptions are the kinds that the catalogue of practices names as `lasting`, because somebody is waiting for
+    them. "care.ask" is one of those, and "care.assess" is not.
+    """
+
     def build_kind(name: str) -> records_tasks.TaskType:
+        """Return a kind with one task for each of two communities, due on 5 January.
+
+        `rows` gives the tasks' rows, and `text`, `key` and `place` name columns of them. `url` turns a key into a link.
+        """
         places = Place.objects.filter(path__in=["BG/GH/", "BG/YX/"])
         return records_tasks.TaskType(
             name=name,
@@ -237,5 +260,7 @@ def test_a_regular_meeting_is_not_owed_for_periods_before_the_switch() -> None:
     last_meeting_on = date(2025, 2, 10)
     today = date(2027, 5, 20)
 
+    # One meeting is owed in each calendar quarter. The last was in the first quarter, so the next is due by 30 June.
     assert compute_next_meeting_deadline(last_meeting_on, months=3, today=today) == date(2025, 6, 30)
+    # `since` is the day on which the practice was switched on. Only the quarters from then on count.
     assert compute_next_meeting_deadline(last_meeting_on, months=3, today=today, since=today) == date(2027, 6, 30)

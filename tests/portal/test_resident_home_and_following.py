@@ -111,7 +111,8 @@ def test_resident_sees_her_helper_and_the_helper_sees_his_visit(world: World, mo
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     pair = pair_everybody(world)[0]
-    visit = complete_visit(pair, world.worker, "thing")
+    # The outcome "thing" says that the resident has something for the community to do, which a worker must follow up.
+    visit = complete_visit(pair, world.worker, outcome="thing")
     monkeypatch.setattr(timezone, "now", lambda: later(days=2))
     resident = sign_in_by_card(world.wang)
 
@@ -120,6 +121,7 @@ def test_resident_sees_her_helper_and_the_helper_sees_his_visit(world: World, mo
     assert "我的走访" not in read_main(resident, "care:mine")
 
     helper_page = read_main(sign_in_by_card(world.li), "care:mine")
+    # The helper sees the visit, whose time waits to be verified (待核实), and that a worker will follow it up.
     assert visit.minutes > 0
     assert helper_page.index("我的走访") < helper_page.index("待核实") < helper_page.index("社工会尽快了解")
 
@@ -175,10 +177,11 @@ def test_desk_sees_attendees_and_suggestions_and_rescheduling_resets_attendance(
     number = create_meeting(world, "停车怎么停")
     resident = sign_in_by_card(world.wang)
     address = reverse("deliberation:meeting", args=[number])
-    resident.post(address, {"do": "follow"})
+    resident.post(address, {"do": "follow"})  # following a meeting is how 王桂芳 says that she will come
     fields = {"words": "先说电动车", "kind": "idea", "key": "k" * 32}
     guest = sign_in_by_card(add_neighbour(world, "邻村的", community="YX"))
 
+    # `send=item` makes the words a suggestion for the agenda of the meeting in `about`.
     suggestion = guest.post(f"{reverse('voice:say')}?about={number}&send=item", fields)
     assert suggestion.status_code == 302
 

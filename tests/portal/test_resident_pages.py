@@ -1,4 +1,9 @@
-"""The pages of a resident, a household and a building, with what the apps add to them."""
+"""The pages of a resident, a household and a building, with what the apps add to them.
+
+`town.three` is building 3, and `town.door` is its door 201, where nobody lives at first. A door's colour (its tone)
+shows the last visit: "brand" within 30 days, "gold" within 90, "warm" longer ago, and "none" if there was none. A door
+without residents is "empty".
+"""
 
 from __future__ import annotations
 
@@ -114,6 +119,7 @@ def test_doors_are_coloured_by_the_last_visit_and_say_so(town: Street, worker: C
     page = worker.get(f"/desk/buildings/{town.three.uuid}/").text
     assert "已登记门牌 6 个 · 5 户 6 人" in page
     assert "90 天内走访过 3 户，共 5 户" in page
+    # Showing a resident's visit is logged as a look at her care data, and four residents have one.
     assert Look.objects.filter(field="care").values("subject").distinct().count() == 4
 
 

@@ -136,7 +136,9 @@ def test_an_erased_name_leaves_the_line_that_it_shared(world: World, worker: Cli
     Preview(worker, build_paste_url(course), "1. 马兰、李四").send(rest_as_guests="on")
     assert set(course.row.sign_ups.values_list("line_name", flat=True)) == {"马兰、李四"}
 
+    # Both sign-ups store the line's names, so erasing 李四 empties the text of both.
     anonymize_participation(course.row.sign_ups.filter(person__name="李四"), Presence.objects.none())
+    # The group's list still has the line, but pasting it again must not bring the names back.
     Preview(worker, build_paste_url(course), "1. 马兰、李四").send()
     course.close()
     assert read_results(course, worker)["有名额"] == ["接龙第 1 行（2 位）"]

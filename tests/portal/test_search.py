@@ -200,6 +200,7 @@ def test_search_accepts_full_width_characters_and_punctuation(town: world.World,
 
 
 def test_what_somebody_said_is_found_by_the_name_and_the_door_she_gave(town: world.World, worker: Client) -> None:
+    # Both voices are recorded at the door 3幢201 (`town.door`), but the first speaker gives 6-201 as her home.
     named_voice = record_voice(town, "铁门夜里响", speaker=Speaker(name="欧阳小雨", home="6-201"))
     unnamed_voice = record_voice(town, "水压低")
     for typed, finds_unnamed in (("欧阳小雨", False), ("６－２０１。", False), ("3幢201", True)):
@@ -216,6 +217,7 @@ def test_what_somebody_said_is_found_by_the_name_and_the_door_she_gave(town: wor
 
 
 def test_errands_and_who_comes_are_found_by_word_and_telephone(town: world.World, worker: Client) -> None:
+    """A `HomeService` is somebody who comes to the home, such as a barber; the search calls that kind "coming"."""
     location = {"place_path": town.gh.path, "source": "走访", "starts_on": date(2020, 1, 1)}
     hall = Facility.objects.create(name="便民中心", need="office", lat_e7=0, lon_e7=0, **location)
     Errand.objects.create(facility=hall, name="办居住证", papers="身份证\n租房合同")
@@ -238,6 +240,7 @@ def test_errands_and_who_comes_are_found_by_word_and_telephone(town: world.World
         assert "理发7号" in fetch_search_page(client, "（0571）88001207")
         assert "kind=coming" in fetch_search_page(client, "理发")
 
+        # The newest come first and the ended one is left out, so only the oldest spills onto the second page.
         second_page = fetch_search_page(client, "理发", kind="coming", page=2)
         assert re.findall(r"</mark>(\w+)</b>", second_page) == ["0号"]
 
@@ -308,5 +311,6 @@ def test_a_building_is_not_found_in_a_longer_number(town: world.World, worker: C
         assert {title: number in page for title, number in numbers.items()} == expected
     assert {title: contains_all_search_words(typed, [title]) for title in expected} == expected
 
+    # Unlike the searches above, this filter compares a column as it is stored, so it misses the full-width ７.
     in_columns = Matter.objects.filter(build_column_search_filter(typed, ["title"])).values_list("title", flat=True)
     assert set(in_columns) == {"七号楼漏水", "17幢和7幢漏水"}

@@ -22,7 +22,8 @@ NAME = r"[a-z][\w-]*"
 CLASS_PLACES = (
     r"""class=\\?"((?:\{%.*?%\}|\{\{.*?\}\}|[^"])*)""",  # an attribute, with the template tags in it
     r"block main_class %\}([^{]*)",
-    r"(?m)(?:className|classList|[Cc]lass(?:es)?\b[\"']?[:,] | ?\bstyle\b)(.*)$",  # scripts, widgets and table cells
+    # The rest of a line in a script, widget or table cell, after `className`, `classList`, `"class": ` or `style`.
+    r"(?m)(?:className|classList|[Cc]lass(?:es)?\b[\"']?[:,] | ?\bstyle\b)(.*)$",
 )
 
 
@@ -35,6 +36,7 @@ def read_names(source: str) -> tuple[set[str], set[str], set[str]]:
         for text in re.findall(pattern, source):
             class_names.update(re.findall(NAME, text))
 
+    # A stem ends in - or _ and stands before { or ${. It is "note--" in note--{{ tone }} and in note--${tone}.
     stems = set(re.findall(rf"\b({NAME}[-_])\$?\{{", source))
     return words, class_names, stems
 
