@@ -20,7 +20,7 @@ from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 
-DUTY_DAYS = timedelta(days=15)  # a duty is due at least this long after the posting period
+DUTY_DAYS = timedelta(days=15)  # the duty that a draft proposes is due at least this long after the posting period
 
 
 @dataclass(frozen=True)
@@ -42,7 +42,11 @@ class PaperVote:
 
 
 def _read_meeting_state(action_kwargs: dict[str, Any]) -> rules.MeetingState:
-    """Return the meeting's state after the steps so far; a batch itself yields only the state at its start."""
+    """Return the meeting's current state from inside `record_paper_vote`'s batch of actions.
+
+    A batch's `state` is the state at the moment the batch was opened, and later actions do not update it. A nested
+    batch is opened now, so its `state` includes those actions.
+    """
     with meetings.batch_meeting_actions(**action_kwargs) as locked:
         return locked.state
 
@@ -86,7 +90,14 @@ def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, action_kwa
 
 
 def _describe_duty(vote: PaperVote, draft: Any, matter_number: str, posting_end: date) -> dict[str, Any]:
-    """Return what a passed motion's owner has to do and by when, from the draft or else from the form."""
+    """Return the `add_resolution_duty` arguments that say what a passed motion's owner has to do, and by when.
+
+    A draft (a document that awaits the vote, such as a contract) brings its own task and deadline. Nobody chose that
+    deadline on the form, so it is postponed if it leaves too little time after the posting period.
+
+    Without a draft, the task and the deadline are used as typed. The agenda item is then taken to be about a matter
+    (an issue that residents raised), and the duty is linked to it.
+    """
     if draft:
         return {"what": draft.duty, "due": max(draft.due, posting_end + DUTY_DAYS)}
 

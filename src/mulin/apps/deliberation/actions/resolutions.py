@@ -336,8 +336,11 @@ def revoke_resolution(*, number: str, reason: str, by: Viewer, now: datetime, ke
     with resolution_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
             locked.apply_entry("resolution_revoked", {"reason": clean_reason})
-            # Once in force, a resolution shows on its matters as commitments, and these report its end.
-            matters = () if locked.state.in_force_at else tuple(locked.state.matters)
+            # When a resolution comes into force, its duties become commitments on its matters (threads that residents
+            # follow), and releasing those commitments shows the revocation there. Before that there are no
+            # commitments, so each matter needs a note of its own.
+            was_in_force = locked.state.in_force_at is not None
+            matters_needing_note = () if was_in_force else tuple(locked.state.matters)
             publish_event(
                 ResolutionRevoked(
                     number=number,
@@ -345,10 +348,10 @@ def revoke_resolution(*, number: str, reason: str, by: Viewer, now: datetime, ke
                     by=by.ref,
                     at=now,
                     meeting=locked.state.meeting,
-                    matters=matters,
+                    matters=matters_needing_note,
                     reason=clean_reason,
                 )
             )
-            notifying.notify_resolution_revoked(locked, matters)
+            notifying.notify_resolution_revoked(locked, matters_needing_note)
 
     return locked.row

@@ -1,4 +1,11 @@
-"""Correcting a mistyped vote count, and reopening a motion whose vote was invalid."""
+"""Correcting a mistyped vote count, and reopening a motion whose vote was invalid.
+
+A meeting has two states. `room.state` holds its speeches, motions and votes, and `room.meeting_transaction.state`
+holds its agenda and attendance.
+
+`act` is the uuid of a submitted form. If the same form is sent again, `room.is_replay` is true and nothing changes.
+`at` is when the action took place in the meeting room, and defaults to `now`.
+"""
 
 from __future__ import annotations
 
@@ -80,8 +87,9 @@ def correct_vote_count(
         require_impartial_vote_counter(room, motion_state)
         # The corrected figures are judged against the attendance at the time of the original vote.
         original_vote = motion_state.vote
+        meeting_state = room.meeting_transaction.state
         corrected_vote = vote_counts.compute_motion_vote_result(
-            room.meeting_transaction.state, motion_state.item, original_vote.at, tuple(counts)
+            meeting_state, motion_state.item, original_vote.at, tuple(counts)
         )
         count_dicts = [vote_counts.serialize_vote_count(count) for count in counts]
         room.apply_entry(
@@ -108,14 +116,16 @@ def correct_vote_count(
 
 
 def reopen_motion(*, number: str, motion: UUID, by: Viewer, now: datetime, act: UUID | None = None) -> Motion:
-    """Reopen a motion whose vote was invalid; an agenda item already settled is postponed to another meeting."""
+    """Reopen a motion whose vote was invalid, and revoke any resolution made from it."""
     with room_transaction(number, by=by, now=now, act=act) as room:
         if not room.is_replay:
             room_state = room.apply_entry("motion_reopened", {"motion": str(motion)})
             motion_state = room_state.motions[str(motion)]
             for resolution in _list_unrevoked_resolutions(motion):
                 revoke_resolution(number=resolution.thread.number, reason=VOID_VOTE_REASON, by=by, now=now)
-            if not motion_state.amends:
+            is_main_motion = not motion_state.amends
+            if is_main_motion:
+                # This turns a decided agenda item into a postponed one. It does nothing to an item not decided yet.
                 correct_agenda_item_result(
                     room.meeting_transaction, motion_state.item, VOID_VOTE_REASON, postponed=True
                 )

@@ -159,7 +159,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             TokenOnlyForm,
             offered=_is_posting_period_over(resolution) and not objection_choices,
             note=_("生效后不再接受异议，各项分工进入承办单位的待办。"),
-            paper=_("公示期间收到的书面异议"),
+            paper=_("公示期间收到的书面异议"),  # the page asks whether this paperwork has been typed in first
             success=_("决议已生效。"),
             icon="flag",
         ),
@@ -204,8 +204,13 @@ def _list_resolution_links(resolution: Resolution) -> dict[str, Link]:
 def _find_next_resolution_step(
     page: ResolutionPage, offered: set[str], links: dict[str, Link]
 ) -> MeetingNextStep | None:
+    """Return what the page's header tells staff to do next, or None if nothing is left to do.
+
+    The `step` becomes the page's main button. It is an action's name or a `Link`, or "" for no button.
+    `waits=True` means that the step is not due yet. `offered` holds the names of the actions that are possible now.
+    """
     resolution = page.resolution
-    # By action, in order of priority.
+    # By action name, in order of priority.
     hints = {
         "answer": _("答复公示期间收到的异议，全部答复后决议才能生效。"),
         "post": _("核对分工后打印张贴，并登记公示。"),
@@ -214,24 +219,26 @@ def _find_next_resolution_step(
     }
     for name, hint in hints.items():
         if name in offered:
-            return MeetingNextStep(name, hint)
+            return MeetingNextStep(step=name, text=hint)
 
     if resolution.state == State.POSTED and resolution.posted_until:
         text = _("公示至%(day)s，收到异议请及时登记。") % {"day": format_short_date(resolution.posted_until)}
-        return MeetingNextStep(links["object"], text, waits=True)
+        return MeetingNextStep(step=links["object"], text=text, waits=True)
 
     if resolution.state == State.IN_FORCE:
+        # A resolution may have adopted a draft document, such as a contract. The document's app supplies its next step.
         draft_step = drafts.find_draft_next_step(resolution.meeting.kind, resolution.thread.number)
         if draft_step:
-            return MeetingNextStep(Link(draft_step.label, draft_step.href, "check"), draft_step.text)
+            return MeetingNextStep(step=Link(draft_step.label, draft_step.href, "check"), text=draft_step.text)
 
         owing_standings = {"now", "late", "again"}  # in progress, overdue, or reopened as unsolved
         owing_units = [progress.duty.owner.title for progress in page.duties if progress.standing in owing_standings]
         unit_names = _("、").join(dict.fromkeys(owing_units))  # each unit once, in order
-        return MeetingNextStep("done", _("等待承办单位办结：%(units)s。") % {"units": unit_names}, waits=True)
+        text = _("等待承办单位办结：%(units)s。") % {"units": unit_names}
+        return MeetingNextStep(step="done", text=text, waits=True)
 
     if resolution.state == State.DELIVERED:
-        return MeetingNextStep("", _("各项分工都已有结果，等待居民评议。"), waits=True)
+        return MeetingNextStep(step="", text=_("各项分工都已有结果，等待居民评议。"), waits=True)
     return None
 
 
@@ -275,8 +282,8 @@ def manage_resolution(request: Request, number: str, what: str = "") -> HttpResp
         facts="deliberation/resolution_facts.html",
         context=partial(_build_resolution_context, page, next_step),
         default_post=what,
-        dated=resolution,
-        group_post=number,
+        dated=resolution,  # the row whose typed dates staff can correct on this page
+        group_post=number,  # adds the button that shares this thread in a chat group
     )
     return serve_record(
         request, record, page_actions, next_step=next_step.step if next_step else "", links=links.values()

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import datetime, timedelta
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, NotRequired, TypedDict
 from uuid import uuid4
 
 from django.contrib import messages
+from django.db.models import QuerySet
 from django.http import Http404, HttpResponse, JsonResponse
 from django.middleware.csrf import get_token
 from django.shortcuts import redirect, render
@@ -49,6 +51,14 @@ class _CountField(NamedTuple):
     name: str
     label: Any
     typed_value: str
+
+
+class _Failure(TypedDict):
+    """Why a form was not accepted. It is a dict because the page's script receives it as JSON."""
+
+    error: str  # the message
+    choices: NotRequired[list[dict[str, str]]]  # the answers to pick from, if the message is a question
+    rest: NotRequired[Mapping[str, Any]]  # values to show in place of the typed ones, such as a sheet's unread lines
 
 
 class FreshUuid:
@@ -102,6 +112,18 @@ def _parse_agenda_item_number(text: str | None) -> int:
     return int(text) if is_number else 0
 
 
+def _list_election_numbers(meeting: Meeting, room: RoomPage) -> QuerySet[Thread, str]:
+    """Return the register numbers of the elections that are held at this meeting.
+
+    When representatives elect a committee, the election calls a meeting under the "delegates" procedure and puts its
+    own number in an agenda item's `about`. `meeting.procedure` has the form "<code>@<first day of that version>".
+    """
+    agenda_numbers = []
+    if meeting.procedure.startswith("delegates@"):
+        agenda_numbers = [agenda_item.about for agenda_item in room.state.items.values() if agenda_item.about]
+    return Thread.objects.filter(kind="election", number__in=agenda_numbers).values_list("number", flat=True)
+
+
 def _render_meeting_room_page(
     request: Request, meeting: Meeting, viewer: Viewer, item: int, refused_input: dict[str, Any] | None = None
 ) -> HttpResponse:
@@ -110,30 +132,28 @@ def _render_meeting_room_page(
     refused_input = refused_input or {}
     room = build_meeting_room_page(meeting, viewer, now, item=item)
 
-    # A delegates' meeting links to the elections on its agenda; an item's `about` is the number of its thread.
-    agenda_numbers = []
-    if meeting.procedure.startswith("delegates@"):
-        agenda_numbers = [agenda_item.about for agenda_item in room.state.items.values() if agenda_item.about]
-
     is_before_or_open = room.phase in {"before", "open"}
     current_item = room.current_item
-    ticked_options = current_item.option_ballots if current_item else None
+    # On some agenda items, attendees choose among spending options by ticking them on ballots.
+    option_ballots = current_item.option_ballots if current_item else None
     context = {
         "room": room,
-        "elections": Thread.objects.filter(kind="election", number__in=agenda_numbers).values_list("number", flat=True),
+        "elections": _list_election_numbers(meeting, room),
         "meeting": meeting,
         "procedure": room.state.procedure,
+        # A warning that the meeting counts fewer voters than the resident records show.
         "left_out": describe_voter_roll_shortfall(room.state) if room.phase == "before" else "",
+        # The suggestions and comments that were sent in before the meeting.
         "sent": pre_meeting_input.list_pre_meeting_input(meeting, viewer) if is_before_or_open else [],
         "usual": _get_default_speaking_kind(room),
         "typed": refused_input,
         "here": reverse("deliberation:room", args=[meeting.thread.number]),
         "fresh": FreshUuid(),
-        "options_snapshot": build_options_snapshot(ticked_options),
+        "options_snapshot": build_options_snapshot(option_ballots),
         "sides": Side.choices,
         "ballots": _list_ballot_fields(refused_input.get("count", {})),
         "units": list_units_for_place(meeting.place_path) if is_before_or_open else (),
-        "owner": viewer.ref.removeprefix("login:"),
+        "owner": viewer.ref.removeprefix("login:"),  # the device stores its unsent actions under this login id
         "on": request.GET.get("on", ""),  # the section of the page that gets the focus
     }
     status = INVALID_FORM_STATUS if refused_input else 200
@@ -165,13 +185,8 @@ def _join_form_errors(form: Any) -> str:
     return " ".join(str(error) for errors in form.errors.values() for error in errors)
 
 
-def _build_refusal_response(refusal: Refusal) -> dict[str, Any]:
-    """Return a refusal as a dict with the message under "error".
-
-    "choices" holds the answers to pick from, if the refusal is a question. "rest" holds values that replace the typed
-    ones when the form is shown again, such as the lines of a sign-in sheet that could not be read.
-    """
-    body: dict[str, Any] = {"error": str(refusal)}
+def _build_refusal_response(refusal: Refusal) -> _Failure:
+    body: _Failure = {"error": str(refusal)}
     if isinstance(refusal, Choices):
         body["choices"] = refusal.choices
     if isinstance(refusal, Rest):
@@ -181,11 +196,8 @@ def _build_refusal_response(refusal: Refusal) -> dict[str, Any]:
 
 def _run_meeting_room_form_handler(
     request: Request, meeting: Meeting, viewer: Viewer, action_name: str
-) -> RoomActionResult | dict[str, Any]:
-    """Validate a live meeting's form and run its handler.
-
-    Return the handler's result or, on failure, a dict with the keys described in `_build_refusal_response`.
-    """
+) -> RoomActionResult | _Failure:
+    """Validate a live meeting's form and run its handler."""
     form_class, handler = ROOM_HANDLERS[action_name]
     # Two recorders may edit the list of spending options at once. That form is therefore merged with the stored
     # options, and after an error it is shown again with the merged values.
@@ -246,15 +258,23 @@ def submit_meeting_room_action(request: Request, number: str, what: str) -> Http
         return JsonResponse(result, status=INVALID_FORM_STATUS)
 
     item = _parse_agenda_item_number(request.POST.get("item"))
-    if isinstance(result, RoomActionResult):
-        messages.success(request, result.message)
-        return redirect(reverse("deliberation:room", args=[number]) + _build_return_query(what, item))
+    if not isinstance(result, RoomActionResult):
+        refused_input = _build_refused_input(request, what, failure=result)
+        return _render_meeting_room_page(request, meeting, viewer, item, refused_input)
 
-    # The form is shown again as it was typed, except for the values that the refusal replaces, and with its error.
-    replaced_values = result.get("rest", {})
-    refused_input = {**request.POST.dict(), **replaced_values, **result}
-    form_name = _get_submitted_form_name(request, what)
-    return _render_meeting_room_page(request, meeting, viewer, item, {form_name: refused_input})
+    messages.success(request, result.message)
+    return redirect(reverse("deliberation:room", args=[number]) + _build_return_query(what, item))
+
+
+def _build_refused_input(request: Request, action_name: str, failure: _Failure) -> dict[str, Any]:
+    """Return what the template needs to show a refused form again, under that form's name.
+
+    The template reads a form's field values and its error from one dict. For example, a refused sign-in gives
+    {"come": {"who": "王桂芳", "error": "...", "choices": [...]}}.
+    """
+    field_values = {**request.POST.dict(), **failure.get("rest", {})}
+    form_name = _get_submitted_form_name(request, action_name)
+    return {form_name: {**field_values, **failure}}
 
 
 def _get_submitted_form_name(request: Request, action_name: str) -> str:

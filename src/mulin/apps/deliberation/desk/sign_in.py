@@ -31,8 +31,8 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal
 
-# When a sign-in is unclear, a handler raises `Choices`. The form shows them and is sent again with the chosen key as
-# `pick`, which is empty the first time. A key has one of these forms:
+# When a sign-in is unclear, a handler raises `Choices`, a kind of `Refusal`. The form shows the choices and is sent
+# again with the chosen key as `pick`, which is empty the first time. A key has one of these forms:
 #
 #   "listed:<uuid>", "office:<uuid>", "person:<uuid>"   which of several matches is meant (`SignInMatch.key`)
 #   "adult:<uuid>", "guest:<uuid>"                      how the resident with that uuid attends
@@ -74,15 +74,19 @@ def _choose_role_by_procedure(submission: RoomSubmission, match: SignInMatch) ->
     """Return the role of somebody who holds no office and was not matched to a line of the roll."""
     procedure = submission.state.procedure
     entitled_capacities = ELIGIBLE[procedure.eligible] if procedure else frozenset()
-    if not entitled_capacities:
+    is_open_to_anyone = not entitled_capacities
+    if is_open_to_anyone:
         return Capacity.RESIDENT
 
+    # `meeting.roll` and `state.roll` are the same roll, but only the rows of `meeting.roll` hold names.
     name = match.person.name if match.person else match.name
-    if submission.meeting.roll.filter(person=None, name=name).count() == 1:
-        return ""  # on the roll by name alone, so the role comes from that line
+    is_on_roll_by_name_alone = submission.meeting.roll.filter(person=None, name=name).count() == 1
+    if is_on_roll_by_name_alone:
+        return ""  # the role comes from that line
 
-    if submission.state.roll:
-        return Capacity.GUEST  # the meeting has a roll, and this person is not on it
+    meeting_has_roll = bool(submission.state.roll)
+    if meeting_has_roll:
+        return Capacity.GUEST  # this person is not on it
     return next(capacity for capacity in CAPACITY_PRIORITY if capacity in entitled_capacities)
 
 
@@ -170,7 +174,7 @@ def _build_voting_right_question(refusal: NoVote | AgeUnclear, person: Person, *
 
 
 def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
-    """Sign an attendee in to a meeting; somebody already present keeps one record, whose id the device is told."""
+    """Sign an attendee in to a meeting, or raise `Choices` if staff must first say who it is or how they attend."""
     typed = submission.data["who"]
     pick = submission.data["pick"]
     match = _parse_picked_attendee(submission, pick, typed) if pick else _identify_attendee(submission, typed)
@@ -277,22 +281,37 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
     return RoomActionResult(message)
 
 
+def _resolve_arrival_time(submission: RoomSubmission, line: ParsedSignInLine, start: datetime) -> datetime:
+    """Return when the person on a sheet line arrived; a line without a time means the meeting's start."""
+    if line.arrived:
+        return sign_in_sheet.resolve_clock_time_near_meeting(start, line.arrived)
+
+    # `submission.at` is when the sheet was entered in the room. A sheet entered before the start gets that time.
+    return min(start, submission.at)
+
+
+def _identify_sheet_attendee(submission: RoomSubmission, line: ParsedSignInLine) -> SignInMatch:
+    """Return the person whom a sheet line names; raise `Refusal` if several match or the text is not one name."""
+    matches = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)
+    if matches:
+        return _require_single_matching_attendee(matches, line.who)
+
+    # The sheet shows that the person attended, so somebody unknown is signed in under the written name.
+    if line.is_one_name:
+        return SignInMatch(line.who, note="")
+
+    message = _("未找到“%(who)s”。每行只填一人的姓名、门牌和时间；姓名分两段的，中间用“·”连接。")
+    raise Refusal(message % {"who": line.who})
+
+
 def _resolve_sign_in_sheet_line(
     submission: RoomSubmission, line: ParsedSignInLine, start: datetime
 ) -> SignInLine | Refusal:
     """Return a sign-in sheet line's attendee with arrival and departure times, or a refusal naming the fault."""
     try:
-        if line.arrived:
-            came_at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.arrived)
-        else:
-            came_at = min(start, submission.at)
+        came_at = _resolve_arrival_time(submission, line, start)
         went_at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
-        matches = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)
-        if not (matches or line.is_one_name):
-            message = _("未找到“%(who)s”。每行只填一人的姓名、门牌和时间；姓名分两段的，中间用“·”连接。")
-            return Refusal(message % {"who": line.who})
-        # The person attended, whether or not a known resident.
-        match = _require_single_matching_attendee(matches, line.who) if matches else SignInMatch(line.who, note="")
+        match = _identify_sheet_attendee(submission, line)
     except Refusal as refusal:
         return refusal
 

@@ -37,8 +37,9 @@ def require_vote_shortfall_confirmed(motion: Motion, answer: str) -> None:
         Votes are missing.
     """
     votes = sum(count.yes + count.no + count.abstain + count.invalid for count in motion.counts.all())
-    missing_votes = motion.counted - votes
-    params = {"present": motion.counted, "votes": votes, "n": missing_votes}
+    voters_present = motion.counted
+    missing_votes = voters_present - votes
+    params = {"present": voters_present, "votes": votes, "n": missing_votes}
     confirmation_key = f"missing:{missing_votes}"  # it holds the number, so that another gap is asked about again
     if missing_votes and answer != confirmation_key:
         question = _(
@@ -58,6 +59,7 @@ def _build_count_correction_action(request: Request, record: MeetingRecord, moti
         for name in COUNT_FIELD_LABELS:
             initial[f"{count.channel}_{name}"] = getattr(count, name)
 
+    # An owners' meeting also counts floor area: `area` is that of all who voted, `area_yes` that of those in favour.
     initial["area"] = sum(count.area for count in counts)
     initial["area_yes"] = sum(count.area_yes for count in counts)
     initial["based_on"] = len(motion_state.earlier)  # lets the action notice a correction made meanwhile
@@ -73,6 +75,7 @@ def _build_count_correction_action(request: Request, record: MeetingRecord, moti
                 corrected = actions.correct_vote_count(
                     number=record.meeting.thread.number, motion=motion, by=by, now=now, **fields
                 )
+                # `pick` is empty at first. After the question about missing votes, it is the key of the user's answer.
                 require_vote_shortfall_confirmed(corrected, answer=data["pick"])
         except Choices as question:
             form.choices = question.choices  # the page shows them with the refusal

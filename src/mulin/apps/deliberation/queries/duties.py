@@ -17,7 +17,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import Meeting
 
 SATISFIED = 4  # of 5
-REPORTING_DELAY = timedelta(days=1)  # a duty may be reported done this long after the meeting that saw it done
+# A meeting may rate finished work before staff record it as done. A rating made up to this long before the duty's
+# `done_at` therefore still counts as a rating of the result. An earlier one is a rating of work in progress.
+REPORTING_DELAY = timedelta(days=1)
 
 
 @dataclass(frozen=True)
@@ -27,7 +29,7 @@ class DutyProgress:
     duty: Duty
     standing: str  # waiting, now, late, done, again or closed
     label: str
-    judged: int  # appraisals in all
+    judged: int  # appraisals of its result
     solved: int  # appraisals that say it is solved
 
 
@@ -69,8 +71,11 @@ def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
 
 
 def list_duties_with_appraisals(condition: Q) -> list[Duty]:
-    """Return duties annotated with their matter's state and the counts of all appraisals and "solved" ones."""
-    # A rating given before the duty was done is of its progress, not of its result.
+    """Return duties annotated with their matter's state and the number of appraisals of their result.
+
+    `judged` counts those appraisals, and `solved` those of them that say it is solved. Both are 0 for a duty that is
+    not done.
+    """
     result_appraisals = Appraisal.objects.filter(duty=OuterRef("uuid"), at__gte=OuterRef("done_at") - REPORTING_DELAY)
     appraisals = result_appraisals.order_by().values("duty")  # grouped by duty, so that a count is one row
     matter = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"))
