@@ -103,11 +103,8 @@ def rule_on_result_objection(
 
 
 def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[int]:
-    """End the newly elected's terms as of yesterday, and return the ids of their offices.
-
-    A term must end after the day it starts, so one that began yesterday or today cannot end yesterday. It is deleted
-    instead. If another record refers to it, it stays, and ends on the day after its start.
-    """
+    """End the newly elected's terms as of yesterday, and return the ids of their offices."""
+    yesterday = today - ONE_DAY
     offices = [candidate.office for candidate in locked.candidates.values() if candidate.office]
     office_ids = [office.pk for office in offices]
     locked.row.candidates.update(office=None)
@@ -117,10 +114,12 @@ def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[i
             continue
 
         locked.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从今天起终止。")
-        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)
-        Office.objects.filter(pk=office.pk).update(ends_on=last_day)  # first, because the deletion may fail
-        is_too_recent = last_day >= today
-        if is_too_recent:
+        if office.starts_on < yesterday:
+            Office.objects.filter(pk=office.pk).update(ends_on=yesterday)
+        else:
+            # A term must end after the day it starts, so this one cannot end yesterday and is deleted. Another record
+            # may protect it from deletion, so it is first cut to the shortest term allowed.
+            Office.objects.filter(pk=office.pk).update(ends_on=office.starts_on + ONE_DAY)
             with suppress(ProtectedError):
                 office.delete()
 

@@ -129,7 +129,10 @@ def _store_tally_sheet_photos(locked: ElectionTransaction, vote: Vote, photos: M
 def _create_candidates_for_write_ins(
     locked: ElectionTransaction, vote: Vote, *, women: Collection[str], barred: Collection[str]
 ) -> dict[str, dict[str, Any]]:
-    """Make a candidate of each name that was written in; return their payloads by the key that the name had so far."""
+    """Make a candidate of each name that was written in; return their payloads by the key that the name had so far.
+
+    The new candidates are added to `locked.candidates`, so later totals count those names under their new keys.
+    """
     total_lines = count.compute_vote_totals(locked, vote).lines
     write_in_keys = [line.name for line in total_lines if line.name.startswith(WRITE_IN_PREFIX)]
     # Such a key holds the name without dots or spaces, but the candidate gets the name as it was typed.
@@ -142,6 +145,29 @@ def _create_candidates_for_write_ins(
             locked, typed_names[normalized_name], woman=normalized_name in women, barred=normalized_name in barred
         )
     return payloads
+
+
+def _settle_write_ins(
+    locked: ElectionTransaction,
+    vote: Vote,
+    *,
+    joins: Sequence[tuple[str, str]],
+    women: Collection[str],
+    barred: Collection[str],
+) -> tuple[Vote, list[dict[str, Any]]]:
+    """Merge misspelt write-ins and make candidates of the rest; return the merged vote and the candidates' payloads.
+
+    `compute_vote_totals` counts each spelling in `vote.write_in_merges` for its target. So the merges are set first,
+    and a spelling that is merged away has no line in the totals and does not become a candidate.
+    """
+    targets_by_digest = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
+    merged_vote = replace(vote, write_in_merges=targets_by_digest)
+    write_ins = _create_candidates_for_write_ins(locked, merged_vote, women=women, barred=barred)
+
+    # A merge's target may be a write-in that has just become a candidate, so that "+王芳" must now be "7".
+    new_keys = {old_key: write_in["key"] for old_key, write_in in write_ins.items()}
+    final_targets_by_digest = {digest: new_keys.get(target, target) for digest, target in targets_by_digest.items()}
+    return replace(vote, write_in_merges=final_targets_by_digest), list(write_ins.values())
 
 
 def announce_vote_result(
@@ -164,25 +190,17 @@ def announce_vote_result(
         if locked.is_replay:
             return
 
-        vote = voting.get_running_vote(locked.state, "counting")
-        obstacle = voting.describe_obstacle_to_announcing_result(vote)
+        running_vote = voting.get_running_vote(locked.state, "counting")
+        obstacle = voting.describe_obstacle_to_announcing_result(running_vote)
         require(not obstacle, obstacle)
-        # Apply the merges first, so that a spelling that is merged away does not become a candidate.
-        targets_by_digest = _clean_write_in_spelling_merges(locked, vote, joins) if joins else {}
-        vote = replace(vote, write_in_merges=targets_by_digest)
-        write_ins = _create_candidates_for_write_ins(locked, vote, women=women, barred=barred)
-
-        # A merge's target may be a write-in that has just become a candidate, so that "+王芳" must now be "7".
-        new_keys = {old_key: write_in["key"] for old_key, write_in in write_ins.items()}
-        final_targets_by_digest = {digest: new_keys.get(target, target) for digest, target in targets_by_digest.items()}
-        vote = replace(vote, write_in_merges=final_targets_by_digest)
+        vote, write_in_payloads = _settle_write_ins(locked, running_vote, joins=joins, women=women, barred=barred)
 
         pooled_totals = []
         for tables in voting.pool_small_counting_tables(vote):
             totals = TableGroupTotals(tables, count.compute_vote_totals(locked, vote, tables))
             pooled_totals.append(voting.serialize_table_group_totals(totals))
 
-        payload: dict[str, Any] = {"piles": pooled_totals, "written": list(write_ins.values())}
+        payload: dict[str, Any] = {"piles": pooled_totals, "written": write_in_payloads}
         if vote.write_in_merges:
             payload["joined"] = vote.write_in_merges
         if photo_digests := _store_tally_sheet_photos(locked, vote, photos or {}):
@@ -281,10 +299,10 @@ def _appoint_winners(locked: ElectionTransaction, today: date, by: Viewer, now: 
             candidate = locked.candidates[key]
             has_elected_namesake = name_counts[build_name_key(candidate.name)] > 1
             note = candidate.note if has_elected_namesake else ""
-            # In a Party branch's election (`rules.party`), `appoint_to_office` refuses a non-member if the branch has
-            # recorded members. The winner counts as one and is added. If it has none, nobody is refused; adding the
-            # winner would then make an incomplete list of members look like the branch's whole list.
-            if rules.party and candidate.person and group.memberships.exists():
+            # If a Party branch has a list of members, `appoint_to_office` refuses anybody who is not on it, so the
+            # winner is added first. An empty list is left empty, or the winner would seem to be the only member.
+            is_party_branch = rules.party
+            if is_party_branch and candidate.person and group.memberships.exists():
                 add_group_member(group=group, person=candidate.person, by=SYSTEM, now=now)
 
             office = appoint_to_office(

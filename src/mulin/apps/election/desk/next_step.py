@@ -23,7 +23,11 @@ class NextStep:
 
 
 def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
-    """Return the next step while some problem with the voter list still prevents a vote."""
+    """Return the next step while some problem with the voter list still prevents a vote.
+
+    The possible problems are an open objection, an empty list, a list that is not posted or was posted too late, and a
+    posting of the list, the rulings or the proxies that is missing or out of date.
+    """
     file = desk.file
     state = desk.file.state
     has_open_objection = any(objection.upheld is None for objection in state.list_objections.values())
@@ -31,21 +35,34 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
         link = Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
         return NextStep(_("处理对选民名单的申诉。"), link)
 
-    # If representatives elect at a meeting, the voters are that meeting's roll. Nobody is registered here, so once the
-    # roll has names, posting it is the only step to suggest, even if it has been posted before.
+    # If representatives elect at a meeting, the voters are that meeting's roll, and nobody is registered here.
     is_elected_by_representatives = file.row.meeting is not None
     listed_count, _present_count = file.headcount
-    has_current_posting = state.find_first_posting_date("list") and "list" not in state.outdated_notices
-    if listed_count and (is_elected_by_representatives or not has_current_posting):
-        text = _("张贴选民名单。") if is_elected_by_representatives else _("核对“选民名单”，登记完成后打印张贴。")
-        return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
+    if not listed_count:
+        # The page "many" registers the residents of whole buildings at once. That is of no use if only representatives
+        # or the members of a Party branch (`rules.party`) vote.
+        is_elected_by_residents = not is_elected_by_representatives and not state.rules.party
+        return _build_voter_registration_step(desk, page="many" if is_elected_by_residents else "register")
 
-    # The page "many" registers the residents of whole buildings at once. That suits an empty list, unless only
-    # representatives or the members of a Party branch (`rules.party`) vote.
-    is_elected_by_residents = not is_elected_by_representatives and not state.rules.party
-    starts_by_building = is_elected_by_residents and not listed_count
-    page = "many" if starts_by_building else "register"
+    # Every remaining problem concerns a posting.
+    if is_elected_by_representatives:
+        return _build_voter_list_posting_step(desk, _("张贴选民名单。"))
+
+    has_current_posting = state.find_first_posting_date("list") and "list" not in state.outdated_notices
+    if not has_current_posting:
+        return _build_voter_list_posting_step(desk, _("核对“选民名单”，登记完成后打印张贴。"))
+
+    # For example, the list was posted too late, or the proxies are not posted yet. No step is specific to these
+    # problems, so the button opens the voter list's page.
+    return _build_voter_registration_step(desk, page="register")
+
+
+def _build_voter_registration_step(desk: ElectionDesk, page: str) -> NextStep:
     return NextStep(_("登记选民，公布选民名单。"), Link(_("编制选民名单"), desk.build_page_url(page), "clipboard-list"))
+
+
+def _build_voter_list_posting_step(desk: ElectionDesk, text: str) -> NextStep:
+    return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
 
 
 def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:

@@ -2,6 +2,9 @@
 
 In an `ElectionFile`, `row` is the `Election` and `state` is computed from its register entries. An election may
 take several votes. `state.running_vote` is the one being cast or counted, or None before and between votes.
+
+Some elections begin with a recommendation round, a vote that helps to choose the candidates and elects nobody.
+`state.recommending` is true until that round has been counted, and the actions are then worded for it.
 """
 
 from __future__ import annotations
@@ -64,7 +67,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
     is_ongoing = not state.is_over
     has_winners = any(state.seated.values())
     is_box_opened = state.running_vote and state.running_vote.boxes  # a vote lists only the boxes that have been opened
-    awaits_further_vote = state.phase == "open"
+    awaits_further_vote = state.phase == "open"  # "open" means that a vote had a result but left seats open
     may_install_with_vacancies = awaits_further_vote and has_winners and state.may_leave_vacant
 
     return {
@@ -85,7 +88,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             results.announce_vote_result,
             then=main_url,
             offered=step == "result",
-            paper=_("各票箱的选票和计票单"),
+            paper=_("各票箱的选票和计票单"),  # the form asks whether all these papers have been collected and typed in
             note=_("每人的得票数会立即公开，并记入公开台账。此后只能通过公开重新计票或认定无效来变更。"),
             icon="megaphone",
             group=group,
@@ -151,7 +154,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     tables_url = desk.build_page_url("tables")
     vote = state.running_vote
     is_voting = vote is not None and vote.phase == "voting"
-    # `state.boxes` are all the ballot boxes; `vote.boxes` are those that have been opened.
+    # `state.boxes` maps the number of every ballot box to whether it is mobile; any other box is a polling station.
+    # `vote.boxes` has only the boxes that have been opened.
     all_boxes_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
 
     has_polling_station = any(not is_mobile for is_mobile in state.boxes.values())
@@ -233,7 +237,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("更换计票人员"),
             election_day_forms.ReplaceTableMemberForm,
             counting.replace_counting_table_member,
-            about=seats,
+            about=seats,  # the form offers the holders of these seats as the people to replace
             then=tables_url,
             offered=bool(seats),
             note=_("原口令立即失效，已录入的票保留。"),

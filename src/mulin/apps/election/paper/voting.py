@@ -172,8 +172,11 @@ def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]
     rows = _list_tally_sheet_rows(file, vote)
 
     office_titles = [rules_text.get_elected_office_title(file.state.rules, post.key) for post in vote.posts]
+    # `vote.on_paper` holds the numbers of the tables that tally on paper and type in only their totals. A ballot may
+    # be void for one post and valid for the others, so with several posts those totals include such a count per post.
+    has_paper_table = bool(vote.on_paper)
     spoiled_fields = []
-    if len(office_titles) > 1 and vote.on_paper:
+    if len(office_titles) > 1 and has_paper_table:
         spoiled_fields = [
             (_("仅%(post)s一栏无效的张数") % {"post": office_title}, "") for office_title in office_titles
         ]

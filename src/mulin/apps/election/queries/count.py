@@ -2,14 +2,17 @@
 
 `vote.tables` maps the number (`order`) of each counting table to None while the table is open, and to its closing
 figures once it is closed.
+
+A `Sheet` is one paper ballot. Two typists enter its marks independently, as the texts `first` and `second`. `agreed` is
+the reading that counts, and is empty until the two agree or the scrutineer has ruled. The tables whose numbers are
+in `vote.on_paper` tally by hand instead. Each of them has a single `Sheet`, whose texts hold the table's totals.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from itertools import chain, repeat
-from math import isqrt
+from itertools import chain
 
 from django.db.models import Count, Max, Q, QuerySet
 from django.utils.translation import gettext as _
@@ -39,12 +42,12 @@ def compute_vote_totals(file: ElectionFile, vote: Vote, tables: Iterable[int] | 
     resolve_write_in = file.build_write_in_resolver(vote)
     # Equal readings have equal texts, so the database groups them and each is parsed only once.
     reading_counts = list(sheets.values_list("agreed", "table__order").annotate(times=Count("pk")).order_by())
-    typed_readings = (
-        repeat(ballot_marks.parse_ballot_reading(text, resolve_write_in), times)
-        for text, table, times in reading_counts
-        if table not in vote.on_paper
-    )
-    typed_sums = tally.count(vote.ballot, file.state.rules.counting, chain.from_iterable(typed_readings))
+    typed_readings = []
+    for text, table, times in reading_counts:
+        if table not in vote.on_paper:
+            reading = ballot_marks.parse_ballot_reading(text, resolve_write_in)
+            typed_readings += [reading] * times
+    typed_sums = tally.count(vote.ballot, file.state.rules.counting, typed_readings)
 
     paper_sums = [
         paper_tallies.convert_tally_sheet_to_sums(
@@ -145,12 +148,12 @@ def _adjust_progress_for_paper_tally(vote: Vote, progress: TableProgress) -> Tab
 def _format_whole_ballot_mark(mark: str) -> str:
     """Return the label that says whether a typist took a whole ballot for void or for valid.
 
-    `tally.differences` reports a disagreement on this like one on a line that reads "this ballot is void". The typist
-    who voided the ballot therefore has the mark `FOR`.
+    If only one of two typists voided a ballot, `tally.differences` returns a single difference without a post. It has
+    the mark `FOR` for the typist who voided the ballot, and `BLANK` for the other.
     """
-    is_void = mark == tally.FOR
-    valid_ballot_key = ""
-    return str(ballot_marks.WHOLE[ballot_marks.VOID if is_void else valid_ballot_key])
+    void_label = ballot_marks.WHOLE[ballot_marks.VOID]
+    valid_label = ballot_marks.WHOLE[""]
+    return str(void_label if mark == tally.FOR else valid_label)
 
 
 def list_typist_differences_on_ballot(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
@@ -277,8 +280,10 @@ def _compute_tally_mark_stack_height(total: tally.Sums) -> int:
     """
     most_votes = max((line.yes for line in total.lines), default=0)
     votes_at_full_size = len(STROKES) * ACROSS
-    # The smallest n, at least 1, with n * n * votes_at_full_size >= most_votes.
-    return isqrt(max(0, most_votes - 1) // votes_at_full_size) + 1
+    height = 1
+    while height * height * votes_at_full_size < most_votes:
+        height += 1
+    return height
 
 
 def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:
