@@ -41,7 +41,7 @@ class ElectionFile:
 
     @cached_property
     def candidates(self) -> dict[str, Candidate]:
-        """Return the candidates, by the key that entries use for them."""
+        """Return the candidates in the order of nomination, by the key that entries use for them."""
         return {str(candidate.order): candidate for candidate in self.row.candidates.select_related("office")}
 
     def get_candidate_name(self, key: str) -> str:
@@ -60,15 +60,16 @@ class ElectionFile:
     def _list_write_in_candidates(self, vote: Vote) -> dict[str, Candidate]:
         """Return, by key, the candidates whom a name written in at this vote can mean.
 
-        A nomination that never reached a ballot gives way to one of the same name that did, because a wrong
-        post or note is corrected by withdrawing and nominating again.
+        A wrong post or note is corrected by withdrawing the candidate and nominating them again, which leaves two
+        nominations with one name. If only one of them reached a ballot, the other is left out.
         """
-        votes_so_far = self.state.votes[: vote.number]
-        printed_keys = {key for held_vote in votes_so_far for _post, key in held_vote.ballot.lines}
+        votes_up_to_this_one = self.state.votes[: vote.number]  # votes are numbered from 1
+        printed_keys = {key for held_vote in votes_up_to_this_one for _post, key in held_vote.ballot.lines}
         printed_names = {build_name_key(self.candidates[key].name) for key in printed_keys}
 
+        # `candidate_count` is how many candidates there were when this vote's result was announced, and 0 until then.
+        # `self.candidates` is in the order of nomination, so the slice drops those who were nominated afterwards.
         nominations = list(self.candidates.items())
-        # Announcing the result sets `candidate_count`; later nominations do not count for this vote.
         if vote.candidate_count:
             nominations = nominations[: vote.candidate_count]
 
@@ -76,7 +77,8 @@ class ElectionFile:
         for key, candidate in nominations:
             was_written_in = candidate.proposer == Candidate.Proposer.BALLOT
             reached_ballot = key in printed_keys or was_written_in
-            if reached_ballot or build_name_key(candidate.name) not in printed_names:
+            is_superseded = not reached_ballot and build_name_key(candidate.name) in printed_names
+            if not is_superseded:
                 candidates[key] = candidate
         return candidates
 
@@ -142,6 +144,9 @@ class ElectionFile:
 
         meeting = meetings.load_meeting_state(self.row.meeting)
         representatives = {uuid for uuid, member in meeting.roll.items() if member.capacity == Capacity.REPRESENTATIVE}
+
+        # A seat is one attendee's sign-in, and `sitting_seats` are those of the meeting's current sitting. A seat's
+        # `listed` is the attendee's key in `meeting.roll`, and its `proxy` is set if somebody else represents them.
         present_in_person = {seat.listed for seat in meeting.sitting_seats.values() if not seat.proxy}
         return len(representatives), len(representatives & present_in_person)
 

@@ -1,4 +1,8 @@
-"""Write-in names: which person is meant, and which spellings may denote the same person."""
+"""Write-in names: which person is meant, and which spellings may denote the same person.
+
+`file.row` is the `Election`. Votes are counted by key. A key is either a candidate's number, such as "3", or
+`WRITE_IN_PREFIX` and a name that belongs to no candidate yet, such as "+王芳".
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,12 @@ class SpellingMerge:
 
 
 def find_write_in_person(file: ElectionFile, name: str) -> Person | None:
-    """Return the only voter with this name or, if no voter has it, the community's only resident with it."""
+    """Return the person whom a written-in name means, or None if it fits nobody or several people.
+
+    The name is looked for among the voters, then the community's current residents, then those who have left. The
+    first of these groups that has the name decides. Finding somebody who has left lets the caller see that the person
+    is not eligible.
+    """
     voters = file.row.voters.filter(Q(person__name_key=build_name_key(name)) | Q(name=name)).select_related("person")
     people = [voter.person for voter in voters[:2]]  # two rows are enough to tell that a name is not unique
     if not people:
@@ -35,18 +44,20 @@ def find_write_in_person(file: ElectionFile, name: str) -> Person | None:
     return people[0] if len(people) == 1 else None
 
 
+def _get_bare_name(file: ElectionFile, key: str) -> str:
+    """Return the name that a key stands for, without the note that tells candidates of one name apart."""
+    if key.startswith(WRITE_IN_PREFIX):
+        return key.removeprefix(WRITE_IN_PREFIX)
+    return file.candidates[key].name
+
+
 def suggest_write_in_spelling_merges(file: ElectionFile, sums: tally.Sums) -> list[SpellingMerge]:
     """Return the write-in names that sound like another name in the vote, each paired with that name."""
     votes: Counter[str] = Counter()
     for line in sums.lines:
-        votes[line.name] += line.yes
+        votes[line.name] += line.yes  # the counting engine calls a key a `name`
 
-    # A key is either a candidate's number, or `WRITE_IN_PREFIX` and a name that belongs to no candidate yet. For a
-    # candidate, `get_candidate_name` would add the note that tells namesakes apart, so the bare name is used.
-    names = {
-        key: file.get_candidate_name(key) if key.startswith(WRITE_IN_PREFIX) else file.candidates[key].name
-        for key in votes
-    }
+    names = {key: _get_bare_name(file, key) for key in votes}
     merges = []
     for key, name in names.items():
         # A name written in at an earlier vote has become a candidate, who `stands` only after an eligibility check.

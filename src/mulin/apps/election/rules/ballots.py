@@ -167,9 +167,15 @@ def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]
         return
 
     shortages = list(describe_candidate_shortages(state, build_next_ballot(state)))
+
+    # The recommendation round makes nobody a candidate: staff must then confirm nominees by checking them. If the
+    # ballot is short of candidates while nominees are still unchecked, staff are reminded of that step.
     # `vote.piles` are a vote's published totals, and are empty until its result is announced.
     has_recommendation_result = any(vote.recommending and vote.piles for vote in state.votes)
-    if shortages and unchecked_count and has_recommendation_result:
+    must_confirm_nominees = shortages and unchecked_count and has_recommendation_result
+    if must_confirm_nominees:
+        # In a party branch's election, the higher party committee chooses the candidates. Elsewhere they are confirmed
+        # in the order of their votes.
         if state.rules.party:
             yield _("被推荐人尚不是正式候选人。经上级党委确定后，请点击姓名登记。")
         else:

@@ -1,6 +1,9 @@
 """The totals of a counting table that tallied on paper, as a typist copies them from the signed sheet.
 
 They are stored as text in the table's only `Sheet`. Equal sums give equal texts.
+
+A ballot's printed `lines` are (post, candidate key) pairs. `ballot.struck` holds the keys of the candidates who
+withdrew after printing, whose lines count for nobody.
 """
 
 from __future__ import annotations
@@ -74,10 +77,44 @@ def _count_votes_for(ballot: tally.Ballot, sums: PaperSums, key_of: Callable[[st
     return votes_for
 
 
+def _build_checked_lines(
+    ballot: tally.Ballot,
+    paper: PaperSums,
+    *,
+    votes_for: Counter[tuple[str, str]],
+    votes_against: Counter[tuple[str, str]],
+    void_by_post: dict[str, int],
+    name_of: Callable[[str], str],
+) -> list[tally.Line]:
+    """Return each candidate's figures for each post, refusing more votes than there are valid ballots."""
+    lines = []
+    votes_by_candidate = Counter[str]()
+    for (post, key), votes in votes_for.items():
+        has_withdrawn = key in ballot.struck
+        if has_withdrawn:
+            continue
+
+        valid_count = paper.papers - void_by_post[post]
+        against = votes_against[post, key]
+        fits_post = votes + against <= valid_count
+
+        # A ballot counts at most once for a person, even one who stands for several posts. So their votes under all
+        # the posts seen so far cannot exceed the number of ballots that are not void as a whole.
+        votes_by_candidate[key] += votes
+        fits_all_posts = votes_by_candidate[key] <= paper.papers - paper.void
+
+        message = _("%(name)s的票数多于有效票 %(valid)s 张，请核对。") % {"name": name_of(key), "valid": valid_count}
+        require(fits_post and fits_all_posts, message)
+
+        blank_count = valid_count - votes - against
+        lines.append(tally.Line(post, key, yes=votes, no=against, blank=blank_count, void=void_by_post[post]))
+    return lines
+
+
 def convert_tally_sheet_to_sums(
     ballot: tally.Ballot, sums: PaperSums, key_of: Callable[[str], str], name_of: Callable[[str], str]
 ) -> tally.Sums:
-    """Convert paper totals to `tally.Sums`, refusing figures that no set of ballots could produce.
+    """Convert the typed figures in `sums` to the counting engine's totals, refusing those that no ballots could give.
 
     `key_of` turns a name written in into a candidate key, and `name_of` turns a key into the name to show.
     """
@@ -87,30 +124,12 @@ def convert_tally_sheet_to_sums(
     void_by_post = {post.key: sums.void + sums.spoiled.get(post.key, 0) for post in ballot.posts}
     require(max(void_by_post.values()) <= sums.papers, _("无效票多于本桌选票总数，请核对。"))
 
-    lines = []
-    votes_by_post = Counter[str]()
-    votes_by_candidate = Counter[str]()
-    for (post, key), votes in votes_for.items():
-        if key in ballot.struck:
-            continue
-
-        valid_count = sums.papers - void_by_post[post]
-        against = votes_against[post, key]
-        votes_by_post[post] += votes
-        votes_by_candidate[key] += votes
-        message = _("%(name)s的票数多于有效票 %(valid)s 张，请核对。") % {"name": name_of(key), "valid": valid_count}
-        fits_post = votes + against <= valid_count
-        # A ballot counts at most once for a person, even one who stands for several posts. So their votes under all
-        # the posts seen so far cannot exceed the number of ballots that are not void as a whole.
-        fits_all_posts = votes_by_candidate[key] <= sums.papers - sums.void
-        require(fits_post and fits_all_posts, message)
-
-        blank_count = valid_count - votes - against
-        lines.append(tally.Line(post, key, yes=votes, no=against, blank=blank_count, void=void_by_post[post]))
-
-    for ballot_post in ballot.posts:
-        valid_count = sums.papers - void_by_post[ballot_post.key]
-        _require_votes_fit_seats(seats=ballot_post.seats, valid_count=valid_count, votes=votes_by_post[ballot_post.key])
+    lines = _build_checked_lines(
+        ballot, sums, votes_for=votes_for, votes_against=votes_against, void_by_post=void_by_post, name_of=name_of
+    )
+    for post in ballot.posts:
+        post_votes = sum(line.yes for line in lines if line.post == post.key)
+        _require_votes_fit_seats(seats=post.seats, valid_count=sums.papers - void_by_post[post.key], votes=post_votes)
 
     # Totalling this one table puts its lines in the engine's order, marks the write-ins and restores the struck lines.
     table_sums = tally.Sums(sums.papers, sums.void, void_by_post, tuple(lines))

@@ -1,4 +1,11 @@
-"""State transitions for contesting a published result: objection, ruling, recount and annulment."""
+"""State transitions for contesting a published result: objection, ruling, recount and annulment.
+
+`state.objections` holds the objections to the voter list and to results in one series, numbered from 1 (`order`).
+`state.result_objections` is the part of it that concerns results, keyed by that number.
+
+`state.counted_votes` are the votes whose published totals still stand. `state.decided_votes` are the same without a
+recommendation round, which is counted but elects nobody.
+"""
 
 from __future__ import annotations
 
@@ -37,8 +44,12 @@ def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetim
         raise Refusal(_("该异议已处理。"))
 
     _require_higher_body_after_inauguration(state, fact)
+
+    # The remedies are a recount, an annulment and withdrawing a candidate. `change_count` is computed from the votes
+    # set aside and the candidates withdrawn, so each remedy raises it above the value noted when the objection arrived.
+    is_remedied = state.change_count > objection.changes_before
     message = _("异议成立的，请先重新计票、认定选举无效或取消当选资格，再答复。")
-    require(not fact["upheld"] or state.change_count > objection.changes_before, message)
+    require(not fact["upheld"] or is_remedied, message)
 
     objections = list(state.objections)
     objections[fact["order"] - 1] = replace(objection, upheld=fact["upheld"], body=fact["body"], reason=fact["reason"])
@@ -93,7 +104,10 @@ def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> Ele
 
 
 def apply_election_annulled(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
-    """Annul an election on the higher body's order; the voter list and candidates stay, and voting restarts."""
+    """Annul an election on the higher body's order, so that voting restarts.
+
+    Only the decided votes are set aside. The voter list, the candidates and a recommendation round stay.
+    """
     require(fact["body"] == HIGHER, _("选举无效须由街道（乡镇）认定。"))
     require(state.decided_votes, _("暂无选举结果。"))
     return _invalidate_counted_votes(state, {vote.number: "annulled" for vote in state.decided_votes}, fact, at)

@@ -48,8 +48,8 @@ class Notice:
 class Objection:
     """An objection to the voter list, or to the result of `vote`; `upheld` is None until the ruling.
 
-    `changes_before` is the value of `ElectionState.change_count` when the objection arrived. `body` and `reason`
-    belong to a public ruling.
+    `changes_before` is the value of `ElectionState.change_count` when the objection arrived, which shows later whether
+    a remedy has been applied since. `body` and `reason` belong to a public ruling.
     """
 
     on: date
@@ -209,7 +209,11 @@ class ElectionState:
 
     @property
     def change_count(self) -> int:
-        """Return the number of invalidated voting rounds plus the number of candidates withdrawn."""
+        """Return the number of votes set aside plus the number of candidates withdrawn.
+
+        An objection to a result may be upheld only after a remedy, and every remedy either sets a vote aside or
+        withdraws a candidate. The ruling therefore checks that this number has grown since the objection arrived.
+        """
         withdrawn_count = sum(bool(candidate.withdrawn) for candidate in self.candidates.values())
         return withdrawn_count + sum(bool(vote.set_aside) for vote in self.votes)
 

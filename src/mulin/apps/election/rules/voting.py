@@ -50,6 +50,20 @@ def _replace_last_vote(state: ElectionState, vote: Vote, **changes: Any) -> Elec
     return replace(state, votes=(*state.votes[:-1], replace(vote, **changes)))
 
 
+def _reset_nominations_after_set_aside_votes(state: ElectionState) -> dict[str, CandidateState]:
+    """Return the candidates with `votes_before_nomination` capped at the number of decided votes that still stand.
+
+    A runoff ballot takes in every newcomer: anybody whose `votes_before_nomination` is at least the number of decided
+    votes. Say that Li is nominated after the first vote, and so has 1. If that vote is annulled, Li stands in the new
+    first vote. Unless the 1 becomes 0 when that ballot is printed, Li would also enter its runoff as a newcomer.
+    """
+    decided_count = len(state.decided_votes)
+    return {
+        key: replace(candidate, votes_before_nomination=min(candidate.votes_before_nomination, decided_count))
+        for key, candidate in state.candidates.items()
+    }
+
+
 def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Begin a vote with the number of ballots printed and the names in the entry's order."""
     require(not state.running_vote, _("上一次投票尚无结果。"))
@@ -77,16 +91,7 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
         printed=fact["printed"],
         recommending=state.recommending,
     )
-
-    # The ballot of a further vote takes in everybody nominated since the last decided vote, who is recognised by
-    # `votes_before_nomination`. That number is too high if a decided vote has since been set aside. For example,
-    # somebody nominated after a first vote has 1. If that vote is annulled, they stand in the new first vote like
-    # everybody else, so their number is lowered to 0.
-    decided_count = len(state.decided_votes)
-    candidates = {
-        key: replace(candidate, votes_before_nomination=min(candidate.votes_before_nomination, decided_count))
-        for key, candidate in state.candidates.items()
-    }
+    candidates = _reset_nominations_after_set_aside_votes(state)
     return replace(state, votes=(*state.votes, vote), candidates=candidates)
 
 

@@ -53,7 +53,11 @@ def _list_typist_tally_differences(file: ElectionFile, vote: Vote, sheet: Sheet)
 
 
 def serve_tally_sheet_totals_form(request: Request, seat: Seat, file: ElectionFile, vote: Vote) -> HttpResponse:
-    """Show or process a typist's form for paper totals, revealing which figures differ but not the other's values."""
+    """Show or process the page of a typist or scrutineer at a table that tallies on paper.
+
+    Two typists copy the signed sheet independently. The template shows a typist only the labels of the `differences`,
+    and shows both typed values only to the scrutineer (`judges`).
+    """
     sheet = seat.table.sheets.filter(number=paper_tallies.TOTALS_SHEET_NUMBER).first() or Sheet()
     is_typist = seat.role in counting.TYPISTS
     own_text = getattr(sheet, seat.role) if is_typist else ""  # a typist's role names the column: first or second
@@ -65,7 +69,7 @@ def serve_tally_sheet_totals_form(request: Request, seat: Seat, file: ElectionFi
             counting.enter_tally_sheet_totals(seat=seat, sums=form.build_paper_sums(), now=timezone.now())
             return redirect("election:seat", seat.uuid)
 
-    closed_table = vote.tables[seat.table.order]
+    closed_table = vote.tables[seat.table.order]  # None while the table is open
     is_table_counting = vote.phase == "counting" and not closed_table
     shows_form = is_typist and (form.is_bound or is_table_counting)
     context = {
@@ -78,6 +82,6 @@ def serve_tally_sheet_totals_form(request: Request, seat: Seat, file: ElectionFi
         "closed": closed_table,
         "entered": bool(own_text),
         "differences": _list_typist_tally_differences(file, vote, sheet),
-        "tabs": "",
+        "tabs": "",  # hides the site's navigation tabs, which a context processor supplies
     }
     return render(request, "election/seat_sums.html", context, status=get_form_status_code(request))

@@ -30,7 +30,7 @@ from mulin.apps.election.queries.election_file import (
 )
 from mulin.apps.election.rules import result_text, rules_text
 from mulin.apps.election.rules.defaults import TITLES
-from mulin.apps.election.rules.state import Vote
+from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.apps.election.views.counting import has_counting_seat
 from mulin.core import gate
 from mulin.core.meetings.views.page_context import PAGE_SIZE
@@ -96,14 +96,18 @@ def show_public_election(request: Request, number: str) -> HttpResponse:
 
 def _build_optional_vote_fields(vote: Vote) -> dict[str, object]:
     set_aside = {**asdict(vote.set_aside), "on": vote.set_aside.on.isoformat()} if vote.set_aside else None
+    # A recount is a vote of its own. Its "recounts" is the number of the vote whose ballots it counts again.
     optional_fields = {"recounts": vote.original_vote_number, "set_aside": set_aside, "on_paper": sorted(vote.on_paper)}
     return {name: value for name, value in optional_fields.items() if value}
 
 
 def _serialize_vote(vote: Vote) -> dict[str, object]:
+    # `vote.number` counts every vote, including void ones and recounts. `ballot.vote` is the round that the ballot was
+    # printed for: 1 until a vote has a result that stands, then 2 for the runoff, and so on.
+    is_first_round = vote.ballot.vote == 1
     if vote.recommending:
         kind = "recommendation"
-    elif vote.ballot.vote == 1:
+    elif is_first_round:
         kind = "first"
     else:
         kind = "further"
@@ -191,6 +195,16 @@ def _build_objection_actions(request: Request, file: ElectionFile, person: Perso
     }
 
 
+def _may_object_to_voter_list(state: ElectionState) -> bool:
+    deadline = state.objections_until
+    return deadline is not None and timezone.localdate() <= deadline and not state.is_over
+
+
+def _may_contest_result(file: ElectionFile, person: Person) -> bool:
+    is_result_standing = bool(file.state.counted_votes) and not file.state.cancelled
+    return is_result_standing and result_objections.may_object_to_result(file.row, person)
+
+
 @declare_page_access(signed_in=True, post=True)
 def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     """Show a resident's registration, polling station and objections, and the posted list to those on it."""
@@ -199,10 +213,11 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     file = get_election_file_or_404(number, by)
     own_records = Person.objects.filter(uuid=by.person) if by.person else Person.objects.none()
     person = own_records.first()
-    state = file.state
     if request.method == "POST" and person is None:
         raise Http404
 
+    # `submit` runs the action that a POST names, and returns None on a GET or if the action is refused. The actions
+    # check for themselves whether the person may object.
     page_forms = InlineForms(request, _build_objection_actions(request, file, person), default_post="objection")
     if redirection := page_forms.submit(request.get_full_path()):
         return redirection
@@ -212,19 +227,18 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     if voter and file.row.listed_on:
         paginator = Paginator(voter_register.list_visible_voters(file, by, query), NAMES_PER_PAGE)
 
-    deadline = state.objections_until
-    is_list_open_to_objections = deadline and timezone.localdate() <= deadline and not state.is_over
-    may_object = person and is_list_open_to_objections
-    is_result_standing = state.counted_votes and not state.cancelled
-    may_contest = person and is_result_standing and result_objections.may_object_to_result(file.row, person)
-    shown_forms = page_forms.get_shown_forms(objection=may_object, contest=may_contest)
+    # Each keyword names an action and says whether to show its form. A refused form is always shown, with its errors.
+    shown_forms = page_forms.get_shown_forms(
+        objection=person and _may_object_to_voter_list(file.state),
+        contest=person and _may_contest_result(file, person),
+    )
 
     box = None
     if voter and not voter.holder:  # `holder` is the proxy who votes in their place
         box = voter_register.StationAssigner(file).find_voter_box(voter)
 
     own_objections = file.row.objections.none()
-    if person and state.objections:
+    if person and file.state.objections:
         own_objections = file.row.objections.filter(person=person).select_related("text", "ruling")
 
     context = {
