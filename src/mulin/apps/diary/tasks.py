@@ -29,7 +29,16 @@ def _build_entry_url(key: str) -> str:
 
 
 def register_tasks() -> None:
-    """Register the diary's task types; they show no diary text, as others may see the task list."""
+    """Register the diary's two types of task for the staff's to-do list.
+
+    Each row of `rows` is a task, due on the date in its column `day`. The task links to `url`, which is called with its
+    column `key`; `pile_url` is the page that lists all such tasks. `text` is empty, as others may see the to-do list.
+    `covers` declares which stored due date the type watches.
+
+    Only holders of the permission `verb` get these tasks. "voice.record" is the one for recording residents' reports
+    (voices), and also for keeping a diary. `whose="viewer"` means that a task is for the viewer alone, and no colleague
+    can take it.
+    """
     tasks.register(
         tasks.TaskType(
             name="voice.diary_watched",

@@ -18,14 +18,19 @@ ENDED_PHASES = (Election.Phase.DONE, Election.Phase.CANCELLED)
 
 
 def list_household_candidacies(name: str, person: str = "") -> QuerySet[Candidate]:
-    """Return the active candidacies of a person or of anybody at the same door; without a record, match by name."""
+    """Return the active candidacies of somebody and of those who live at the same door.
+
+    `person` is the uuid of that somebody's `Person` record. If it is "", they are recognised by `name` alone. In the
+    lookups, `person` is the candidate's own foreign key, which is null for a candidate who has no record.
+    """
     # `person__place__people` are all who are registered at a candidate's place. These conditions go into one
     # `filter()`, so they hold for the same one of those people.
     lives_at_door = Q(person__place__kind=Kind.DOOR, person__place__people__left_on=None)
     if person:
         is_own = Q(person__uuid=person)
         is_housemate = lives_at_door & Q(person__place__people__uuid=person)
-        in_household = is_own | is_housemate | Q(person=None, name=name)
+        is_namesake_without_record = Q(person=None, name=name)
+        in_household = is_own | is_housemate | is_namesake_without_record
     else:
         is_housemate = lives_at_door & Q(person__place__people__name_key=build_name_key(name))
         in_household = Q(name=name) | is_housemate

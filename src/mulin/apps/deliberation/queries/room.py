@@ -103,7 +103,9 @@ class RoomAgendaItem:
     obstacle_to_vote: str  # why the item cannot be voted on, or ""
     duties: Sequence[Duty] = ()
     option_ballots: OptionBallotSummary | None = None  # the ballots on which attendees tick options
-    draft_motion: str = ""  # the motion of the draft that the item is about
+    # An item may be about a document that awaits the meeting's approval, such as a village collective's draft contract
+    # or payout plan. This is the wording of the motion that approves it, or "".
+    draft_motion: str = ""
 
     @property
     def passed(self) -> str:
@@ -112,14 +114,13 @@ class RoomAgendaItem:
 
     @property
     def suggested_motion(self) -> str:
-        """Return the text to suggest for a new motion, or "".
-
-        A draft's motion is suggested unless it is the one that passed last, so it is still suggested after another
-        motion has passed. The motion that funds the options chosen on `option_ballots` is suggested only while no
-        motion has passed at all.
-        """
-        if self.draft_motion and self.draft_motion != self.passed:
+        """Return the text to suggest for a new motion, or ""."""
+        # A draft is approved only by a motion with its own wording, so another passed motion does not settle it.
+        draft_awaits_approval = self.draft_motion and self.draft_motion != self.passed
+        if draft_awaits_approval:
             return self.draft_motion
+
+        # The options that attendees ticked are only a suggestion, so any passed motion settles them.
         if self.option_ballots and not self.passed:
             return self.option_ballots.motion
         return ""

@@ -11,7 +11,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 FACT = re.compile(r"([^\s：:，。]{1,10})[：:]\s*(.*)")  # 时间：19:00
-HEADING = re.compile(r"[一二三四五六七八九十]{1,3}、.{1,60}|\d{1,2}\. .{1,80}")  # 一、停车 or 1. 停车
+# A heading has a Chinese numeral, as in 一、停车. A line such as "1. 停车" is only a point within a section or a fact.
+HEADING = re.compile(r"[一二三四五六七八九十]{1,3}、.{1,60}")
 
 
 @dataclass(frozen=True)
@@ -58,7 +59,7 @@ def _split_off_header(lines: list[str]) -> tuple[list[tuple[str, str]], list[str
     """Return the named facts with which the lines begin, and the lines after them."""
     facts: list[tuple[str, str]] = []
     for index, line in enumerate(lines):
-        if _is_section_heading(line, facts):
+        if HEADING.fullmatch(line):
             return facts, lines[index:]
 
         match = FACT.fullmatch(line)
@@ -74,17 +75,10 @@ def _split_off_header(lines: list[str]) -> tuple[list[tuple[str, str]], list[str
     return facts, []
 
 
-def _is_section_heading(line: str, facts: Sequence[tuple[str, str]]) -> bool:
-    """Return whether a line of the minutes starts a section, rather than being a numbered point of the header."""
-    is_point_of_header = line[0].isdigit() and bool(facts)
-    return bool(HEADING.fullmatch(line)) and not is_point_of_header
-
-
 def _split_into_sections(lines: Iterable[str]) -> list[MinutesSection]:
     sections: list[tuple[str, list[str]]] = []
     for line in lines:
-        starts_section = HEADING.fullmatch(line) and not line[0].isdigit()  # "1. 停车" is a point within a section
-        if starts_section:
+        if HEADING.fullmatch(line):
             sections.append((line, []))
         elif sections:
             _heading, paragraphs = sections[-1]

@@ -1,5 +1,8 @@
 """Rules for polls on an agenda item's spending options, in which members tick the options they want.
 
+An `OptionBallot` is the tuple of the ticked option numbers, which is empty for a blank ballot. It may instead be one of
+two strings: `VOID` for a spoilt ballot, or `STRUCK` for one that was deleted because it had been typed twice.
+
 The ticks decide nothing. They suggest the text of one motion, which is voted on like any other.
 """
 
@@ -39,21 +42,29 @@ def _split_into_option_numbers(text: str, option_count: int) -> list[str]:
     return [parsing.convert_chinese_numerals(number) for number in numbers]
 
 
+def _put_spaces_around_numerals(line: str) -> str:
+    """Separate numerals that each stand for one option: ①③ and 一三 both mean the options 1 and 3.
+
+    十三 is the single number 13, so Chinese numerals are left as they are in a line with 十.
+    """
+    single_numerals = "[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]"
+    return re.sub(single_numerals, r" \g<0> ", line)
+
+
+def _is_option_number(text: str, option_count: int) -> bool:
+    return re.fullmatch("[0-9]{1,2}", text) is not None and 1 <= int(text) <= option_count
+
+
 def parse_option_ballot(line: str, option_count: int) -> OptionBallot:
     """Parse a typed ballot into option numbers; digits may run together only if there are under ten options."""
-    # Each numeral is an option of its own, except that with 十 in the line, Chinese numerals may form one number.
-    single_numerals = "[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]"
-    spaced_line = re.sub(single_numerals, r" \g<0> ", line)
-    text = parsing.normalize_input(spaced_line).lower()
+    text = parsing.normalize_input(_put_spaces_around_numerals(line)).lower()
     if text in SPECIAL_BALLOT_WORDS:
         return SPECIAL_BALLOT_WORDS[text]
 
     numbers = _split_into_option_numbers(text, option_count)
-    # A line of separators alone has no numbers; its whole text is checked instead, and so refused.
-    for piece in numbers or [text]:
-        if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= option_count:
-            message = _("无法识别“%(typed)s”。请填写 1 至 %(top)s 的序号，用空格分隔；空白票填 0，废票填 x。")
-            raise Refusal(message % {"typed": line.strip()[:30], "top": option_count})
+    if not numbers or not all(_is_option_number(number, option_count) for number in numbers):
+        message = _("无法识别“%(typed)s”。请填写 1 至 %(top)s 的序号，用空格分隔；空白票填 0，废票填 x。")
+        raise Refusal(message % {"typed": line.strip()[:30], "top": option_count})
 
     return tuple(sorted(map(int, numbers)))
 

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, time, timedelta
+from typing import NamedTuple
 
 from mulin.core import parsing
 from mulin.core.meetings.rules.pasted_lines import extract_name_and_door
@@ -14,8 +15,9 @@ from mulin.core.places import address
 LONGEST_LINE = 200
 _TO_HALF_WIDTH = str.maketrans("０１２３４５６７８９：", "0123456789:")
 _CHINESE_NUMBER = "[零一二两三四五六七八九十]{1,3}"
-_LEAVING_WORDS = "走了|走|离开|离场|退场|早退|签退"
 _FULL_DATE = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
+
+# The ways of writing one time of day, which `_CLOCK` joins.
 _COLON_TIME = r"(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"  # 18:55, 18:55:30, 18:55分
 # 7 or 七; a Chinese number must begin a word or follow a part of the day, as in 晚上七
 _SPOKEN_HOUR = rf"(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_CHINESE_NUMBER})"
@@ -28,22 +30,33 @@ _AFTER_WHOLE_DOOR = r"(?:(?<=\d{3} )|(?<=[号室] ))"
 # 2029 are never a time, since they may be a year of birth.
 _BARE_TIME = rf"{_AFTER_WHOLE_DOOR}(?:\d{{1,2}}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号])"
 _CLOCK = rf"(?:{parsing.DAY_PART_PATTERN})?(?:{_COLON_TIME}|{_SPOKEN_TIME}|{_BARE_TIME})(?: ?[ap]m)?"
+
+# The words around a time. A leaving word marks one time as the departure; in each of these lines that is 20:30.
+#
+#     18:55 20:30走           the word belongs to the time before it,
+#     18:55 离开20:30         unless a digit follows it directly,
+#     18:55 离开 20:30        or it stands between spaces and a time follows,
+#     20:30 离开 18:55到      provided that this time has no arriving word of its own.
+_LEAVING_WORDS = "走了|走|离开|离场|退场|早退|签退"
 _ARRIVING_WORDS = "签到|[来到至]"
-# A leaving word that starts a word marks the time after it: in "18:55 离开20:30" and "18:55 离开 20:30" it marks 20:30.
+# `(?>...)` takes the whole time, so that the test for an arriving word is made at its end.
+_TIME_WITHOUT_ARRIVING_WORD = rf"(?>{_CLOCK})(?! ?(?:{_ARRIVING_WORDS}))"
+_WORD_FOR_NEXT_TIME = rf"(?<= )(?:{_LEAVING_WORDS}):? {_TIME_WITHOUT_ARRIVING_WORD}"  # 离开 20:30
 _LEAVING_BEFORE = rf"(?P<leaving_before>(?<!\S)(?:{_LEAVING_WORDS}):? ?)"
-_MARKED_DEPARTURE = rf"(?<= )(?:{_LEAVING_WORDS}):? (?>{_CLOCK})(?! ?(?:{_ARRIVING_WORDS}))"  # 离开 20:30
-# Otherwise it marks the time before it, as in "20:30走", "20:30 离开" or "20:30 离开 18:55到".
-_LEAVING_AFTER = rf"(?!{_MARKED_DEPARTURE})(?P<leaving_after>{_LEAVING_WORDS})(?!:?\d)"
+_LEAVING_AFTER = rf"(?!{_WORD_FOR_NEXT_TIME})(?P<leaving_after>{_LEAVING_WORDS})(?!:?\d)"
+_WORD_AFTER = rf"(?:{_LEAVING_AFTER}|{_ARRIVING_WORDS})"
 _RANGE_DASH = r"[-–—~～ ]*"  # as in 18:55-20:30
-# Finds a possible time and the words around it; `parsing` reads the time.
-_TIME = re.compile(
-    rf"{_LEAVING_BEFORE}?(?P<clock>{_CLOCK})(?!\d) ?(?:{_LEAVING_AFTER}|{_ARRIVING_WORDS})?{_RANGE_DASH}",
-    re.IGNORECASE,
-)
+_TIME = re.compile(rf"{_LEAVING_BEFORE}?(?P<clock>{_CLOCK})(?!\d) ?{_WORD_AFTER}?{_RANGE_DASH}", re.IGNORECASE)
+
 _DIGIT = re.compile(r"\d")
 _SEPARATORS = re.compile(r"[\s,，、;；]+")
 _NAME_JOINED_TO_DOOR = re.compile(r"([^\x00-\x7f]{2,}?)(\d.*)")  # 王桂芳3-201
 _ONE_NAME = re.compile(r"(?:[^\W\d]|[·•.])+|[A-Za-z .'-]+")
+
+
+class _WrittenTime(NamedTuple):
+    at: time
+    is_departure: bool  # a leaving word marks it
 
 
 @dataclass(frozen=True)
@@ -74,28 +87,33 @@ def _split_name_and_door_number(words: str) -> tuple[str, str]:
     return " ".join(names), " ".join(part for part in parts if part not in names)
 
 
-def _extract_arrival_departure_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
-    """Return a line without its times, and each time with whether it is marked as a departure.
+def _extract_arrival_departure_times(line: str) -> tuple[str, list[_WrittenTime]]:
+    """Return a line without its dates and times, and the times.
 
     For example, "王桂芳 3-201 18:55 离开20:30" leaves the name and door, and gives (18:55, False) and (20:30, True).
     """
+    text = _FULL_DATE.sub(" ", line)
     times = []
-
-    def collect_matched_clock_time(match: re.Match[str]) -> str:
+    other_parts = []
+    end_of_last_time = 0
+    for match in _TIME.finditer(text):
         parsed_time = parsing.match_time_of_day(match["clock"].lower())
-        if parsed_time is None:
-            return match[0]
-        is_departure = bool(match["leaving_before"] or match["leaving_after"])
-        times.append((parsed_time.time.replace(second=0), is_departure))
-        return " "
+        if parsed_time is None:  # it only looks like a time, such as 25:70, and stays in the text
+            continue
 
-    line_without_dates = _FULL_DATE.sub(" ", line)
-    words = _TIME.sub(collect_matched_clock_time, line_without_dates)  # also fills `times`
-    return words, times
+        has_leaving_word = bool(match["leaving_before"] or match["leaving_after"])
+        times.append(_WrittenTime(parsed_time.time.replace(second=0), is_departure=has_leaving_word))
+        other_parts.append(text[end_of_last_time : match.start()])
+        end_of_last_time = match.end()
+
+    other_parts.append(text[end_of_last_time:])
+    return " ".join(other_parts), times
 
 
-def _is_line_fully_parsed(door: str, times: list[tuple[time, bool]]) -> bool:
+def _is_line_fully_parsed(door: str, times: list[_WrittenTime]) -> bool:
     """Return whether a whole line was parsed: no time is left over and no text follows a complete door number."""
+    # `door` holds every word with a digit that was not read as a time. In "3-201 7.5" the first word is a whole door,
+    # but the two words together are no address, so 7.5 was not understood.
     first_word, _blank, _rest = door.partition(" ")
     leading_address = address.parse_address(first_word)
     starts_with_whole_door = leading_address and leading_address.door
@@ -124,10 +142,10 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
             yield ParsedSignInLine(typed=line, who=line[:LONGEST_LINE])
             continue
 
-        arrival = next((at for at, is_departure in times if not is_departure), None)
-        departure = next((at for at, is_departure in times if is_departure), None)
+        arrival = next((written.at for written in times if not written.is_departure), None)
+        departure = next((written.at for written in times if written.is_departure), None)
         if departure is None and len(times) > 1:
-            departure, _is_departure = times[1]  # an unmarked second time is the departure
+            departure = times[1].at  # an unmarked second time is the departure
         if arrival is not None:
             latest_arrival = arrival
 

@@ -14,13 +14,13 @@ register = template.Library()
 def duty_status(duty: Duty) -> str:
     """Return the status of a duty (a task assigned by a resolution) that cannot be reported as done now.
 
-    An unfinished duty can be reported while its resolution is in force, and its page then shows the form instead. So
-    here an unfinished duty with `in_force_at` belongs to a resolution that has already moved past that state.
+    A resolution goes through the states passed, posted, in force, delivered and evaluated, unless it is revoked. A duty
+    can be reported only while the resolution is in force, and its page then shows a form instead of this status.
     """
     if duty.done_at:
         return _("已办结")
     if duty.resolution.state == "revoked":
         return _("已撤销")
-    if duty.resolution.in_force_at:
+    if duty.resolution.in_force_at:  # it was in force, and is now delivered or evaluated
         return _("无法办理")
     return _("待生效")

@@ -25,6 +25,10 @@ def store_diary_recording(entry: DiaryEntry, recording: ValidatedRecording, now:
 
 
 def _run_audio_conversion_job(work: JobRun) -> None:
+    """Replace a recording with its AAC version; the original stays if ffmpeg is absent or fails.
+
+    If a worker is killed, another runs the job again. `work.cursor` holds the progress that earlier runs have saved.
+    """
     recordings = DiaryRecording.objects.filter(uuid=work.facts["recording"])
     recording = recordings.first()
     if recording is None or work.cursor.get("converted"):
@@ -34,6 +38,7 @@ def _run_audio_conversion_job(work: JobRun) -> None:
         converted_audio = audio.convert_to_aac(bytes(recording.sound))
 
     if converted_audio:
+        # A step is a transaction that also saves its keyword arguments in `work.cursor`.
         with work.step(converted=True):
             recordings.update(sound=converted_audio.data, content_type=converted_audio.content_type)
 

@@ -22,12 +22,15 @@ CONTACTS: dict[str, tuple[str, str]] = {
 
 
 def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
-    """Tag a new visit with the resident from whose page it was begun, or else with those at its door.
+    """Tag a new visit with the residents who were visited.
 
-    If the words name some who live there, only they are tagged.
+    `person` is the resident from whose page the entry was begun, if any. That resident is tagged, unless the visit was
+    at another door than their own. Otherwise a visit at a door tags the residents there whom its text names, or all of
+    them if it names none.
     """
     is_at_door = entry.place.kind == Kind.DOOR
-    if person and (person.place_id == entry.place_id or not is_at_door):
+    is_at_another_door = person is not None and is_at_door and person.place_id != entry.place_id
+    if person and not is_at_another_door:
         entry.people.add(person)
     elif is_at_door:
         residents = list(list_current_residents().filter(place=entry.place))

@@ -1,4 +1,9 @@
-"""The lists of a worker's diary: past entries below the form for a new one, and open follow-ups."""
+"""The lists of a worker's diary: past entries below the form for a new one, and open follow-ups.
+
+An entry may raise issues (`DiaryThing`, in `entry.things`). An issue's `way` says how it is dealt with; `Way.WATCHED`
+means that the worker supervises another party (`whom`) until a deadline. An entry may also have a day on which the
+worker plans to follow it up (`follow_on`).
+"""
 
 from __future__ import annotations
 
@@ -44,6 +49,9 @@ from mulin.core.workbench import (
 from mulin.core.workbench.list_pages import render_list
 
 EXCERPT_LENGTH = 120
+# The colours of a tag, which name the CSS classes tag--warm and tag--gold.
+_OVERDUE_TONE = "warm"
+_PENDING_TONE = "gold"
 
 
 def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
@@ -72,9 +80,9 @@ def _build_issue_tag(issue: DiaryThing, today: date) -> tuple[str, str]:
     is_overdue = not issue.done_at and issue.due_on and issue.due_on < today
     due_text = "" if issue.done_at else build_due_cell(issue.due_on, today).text
     if is_overdue:
-        tone = "warm"
+        tone = _OVERDUE_TONE
     elif due_text:
-        tone = "gold"
+        tone = _PENDING_TONE
     else:
         tone = ""
     return f"{issue.get_way_display()} {due_text}".strip(), tone
@@ -83,8 +91,9 @@ def _build_issue_tag(issue: DiaryThing, today: date) -> tuple[str, str]:
 def _build_issue_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
     tags = [_build_issue_tag(issue, today) for issue in entry.things.all()]
     if entry.follow_on and not entry.followed_at:
-        tags.append((_("%(day)s跟进") % {"day": format_short_date(entry.follow_on, today)}, "gold"))
+        tags.append((_("%(day)s跟进") % {"day": format_short_date(entry.follow_on, today)}, _PENDING_TONE))
 
+    # A voice is a resident's report. `entry.drawn` links the entry to the voices that were created from it.
     voice_numbers = " ".join(link.voice.thread.number for link in entry.drawn.all())
     note = _("已转诉求 %(number)s") % {"number": voice_numbers} if voice_numbers else ""
     return Cell(tags=tuple(tags), note=note)
@@ -164,7 +173,10 @@ def list_diary_entries(request: Request) -> HttpResponse:
 
 @declare_page_access(verb="voice.record")
 def list_diary_follow_ups(request: Request) -> HttpResponse:
-    """List the viewer's diary issues with a deadline and planned follow-ups, overdue ones first."""
+    """List the viewer's open supervised issues and planned follow-ups, overdue ones first.
+
+    A row's `thing` is the issue, which is always `Way.WATCHED`. It is None in the row for an entry's follow-up.
+    """
     viewer = request.viewer
     today = to_local_date(timezone.now())
     open_items = queries.select_open_diary_items(viewer)

@@ -28,7 +28,11 @@ YEARS = range(1900, 3000)
 
 @declare_page_access(verb="voice.record")
 def download_diary_volume(request: Request, year: int, part: int = 0, uuid: UUID | None = None) -> HttpResponse:
-    """Return the PDF of a year's diary: the viewer's own or, with `uuid`, one that a colleague handed over."""
+    """Return the PDF of a year's diary: the viewer's own or, with `uuid`, one that a colleague handed over.
+
+    A year with too many entries for one volume is split into several, and `part` counts those from 1. It is 0 for a
+    year's only volume.
+    """
     viewer = request.viewer
     author = f"login:{uuid}" if uuid else viewer.ref
     handed_over_at = get_diary_handover_time(viewer, author) if author != viewer.ref else None

@@ -66,8 +66,10 @@ def _record_eligibility_check(
     locked: ElectionTransaction, candidate: Candidate, checker: str, kin: Sequence[int] = ()
 ) -> None:
     candidate.checker = clean_required_line(checker, max_length=80, missing_message=_("请填写审查人。"))
-    # Saved first: with a checker, a write-in counts as a candidate, and so cannot be their own checker.
     candidate.save(update_fields=["checker"])
+
+    # No checker may be a candidate or live at the same door as one. A write-in (a name that a voter added to a ballot)
+    # counts as a candidate only once it has a checker. That is saved above, so a write-in cannot check themselves.
     for name in ballot_marks.split_typed_names(candidate.checker):
         locked.require_no_conflict(name)
 
@@ -326,7 +328,11 @@ def confirm_candidate_eligible(
 def confirm_several_candidates(
     *, number: str, orders: Sequence[int], checker: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Confirm several candidates as eligible at once, the most recommended first."""
+    """Confirm several candidates as eligible at once.
+
+    The rules refuse to confirm a nominee while a rival for the post with more recommendation votes is still unchecked.
+    The candidates are therefore confirmed in descending order of those votes.
+    """
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
@@ -351,5 +357,6 @@ def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now:
 
         candidate.withdrawn = True
         candidate.save(update_fields=["withdrawn"])
+        # When a candidate dies or moves away, staff get a task to deal with the candidacy. This closes it, if any.
         fill_vacancy(format_replacement_task_key(candidate))
         locked.notify_people([candidate.person], f"您已不再是候选人，原因：{collapse_whitespace(reason)}")
