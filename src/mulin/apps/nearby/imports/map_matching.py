@@ -25,6 +25,9 @@ NEAR_M = 1000
 _NAMESAKE_WITHIN_M = NEAR_M // 10  # a registered facility of the same name this close is taken to be the same one
 COLUMNS = ("name", "need", "community", "lat", "lon", "hours", "phone", "step_free", "source")
 SOURCE = "OpenStreetMap"
+# `parse_home_address` requires the name of at least one enclosing place, which it strips from the address. There is
+# nothing to strip from a map building's name, so it is given a word that occurs in none.
+_PLACEHOLDER_PLACE_NAME = SOURCE
 
 
 class FacilityCandidate(NamedTuple):
@@ -82,45 +85,53 @@ def _find_nearest_point(facility: MapFacility, points: Sequence[tuple[int, int]]
     return int(metres.argmin()), int(metres.min())
 
 
+def _choose_free_name(need: str, base_name: str, taken_keys: set[tuple[str, str]]) -> str:
+    """Return a name that is free in its category, numbering namesakes such as a stop on each side of the road."""
+    name = base_name
+    count = 1
+    while (need, build_name_key(name)) in taken_keys:
+        count += 1
+        name = f"{base_name}（{count}）"
+    return name
+
+
 def build_facilities_sheet(candidates: Sequence[FacilityCandidate], community: Place) -> Sheet:
-    """Build an import sheet from map facilities; one already registered without a point gets only the point."""
+    """Build an import sheet from map facilities, which are identified by category (`need`) and name.
+
+    If a facility is registered without a point, the first map facility of its name supplies the point and nothing
+    else. Every other map facility is a new one, and needs a name that no facility with a point has.
+    """
     registered_facilities = Facility.objects.filter(place_path=community.path, ends_on=None)
-    # Facilities are identified by category and name.
     has_point_by_key = {
         (stored.need, build_name_key(stored.name)): stored.point is not None for stored in registered_facilities
     }
-    registered_keys = set(has_point_by_key)
-    # The name of a facility without a point is not taken: the first map facility of that name supplies its point.
-    taken_keys = {key for key, has_point in has_point_by_key.items() if has_point}
+    keys_awaiting_point = {key for key, has_point in has_point_by_key.items() if not has_point}
+    keys_with_point = {key for key, has_point in has_point_by_key.items() if has_point}
 
     sheet_rows = []
     for number, offer in enumerate(candidates, 1):
         facility = offer.facility
-        base_name = facility.name or offer.category
-        name = base_name
-        count = 1
-        # Number the namesakes, such as a stop on each side of the road or two branches of a shop.
-        while (facility.need, build_name_key(name)) in taken_keys:
-            count += 1
-            name = f"{base_name}（{count}）"
-
+        name = _choose_free_name(facility.need, facility.name or offer.category, keys_with_point)
         key = (facility.need, build_name_key(name))
-        taken_keys.add(key)
+        keys_with_point.add(key)
 
-        cells = [
-            name,
-            facility.need,
-            community.path,
-            geometry.format_degrees(facility.lat7),
-            geometry.format_degrees(facility.lon7),
-        ]
-        is_new = key not in registered_keys
+        values = {
+            "name": name,
+            "need": facility.need,
+            "community": community.path,
+            "lat": geometry.format_degrees(facility.lat7),
+            "lon": geometry.format_degrees(facility.lon7),
+        }
+        is_new = key not in keys_awaiting_point
         if is_new:
-            cells += [facility.hours, _clean_phone_or_blank(facility.phone), facility.step_free, SOURCE]
-        else:
-            cells += [""] * (len(COLUMNS) - len(cells))
+            values |= {
+                "hours": facility.hours,
+                "phone": _clean_phone_or_blank(facility.phone),
+                "step_free": facility.step_free,
+                "source": SOURCE,
+            }
 
-        sheet_rows.append(SheetRow(number, tuple(map(SheetCell, cells))))
+        sheet_rows.append(SheetRow(number, tuple(SheetCell(values.get(column, "")) for column in COLUMNS)))
 
     return Sheet(COLUMNS, tuple(sheet_rows), answers={})
 
@@ -145,9 +156,7 @@ def match_map_buildings(map_buildings: Iterable[MapBuilding]) -> list[tuple[Plac
     map_buildings_by_key = defaultdict(list)
     for map_building in map_buildings:
         name = f"{map_building.name}幢" if map_building.name.isdecimal() else map_building.name
-        # The parser strips the given names of enclosing places, and needs at least one, as the village's name for a
-        # bare house number. There is nothing to strip here, so SOURCE serves as a name that no building starts with.
-        home = parse_home_address(name, [SOURCE])
+        home = parse_home_address(name, above=[_PLACEHOLDER_PLACE_NAME])
         if not home or not home.number or home.is_group:
             continue
 

@@ -257,9 +257,12 @@ def _summarize_coverage_by_community(
 def _list_alternative_sites(
     walking_map: WalkingMap, sites: _CandidateSites, problem: SitingProblem, plan: siting.Siting
 ) -> list[dict[str, Any]]:
-    """Return the best single-site alternative of each compound or hamlet, unless it is much worse."""
-    # The solver always minimises, so for ten-minute coverage its value is the people not covered. The margin applies to
-    # the figure that is shown, the people covered. A worse plan has fewer of those but a longer walk, hence `abs`.
+    """Return the best single-site alternative of each compound or hamlet, unless it is much worse.
+
+    Plans are compared by the figure that `to_comparable_value` returns. If the aim is ten-minute coverage, that is the
+    number of people covered, and a worse plan has a lower one. For the other aims it is the total or the longest walk,
+    and a worse plan has a higher one.
+    """
     best_value = problem.to_comparable_value(plan.value)
     seen_compounds = {
         _get_parent_path(_build_site_summary(walking_map, sites, column)["near"]) for column in plan.sites

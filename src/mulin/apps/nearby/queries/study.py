@@ -1,5 +1,8 @@
 """A siting study prepared for its page: names of its sites, a map, and its inputs.
 
+A study asks where a new facility should go. One whose thread is of the kind `rules.ROOMS` asks instead which rooms a
+service centre should have; its page and its proof are handed over to other modules.
+
 A study's `answer` is JSON, and is empty until the study has been computed. This module reads these keys:
 
 - "sites" are the chosen sites, each with its coordinates ("at") and the path of the nearest building ("near").
@@ -70,6 +73,10 @@ def _label_answer_sites(answer: dict[str, Any], places_by_path: dict[str, Place]
 
 
 def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, Any], now: datetime) -> dict[str, Any]:
+    """Return the study's map and the existing facilities of its need.
+
+    A study's question may assume that some existing facilities move away. Those are "gone", and the rest are "stays".
+    """
     walking_map = load_walking_map(now)
     if not walking_map:
         return {"map": "", "corners": "", "stays": [], "gone": [], "credit": "", "source": ""}

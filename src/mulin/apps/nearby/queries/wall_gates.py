@@ -1,4 +1,8 @@
-"""Simulating the effect of a new gate in a wall on all residents and needs at once."""
+"""Simulating the effect of a new gate in a wall on all residents and needs at once.
+
+`reach` is the engine that computes walks. A `reach.Snap` holds points, such as doors, attached to the nearest way of
+the walking network. A `cost` is the time that one kind of walker needs for each segment of that network.
+"""
 
 from __future__ import annotations
 
@@ -44,16 +48,20 @@ def _measure_passages(walking_map: WalkingMap, doors: reach.Snap, places: reach.
     return distances
 
 
+def _compute_seconds_with_passage(times: WalkingTimes, door: reach.Snap, place: reach.Snap) -> NDArray[np.int32]:
+    """Return the walking seconds, as (buildings, needs), if there were a passage from a door to a place."""
+    solution_today = times.reach  # the walking times from everywhere to each need
+    cost_with_passage = reach.link(solution_today.cost, door, place)
+    changes = reach.what_if(solution_today, cost=cost_with_passage)  # only the times that differ
+    solution_with_passage = changes.reach()  # all times, with those changes applied
+    milliseconds, _facility_indexes = solution_with_passage.at(times.walking_map.doors)
+    return round_up_to_seconds(milliseconds)
+
+
 def _find_gained_needs(times: WalkingTimes, door: reach.Snap, place: reach.Snap) -> NDArray[np.bool_]:
     """Return, as (buildings, scored needs), what a passage from a door to a place brings within ten minutes."""
     walking_map = times.walking_map
-    # A `Reach` holds the walking times from everywhere to each need. `what_if` computes only the times that change.
-    reach_today = times.reach
-    cost_with_gate = reach.link(reach_today.cost, door, place)
-    changed_times = reach.what_if(reach_today, cost=cost_with_gate)
-    reach_with_gate = changed_times.reach()
-    time_after, _facility_indexes = reach_with_gate.at(walking_map.doors)
-    seconds_after = round_up_to_seconds(time_after)
+    seconds_after = _compute_seconds_with_passage(times, door, place)
 
     # Only a need with the flag `counts` is required to be within a ten-minute walk, so only those are scored.
     scored_columns = [column for column, mapped_need in enumerate(walking_map.needs) if mapped_need.counts]
@@ -64,7 +72,11 @@ def _find_gained_needs(times: WalkingTimes, door: reach.Snap, place: reach.Snap)
 
 
 def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
-    """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless."""
+    """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless.
+
+    `gap` is the buildings of one compound that have no facility for `need` within a ten-minute walk. It `is_cut_off`
+    if there is one within `NEAR_M` in a straight line, so that a gate or a bridge could help.
+    """
     walking_map = times.walking_map
     facility_indexes = times.facility_indexes_by_need[need]
     if not gap.is_cut_off or not facility_indexes:

@@ -1,4 +1,8 @@
-"""Public pages on what is within walking distance of a resident's home (走路能到什么), in words and on a map."""
+"""Public pages on what is within walking distance of a resident's home (走路能到什么), in words and on a map.
+
+A need is a kind of everyday service, such as a pharmacy. Its boolean `counts` says whether every home should have it
+within a ten-minute walk. Only such needs are in a building's score, which is "reached" out of "counted".
+"""
 
 from __future__ import annotations
 
@@ -170,12 +174,13 @@ def _draw_ten_minute_walk_map(
 
 
 def _is_beyond_reach(nearest: NearestFacility) -> bool:
-    """Return whether a need that counts is known to have no facility within a ten-minute walk."""
+    """Return whether a need should be within a ten-minute walk, and is known not to be."""
     if nearest.is_within_reach or not nearest.need.counts:
         return False
-    # The distance to a facility that is not on the map is unknown.
-    is_only_facility_unmapped = not nearest.facility and nearest.unmapped_facility
-    return not is_only_facility_unmapped
+    if nearest.facility:  # it is on the map, but too far away
+        return True
+    # A facility that is not on the map may be next door, so the need is only known to be unmet if there is none.
+    return not nearest.unmapped_facility
 
 
 @declare_page_access(everybody=True)
@@ -216,7 +221,10 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(everybody=True)
 def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
-    """Show directions from a building to the nearest facility of one need."""
+    """Show directions from a building to the nearest facility of one need.
+
+    If no facility on the map can be reached, `way.facility` is None, and the page shows why in place of directions.
+    """
     now = timezone.now()
     options = parse_walk_options(request)
     place, walking_map = _get_building_and_map(uuid, now)
@@ -226,7 +234,7 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
     building_number = walking_map.number[place.path]
     times = _get_walking_times(walking_map, options, now)
     way = walking_times.find_route_to_nearest_facility(times, building_number, need)
-    if way is None:
+    if way is None:  # the URL names an unknown need
         raise Http404
     if not way.facility:
         unmapped_facilities = walking_map.list_unmapped_facilities(place.path)

@@ -160,7 +160,11 @@ def _lock_unprinted_issue(uuid: UUID, by: Viewer) -> Issue:
 
 
 def request_new_newspaper_layout(issue: Issue, *, by: Viewer, now: datetime, site: str = "") -> None:
-    """Increment an issue's version and queue the job that lays out its pages again."""
+    """Increment an issue's version and queue the job that lays out its pages again.
+
+    `site` is the website's public base URL, such as "https://example.org", for the stories' QR codes. The job has no
+    request to take it from, so it is stored on the issue. An empty `site` keeps the stored one.
+    """
     issue.version += 1
     issue.state = Issue.State.LAYOUT
     issue.site = site or issue.site

@@ -70,9 +70,13 @@ def _remove_photo(piece: ComposedPiece, files: Collection[str]) -> ComposedPiece
 def redact_newspaper_issues(
     *, now: datetime, files: Collection[str] = (), names: Collection[str] = (), keys: Collection[str] = ()
 ) -> None:
-    """Remove photos from all issues, and names from the pieces with the given keys; needs a transaction."""
+    """Remove photos from all issues, and names from the pieces with the given keys; needs a transaction.
+
+    `mask_names` replaces the names with 某某 ("so-and-so"), either in a string or in all the texts of a piece.
+    """
     for name in names:
-        masked_texts = {field: Replace(field, Value(name), Value(mask_names(name, names))) for field in SLOT_TEXTS}
+        placeholder = mask_names(name, names)  # 某某, or the name itself if it is too short to be masked
+        masked_texts = {field: Replace(field, Value(name), Value(placeholder)) for field in SLOT_TEXTS}
         Slot.objects.filter(key__in=keys).update(**masked_texts)
         Correction.objects.filter(key__in=keys).update(text=masked_texts["text"])
 
