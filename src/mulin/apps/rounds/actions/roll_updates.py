@@ -1,4 +1,8 @@
-"""Carrying an answer into the roll, field by field and never over a newer value, and taking it out again."""
+"""Carrying an answer into the roll, field by field and never over a newer value, and taking it out again.
+
+The roll is the register of residents, and a fact is one of its fields. A stop is one person or place to visit.
+`Answer.sealed` is encrypted. If the encryption key has been replaced since, `open_value` raises `Refusal`.
+"""
 
 from __future__ import annotations
 
@@ -81,7 +85,7 @@ class RollField:
 
         with catch_refusal():
             return FactChange(*open_value(last_answer.sealed)).after == stored
-        return False  # reached after a refusal
+        return False  # the earlier answer cannot be decrypted, so it is unknown what it put in the roll
 
     def confirm(self) -> None:
         """Renew the day on which a tag or column was last checked."""
@@ -100,7 +104,10 @@ class RollField:
         answer.sealed = seal_value(FactChange(given, before, self.read()))
 
     def revert(self, answer: Answer) -> bool:
-        """Give the roll back what an answer replaced, unless it has changed again; return whether that was done."""
+        """Give the roll back what an answer replaced, and return whether that was done.
+
+        It fails if the value has changed again, the answer cannot be decrypted, or the roll refuses the old value.
+        """
         with catch_refusal(), transaction.atomic():
             change = FactChange(*open_value(answer.sealed))
             if self.read() == change.after:

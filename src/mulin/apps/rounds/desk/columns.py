@@ -42,6 +42,7 @@ from mulin.core.workbench.action_pages import Text
 
 Outcome = Attempt.Outcome
 MOST_NAMES = 3
+_UNDO = ""  # posted in place of an outcome, it makes the round's view withdraw the stop's last attempt
 _STYLES = {Stop.Outcome.REACHED: "tag tag--brand", Stop.Outcome.SKIPPED: "tag"}
 
 
@@ -128,8 +129,10 @@ class RoundColumns:
         residents = Column(gettext_lazy("住户"), lambda row: _("、").join(map(str, row.people[:MOST_NAMES])))
         return [place, residents]
 
-    def _read_cell(self, question: RoundQuestion, locked: Stop) -> str:
-        stop = Stop.objects.select_related(*RELATED).get(pk=locked.pk)
+    def _read_cell(self, question: RoundQuestion, edited_stop: Stop) -> str:
+        """Return a cell's stored value; the cell editor calls this before and after it writes the cell."""
+        # The editor passes the stop without the related rows that the lookups below use.
+        stop = Stop.objects.select_related(*RELATED).get(pk=edited_stop.pk)
         answer = load_progress([stop])[stop.pk].latest_answers.get(question.key)
         return load_roll_values([stop], self.viewer, self.now, log=False).get_cell_value(stop, question, answer)
 
@@ -223,13 +226,18 @@ class RoundColumns:
         return Cell(label, style=style, tags=tuple(tags), note=note)
 
     def _build_button_cell(self, outcome: str, row: StopRow) -> Cell:
-        """Return a result's button; a finished row has only 撤回, in the first of these columns."""
+        """Return the button that notes an outcome; a finished row has only 撤回 (undo), in the first of these columns.
+
+        An attempt is one recorded visit or call. The table offers to undo it only if the stop has no answers. Attempts
+        with answers are withdrawn on the door's page.
+        """
         if row.is_open:
             return self._build_post_cell(row, self.outcomes[outcome], outcome)
 
         is_first_column = outcome == next(iter(self.outcomes))
-        if is_first_column and row.progress.attempts and not row.progress.answers:
-            return self._build_post_cell(row, _("撤回"), outcome="")
+        can_undo = row.progress.attempts and not row.progress.answers
+        if is_first_column and can_undo:
+            return self._build_post_cell(row, _("撤回"), outcome=_UNDO)
         return Cell()
 
     def _build_post_cell(self, row: StopRow, label: Text, outcome: str) -> Cell:

@@ -39,6 +39,7 @@ from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
 FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)
+_ASKED_WITHOUT_ANSWER = ""  # the cell stays empty, but is no longer a gap
 
 
 def _offer_gap(number: int, gap: FormGap, people_count: int) -> OfferedQuestion:
@@ -171,21 +172,19 @@ def _list_rounds(form_key: str, place_path: str, viewer: Viewer) -> list[GapRoun
 
 
 def _convert_for_form(question: RoundQuestion, value: str) -> str | bool | None:
-    """Return what an answer writes into the form's cell if the roll leaves that cell empty.
-
-    "" means that the person was asked and the cell stays empty, so it is no longer a gap. None means that the answer
-    writes nothing.
-    """
+    """Return what an answer writes into the form's cell if the roll leaves that cell empty, or None for nothing."""
     # "Unsure" is a real answer only if the form's column lists it among its own options.
     is_no_answer = value == DECLINED or (value == UNSURE and value not in question.options)
     if is_no_answer:
-        return ""
+        return _ASKED_WITHOUT_ANSWER
     if not question.fact:
         return value
 
-    # The answer to a fact has gone into the roll, and the form reads it from there. But the roll stays empty when a
-    # person lacks a tag or has no such value, so the answers yes, no and "there is none" are passed on directly.
-    return {YES: True, NO: False, NOTHING: "无"}.get(value)  # type: ignore[return-value]
+    # An answer about a fact is stored in the roll, from which the form is filled, so it usually writes nothing here.
+    # The answers yes, no and "there is none" are passed on, since the last two may leave the roll's field empty.
+    # For example, the roll records who lives alone, but has no entry for somebody who does not.
+    cell_by_answer: dict[str, str | bool] = {YES: True, NO: False, NOTHING: "无"}
+    return cell_by_answer.get(value)
 
 
 def _load_answers(form_key: str, place_path: str, viewer: Viewer) -> dict[int, dict[str, str | bool]]:

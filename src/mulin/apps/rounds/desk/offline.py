@@ -105,6 +105,8 @@ def download_pack(request: Request) -> HttpResponse:
 
     # A pairing round is completed through needs assessments in the care app, and has no door pages.
     open_stops = select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING).filter(Q(path__in=states))
+    # Stops are selected by path, and the stop of a resident without a door has the path of a larger place, such as a
+    # building. That place may be in `states` as a target of its own, so such residents are left out once more.
     stops = [stop for stop in open_stops.select_related(*RELATED) if _has_known_door(stop)]
     roll = load_roll_values(stops, viewer, timezone.now(), log=False)
     names = name_places(stop.home for stop in stops)

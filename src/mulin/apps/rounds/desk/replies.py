@@ -82,6 +82,7 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
     round_url = reverse("rounds:round", args=[round_.uuid])
 
     def find_next_url() -> str:
+        # Confirming or discarding a reply deletes it, so `replies` holds only those that still wait.
         next_reply = round_.replies.order_by("-needs_help", "pk").first()
         return reverse("rounds:reply", args=[next_reply.uuid]) if next_reply else round_url
 
@@ -116,7 +117,7 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(round_.title, round_url),
         template="rounds/reply.html",
-        facts="rounds/reply_facts.html",
+        facts="rounds/reply_facts.html",  # the template of the page's summary; unrelated to a question's `fact`
         context=partial(_build_context, reply, viewer, now),
     )
     next_step = "" if reply.stop else "assign"

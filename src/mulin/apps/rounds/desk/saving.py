@@ -1,4 +1,8 @@
-"""Saving what a door's page sent, and finding the page that follows."""
+"""Saving what a door's page sent, and finding the page that follows.
+
+A stop is one person or place that a round of visits has to reach. A door's page has a section for each stop at that
+door. A walk is the list of doors that a worker goes through.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +26,8 @@ def save_door_and_continue(
     remarks = record_door_visit(visit=sent_door.build_visit(now, visit_uuid), by=request.viewer, now=now)
     for remark in remarks:
         messages.warning(request, remark)
+    # `sections` covers only the stops that still exist. If all were deleted while the page was open, nothing has been
+    # saved, and there is no stop from which to find the next door.
     if not sent_door.sections:
         return walk.build_list_url()
 

@@ -51,6 +51,7 @@ from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.list_request import ALL_PAGES, AS_SHOWN, FILL_COLUMN
 
 PREVIEW_COUNT = 12  # people beside the form
+_GRID_WORKERS = ""  # in place of a handler: each target goes to the worker of its grid (a part of a community)
 LISTED = "listed"  # the residents' list from which the page was opened
 REPEATED = "repeat"
 SAVED = "saved:"  # begins the choice of a saved list, and is followed by that list's query string
@@ -67,15 +68,20 @@ def list_handlers(viewer: Viewer, community_paths: Sequence[str], now: datetime)
 
 
 def build_initial_terms(kind: str, viewer: Viewer, community_paths: Sequence[str], now: datetime) -> dict[str, Any]:
-    """Return what a kind of round proposes; visits go to the grids' workers if there are any."""
+    """Return the values that the form proposes for a kind of round.
+
+    Rounds in several communities are always proposed for the grids' workers. A round in one community is proposed
+    for the viewer if it consists of telephone calls, or if none of the viewer's grids has a worker.
+    """
     template = TEMPLATES[kind]
     today = to_local_date(now)
     has_grid_workers = any(grid.worker for grid in list_grids(viewer, ROUND_PERMISSION))
-    is_by_grid = len(community_paths) > 1 or (has_grid_workers and kind != Round.Kind.CALL)
+    has_several_communities = len(community_paths) > 1
+    is_by_grid = has_several_communities or (has_grid_workers and kind != Round.Kind.CALL)
     return {
         "title": _("%(day)s%(kind)s") % {"day": format_short_date(today), "kind": Round.Kind(kind).label},
         "due_on": today + timedelta(days=template.days),
-        "handler": "" if is_by_grid else viewer.ref,
+        "handler": _GRID_WORKERS if is_by_grid else viewer.ref,
         "purpose": template.purpose,
         "keep_months": template.keep_months,
     }
@@ -123,17 +129,18 @@ class ListedResidents:
         return people.filter(uuid__in=[uuid for uuid in self.ticked_uuids if uuid])  # an unreadable one is None
 
     def find_targets(self) -> TargetList:
-        """Return them as targets; a list that is only filtered can be chosen again when the round is repeated.
+        """Return these residents as a round's targets, with the query string of their filters if there is one.
 
-        A repeated round runs only the filter conditions again. These cannot reproduce ticked rows, a search, or an
-        `uncounted` list, which shows the residents who lack the data that the conditions need. Such targets get no
-        query string, and a repeated round takes the same people.
+        When the round is repeated, that query string is run again, so that newcomers join. With None in its place,
+        the repeated round takes the same people.
         """
-        selection = self.list_query.selection
-        require_permitted_selection(selection)
-        is_repeatable = not (self.ticked_uuids or self.is_searched or selection.uncounted)
-        repeatable_query = selection.to_query().urlencode() if is_repeatable else None
-        return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), selection=repeatable_query)
+        filters = self.list_query.selection
+        require_permitted_selection(filters)
+
+        # An `uncounted` list shows those whom the filters cannot judge, such as people of unknown age for "over 80".
+        is_chosen_by_filters_alone = not (self.ticked_uuids or self.is_searched or filters.uncounted)
+        query_string = filters.to_query().urlencode() if is_chosen_by_filters_alone else None
+        return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), selection=query_string)
 
 
 class StartPage:
@@ -231,7 +238,9 @@ class StartPage:
         """Create the rounds and return the address that shows them."""
         terms = form.read_terms()
         require(terms.questions or not self.template.questions, _("请至少保留一个问题。"))
-        if self.kind == Round.Kind.CHECK:  # in a check of the roll, exactly the questions about its facts are optional
+        if self.kind == Round.Kind.CHECK:
+            # This kind of round verifies the residents' records. A question with a `fact` shows a recorded value, such
+            # as a telephone number, and needs an answer only if that is wrong. Any other question must be answered.
             questions = [replace(question, optional=bool(question.fact)) for question in terms.questions]
             terms = replace(terms, questions=questions)
 

@@ -81,6 +81,27 @@ class GridProgress:
         return render_meter(100 * self.done // self.total, "meter--wide")
 
 
+def _list_states(*, is_open: bool, outcome: str, has_conflict: bool, receipt_count: int) -> list[str]:
+    """Return the states under which a stop is counted.
+
+    These are the keys of `STATES` whose filters match it, and `_ALL`, "tried" and "received" (a handout).
+    """
+    states = [_ALL, "open" if is_open else "done"]
+    # A stop without an outcome was never tried, so it has no answers and thus no conflict or receipt.
+    if not outcome:
+        return states
+
+    states.append("tried")
+    # A stop that was tried and is still open was either partly answered, or else MISSED or UNANSWERED.
+    if is_open and outcome != Stop.Outcome.PARTIAL:
+        states.append("missed")
+    if has_conflict or receipt_count > 1:
+        states.append("review")
+    if receipt_count > 0:
+        states.append("received")
+    return states
+
+
 def _list_exported_people(stops: QuerySet[Stop]) -> Iterator[UUID]:
     for people in load_people_at_stops(list(stops)).values():
         yield from (person.uuid for person in people)
@@ -101,37 +122,31 @@ class RoundPage:
         self.kept_query = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
 
     @cached_property
-    def counts_by_grid(self) -> dict[str, Counter[str]]:
-        """The number of stops in each state, by the grid's value in the filter (its uuid, or `NO_GRID`).
+    def _listed_grid_values(self) -> dict[int, str]:
+        return {grid.pk: str(grid.uuid) for grid in self.grids.grids}
 
-        Besides `STATES` and `_ALL`, it counts the stops that were "tried" and those that "received" a handout.
-        """
-        grid_values = {grid.pk: str(grid.uuid) for grid in self.grids.grids}
+    def _find_grid_value(self, path: str) -> str:
+        """Return the grid filter's value for a stop: its grid's uuid, or `NO_GRID` if it is in no listed grid."""
+        grid = self.grids.map.find_grid(path) if path else None
+        return self._listed_grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID
+
+    @cached_property
+    def counts_by_grid(self) -> dict[str, Counter[str]]:
+        """The number of stops in each state, for each value of the grid filter."""
         # The database counts the stops that agree in these columns. A stop's path is needed only to find its grid,
         # so without grids a constant takes its place, and far fewer groups come back.
-        path_column = "path" if grid_values else Value("")
+        path_column = "path" if self.grids.grids else Value("")
         columns: Any = (path_column, "is_open", "outcome", "has_conflict", "receipt_count")
+        stop_groups = self.stops.values_list(*columns).annotate(stop_count=Count("pk"))
 
         counts = defaultdict[str, Counter[str]](Counter)
-        stop_groups = self.stops.values_list(*columns).annotate(stop_count=Count("pk"))
         for path, is_open, outcome, has_conflict, receipt_count, stop_count in stop_groups:
-            grid = self.grids.map.find_grid(path) if path else None
-            # A stop in no grid, or in a grid that this page does not list, is counted under `NO_GRID`.
-            grid_value = grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID
-            grid_counts = counts[grid_value]
-            grid_counts[_ALL] += stop_count
-            grid_counts["open" if is_open else "done"] += stop_count
-            if not outcome:
-                continue
-
-            grid_counts["tried"] += stop_count
-            # This equals `STATES["missed"]`: an open stop's outcome can only be MISSED, UNANSWERED or PARTIAL.
-            if is_open and outcome != Stop.Outcome.PARTIAL:
-                grid_counts["missed"] += stop_count
-            if has_conflict or receipt_count > 1:
-                grid_counts["review"] += stop_count
-            if receipt_count > 0:
-                grid_counts["received"] += stop_count
+            grid_counts = counts[self._find_grid_value(path)]
+            states = _list_states(
+                is_open=is_open, outcome=outcome, has_conflict=has_conflict, receipt_count=receipt_count
+            )
+            for state in states:
+                grid_counts[state] += stop_count
         return counts
 
     def count_stops(self, grid_values: Sequence[str] = ()) -> Counter[str]:

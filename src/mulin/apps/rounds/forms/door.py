@@ -186,6 +186,8 @@ class SentDoor:
         self.visit_form.is_valid()  # fills `cleaned_data`
         values = self.visit_form.cleaned_data
 
+        # A stop may have been deleted since the page was shown. It is passed on by its uuid alone, so that
+        # `record_door_visit` tells the worker that this part of the answers was not saved.
         existing_uuids = {section.stop.uuid for section in self.sections}
         deleted_inputs = [StopInput(stop_uuid) for stop_uuid in self.stop_uuids if stop_uuid not in existing_uuids]
         inputs = self._list_stop_inputs()
