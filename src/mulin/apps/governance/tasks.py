@@ -1,4 +1,8 @@
-"""Tasks of self-government: a demanded meeting, and the meetings that are due each quarter, half-year or year."""
+"""Tasks of self-government: a demanded meeting, and the meetings that are due each quarter, half-year or year.
+
+A `body` is the kind of meeting, such as "assembly". How often it must meet is the `every_months` of its procedure. The
+sub-district sets that in a `ProcedureVersion`, and a community may set its own in `LocalFigures`.
+"""
 
 from __future__ import annotations
 
@@ -37,9 +41,11 @@ def _list_demands_awaiting_meeting(viewer: Viewer, _now: datetime) -> QuerySet[D
 
 
 def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
-    """Return the viewer's communities, each with a task key that holds its meeting intervals and its code.
+    """Return the viewer's communities, each with its task's key as `task`, such as "6,3:<place code>".
 
-    The intervals travel in the key to `_compute_regular_meeting_task_deadline`, which is given only the task.
+    The key is "<sub-district's months>,<community's months>:<place code>". The hook that computes the deadline is given
+    only the task, so it reads the intervals back from the key with `_parse_meeting_interval_key`.
+
     The sub-district office gets no such tasks; it has one overview instead.
     """
     granted_paths = [grant.path for grant in viewer.grants if grant.verb == PERMISSION]
@@ -47,18 +53,19 @@ def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: dat
     if not paths:
         return Place.objects.none()
 
-    communities = list_communities().filter(path__in=paths)
+    # An urban community and a village have different procedures for the same body.
     code_by_place_kind = rules.PROCEDURES[body]
     procedure_code = Case(*(When(kind=kind, then=Value(code)) for kind, code in code_by_place_kind.items()))
-    is_in_force = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
-    subdistrict_months = _build_meeting_interval_subquery(ProcedureVersion.objects.filter(is_in_force), "facts")
-    community_months = _build_meeting_interval_subquery(
-        LocalFigures.objects.filter(is_in_force, place=OuterRef("pk")), "figures"
-    )
+    communities = list_communities().filter(path__in=paths).alias(procedure_code=procedure_code)
 
-    # The key reads "<sub-district's months>,<community's months>:<place code>".
+    is_in_force = Q(code=OuterRef("procedure_code"), starts_on__lte=to_local_date(now))
+    subdistrict_versions = ProcedureVersion.objects.filter(is_in_force)
+    community_versions = LocalFigures.objects.filter(is_in_force, place=OuterRef("pk"))
+    subdistrict_months = _build_meeting_interval_subquery(subdistrict_versions, column="facts")
+    community_months = _build_meeting_interval_subquery(community_versions, column="figures")
+
     task_key = Concat(subdistrict_months, Value(","), community_months, Value(":"), "code", output_field=TextField())
-    return communities.alias(procedure=procedure_code).alias(task=task_key)
+    return communities.alias(task=task_key)
 
 
 def _build_meeting_interval_subquery(versions: QuerySet[Any], column: str) -> Subquery:

@@ -8,11 +8,12 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
+from django.db.models import QuerySet
 from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.mediation import rules
-from mulin.apps.mediation.models import Case, Note
+from mulin.apps.mediation.models import Case, Note, Party
 from mulin.apps.mediation.notices import build_party_addressees
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core import gate
@@ -73,20 +74,22 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         return rules.apply_mediation_entry(self.state, entry)
 
     def project_entry(self, entry: EntryData, _before: rules.MediationState, /) -> None:
-        """Save the case's new phase and deadline, and bring its meeting and notifications up to date."""
+        """Save the case, and bring its meeting and notifications up to date.
+
+        The base class's `apply_entry` calls this after each entry, when `self.state` is already the new state.
+        """
         case = self.case
         old_phase = case.phase
         case.phase = self.state.phase
         case.due_on = self.state.due_on
-        case.save()
+        case.save()  # this also stores a mediator set by `appoint_mediator`
         self.writer.update_thread(case.thread, state=case.phase)
         self.update_meeting()
 
-        must_notify_again = case.phase != old_phase or entry.verb in ("party_added", "mediator_changed")
-        if old_phase in ("asking", "talking"):
-            self._cancel_outdated_notifications(PHASE_NOTIFICATIONS[old_phase], everybody=must_notify_again)
-        if case.phase in PHASE_NOTIFICATIONS and must_notify_again:
-            self._notify_parties()
+        if case.phase != old_phase or entry.verb in ("party_added", "mediator_changed"):
+            self._replace_notifications(old_phase)
+        else:
+            self._cancel_fulfilled_notifications()
 
     def record_note(self, verb: str, kind: str, text: str, on: date | None = None, **extra_payload: Any) -> None:
         """Store an erasable private text of the mediation case and write its register entry."""
@@ -125,6 +128,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         )
 
     def appoint_mediator(self, mediator: str) -> None:
+        """Set the case's mediator, refusing a party or a party's household; the next entry saves it."""
         self.case.mediator = clean_required_line(mediator, 40, _("请填写调解员姓名。"))
         family = Person.objects.filter(household__in=self.case.parties.values("person__household"))
         names = [*self.case.parties.values_list("name", flat=True), *family.values_list("name", flat=True)]
@@ -152,20 +156,28 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         if is_declined and not is_in_session:
             meetings.cancel_meeting(reason="不公开调解", **action_arguments)
 
-    def _cancel_outdated_notifications(self, text: str, *, everybody: bool) -> None:
-        """Cancel the pending notifications with this text: all of them, or else only those that no longer apply.
+    def _replace_notifications(self, old_phase: str) -> None:
+        """Cancel the old phase's request for consent or promise of a session, and announce the current phase."""
+        if old_phase in ("asking", "talking"):
+            self._cancel_pending_notifications(phase=old_phase)
+        if self.case.phase in PHASE_NOTIFICATIONS:
+            self._notify_parties()
 
-        In the phase "asking", the text requests consent, so it is outdated for each party who has agreed. In the phase
-        "talking", it promises a session, so it is outdated once one was held. That phase begins only when all parties
-        have agreed, so the same filter on `agreed` then selects all of them.
-        """
-        notifications = Notification.objects.filter(about=self.case.thread.number, text=text)
-        if everybody:
-            delivery_records.expire_pending_notifications(notifications, self.writer.now)
-        elif self.case.phase == "asking" or self.state.session_on:
-            agreed_people = self.case.parties.filter(order__in=self.state.agreed).values("person")
-            outdated_notifications = notifications.filter(person__in=agreed_people)
-            delivery_records.expire_pending_notifications(outdated_notifications, self.writer.now)
+    def _cancel_fulfilled_notifications(self) -> None:
+        """Cancel the current phase's notifications where what they ask for or promise has happened."""
+        parties = self.case.parties
+        if self.case.phase == "asking":
+            # The notification asks for consent, so a party who has agreed no longer needs it.
+            self._cancel_pending_notifications(phase="asking", only_to=parties.filter(order__in=self.state.agreed))
+        elif self.case.phase == "talking" and self.state.session_on:
+            # The notification promises a session, and one has been held.
+            self._cancel_pending_notifications(phase="talking", only_to=parties.all())
+
+    def _cancel_pending_notifications(self, *, phase: str, only_to: QuerySet[Party] | None = None) -> None:
+        notifications = Notification.objects.filter(about=self.case.thread.number, text=PHASE_NOTIFICATIONS[phase])
+        if only_to is not None:
+            notifications = notifications.filter(person__in=only_to.values("person"))
+        delivery_records.expire_pending_notifications(notifications, self.writer.now)
 
     def _notify_parties(self) -> None:
         with translation.override("zh-hans"):

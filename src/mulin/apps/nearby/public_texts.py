@@ -29,5 +29,7 @@ DIRECTORIES = (
 
 
 def register_public_texts() -> None:
-    # A study's proof covers its question and answer.
+    # A take-down may not change the models in `untouched`. A study is a computed result, such as the best site for a
+    # facility, and is stored with a proof by which it can be verified. Its texts are the input and the output of that
+    # computation, so they must stay as they are.
     registry.register("nearby", registry.PublicTexts(untouched=("nearby.Study",), directories=DIRECTORIES))

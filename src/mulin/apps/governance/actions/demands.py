@@ -174,12 +174,15 @@ def _add_signatures(
 def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str) -> None:
     """Count the signatures anew and save the demand under the entry type `verb`; enough of them convene the meeting."""
     day = to_local_date(writer.now)
-    demand.counts = [asdict(signature_count) for signature_count in queries.count_valid_demand_signatures(demand, day)]
+    # There is one count for each method of counting signers, and enough signatures by any one method suffice.
+    signature_counts = list(queries.count_valid_demand_signatures(demand, day))
+    demand.counts = [asdict(signature_count) for signature_count in signature_counts]
+
     # A demand that has lost its last signature is closed, and its topic erased.
     if not demand.signatures.exists():
         demand.state = Demand.State.CLOSED
         demand.topic = ""
-    elif any(not support.missing for support in demand.support):  # enough by one counting method
+    elif any(signature_count.missing == 0 for signature_count in signature_counts):
         demand.state = Demand.State.REACHED
         demand.due_on = day + rules.CALL_WITHIN
         verb = "demand_reached"

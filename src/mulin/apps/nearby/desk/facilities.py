@@ -171,7 +171,7 @@ def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
 def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
     """Replace the addresses typed into a form by map points, also in the picker; return the error message, or "".
 
-    If an address is refused, the form keeps the typed text and the picker is left without points.
+    If an address is refused, the form keeps the typed text.
     """
     field_name = "community" if "community" in form.fields else "place"
     place_code = form.data.get(field_name, "").replace("\x00", "")
@@ -185,7 +185,6 @@ def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
         if had_addresses:
             form.data["points"] = picker.points_text
     except Refusal as refusal:
-        picker.points = []
         return str(refusal)
 
     return ""
@@ -205,27 +204,38 @@ def handle_map_click(request: Request, form: Any, picker: MapPicker | None) -> b
 
     form.data = form.data.copy()  # the request's own data cannot be changed
     address_error = _resolve_typed_addresses(form, picker) if form.is_bound else ""
+    if address_error:
+        return _handle_map_click_with_refused_address(request, form, picker, address_error)
+
     was_map_click = picker.apply_map_input(request.POST)
     if was_map_click:
-        _redisplay_after_map_click(form, picker, address_error)
-    elif address_error:
-        form.errors.pop("points", None)  # the address's error replaces the field's own
-        form.add_error("points", address_error)
+        _discard_validation_results(form)
+        form.data["points"] = picker.points_text
     return was_map_click
 
 
-def _redisplay_after_map_click(form: Any, picker: MapPicker, address_error: str) -> None:
-    """Prepare a form to be shown again with the picker's points, as one that the user has not finished."""
+def _handle_map_click_with_refused_address(request: Request, form: Any, picker: MapPicker, address_error: str) -> bool:
+    """Show the address's error, unless a point was clicked instead; return whether the POST was a click on the map."""
+    picker.points = []
+    was_map_click = picker.apply_map_input(request.POST)
+    if not was_map_click:
+        form.errors.pop("points", None)  # the address's error replaces the field's own
+        form.add_error("points", address_error)
+        return False
+
+    _discard_validation_results(form)
+    if picker.points:  # the user clicked a point, which replaces the address
+        form.data["points"] = picker.points_text
+    else:  # a button such as zoom or undo sets no point, so the address stays as it was typed
+        form.add_error("points", address_error)
+    return True
+
+
+def _discard_validation_results(form: Any) -> None:
+    """Prepare a form to be shown again as one that the user has not finished."""
     # Reading `errors` validates the form. Neither the errors nor the cleaned values of an unfinished form are wanted.
     form.errors.clear()
     form.cleaned_data = {}
-
-    # A refused address emptied `picker.points`, so any point there now comes from this click and replaces the address.
-    has_clicked_point = bool(picker.points)
-    if address_error and not has_clicked_point:  # the address stays as it was typed
-        form.add_error("points", address_error)
-    else:
-        form.data["points"] = picker.points_text
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)

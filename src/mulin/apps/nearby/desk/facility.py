@@ -118,12 +118,10 @@ def _build_facility_actions(request: Request, facility: Facility) -> dict[str, A
     return actions
 
 
-def _edit_facility(request: Request, facility: Facility, record: Record) -> HttpResponse:
-    viewer = request.viewer
-    now = timezone.now()
-    community = Place.objects.filter(path=get_community_path(facility.place_path)).first()
-    picker = build_facility_map_picker(request, load_walking_map(now), community, facility)
-
+def _bind_facility_form(
+    request: Request, facility: Facility, community: Place | None, *, has_map: bool
+) -> FacilityForm:
+    """Return a facility's edit form, which is bound if the request is a POST."""
     initial = {name: getattr(facility, name) for name in facilities.EDITABLE_FIELDS}
     initial["hours"] = describe_opening_hours(parse_opening_hours(facility.hours)) if facility.hours else ""
     initial["community"] = community.code if community else ""
@@ -131,30 +129,40 @@ def _edit_facility(request: Request, facility: Facility, record: Record) -> Http
     points = [facility.point] if facility.point else []
     initial["points"] = format_map_points(points)
 
-    communities = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
+    communities = list_permitted_communities(request.viewer, MAP_EDIT_PERMISSION)
     build_form = partial(
         FacilityForm,
         communities=communities,
         needs=list_facility_category_choices(),
-        mapped=bool(picker),
+        mapped=has_map,
         initial=initial,
     )
-    form = bind_edit_form(build_form, request)
+    # A colleague may save the facility while the form is open. The page therefore posts back a `snapshot` of the values
+    # that it was opened with, from which `bind_edit_form` merges both edits. A conflict becomes an error of the form.
+    return bind_edit_form(build_form, request)
 
-    status = 200
+
+def _edit_facility(request: Request, facility: Facility, record: Record) -> HttpResponse:
+    viewer = request.viewer
+    now = timezone.now()
+    community = Place.objects.filter(path=get_community_path(facility.place_path)).first()
+    picker = build_facility_map_picker(request, load_walking_map(now), community, facility)
+    form = _bind_facility_form(request, facility, community, has_map=bool(picker))
+
+    # The picker is the map on which the position is clicked. It is an image button, so a click posts the form. In that
+    # case `handle_map_click` puts the clicked point into the form, which is shown again without being saved.
     was_map_clicked = handle_map_click(request, form, picker)
-    if request.method == "POST" and not was_map_clicked:
-        status = INVALID_FORM_STATUS
-        if form.is_valid():
-            based_on = form.cleaned_data["based_on"]
-            details = parse_facility_form(form.cleaned_data)
-            with refusal_as_form_error(form):
-                facilities.update_facility(facility=facility, said=details, by=viewer, now=now, based_on=based_on)
-                messages.success(request, _("已保存。"))
-                warn_of_broken_arrangements(request, [facility])
-                return redirect(record.url)
-            # Reached only after a refusal. With the current version, the user can choose to save again.
-            update_form_version(form, facilities.compute_facility_version(facility))
+    is_save_attempt = request.method == "POST" and not was_map_clicked
+    if is_save_attempt and form.is_valid():
+        based_on = form.cleaned_data["based_on"]
+        details = parse_facility_form(form.cleaned_data)
+        with refusal_as_form_error(form):
+            facilities.update_facility(facility=facility, said=details, by=viewer, now=now, based_on=based_on)
+            messages.success(request, _("已保存。"))
+            warn_of_broken_arrangements(request, [facility])
+            return redirect(record.url)
+        # Reached only after a refusal. With the current version, the user can choose to save again.
+        update_form_version(form, facilities.compute_facility_version(facility))
 
     context = {
         "form": form,
@@ -165,6 +173,7 @@ def _edit_facility(request: Request, facility: Facility, record: Record) -> Http
         "button": _("保存"),
         "parent": Link(facility.title, record.url),
     }
+    status = INVALID_FORM_STATUS if is_save_attempt else 200  # a successful save has returned above
     return render(request, "nearby/facility_form.html", context, status=status)
 
 

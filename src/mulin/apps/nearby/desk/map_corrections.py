@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.nearby.actions import map_corrections
 from mulin.apps.nearby.actions.map_corrections import MAP_EDIT_PERMISSION
 from mulin.apps.nearby.desk.facilities import build_coverage_overview_link, handle_map_click
-from mulin.apps.nearby.desk.map_picker import build_map_picker, compute_map_centre
+from mulin.apps.nearby.desk.map_picker import MapPicker, build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.desk import MapCorrectionForm
 from mulin.apps.nearby.queries.correction_preview import CorrectionEffect, preview_map_correction
 from mulin.core import gate
@@ -104,6 +104,41 @@ def _preview_typed_correction(
     return preview_map_correction(walking_map, correction, now=now)
 
 
+def _join_previewed_values(form: MapCorrectionForm) -> str:
+    """Return the form's values on which the preview depends, as one text."""
+    return "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
+
+
+def _needs_preview(request: Request, form: MapCorrectionForm) -> bool:
+    """Return whether a submitted correction is to be previewed instead of saved.
+
+    The preview button posts `seen=no`. The save button under a preview posts the previewed values as `seen`, so a
+    point or hour that was changed afterwards is previewed again. A POST without `seen` is saved at once.
+    """
+    return "seen" in request.POST and request.POST["seen"] != _join_previewed_values(form)
+
+
+def _render_map_correction_form(
+    request: Request,
+    kind: str,
+    form: MapCorrectionForm,
+    picker: MapPicker,
+    *,
+    effect: CorrectionEffect | None = None,
+    status: int = 200,
+) -> HttpResponse:
+    context = {
+        "form": form,
+        "placing": picker,
+        "kind": kind,
+        "preview": effect,
+        "seen": _join_previewed_values(form),
+        "title": _("新增标注：%(kind)s") % {"kind": EditKind(kind).label},
+        "parent": Link(_("路网标注"), reverse("nearby:marks")),
+    }
+    return render(request, "nearby/mark_new.html", context, status=status)
+
+
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def start_map_correction(request: Request, kind: str) -> HttpResponse:
     """Show the form for a map correction, preview its effect on walking times, and save it."""
@@ -134,42 +169,26 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
         if field_kind != kind:
             del form.fields[name]
 
-    effect = None
     # A click on the map also submits the form. `handle_map_click` then updates the form's `points` and clears its
     # errors, and the page is only shown again.
     is_map_click = handle_map_click(request, form, picker)
-    is_submitted = request.method == "POST" and not is_map_click
+    if request.method != "POST" or is_map_click:
+        return _render_map_correction_form(request, kind, form, picker)
+    if not form.is_valid():
+        return _render_map_correction_form(request, kind, form, picker, status=INVALID_FORM_STATUS)
 
-    # The save button sends what was previewed as `seen`, so a point or hour changed afterwards is previewed again.
-    # The preview button sends a value that never matches. The preview is optional: a POST without `seen` is saved.
-    current_values = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
-    is_confirmed = "seen" not in request.POST or request.POST["seen"] == current_values
+    data = form.cleaned_data
+    community = data.pop("community")  # the other fields are named like the action's parameters
+    effect = None
+    with refusal_as_form_error(form) as caught:
+        effect = _preview_typed_correction(walking_map, kind, data, now)
+        if not _needs_preview(request, form):
+            map_corrections.add_map_correction(kind=kind, place_path=community.path, by=viewer, now=now, **data)
+            messages.success(request, _("已保存标注，步行时间已重新计算。"))
+            return redirect("nearby:marks")
 
-    is_preview = False
-    if is_submitted and form.is_valid():
-        data = form.cleaned_data
-        community = data.pop("community")  # the other fields are named like the action's parameters
-        with refusal_as_form_error(form):
-            effect = _preview_typed_correction(walking_map, kind, data, now)
-            if is_confirmed:
-                map_corrections.add_map_correction(kind=kind, place_path=community.path, by=viewer, now=now, **data)
-                messages.success(request, _("已保存标注，步行时间已重新计算。"))
-                return redirect("nearby:marks")
-
-            is_preview = True
-
-    status = INVALID_FORM_STATUS if is_submitted and not is_preview else 200
-
-    context = {
-        "form": form,
-        "placing": picker,
-        "kind": kind,
-        "preview": effect,
-        "seen": current_values,
-        "title": _("新增标注：%(kind)s") % {"kind": EditKind(kind).label},
-        "parent": Link(_("路网标注"), reverse("nearby:marks")),
-    }
-    return render(request, "nearby/mark_new.html", context, status=status)
+    status = INVALID_FORM_STATUS if caught.refusal else 200
+    return _render_map_correction_form(request, kind, form, picker, effect=effect, status=status)
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)

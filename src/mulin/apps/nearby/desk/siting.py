@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable
 from dataclasses import replace
+from datetime import datetime
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -34,6 +35,7 @@ from mulin.apps.nearby.rules import siting as rules
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
+from mulin.core.forms.fields import TokenField
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.meetings.actions import add_agenda_item
@@ -206,16 +208,20 @@ def _get_staff_siting_study_or_404(request: Request, number: str) -> Study:
 
 def _get_form_token_maker() -> Any:
     """Return the function that makes a new form token; a template calls it for each form that it writes out."""
-    return StudyConstraintForm().fields["key"].initial
+    return TokenField().initial
+
+
+def _build_staff_study_context(study: Study, now: datetime) -> dict[str, Any]:
+    """Return a study's context with the figures of all communities; a public page omits those with very few people."""
+    is_public_page = False
+    return build_siting_study_context(study, now, everybody=is_public_page)
 
 
 def _build_siting_study_staff_page(study: Study) -> Record:
     number = study.thread.number
 
     def build_context() -> dict[str, Any]:
-        # `everybody` says whether the page is for the public, which is not shown the figures of communities with very
-        # few people. This page is for staff, who see them all.
-        return build_siting_study_context(study, timezone.now(), everybody=False) | {
+        return _build_staff_study_context(study, timezone.now()) | {
             "job": None if study.answer else _find_siting_study_job(number),
             "key": _get_form_token_maker(),
             "state": rules.STATES[study.thread.state],
@@ -357,7 +363,7 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
 
     lon, lat = picker.points[0] if picker.points else original_point
 
-    context = build_siting_study_context(study, now, everybody=False) | {
+    context = _build_staff_study_context(study, now) | {
         "placing": picker,
         "number": site,
         "door": typed_address if address_search.refusal else "",  # an address that was not found stays in its field
