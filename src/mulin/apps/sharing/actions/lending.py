@@ -326,6 +326,16 @@ def _plan_loan_period(
     return _LoanPeriod(last_day=today, due_on=today, is_taken_today=True)
 
 
+def _find_request_to_fulfil(
+    item: Item, person: Person, open_loans: list[Loan], reservation: Loan | None
+) -> Loan | None:
+    """Return the borrower's place in a book's queue or, for anything else, their `reservation`; None without one."""
+    if not item.is_book:
+        return reservation
+    own_requests = _list_borrower_requests(item, person, open_loans)
+    return own_requests[0] if own_requests else None
+
+
 def _check_out_copy(
     copy: Copy,
     person: Person,
@@ -338,8 +348,8 @@ def _check_out_copy(
 ) -> LendResult:
     """Check the lending rules, then turn the borrower's request, or a new one, into a current loan.
 
-    A request and the loan that it becomes are the same `Loan` row. For a book, the request is the borrower's place in
-    its queue. For anything else, it is a `reservation`: an approved request for certain dates.
+    A request and the loan that it becomes are the same `Loan` row. A book is requested by joining its queue. Anything
+    else is requested for certain dates, and such a request is a `reservation` once it has been approved.
     """
     item = copy.item
     today = to_local_date(now)
@@ -357,24 +367,18 @@ def _check_out_copy(
         copy, person, terms, open_loans, has_reservation=reservation is not None
     )
 
-    if item.is_book:
-        own_requests = _list_borrower_requests(item, person, open_loans)
-        existing_request = own_requests[0] if own_requests else None
-    else:
-        existing_request = reservation
-    loan = existing_request or build_loan_request(item, person, station, now)
-    other_loans = [other for other in open_loans if other.item_id == item.pk and other is not loan]
-
+    existing_request = _find_request_to_fulfil(item, person, open_loans, reservation)
+    other_loans = [other for other in open_loans if other.item_id == item.pk and other is not existing_request]
     period = _plan_loan_period(item, station, terms, now, reservation=reservation, other_loans=other_loans)
     if period.is_taken_today:
         objections.append(_("今天已被他人预约。"))
-    if item.kind in _KINDS_RESERVED_BY_DAY:
-        loan.starts_at = now
-        loan.ends_at = end_of_day(period.last_day)
-
     if objections and not override:
         return LendResult(objections=objections)
 
+    loan = existing_request or build_loan_request(item, person, station, now)
+    if item.kind in _KINDS_RESERVED_BY_DAY:
+        loan.starts_at = now
+        loan.ends_at = end_of_day(period.last_day)
     _save_as_checked_out(
         loan, copy, station, now, due_on=period.due_on, condition_note=condition_note, overruled=bool(objections)
     )

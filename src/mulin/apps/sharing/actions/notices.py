@@ -38,22 +38,33 @@ def withdraw_loan_notices(loan: Loan, now: datetime) -> None:
     private_notices.cancel_pending_private_notices([format_loan_reference(loan)], now=now)
 
 
+def _notify_of_each_date(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer) -> bool:
+    """Tell the borrower which dates of a reservation were just approved, declined or cancelled.
+
+    A room or thing can be requested for several dates at once, so this news is worded from the dates themselves and
+    replaces `text`. Return False if `text` is about something else, or if none of those dates is still to come.
+    """
+    is_approval = text is AGREED or text is PARTLY
+    is_refusal_or_cancellation = text is MISSED or text is DROPPED
+    if loan.item.is_book or not (is_approval or is_refusal_or_cancellation):
+        return False
+    return notify_reservation_date_outcomes(
+        loan, format_loan_reference(loan), now, by=by, agreed=is_approval, partly=text is PARTLY
+    )
+
+
 def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM) -> None:
     """Send a message about a loan to its borrower, unless the borrower caused the change.
 
-    `text` is one of the constants above. For a room or thing, news of its dates goes out as date messages instead.
+    `text` must be one of this module's constants itself, because it also says which event happened and is recognised
+    by identity.
     """
     if loan.person is None:
         return
 
-    agreed = text is AGREED or text is PARTLY
-    is_about_dates = agreed or text is MISSED or text is DROPPED
-    if is_about_dates and not loan.item.is_book:
-        was_notified = notify_reservation_date_outcomes(
-            loan, format_loan_reference(loan), now, by=by, agreed=agreed, partly=text is PARTLY
-        )
-        if was_notified:
-            return
+    was_notified = _notify_of_each_date(loan, text, now, by=by)
+    if was_notified:
+        return
 
     with override("zh-hans"):
         thing = _("图书") if loan.item.is_book else loan.item

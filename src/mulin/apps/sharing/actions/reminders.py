@@ -19,6 +19,7 @@ from mulin.core.notifications import delivery_records, kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
+from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays, is_permanently_closed
 from mulin.core.publications.news import format_chinese_date
 from mulin.core.records import calendar
@@ -112,19 +113,22 @@ def _list_unsent_reminders(loan: Loan) -> QuerySet[Notification]:
 
 
 def _queue_reminders(loans: Sequence[Loan], now: datetime) -> None:
-    """Queue one reminder for each borrower, station and due day, replacing any that is still unsent."""
-    # The text also names the borrower's other reminded loans of that station and day.
-    all_reminded_groups = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans))
+    """Queue one reminder for each borrower, station and due day, replacing any that is still unsent.
+
+    `loans` have just become due for a reminder. The text also names the loans of the same borrower, station and day
+    that were reminded earlier, so it is worded from all the reminded loans in the database.
+    """
+    stored_groups = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans))
     notes = []
-    for group_key, new_loans in _group_loans_by_reminder(loans).items():
+    for (reference, person_id), new_loans in _group_loans_by_reminder(loans).items():
         loan = new_loans[0]  # all of a group share the borrower, station and due day
-        if not loan.person or group_key not in all_reminded_groups:
+        loans_to_name = stored_groups.get((reference, person_id))
+        if not loan.person or not loans_to_name:  # no borrower, or the rows have changed since `loans` were read
             continue
 
         delivery_records.expire_pending_notifications(_list_unsent_reminders(loan), now)
 
-        reference, _person_id = group_key
-        wording = _build_reminder_wording(all_reminded_groups[group_key], to_local_date(now))
+        wording = _build_reminder_wording(loans_to_name, to_local_date(now))
         link = reverse("sharing:mine")
         is_overdue = loan.due_on < to_local_date(now)
         until = None if is_overdue else end_of_day(loan.due_on)
@@ -210,6 +214,18 @@ def _select_loan_if_unchanged(loan: Loan) -> QuerySet[Loan]:
     return Loan.objects.filter(pk=loan.pk, state=loan.state, due_on=loan.due_on, reminder=loan.reminder)
 
 
+def _should_move_day(facility: Facility, day: date, today: date, open_days: OpenDays) -> bool:
+    """Return whether a station is shut on a due or collection day, and moving that day would still be of use."""
+    if open_days.is_open_on(facility, day):
+        return False
+
+    next_open_day = open_days.find_next_open_day(facility, day)
+    if next_open_day is None:  # no open day is in sight, so only a day that is still to come counts
+        return day >= today
+    # If the station has been open again since, moving the day would only give another day in the past.
+    return next_open_day >= today
+
+
 def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
     """Return the loans whose due or collection day falls on a day when their station is shut.
 
@@ -231,13 +247,10 @@ def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
     for station_id, due_on, fetch_on in loan_days:
         station_days.update((station_id, day) for day in (due_on, fetch_on) if day)
 
+    # Opening hours are checked in Python, so each affected pair of station and day is added to the filter.
     needs_new_days = DAILY_RESERVATIONS & Q(fetch_on=None)
     for station_id, day in station_days:
-        if open_days.is_open_on(facilities[station_id], day):
-            continue
-        next_open_day = open_days.find_next_open_day(facilities[station_id], day) or day
-        # If the station has been open again since, moving the day would only give another day in the past.
-        if next_open_day >= today:
+        if _should_move_day(facilities[station_id], day, today, open_days):
             needs_new_days |= Q(Q(due_on=day) | Q(fetch_on=day), station=station_id)
 
     loans = loans.filter(needs_new_days).exclude(station__facility__ends_on__lt=today)
@@ -306,10 +319,14 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
 
 
 def _notify_of_moved_pickups(moved_loans: Sequence[Loan], now: datetime, open_days: OpenDays) -> None:
-    """Send one message for each held book or approved request whose days were moved."""
+    """Send one message for each held book or approved request whose days were moved.
+
+    Each date of a request is its own `Loan`, and they share a `series` uuid. A book's loan has a series to itself.
+    """
     loans_by_series = defaultdict(list)
     for loan in moved_loans:
-        # A collection day on which the station stays shut is reported by `arrangements` as an obstacle instead.
+        # If no open day was found for the collection, the borrower gets no message here. The check of appointments
+        # in `sharing.arrangements` reports that the thing cannot be collected.
         can_fetch = loan.fetch_on is None or open_days.is_open_on(loan.station.facility, loan.fetch_on)
         if loan.state == State.READY and can_fetch:
             loans_by_series[loan.series].append(loan)

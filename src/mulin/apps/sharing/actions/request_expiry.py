@@ -96,11 +96,22 @@ def _does_room_close_before_loan(loan: Loan) -> bool:
     return room is not None and room.ends_on is not None and room.ends_on < loan.due_on
 
 
-def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str | Promise:
-    """Close or advance a waiting loan request as is now due, and return what the borrower must be told.
+def _start_confirmation_period(loan: Loan, now: datetime) -> None:
+    # Even if the server was off for a long time, the borrower gets the full period to answer.
+    loan.confirm_by = response_deadlines.compute_response_deadline(loan, now)
+    loan.reminded = True
+    loan.untold = True  # that period begins only when the notice has arrived
+    loan.save()
 
-    That is a message from `notices`, or "" for nothing. The exception is the code `response_deadlines.CONFIRM`, which
-    means that the borrower must be asked to confirm; that message is worded separately, as it names the deadline.
+
+def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str | Promise:
+    """Close or advance a loan that `_build_expiry_filter` has selected, and return what the borrower must be told.
+
+    The filter selects a loan for one of four reasons, which are tried in turn: the borrower has left, the room closes
+    first, a confirmation is due, or `due_on` has passed.
+
+    The result is a message from `notices`, or "" for none, or the code `response_deadlines.CONFIRM` if the borrower
+    must be asked to confirm. That message names the deadline, so it is worded separately.
     """
     if loan.person and loan.person.left_on:
         close_loan(loan, State.DROPPED, now, Why.LEFT)
@@ -114,11 +125,7 @@ def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str
 
     needs_confirmation = loan.confirm_by is not None and loan.confirm_by < loan.due_on
     if needs_confirmation and not loan.reminded:
-        # Even if the server was off for a long time, the borrower gets the full period to answer.
-        loan.confirm_by = response_deadlines.compute_response_deadline(loan, now)
-        loan.reminded = True
-        loan.untold = True  # that period begins only when the notice has arrived
-        loan.save()
+        _start_confirmation_period(loan, now)
         return response_deadlines.CONFIRM
 
     confirmation_is_over = loan.confirm_by is not None and loan.confirm_by < today
@@ -126,6 +133,7 @@ def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str
         close_loan(loan, State.DROPPED, now, Why.SILENT)
         return notices.MISSED
 
+    # Only the filter's last reason remains: `due_on` has passed.
     return _close_lapsed_loan_request(loan, now)
 
 

@@ -305,11 +305,16 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
 
     actions = _build_request_actions(request, loan, now, weekly=len(series) > 1)
     actions |= _build_loan_actions(request, loan, now)
+
+    # Renewing an item, losing it or finding it broken on return ("look") can leave other people's reservations without
+    # a copy. These actions therefore list the item's reservations first, and afterwards warn of any that they broke.
     for name in ("renew", "lose", "look"):
         actions[name] = add_dependency_check(request, actions[name], loan.item)
 
+    # `serve_record` runs a posted action even if it is no longer offered, as after a double click, and leaves it to
+    # the action to refuse. For these three, the page is just reloaded instead.
     posted_name = get_posted_action(request)
-    if posted_name in {"hand", "decline", "look"} and not actions[posted_name].offered:  # submitted twice
+    if posted_name in {"hand", "decline", "look"} and not actions[posted_name].offered:
         return redirect(request.path)
 
     record = Record(
@@ -338,7 +343,11 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(signed_in=True)
 def download_damage_photo(request: Request, uuid: UUID) -> HttpResponse:
-    """Serve the photo taken when an item was returned, to the station's keepers."""
+    """Serve the photo taken when an item was returned, to the station's keepers.
+
+    The upload may also have been a PDF. An image is shown in the page, whereas a PDF is served as a download. Every
+    download must declare whose personal data it holds, for the access log.
+    """
     loan = gate.get_visible_or_404(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid)
     photo = loan.photo
     content = storage.read_file(photo.path) if photo else None
