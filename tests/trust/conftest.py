@@ -16,7 +16,11 @@ from tests.trust.crawler import Ground
 
 @pytest.fixture(scope="session")
 def walked(django_db_setup: Snapshot, tmp_path_factory: pytest.TempPathFactory) -> Callable[[], Ground]:
-    """A function that puts the samples' world into the empty test database: built and crawled once, then restored."""
+    """Return a function that puts the world of the page samples into the empty test database, and returns its `Ground`.
+
+    Constructing a `Ground` creates all the samples' rows and crawls every page. Only the first call does that; later
+    calls restore a snapshot of the result.
+    """
     built: tuple[Ground, Snapshot] | None = None
 
     def load_ground() -> Ground:
@@ -42,7 +46,10 @@ def walked(django_db_setup: Snapshot, tmp_path_factory: pytest.TempPathFactory) 
 def ground(
     walked: Callable[[], Ground], django_db_setup: Snapshot, django_db_blocker: DjangoDbBlocker
 ) -> Iterator[Ground]:
-    """That world until the module ends; each test runs in a savepoint of it."""
+    """Keep the crawled world in the database until the module ends; each test runs in a savepoint of it.
+
+    `tests/conftest.py` overrides `django_db_setup` to give a snapshot of the empty database, restored at the end.
+    """
     connection = connections["default"]
     with django_db_blocker.unblock():
         crawled_ground = walked()

@@ -170,23 +170,28 @@ class Ground:
         self.forms = self._list_distinct_forms()
 
     def _visit_samples(self) -> list[tuple[str, Cookies]]:
-        """Open every sampled page; return their links, each with the cookies of the visitor who saw it."""
+        """Open every sampled page; return their links, each with the cookies of the visitor who saw it.
+
+        A sample may have two steps, which `sample.cookies()` takes with a new client: `sign_in` signs the visitor in,
+        and `prepare` does whatever else must come just before the page, such as taking a seat at a counting table.
+        """
         links: list[tuple[str, Cookies]] = []
-        sessions: dict[object, Cookies] = {}  # each visitor signs in once, and again when a sample ended her session
-        session_data: dict[str, dict[str, Any]] = {}
+        cookies_by_visitor: dict[object, Cookies] = {}
+        session_by_key: dict[str, dict[str, Any]] = {}  # each session as it began, to be restored at the end
         for sample in samples.PAGES:
             path = sample.url()
             visitor = (sample.sign_in, sample.prepare)
-            earlier_key = sessions.get(visitor, {}).get(settings.SESSION_COOKIE_NAME)
+            earlier_key = cookies_by_visitor.get(visitor, {}).get(settings.SESSION_COOKIE_NAME)
+            # A visitor's session is used again, unless another sample has ended it or `prepare` has to run anew.
             if sample.prepare or not _is_signed_in(earlier_key):
-                sessions[visitor] = sample.cookies()
-                if session_key := sessions[visitor].get(settings.SESSION_COOKIE_NAME):
-                    session_data[session_key] = SessionStore(session_key).load()
+                cookies_by_visitor[visitor] = sample.cookies()
+                if session_key := cookies_by_visitor[visitor].get(settings.SESSION_COOKIE_NAME):
+                    session_by_key[session_key] = SessionStore(session_key).load()
 
-            cookies = sessions[visitor]
+            cookies = cookies_by_visitor[visitor]
             links += [(link, cookies) for link in self._visit(path, cookies, sampled=True)]
 
-        for session_key, session in session_data.items():
+        for session_key, session in session_by_key.items():
             _restore_session(session_key, session)
         return links
 

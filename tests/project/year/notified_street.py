@@ -1,4 +1,13 @@
-"""The simulated street, with residents who read messages. `find_faults` compares their belief with the database."""
+"""The simulated street, with residents who read messages. `find_faults` compares their belief with the database.
+
+The base class `Street` runs stories, which are generators of actions (here those of `plan_change_stories`). Its
+`_calendar` holds the stories that go on each day, and `tell_stories` lets today's take their next step. `do` runs an
+action, and raises `StuckError` if it is refused. The stories also fill `meanwhile` and `owed_apologies`.
+
+A `Listener` holds what one resident believes from her messages. By the title of an activity, meeting or thing, she has
+its `dates`, the rooms that she takes to be `closed`, and in `answer_by` the deadline for accepting an offered place.
+`fetch_by` is the last day on which she can fetch a reserved book.
+"""
 
 from __future__ import annotations
 
@@ -131,13 +140,17 @@ class ListeningStreet(Street):
 
     @contextmanager
     def shown_to(self, person: Person, title: str) -> Iterator[None]:
-        """Wrap a sign-up: afterwards a newcomer knows the current dates. This is all she learns without a message."""
+        """Wrap a sign-up, at which the person sees the current plan of `title` unless she took part already.
+
+        This is the only way in which a listener learns anything without a message.
+        """
         took_part_before = (person.phone, title) in self._find_truth()
         yield
         if not took_part_before:
             listener = self.listener(person)
             listener.dates[title] = self._find_truth()[person.phone, title]
-            listener.closed[title] &= self._find_closed_rooms()  # she sees which rooms have reopened
+            # She sees which rooms have reopened, but must still be told of a closure, so the set can only shrink.
+            listener.closed[title] &= self._find_closed_rooms()
 
     def _find_closed_rooms(self) -> set[str]:
         return set(rows("places.Facility", ends_on__lt=self.day()).values_list("name", flat=True))
@@ -232,6 +245,7 @@ class ListeningStreet(Street):
 
             self._lost.add(("place", sign_up_id))
             deadline = self._listeners[phone].answer_by.pop(title, None)
+            # An offer may lapse only if she was told a deadline and that has passed.
             if deadline is None or deadline > _to_naive_local(self.now):
                 messages = self._list_last_messages(phone, title, count=4)
                 occasions = rows("culture.Occasion", activity__title=title, cancelled=False, starts_at__gt=self.now)
@@ -247,6 +261,7 @@ class ListeningStreet(Street):
 
             self._lost.add(("book", loan_id))
             listener = self._listeners[phone]
+            # A reservation may lapse only if she was told a last day for fetching the book and that is over.
             if listener.fetch_by is None or listener.fetch_by >= self.day():
                 self.faults.append(f"{self.now} {phone} lost her book untold")
             listener.fetch_by = None
@@ -277,7 +292,9 @@ class ListeningStreet(Street):
                 self._listeners[line.contact.phone].hear(message.text for message in line.texts)
                 self._change_a_plan_by_chance()
 
-            shown_ids = line.said  # the messages that she read out; one that came during the call stays pending
+            # `line.number` is a register number, not a telephone number. `line.said` has the ids of the messages read
+            # out, so that one which came during the call stays pending. If recording is refused, the worker goes on.
+            shown_ids = line.said
             with suppress(StuckError):
                 self.do(
                     notifications.record_contact_attempt, worker, numbers=[line.number], reached=reached, said=shown_ids

@@ -2,6 +2,9 @@
 
 `street.do` runs an action as the first of the staff who may. `street.at(3, hour=9)` is nine o'clock in three days.
 `street.meanwhile` holds the changes that may also happen during the evening's telephone calls.
+`street.shown_to` wraps a sign-up, at which the person sees the current dates without needing a message.
+`street.listener(person)` is what she believes from her messages; its `answer_by` has the places offered, by title.
+`street.is_nth_call(3, name)` is true on every third call with that name, counted across all stories.
 """
 
 from __future__ import annotations
@@ -160,7 +163,11 @@ def _change_dates_by_chance(street: Street, activity: Activity, original_plans: 
 
 
 def _run_course(street: Street) -> Story:
-    """Five weekly dates with three places. Three sign up at once, and two more on each of three later days."""
+    """Five weekly dates with three places. Three sign up at once, and two more on each of three later days.
+
+    The lottery closes on day 2 and the first date is on day 8, so latecomers on days 3 and 4 come before the course
+    has begun, and those on day 12 after. Every third course is given up on day 5.
+    """
     title = street.name("课")
     drawn_plan = _draw_occasion(street, days_ahead=8)
     spot = "" if drawn_plan.room else "广场"
@@ -317,9 +324,11 @@ def second_record(street: Street) -> Story:
     """A resident is signed up under a second record, which is found and merged some days later."""
     (person,) = street.some_people(1, busy=True)
     double = street.add_double(person)
-    # Only after signing up has closed, because the street's seed does not decide who wins a course's lottery.
+    # A course's lottery does not follow the street's seed. If the second record took part in one, the same seed could
+    # give different runs, so it joins only courses whose signing up has closed.
     closed_courses = Activity.objects.filter(kind="course", thread__state="planned").exclude(stage="open")
     for course in closed_courses.order_by("-pk")[:2]:
+        # `namesake=True` confirms that it is another person, should somebody of that name be on the list already.
         with suppress(StuckError), street.shown_to(double, course.title):
             street.do(sign_ups.sign_up_party, number=course.number, party=[double], namesake=True)
 

@@ -46,6 +46,8 @@ class Street:
         base.yx.kind = "village"
         base.yx.save()
 
+        # 10 family names and 20 given names make the `PEOPLE`. The world has some residents already, so as many names
+        # are left out.
         names = [
             f"{family}{given}华"
             for family in "赵钱孙周吴郑冯陈蒋沈"
@@ -55,8 +57,9 @@ class Street:
         for index, name in enumerate(names[existing_count:]):
             town.add_neighbour(base, name, community="YX" if index < VILLAGERS else "GH")
 
-        further_units = [self._group("unit", base.street, index) for index in range(UNITS - 2)]
-        self.units = [base.property, base.water, *further_units]
+        worlds_units = [base.property, base.water]
+        further_units = [self._group("unit", base.street, index) for index in range(UNITS - len(worlds_units))]
+        self.units = [*worlds_units, *further_units]
         self.unit_logins = {unit.pk: self._login(unit.key, role="", group=unit) for unit in self.units}
         for place in (base.gh, base.yx):
             for kind in ("branch", "supervisors"):
@@ -69,8 +72,8 @@ class Street:
         for index, role in enumerate(("secretary", "worker", "worker", "office")):
             self.staff.append(self._login(f"staff-{index}", role))
 
-        self.done: Counter[str] = Counter()
-        self.stuck: Counter[str] = Counter()
+        self.done: Counter[str] = Counter()  # how often each action succeeded, by "module.function"
+        self.stuck: Counter[str] = Counter()  # how often a story ended early, by the refused action and the reasons
         self._turns: Counter[str] = Counter()
         self._calendar: dict[date, list[tuple[Story, float]]] = defaultdict(list)
 
@@ -79,6 +82,7 @@ class Street:
         return groups.create_group(key=key, kind=kind, name=key, place=place, by=SYSTEM, now=self.now)
 
     def _login(self, name: str, role: str, **fields: Any) -> Viewer:
+        """Create a staff login with this role, or a unit's login if `role` is empty, and return its viewer."""
         kind = Login.Kind.STAFF if role else Login.Kind.UNIT
         login = Login.objects.create(username=name, display_name=name, kind=kind, created_at=self.now, **fields)
         if role:

@@ -127,10 +127,12 @@ def _list_meeting_news(meeting: Any, reporters: list[int]) -> Iterator[News]:
     everybody = reporters + roll
     entries = rows("records.Entry", thread=meeting.thread_id).order_by("seq")
     for index, entry in enumerate(entries.filter(verb__in=["called", "cancelled"])):
-        is_first_call = index == 0  # the stories fill the roll only after it
+        # The simulation calls a meeting first and adds people to its roll afterwards, so they miss the first call.
+        is_first_call = index == 0
         yield News(entry.verb, entry.at, reporters if is_first_call else everybody)
 
     if last_enlisting := entries.filter(verb="enlisted").last():  # people were added to the roll
+        # Reporters were told when the meeting was called. The committee's members belong to it by their office.
         invited = meeting.roll.exclude(Q(capacity="committee") | Q(person__in=reporters))
         yield News("invitation", last_enlisting.at, list(invited.values_list("person", flat=True)))
 

@@ -52,12 +52,20 @@ def simulate_days(seed: int, days: int) -> ListeningStreet:
 
 @pytest.mark.once
 def test_residents_know_the_current_plans_and_lose_no_turn_unnotified() -> None:
+    """A turn (an offered place or a reserved book) may lapse, but only after a deadline that the resident was told.
+
+    `simulate_days` checks that and the residents' beliefs. The assertions here show that the run met every case.
+    """
     street = simulate_days(seed=1, days=68)  # over Qingming and the first of May
 
+    # `understood` counts the kinds of sentence that residents have read. `stuck` says why stories ended early.
     kinds_of_message = {*notified_resident.SENTENCES, "room closed", "room open", "offer", "book"}
     assert set(street.understood) >= kinds_of_message, street.stuck
     assert set(street.fates) == {"works", "refused", "lost", "unconfirmed"}  # every way for a sending to end
-    assert set(street.count_lost_turns()) == {"place", "book"}
+    assert set(street.count_lost_turns()) == {"place", "book"}  # turns of both kinds lapsed, and were checked
+
+    # `done` counts the actions that succeeded. These two end `gone_by_mistake` and `second_record`, and each of those
+    # stories must have reached its end several times.
     assert street.done["moves.undo_departure"] >= 3
     assert street.done["merging.merge_people"] >= 3
 

@@ -65,7 +65,10 @@ def list_task_keys(street: Street) -> list[str]:
 
 
 def simulate_days(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
-    """Return the street, and the people who counted as dead or gone with the days on which they did."""
+    """Live the days, and assert every 90 days that the auditor finds no fault.
+
+    Return the street, and the people who counted as dead or gone with the days on which they did.
+    """
     street = Street(seed)
     absent = set()
     schedule_stories(street, days)
@@ -88,6 +91,10 @@ def simulate_days(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
 
 @pytest.mark.once
 def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
+    """`simulate_days` makes the checks that the name promises. The assertions here show that the run met every case.
+
+    `street.done` counts the actions that succeeded, and `street.stuck` says why stories ended early.
+    """
     street, absent = simulate_days(seed=20, days=180)
 
     held_procedures = rows("meetings.Meeting", state="confirmed").values_list("procedure", flat=True)
@@ -95,8 +102,14 @@ def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
     assert held_codes == {procedure.code for procedure in PROCEDURES}, street.stuck
     assert set(rows("care.Visit").values_list("outcome", flat=True)) >= {"well", "thing", "worse", "danger", "nobody"}
     assert set(rows("timebank.Help").values_list("service", flat=True)) == set(Service.values)
-    # The 2 kinds of a commitment, 7 of a meeting and its resolutions, and the 8 of `OTHER_NEWS`.
-    assert len(table_auditor.kinds_of_news()) == 17, table_auditor.kinds_of_news()
+    assert table_auditor.kinds_of_news() == {
+        *("promise", "delivery"),  # of a commitment
+        *("called", "cancelled", "invitation", "decision"),  # of a meeting
+        *("posting", "in force", "due day", "objection"),  # of a resolution
+        "answer",  # to an opinion at a hearing
+        *("pair", "parting", "visit", "denial"),  # of care
+        *("favour", "application"),  # of the time bank
+    }
     assert [name for name in RARE if not street.done[name]] == [], street.stuck
 
     # The auditor is not blind. With empty lists of tasks it finds things without an owner.
