@@ -43,13 +43,16 @@ def _select_earlier_sheets_on_subject() -> QuerySet[Sheet]:
 
 
 def _select_replacing_sheets(viewer: Viewer) -> QuerySet[Sheet]:
-    """Return a subquery of the newer sheets that replace a returned sheet, to which each `OuterRef` refers.
+    """Return a subquery of the newer sheets that replace the outer query's sheet, which was returned to its author.
 
-    A newer sheet on the same subject replaces one, and so does a newer audit of its year. The author may
+    A newer sheet on the same subject replaces it, and so does a newer audit of its year. The author may
     have been asked to change the subject, so a sheet with a new subject that the same author submits after
     the return counts too.
     """
+    # This subquery is nested one level deeper, so its outer sheet is the newer one.
     has_new_subject = ~Exists(_select_earlier_sheets_on_subject())
+
+    # From here on, `OuterRef` is the returned sheet.
     resubmitted_with_new_subject = Q(has_new_subject, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
     same_subject = Q(subject=OuterRef("subject")) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))
     return Sheet.objects.filter(

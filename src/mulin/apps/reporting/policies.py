@@ -22,6 +22,7 @@ def _build_own_reports_filter(viewer: Viewer) -> Q:
     that they recorded in a staff role belongs to the job, and is hidden from them when they leave it.
     """
     day = OuterRef("noted_at__date")
+    # A role is granted until its planned last day (`ends_on`), but can be revoked at any moment (`ended_at`).
     roles_when_recorded = RoleGrant.objects.filter(
         Q(ends_on=None) | Q(ends_on__gte=day),
         Q(ended_at=None) | Q(ended_at__gte=OuterRef("noted_at")),
@@ -34,10 +35,11 @@ def _build_own_reports_filter(viewer: Viewer) -> Q:
     if not viewer.grants:
         return recorded_by_viewer & Q(~Exists(roles_when_recorded))
 
-    # Somebody who is still staff loses a report only by leaving its place: they held a role at the report's community
-    # or its sub-district (the parent) when they recorded it, and none of their present roles covers that community.
+    # Somebody who is still staff keeps a report in either of two cases:
+    # 1. When they recorded it, they held no role at its community or at that community's sub-district (the parent).
     local_roles = roles_when_recorded.filter(Q(place=OuterRef("place")) | Q(place=OuterRef("place__parent")))
     allowed = Q(~Exists(local_roles))
+    # 2. One of their present roles covers its community.
     for path in {grant.path for grant in viewer.grants}:
         allowed |= Q(place__in=Place.objects.filter(path__startswith=path))
 

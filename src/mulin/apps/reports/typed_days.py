@@ -18,6 +18,11 @@ from mulin.core.refusals import require
 
 
 def _on_answer_date_corrected(brief: Brief, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    """Copy the corrected date from the register entry of the answer to the brief.
+
+    `correct_record_dates` calls this after it has refused a date in the future and queued the correction in `writer`.
+    The entries that `writer` lists therefore hold the corrected date already.
+    """
     answer_entry = next(entry for entry in writer.list_thread_entries(brief.thread) if entry.verb == "brief_answered")
     brief.answered_on = date.fromisoformat(answer_entry.payload["on"])
     published_on = to_local_date(brief.published_at or writer.now)

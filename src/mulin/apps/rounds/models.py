@@ -154,7 +154,8 @@ class Stop(models.Model):
 class Attempt(models.Model):
     """One knock or call at a stop. The attempts of one knock for several rounds share their `visit`.
 
-    `from_table` means that it exists only because a cell of the table was filled in.
+    Workers can also type answers into the round's table, which has a row for each stop and a column for each question.
+    Every answer needs an attempt, so one is created if none fits, and is marked `from_table`.
     """
 
     class Outcome(models.TextChoices):
@@ -175,10 +176,14 @@ class Attempt(models.Model):
 
 
 class Answer(models.Model):
-    """The answer to one question, as it held `at` a time; a corrected one stays, `replaced`.
+    """The answer to one question. `at` is when it was given. A corrected answer can stay as history, marked `replaced`.
 
-    `value` is an option, typed text, the code of a fact's choice, or one of the words of `rules.questions`. Telephone
-    and identity numbers are masked in it; `sealed` holds a fact's whole value and the roll's before it, encrypted.
+    `value` is an option, typed text, the code of a choice, or a fixed word such as 不愿回答 (declined) or 无变化
+    (unchanged). Telephone and identity numbers are masked in it.
+
+    Some questions ask for a detail kept in the residents' records (the roll). If such an answer is APPLIED to the roll
+    or in CONFLICT with it, `sealed` holds the unmasked value, encrypted. For an applied answer it also holds the roll's
+    value before and after, so that the change can be undone.
     """
 
     class State(models.TextChoices):

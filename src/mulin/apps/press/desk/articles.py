@@ -91,13 +91,16 @@ def build_article_staff_page(request: Request, article: Article) -> Record:
 
 
 def _build_praise_actions(article: Article, action_kwargs: dict[str, Any]) -> dict[str, Action]:
+    """Build the actions that record whether the resident named in a praise article consents to its publication."""
     consent_context = drafts.get_praise_consent_context(article, timezone.localdate())
+    # The context is empty for other kinds of article, and for one that has been withdrawn or discarded.
+    is_active_praise = bool(consent_context)
     return {
         "agree": Action(
             _("登记本人同意"),
             lambda form: praise.record_praise_consent(**form.cleaned_data, **action_kwargs),
             partial(PraiseConsentForm, guardians=consent_context.get("guardians", ())),
-            offered=bool(consent_context) and not consent_context["praise"].agreed_at,
+            offered=is_active_praise and not consent_context["praise"].agreed_at,
             note=_("将记入本人的授权记录，本人可随时撤回。"),
             icon="check",
             intro="press/praised.html",
@@ -105,7 +108,7 @@ def _build_praise_actions(article: Article, action_kwargs: dict[str, Any]) -> di
         "decline": Action(
             _("登记本人不同意"),
             lambda _form: praise.decline_praise_article(**action_kwargs),
-            offered=bool(consent_context),
+            offered=is_active_praise,
             icon="circle-x",
             note=_("文章将不再刊登，姓名将从稿件和报纸中删除，不能恢复。"),
         ),
@@ -113,7 +116,7 @@ def _build_praise_actions(article: Article, action_kwargs: dict[str, Any]) -> di
 
 
 def _build_article_actions(request: Request, article: Article) -> dict[str, Action]:
-    """Build the actions of an article's staff page, the most pressing first."""
+    """Build the actions of an article's staff page, by name."""
     viewer = request.viewer
     state = article.state
     action_kwargs: dict[str, Any] = {"uuid": article.uuid, "by": viewer, "now": timezone.now()}
@@ -164,8 +167,10 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     }
 
     if may_publish:
-        # `unreviewed_by` lists, separated by spaces, the only people who have seen what was made public.
+        # An urgent notice, a correction or a photo can become public before it is reviewed. `unreviewed_by` then
+        # lists the people who wrote or published it, and somebody else must confirm it.
         awaits_review = state == State.PUBLISHED and bool(article.unreviewed_at)
+        may_confirm = awaits_review and viewer.ref not in article.unreviewed_by.split()
         actions["publish"] = Action(
             _("审核发布"),
             approve_and_report,
@@ -181,7 +186,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             lambda _form: article_review.confirm_published_article(**action_kwargs),
             icon="check",
             intro="press/preview.html",
-            offered=awaits_review and viewer.ref not in article.unreviewed_by.split(),
+            offered=may_confirm,
             note=_("内容已公开。如发现错误，请更正或撤稿。"),
         )
         actions["withdraw"] = Action(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from typing import Any
 from urllib.parse import urlencode
 
 from django.contrib import messages
@@ -99,47 +100,48 @@ def list_community_logos(request: Request) -> HttpResponse:
 
 @declare_page_access(verb=PUBLISH_PERMISSION, post=True)
 def edit_community_logo(request: Request, code: str) -> HttpResponse:
-    """Show, preview or save a community's logo choices; a preview stores nothing.
-
-    A plain GET shows the stored choices. A GET with the choices in its query is the live preview. A POST by the
-    preview button, named "look", is a preview too, and any other POST saves.
-    """
+    """Show, preview or save a community's logo choices; a preview stores nothing."""
     place = _get_managed_community_or_404(request, code)
     logo = find_chosen_logo(place)
     current_face = logo.face if logo else build_default_logo(place)  # a face is the set of choices that make a logo
     current_values = {name: getattr(current_face, name) for name in LOGO_FIELDS}
-
-    is_preview = "motif" in request.GET or "look" in request.POST
-    is_saving = request.method == "POST" and not is_preview
-    based_on = logo.version if logo else 0  # the version that the form shows, for the conflict check on saving
+    based_on = logo.version if logo else 0  # `choose_logo` refuses to save if this is no longer the stored version
     build_form = partial(LogoForm, initial={**current_values, "based_on": based_on})
-    # `bind_edit_form` returns an unbound form for a GET, and merges a POST with colleagues' changes.
-    form = build_form(request.POST or request.GET) if is_preview else bind_edit_form(build_form, request)
 
-    if is_saving and form.is_valid():
+    def build_context(form: LogoForm) -> dict[str, Any]:
+        has_valid_input = form.is_bound and form.is_valid()
+        shown_values = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if has_valid_input else current_values
+        # The snapshot is a hidden input with hashes of the values as they were when the page was opened.
+        # A POST carries it along; a GET takes a new one.
+        snapshot_form = form if request.method == "POST" else build_form()
+        return {
+            "place": place,
+            "form": form,
+            "snapshot": get_form_snapshot(snapshot_form),
+            "row": logo,  # the stored choices, or None
+            "seen": shown_values,  # the choices that the picture shows
+            "query": urlencode(shown_values),
+            "trying": has_valid_input,  # whether the picture is labelled as an unsaved preview
+        }
+
+    # The live preview sends the choices in the query string. The preview button, named "look", posts them.
+    is_preview = "motif" in request.GET or "look" in request.POST
+    if is_preview:
+        is_fragment = request.method == "GET" and request.headers.get("HX-Request")
+        template = "press/face_seen.html" if is_fragment else "press/face.html"
+        return render(request, template, build_context(build_form(request.POST or request.GET)))
+
+    if request.method != "POST":
+        return render(request, "press/face.html", build_context(build_form()))
+
+    # `bind_edit_form` merges in what colleagues have saved since the snapshot, and brings `based_on` up to date.
+    form = bind_edit_form(build_form, request)
+    if form.is_valid():
         with refusal_as_form_error(form):
             choose_logo(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data)
             messages.success(request, _("标识已启用。网页立即更换，此后的印刷品使用新标识。"))
             return redirect("press:face", code)
-
-    has_valid_input = form.is_bound and form.is_valid()
-    shown_values = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if has_valid_input else current_values
-    # The snapshot is a hidden input with hashes of the values as they were when the page was opened, from which
-    # `bind_edit_form` tells which fields a colleague has changed. A POST carries it along; a GET takes a new one.
-    snapshot_form = form if request.method == "POST" else build_form()
-    context = {
-        "place": place,
-        "form": form,
-        "snapshot": get_form_snapshot(snapshot_form),
-        "row": logo,  # the stored choices, or None
-        "seen": shown_values,  # the choices that the picture shows
-        "query": urlencode(shown_values),
-        "trying": has_valid_input,  # whether the picture is labelled as an unsaved preview
-    }
-    is_fragment = is_preview and request.method == "GET" and request.headers.get("HX-Request")
-    template = "press/face_seen.html" if is_fragment else "press/face.html"
-    status = INVALID_FORM_STATUS if is_saving else 200  # a successful save has redirected above
-    return render(request, template, context, status=status)
+    return render(request, "press/face.html", build_context(form), status=INVALID_FORM_STATUS)
 
 
 @declare_page_access(verb=PUBLISH_PERMISSION)

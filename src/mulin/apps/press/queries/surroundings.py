@@ -19,21 +19,30 @@ MINUTES = 5
 STEP_FREE_VALUES = {"yes": True, "no": False, "": None}
 
 
-def _list_nearby_lines(net: reach.Network, sign_point: NDArray[np.float64]) -> list[identity.Line]:
-    """Return each way that has a node within `FAR_M` of the sign."""
-    # `raw.refs` holds the node indexes of all ways, one way after another; each way begins at `raw.start[way]`.
+def _find_nearby_ways(net: reach.Network, sign_point: NDArray[np.float64]) -> list[int]:
+    """Return the index of each way (a street or path) that has a node within `FAR_M` of the sign.
+
+    `raw.refs` lists the nodes of all ways, one way after another, and `raw.start` says where each way begins in it.
+    For example, with refs [7, 8, 9, 9, 4] and start [0, 3, 5], way 0 has the nodes 7, 8, 9 and way 1 has 9, 4.
+    """
     raw = net.raw
     is_node_near: NDArray[np.bool_] = np.all(np.abs(net.xy - sign_point) <= FAR_M, axis=1)
-    near_positions = np.flatnonzero(is_node_near[raw.refs])  # in `raw.refs`
+    near_positions_in_refs = np.flatnonzero(is_node_near[raw.refs])
     # A position belongs to the last way that starts at or before it.
-    way_of_each_position = np.searchsorted(raw.start, near_positions, side="right") - 1
+    way_of_each_position = np.searchsorted(raw.start, near_positions_in_refs, side="right") - 1
+    ways: list[int] = np.unique(way_of_each_position).tolist()
+    return ways
 
+
+def _list_nearby_lines(net: reach.Network, sign_point: NDArray[np.float64]) -> list[identity.Line]:
+    """Return the line to draw for each way near the sign."""
+    raw = net.raw
     lines = []
-    for way in np.unique(way_of_each_position).tolist():
+    for way in _find_nearby_ways(net, sign_point):
         nodes = raw.refs[raw.start[way] : raw.start[way + 1]]
         kind = classify_map_line(int(raw.flags[way]))
-        name = raw.names[int(raw.name[way])]
-        lines.append(identity.Line(kind, _to_metres_from(sign_point, net.xy[nodes]), name))
+        name_index = int(raw.name[way])
+        lines.append(identity.Line(kind, _to_metres_from(sign_point, net.xy[nodes]), raw.names[name_index]))
     return lines
 
 

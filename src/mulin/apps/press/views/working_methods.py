@@ -19,7 +19,11 @@ from mulin.core.web.pages import Request, declare_page_access
 
 
 def get_working_method_or_404(request: Request, number: str, purpose: str = "read") -> Method:
-    """Return the working method with a number, raising 404 unless the viewer may see it."""
+    """Return the working method with a number, raising 404 unless the viewer may see it.
+
+    With the `purpose` "read", staff also find the unpublished methods that they may edit. With "list", only
+    published methods are found.
+    """
     methods = Method.objects.select_related("thread", "place", "came_from__thread", "came_from__place")
     return gate.get_visible_or_404(methods, request.viewer, purpose, thread__number=number)
 
@@ -77,7 +81,7 @@ def download_working_method_pdf(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True)
 def download_working_method_file(request: Request, number: str) -> HttpResponse:
-    """Serve a working method and its ancestors as a JSON file for another installation."""
+    """Serve a published working method and its ancestors as a JSON file for another installation."""
     method = get_working_method_or_404(request, number, purpose="list")
     data = queries.export_working_method_file(method, to_local_date(timezone.now()))
     response = HttpResponse(data, content_type="application/json")

@@ -18,7 +18,11 @@ from mulin.core.refusals import Changed, Refusal
 def save_monthly_report_comment(
     *, month: Month, section: str, text: str, version: int, within: str, by: Viewer, now: datetime
 ) -> MonthNote:
-    """Create or update the comment on a report section; `version` is the one the form loaded, 0 for none."""
+    """Create or update the comment on a report section; `version` is the one the form loaded, 0 for none.
+
+    `within` is the path of the community or sub-district that the report covers. `month.place` is the same path for a
+    community, but is empty for the whole sub-district, so it cannot be used to check the permission.
+    """
     if section not in SECTIONS or not by.can("community.see", within):
         raise Http404
 

@@ -1,4 +1,11 @@
-"""Drill-down lists of the rows behind the overview's figures."""
+"""Drill-down lists of the rows behind the overview's figures.
+
+A figure is described by a `FigureQuery`. Its `rows` are the queryset that is counted. The model differs from figure to
+figure, so its `day`, `path`, `category` and `unit` are ORM lookups, which lead from a row to its date, the path of its
+place, its category and the unit that handles it.
+
+`COMMUNITY` and `OFFICE` are the permissions to see the overview of a community and of the sub-district.
+"""
 
 from __future__ import annotations
 

@@ -62,15 +62,16 @@ class AnswerRefusal(Refusal):
 def clean_answer(question: RoundQuestion, fact: Fact | None, typed: str) -> str:
     """Return an answer's whole value, or raise `Refusal`.
 
-    `fact` is the roll's field that the question asks for. It is None if the question asks for none, and also if that
-    field has been retired since the round began.
-
-    Three kinds of fixed word can stand in place of a fact's value. `UNCHANGED` confirms the roll's value, `NOTHING`
-    empties it, and the words in `NO_VALUE` (declined, unsure) leave it alone.
+    `fact` is the roll's field that the question asks for, or None. Fixed words can stand in place of its value:
+    `UNCHANGED` confirms the roll's value, `NOTHING` empties it, and those in `NO_VALUE` (declined, unsure) leave it
+    alone.
     """
     text = collapse_whitespace(typed)
     if fact is None:
-        if question.fact and text in {UNCHANGED, NOTHING}:
+        # The question may name a field that has been retired since the round began. Its fixed words are still taken:
+        # these two here, and those in `NO_VALUE` by `parse_answer`, which accepts them for every question.
+        is_field_retired = bool(question.fact)
+        if is_field_retired and text in {UNCHANGED, NOTHING}:
             return text
         return parse_answer(question, text)
 
@@ -126,9 +127,10 @@ class AnswerWriter:
         self._report(question, answer, answer_input.photo)
 
     def _update_roll(self, roll: RollField, answer: Answer, answer_input: AnswerInput) -> None:
-        """Apply a fact's answer if the roll still has what the page showed; otherwise keep both for a worker.
+        """Write a fact's answer to the roll, or mark it as a conflict if it could overwrite a newer value.
 
-        It masks `answer.value` and may set the answer's state; the caller saves it.
+        Workers may correct themselves, so a value that came from the same worker's earlier answer at this stop is
+        overwritten. This masks `answer.value` and may set the answer's state; the caller saves the answer.
         """
         require(self.by.can("people.edit", roll.stop.home.path), _("该居民的档案已转至其他社区。"))
         stored = roll.read()
@@ -138,17 +140,19 @@ class AnswerWriter:
                 roll.confirm()
             return
 
-        text = "" if answer.value == NOTHING else answer.value
-        answer.value = mask_fact_text(roll.fact, text) or NOTHING
+        # The roll gets the whole text, where "" empties the field. `answer.value` is not encrypted, so it keeps only
+        # the masked text, or the word `NOTHING` for an empty one.
+        whole_text = "" if answer.value == NOTHING else answer.value
+        answer.value = mask_fact_text(roll.fact, whole_text) or NOTHING
         is_newest = was_shown and not roll.has_changed_since(self.known_at)
 
-        if roll.is_same(text, stored):
+        if roll.is_same(whole_text, stored):
             roll.confirm()
         elif is_newest or roll.is_own_earlier_answer(answer, stored):
-            roll.apply(answer, text)
+            roll.apply(answer, whole_text)
         else:
             answer.state = Answer.State.CONFLICT
-            answer.sealed = seal_value(FactChange(text))
+            answer.sealed = seal_value(FactChange(whole_text))
             self.remarks.append(
                 _("“%(question)s”在档案中已有更新，未覆盖，请核实。") % {"question": roll.question.title}
             )

@@ -2,8 +2,14 @@
 
 A round's table has a row for each stop (a target to visit) and a cell for each question. Every answer belongs to an
 attempt, which is one knock or call at the stop. Some questions ask for a fact, a field of the roll (the register of
-residents). Such an answer is APPLIED when it has been written to the roll. Its `sealed` then holds an encrypted
-`FactChange`, with the roll's value before and after.
+residents). An answer can be in one of these states:
+
+- APPLIED: it was written to the roll. Its `sealed` is an encrypted `FactChange` with the roll's value before and after.
+- CONFLICT: it was not written, because the roll may have a newer value. Its `sealed` has only the value that was given.
+- KEPT: it was in conflict, and a worker chose to keep the roll's value.
+- REFUSED: Mulin could not take it, for example because it was invalid, and nobody was there to correct it.
+
+CONFLICT and REFUSED are the `UNRESOLVED` states, which wait for a worker.
 """
 
 from __future__ import annotations
@@ -149,8 +155,12 @@ def set_answer(
 ) -> list[str]:
     """Store what a worker typed into a cell of the table, and return the remarks to show.
 
-    There are three cases. Typing what a fact's cell showed before the latest answer undoes that answer. An empty
-    `value` takes all the question's answers back. Any other value is a new answer.
+    There are three cases:
+
+    - In a fact's cell, the text that it showed before the latest answer undoes that answer. This is what the table's
+      undo button sends.
+    - Otherwise, an empty `value` takes all the question's answers back. This is refused for a fact.
+    - Any other value is a new answer.
 
     `day` is the day of the visit if the worker is copying from a paper sheet, and None for today.
     """
@@ -164,7 +174,8 @@ def set_answer(
         # Each visit has entries in the residents' contact record, which `refresh_stops` computes again below.
         visit_uuids = {attempt.visit for attempt in progress.attempts}
 
-        if earlier_answers and _restores_roll(roll, earlier_answers[-1], value):
+        is_undo = bool(earlier_answers) and _restores_roll(roll, earlier_answers[-1], value)
+        if is_undo:
             remarks = _undo_answer(stop, earlier_answers[-1], by, now)
         elif not value:
             require(not is_fact, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
@@ -211,7 +222,11 @@ def _accept_answer(roll: RollField, answer: Answer) -> None:
 
 
 def resolve_answer(*, answer: Answer, accept: bool, by: Viewer, now: datetime) -> None:
-    """Put an answer that differs from the roll into it after all, or keep the roll; a refused one is dismissed."""
+    """Settle an unresolved answer.
+
+    An answer in CONFLICT is written to the roll if `accept` is true; otherwise the roll's value is kept. A REFUSED
+    answer has no value that could be written, so it is dismissed whatever `accept` says.
+    """
     with transaction.atomic():
         stop = _lock_stop(answer.attempt.stop, by)
         stored_answer = Answer.objects.filter(pk=answer.pk, state__in=UNRESOLVED, replaced=False).first()

@@ -1,4 +1,7 @@
-"""Residents' own answers, which count once a worker has confirmed them."""
+"""Residents' own answers, which count once a worker has confirmed them.
+
+A round is a list of targets to visit and ask. A stop is one of them: a person, a household or a place.
+"""
 
 from __future__ import annotations
 
@@ -108,13 +111,18 @@ def assign_reply(*, reply: Reply, target: Target, by: Viewer) -> None:
 
 
 def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
-    """Record a reply as the answers at its stop, which saves the knock; return what the worker should be told."""
+    """Record a reply as the answers at its stop, in place of a visit; return what the worker should be told.
+
+    The resident is not there to correct an invalid answer, so it is stored as refused instead of raising an error
+    (`strict=False`).
+    """
     require_permission_at(by, ROUND_PERMISSION, reply.round.place_path)
     if reply.stop is None:
         raise Refusal(_("请先指定填写人。"))
 
     visit = DoorVisit(
         uuid=reply.uuid,
+        # A detail of the resident's record that a colleague changed after `known_at` is not overwritten.
         time=VisitTime(at=reply.received_at, known_at=reply.received_at),
         channel=Channel.MESSAGE,
         stops=[StopInput(reply.stop.uuid, answers=read_reply(reply))],
