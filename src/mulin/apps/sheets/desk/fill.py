@@ -57,6 +57,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
 
 _FIRST_OTHER_SHEET_NUMBER = 2  # the main sheet is number 1
+_NOTHING_LEFT_TO_ASK = ""  # the next step of a form that can be downloaded with one click
 
 
 def serve_filled_file(download: Download, people: list[UUID], field: str = "name") -> HttpResponse:
@@ -214,15 +215,14 @@ class FillPage:
         """
         setup = self.setup
         default_recipient = _("社区公示栏") if setup.wall else ""  # `wall`: the list will be posted publicly
-        # `setup.old_format` is "xls" or "doc" if the upload was converted from that; `returns_old` is the remembered
-        # choice to convert it back.
+        converted_from = setup.old_format  # "xls" or "doc" if the upload was converted from that, and otherwise ""
         initial = {
             "recipient": setup.recipient or default_recipient,
             "purpose": self.purpose,
-            "old_format": setup.returns_old,
+            "old_format": setup.returns_old,  # the checkbox to convert it back, as it was left last time
         }
-        has_answers_to_change = self.names_people or bool(setup.old_format)
-        is_one_click = not self.find_next_step()
+        has_answers_to_change = self.names_people or bool(converted_from)
+        is_one_click = self.find_next_step() == _NOTHING_LEFT_TO_ASK
         handover_note = _("接收单位、用途和所含栏目将记入表中每位居民的查阅记录，居民本人可见。系统不保存填好的文件。")
         return Action(
             _("更换单位或用途后下载") if is_one_click else self.download_label,
@@ -232,7 +232,7 @@ class FillPage:
                 initial=initial,
                 names_people=self.names_people,
                 needs_confirmation=self.needs_confirmation,
-                old_format=setup.old_format,
+                old_format=converted_from,
             ),
             offered=not self.plan.refusal,
             success="",
@@ -285,13 +285,13 @@ class FillPage:
         if any(match.is_open for match in self.plan.matches):
             return "rows"
         if self.opened.is_other_sheet:
-            return ""
+            return _NOTHING_LEFT_TO_ASK
         if self.fill.collection_id is not None:
             return "submit"
 
         is_handover_known = bool(self.setup.recipient and self.setup.purpose) or not self.names_people
         if is_handover_known and not self.needs_confirmation:
-            return ""
+            return _NOTHING_LEFT_TO_ASK
         return "download"
 
     def _find_remedy(self) -> str:
@@ -337,7 +337,7 @@ class FillPage:
             "purpose": self.purpose,
             "download_label": self.download_label,
             "kind": self.kind,
-            "one_press": not self.find_next_step() and not opened.is_other_sheet,
+            "one_press": self.find_next_step() == _NOTHING_LEFT_TO_ASK and not opened.is_other_sheet,
             "most": SHOWN_NAMES,
             "rounds": self.rounds,
         }

@@ -108,15 +108,21 @@ class FillPreview:
         difference_lines = [difference.line for difference in (*self.differences, *self.age_changes)]
         shown_items = [line.item for line in (*self.shown_lines, *difference_lines)]
         residents = list(dict.fromkeys(item.person for item in shown_items if item.person))
-        if source := opened.source:  # the rows are an app's records, not residents
+        if record_type := opened.source:  # set if the rows are an app's records, such as hotline tickets
             subjects = {person_uuid for item in shown_items for person_uuid in item.people}
             log_person_access(
-                subjects, field=source.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
+                subjects, field=record_type.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
             )
         elif residents:
-            # The loader knows which sensitive fields the form reads, so the rows are loaded again just to log those.
-            # In a list of household members, `one_row_per_household` stops it from adding members who are not shown.
-            row_subjects.load_person_or_household_rows(opened, residents, log=True, one_row_per_household=True)
+            self._log_fields_read_by_form(residents)
+
+    def _log_fields_read_by_form(self, residents: list[Person]) -> None:
+        """Log the sensitive fields that the form reads about these residents.
+
+        Only the row loader knows which fields those are, so it is run with `log=True` and its rows are discarded.
+        Despite its name, `one_row_per_household` only stops it from adding the residents' other household members.
+        """
+        row_subjects.load_person_or_household_rows(self.opened, residents, log=True, one_row_per_household=True)
 
     def _log_household_members_on_form(self) -> None:
         """Log the fields of the small table of household members that a form about one person may have."""
@@ -279,24 +285,21 @@ class FillPreview:
     def _expects_value(self, slot: Slot) -> bool:
         """Return whether the worker should be told if a form field stays empty."""
         setup = self.opened.setup
-        has_table = bool(self.opened.layout)
         has_heading = bool(slot.heads)
         if not (slot.writable and has_heading):
             return False
 
-        # `setup.slots` holds only the fields for which a source was proposed or chosen. In a form with a table, every
-        # column matters, but any other field is ignored until it is in there.
-        if has_table and not slot.column and slot.key not in setup.slots:
-            return False
-
         is_to_be_typed = setup.get(slot).source == TYPED
-        if is_to_be_typed or slot.blank is None:  # the latter is a column or a row of the table
-            return True
+        if not self.opened.layout:
+            # Without a table, the blanks are the form. Of repeated lines, as for family members, the first is enough.
+            is_repeated_line = slot.blank is not None and slot.blank.line > 1
+            return is_to_be_typed or not is_repeated_line
 
-        # That leaves the blanks. Beside a table they are extras, but without one they are the form itself. Of a
-        # repeated group, such as the lines for family members, only the first line is expected.
-        is_repeated_line = slot.blank.line > 1
-        return not has_table and not is_repeated_line
+        if slot.blank is not None:  # a blank beside a table is an extra, unless it is meant to get a typed text
+            return is_to_be_typed
+        if slot.column:
+            return True
+        return slot.key in setup.slots  # a count table's row matters once a source was proposed or chosen for it
 
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:

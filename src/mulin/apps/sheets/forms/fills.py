@@ -188,7 +188,8 @@ class ResidentSelectionForm(forms.Form):
     def _set_up_condition_fields(self) -> set[str]:
         """Give the condition fields their choices and initial values; return the names of those to show.
 
-        The current conditions that no field can express are left in `extra_conditions`; the box "keep" keeps them.
+        Each condition of the current selection is either written into `self.initial` by `_prefill_condition` or, if no
+        field can express it, left in `extra_conditions`. The checkbox "keep" stands for all of the latter.
         """
         opened = self.opened
         choices = self._build_condition_choices()
@@ -201,16 +202,22 @@ class ResidentSelectionForm(forms.Form):
             if not was_prefilled:
                 self.extra_conditions.append(condition)
 
-        with catch_refusal():  # if the selection is refused, the box is not offered
-            description = Selection(tuple(self.extra_conditions)).run(opened.viewer, opened.now).describe()
-            self.fields["keep"].label = _("保留条件：%(words)s") % {"words": description}
-            self.initial["keep"] = True
-
         shown_fields = {"age_from", "age_to", "any_mark"}
-        if self.extra_conditions and self.initial.get("keep"):
-            shown_fields.add("keep")
+        extra_description = self._describe_extra_conditions()
+        if extra_description is not None:
+            self.fields["keep"].label = _("保留条件：%(words)s") % {"words": extra_description}
+            self.initial["keep"] = True
+            if self.extra_conditions:
+                shown_fields.add("keep")
+
         fields_with_choices = {name for name, field_choices in choices.items() if field_choices}
         return shown_fields | fields_with_choices
+
+    def _describe_extra_conditions(self) -> str | None:
+        """Return `extra_conditions` in words, or None if selecting residents by them is refused."""
+        with catch_refusal():
+            return Selection(tuple(self.extra_conditions)).run(self.opened.viewer, self.opened.now).describe()
+        return None
 
     def _prefill_condition(self, condition: Condition, choices: dict[str, Sequence[tuple[str, Any]]]) -> bool:
         """Set initial field values from a condition; return False if the fields cannot express it."""
@@ -311,6 +318,19 @@ class ResidentSelectionForm(forms.Form):
             return True
         return self.has_new_conditions and name not in self.changed_data
 
+    def _choose_selection(self) -> str | None:
+        """Return the query that selects the residents: "" for everybody, or None for no selection at all.
+
+        A sheet that came with people in it needs no selection. So for such a sheet, leaving the conditions empty means
+        everybody only if the worker has also picked a saved list or ticked a box that asks for other rows.
+        """
+        query = self._build_query()
+        if query or not self.opened.has_rows:
+            return query
+
+        asks_for_other_rows = any(self.cleaned_data.get(name) for name in ("saved", "replace_rows", "update_rows"))
+        return "" if asks_for_other_rows else None
+
     def build_setup(self) -> FormSetup:
         """Return the form-filling setup updated with the chosen options and selection of residents."""
         values = self.cleaned_data
@@ -325,13 +345,7 @@ class ResidentSelectionForm(forms.Form):
 
         has_condition_fields = "age_from" in values
         if has_condition_fields:
-            query = self._build_query()
-            # The query "" selects everybody, whereas None means that there is no selection. A sheet that has rows needs
-            # none, so empty conditions mean everybody only if the worker explicitly asks for a new list. That is why
-            # the box "update_rows" is read as ticked here, not as implied by `_is_switched_on`.
-            asks_for_new_list = values.get("saved") or values.get("replace_rows") or values.get("update_rows")
-            keeps_own_rows = self.opened.has_rows and not query and not asks_for_new_list
-            changes["query"] = None if keeps_own_rows else query
+            changes["query"] = self._choose_selection()
         return replace(self.opened.setup, **changes)
 
 

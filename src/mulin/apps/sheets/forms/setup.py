@@ -184,7 +184,12 @@ class ColumnsForm(forms.Form):
             self.assignments[slot.key] = self._clean_assignment(index, slot)
 
     def _clean_assignment(self, index: int, slot: Slot) -> SlotAssignment:
-        """Return a column's assignment; typed text fills an empty column but is an error beside resident data."""
+        """Return a column's assignment: its data source, or one text for all rows if the source is TYPED.
+
+        A worker may type a new text and forget to choose TYPED. It is then chosen for them if the column is set to stay
+        empty, or still has an earlier source that is no `fact` (a field of a resident's record), such as today's date.
+        A text beside a fact, or beside a source that was only just chosen, is contradictory and is an error.
+        """
         old_assignment = self.opened.setup.get(slot)
         text_field = f"text_{index}"
         source = self.cleaned_data.get(f"source_{index}", EMPTY)
@@ -192,11 +197,11 @@ class ColumnsForm(forms.Form):
 
         is_newly_typed = bool(text) and text != old_assignment.text
         if is_newly_typed and source != TYPED:
-            keeps_source_without_data = source == old_assignment.source and not old_assignment.fact
-            text_may_replace_source = source == EMPTY or keeps_source_without_data
+            is_unchanged_non_fact = source == old_assignment.source and not old_assignment.fact
+            text_may_replace_source = source == EMPTY or is_unchanged_non_fact
             if not text_may_replace_source:
                 self.add_error(text_field, _("如需统一填写此列，请在左侧选择“统一填写”。"))
-            source = TYPED
+            source = TYPED  # also after that error, so that the text itself is validated below
 
         fixed_text = self._validate_fixed_text(text_field, slot, text) if source == TYPED else ""
         codes = old_assignment.codes if source == old_assignment.source else {}
