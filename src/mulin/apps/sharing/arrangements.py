@@ -1,4 +1,8 @@
-"""Watching what loans depend on: the station and its keepers, a usable copy, and the previous borrower."""
+"""Watching what loans depend on: the station and its keepers, a usable copy, and the previous borrower.
+
+A copy in the state KEPT is in stock and in good order, whether it is on the shelf or lent out. Only its loans tell
+which of the two it is.
+"""
 
 from __future__ import annotations
 
@@ -186,6 +190,7 @@ def _find_book_obstacle(stock: _ItemStock, loan: Loan, position: int, today: dat
     if any(box.target_id == loan.station_id for box in boxes_in_transit):  # a copy is on its way
         return None
 
+    # These include the station's copies that are lent out, since those will come back to it.
     local_copies = [
         copy for copy in usable_copies if copy.station_id == loan.station_id and copy.state == Copy.State.KEPT
     ]
@@ -231,6 +236,27 @@ def _list_book_arrangements(stock: _ItemStock, today: date) -> Iterator[Arrangem
             yield replace(arrangement, detail=_("待取书"))
 
 
+def _list_loans_out_with_expected_return(stock: _ItemStock, loan: Loan, today: date, open_days: OpenDays) -> list[Loan]:
+    """Return unsaved clones of other people's loans that are out; an overdue one gets an assumed day of return."""
+    lent_to_others = [clone(lent) for lent in stock.loans_out if lent.person_id != loan.person_id]
+    for lent in lent_to_others:
+        if lent.due_on < today:
+            lent.due_on = open_days.calendar.add_working_days(today, WARNING_WORKING_DAYS)
+            lent.ends_at = end_of_day(lent.due_on)
+    return lent_to_others
+
+
+def _is_station_shut_on_pickup_day(loan: Loan, first_day: date, today: date, open_days: OpenDays) -> bool:
+    """Return whether a pickup is still to come on a day when the station is shut."""
+    pickup_day = loan.fetch_on  # None for a room
+    if pickup_day is None or pickup_day < today:
+        return False
+
+    # For a request made on its own first day, a keeper may hand the thing over even though the station is shut.
+    was_asked_in_advance = to_local_date(loan.asked_at) < first_day
+    return was_asked_in_advance and not open_days.is_open_on(loan.station.facility, pickup_day)
+
+
 def _find_reservation_obstacle(
     item_stock: _ItemStock, loan: Loan, loans_ahead: list[Loan], now: datetime, open_days: OpenDays
 ) -> Obstacle | None:
@@ -239,38 +265,28 @@ def _find_reservation_obstacle(
     station_name = loan.station.facility.name
     today = to_local_date(now)
     lendable_count = sum(copy.state == Copy.State.KEPT for copy in item_stock.copies)
-    # The borrower asked for a period that starts on `first_day`. The thing may be needed for longer, because it is
-    # collected on `fetch_on`, the station's last open day up to `first_day`, and returned on an open day too.
     starts_at, _ends_at = get_requested_loan_period(loan)
     first_day = to_local_date(starts_at)
+    # A thing is collected and returned on days when the station is open, so it may be away for longer than requested.
+    # For example, if the station is shut at weekends, one requested for a Sunday is also away on the Saturday.
     needed_from, needed_until = get_item_unavailable_period(loan)
 
-    if count_spare_copies(lendable_count, loans_ahead, needed_from, needed_until, now) <= 0:
+    def is_copy_left_after(other_loans: list[Loan]) -> bool:
+        return count_spare_copies(lendable_count, other_loans, needed_from, needed_until, now) > 0
+
+    if not is_copy_left_after(loans_ahead):
         text = f"您预约的“{title}”因损坏、遗失或下架，可能无法借出。前来领取前请先致电{station_name}。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "可能无法借出，请先来电确认", title))
 
-    # These are clones, because their dates are changed for this check only.
-    lent_to_others = [clone(lent) for lent in item_stock.loans_out if lent.person_id != loan.person_id]
-    for lent in lent_to_others:
-        if lent.due_on < today:  # overdue, so its return day is unknown
-            lent.due_on = open_days.calendar.add_working_days(today, WARNING_WORKING_DAYS)
-            lent.ends_at = end_of_day(lent.due_on)
-
-    if count_spare_copies(lendable_count, [*loans_ahead, *lent_to_others], needed_from, needed_until, now) <= 0:
+    loans_out = _list_loans_out_with_expected_return(item_stock, loan, today, open_days)
+    if not is_copy_left_after([*loans_ahead, *loans_out]):
         text = (
             f"您预约{format_chinese_date(first_day)}使用的“{title}”仍被他人借用，可能无法按时还回{station_name}。"
             "前来领取前请先电话确认。"
         )
         return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "他人尚未归还，请先来电确认", title))
 
-    # Last, the station must still be open on `fetch_on`, which is None for a room. A request made on its own first day
-    # is exempt, because a keeper may hand the thing over at the counter even on a day when the station is shut.
-    fetch_on = loan.fetch_on
-    was_asked_in_advance = to_local_date(loan.asked_at) < first_day
-    if fetch_on is None or fetch_on < today or not was_asked_in_advance:
-        return None
-
-    if not open_days.is_open_on(loan.station.facility, fetch_on):
+    if _is_station_shut_on_pickup_day(loan, first_day, today, open_days):
         text = f"{station_name}截至{format_chinese_date(first_day)}均不开放，您预约的“{title}”无法领取，请来电改约。"
         return Obstacle(Cause.STATION_SHUT, _build_obstacle_message(text, "当天不开放，请来电改约", title))
 
@@ -280,14 +296,10 @@ def _find_reservation_obstacle(
 def _check_approved_reservations(
     stock: _ItemStock, now: datetime, open_days: OpenDays, history: HoursHistory
 ) -> list[tuple[Loan, Obstacle | None]]:
-    """Return one loan of each approved request, with its obstacle or None.
-
-    A request for several dates has one loan for each date, and these share a `series`. Of its loans that are not over,
-    the first with an obstacle is returned, or the very first if none has one.
-    """
+    """Return each approved loan that is not over, in request order, with its obstacle or None."""
     room = stock.item.facility
     loans_ahead: list[Loan] = []
-    checks_by_series: dict[object, tuple[Loan, Obstacle | None]] = {}
+    checks = []
     for loan in stock.loans:
         if loan.state != State.READY:
             continue
@@ -308,12 +320,23 @@ def _check_approved_reservations(
         ):
             obstacle = arrangement_checks.build_opening_hours_obstacle(stock.item.title, room.name)
 
-        is_first_of_series = loan.series not in checks_by_series
-        _kept_loan, kept_obstacle = checks_by_series.get(loan.series, (None, None))
-        if is_first_of_series or (obstacle and not kept_obstacle):
-            checks_by_series[loan.series] = loan, obstacle
+        checks.append((loan, obstacle))
 
-    return list(checks_by_series.values())
+    return checks
+
+
+def _pick_one_loan_per_request(checks: list[tuple[Loan, Obstacle | None]]) -> Iterator[tuple[Loan, Obstacle | None]]:
+    """Yield each request's first loan with an obstacle, or its very first if none has one.
+
+    A request for several dates has one loan for each date, and these share a `series`.
+    """
+    checks_by_series = defaultdict(list)
+    for loan, obstacle in checks:
+        checks_by_series[loan.series].append((loan, obstacle))
+
+    for series_checks in checks_by_series.values():
+        obstructed = [(loan, obstacle) for loan, obstacle in series_checks if obstacle]
+        yield obstructed[0] if obstructed else series_checks[0]
 
 
 def _list_reservation_arrangements(
@@ -321,7 +344,8 @@ def _list_reservation_arrangements(
 ) -> Iterator[Arrangement]:
     """Yield an obstacle check for each approved reservation, with its first date that cannot be honoured."""
     title = stock.item.title
-    for loan, obstacle in _check_approved_reservations(stock, now, open_days, history):
+    checks = _check_approved_reservations(stock, now, open_days, history)
+    for loan, obstacle in _pick_one_loan_per_request(checks):
         all_clear = _build_obstacle_message(
             f"您预约的“{title}”已可借用，请按预约日期领取。", "已可借用，请按预约日期领取", title
         )

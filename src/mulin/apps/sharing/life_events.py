@@ -43,12 +43,17 @@ def _list_waiting_loans(_now: datetime) -> QuerySet[Loan]:
 
 
 def _save_reservations_for_undo(work: DepartureContext) -> None:
-    """Note the departing person's reservations, and warn each group on whose behalf one was made."""
+    """Note the departing person's reservations, and warn each group on whose behalf one was made.
+
+    A request that is only ASKED is reopened by `request_expiry` without any note. For a room or thing that is enough,
+    so only an approved (READY) one is noted. A request for a book is noted even if it is only queueing, because a copy
+    may go to a reader behind it in the meantime and must then be taken back.
+    """
     waiting_loans = list(
         _list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk")
     )
     for loan in waiting_loans:
-        # Each note holds the loan, its state, and the loans for which a copy of the book was being held.
+        # A note holds the loan's id, its state and, for a book, the ids of the loans that have a copy held right now.
         if loan.item.is_book:
             promised_ids = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
             work.add_undo_note([loan.pk, loan.state, sorted(promised_ids)])
@@ -169,6 +174,8 @@ def _restore_held_copy(work: DepartureUndoContext, loan: Loan, promised_ids: lis
     """Hold a copy again for a reader who had one waiting: the same copy, or else one now held for a later reader.
 
     If there is neither, or the time to collect it has run out, the reader goes back into the queue at the old position.
+    A later reader loses the copy even if the time has run out. That copy is then free, and goes to whoever is first in
+    the queue, which may be this reader again.
     """
     today = to_local_date(work.now)
     loan_behind = _find_last_hold_behind(loan, promised_ids)
@@ -184,7 +191,7 @@ def _restore_held_copy(work: DepartureUndoContext, loan: Loan, promised_ids: lis
     else:
         _reopen_loan_in_queue(loan, until=today + QUEUE_PERIOD)
 
-    assign_free_copies(loan.item, work.now)  # this may give the requeued reader a copy at once
+    assign_free_copies(loan.item, work.now)
     has_lost_hold = Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists()
     if has_lost_hold:
         notices.withdraw_loan_notices(loan, work.now)

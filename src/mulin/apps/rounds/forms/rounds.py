@@ -76,7 +76,11 @@ def _fit_kind_to_options(kind: str, options: Sequence[str]) -> str:
 
 
 class RoundForm(TokenForm):
-    """A round's terms, targets and questions. What an older page does not send keeps its initial value."""
+    """A round's terms, targets and questions.
+
+    An earlier release's form had only `title`, `due_on` and `handler`. A page that was loaded before an upgrade may
+    still post just those. The other terms then keep their initial values, and the questions ticked by default are used.
+    """
 
     title = forms.CharField(label=gettext_lazy("任务名称"), max_length=LONGEST_TITLE)
     targets = forms.ChoiceField(label=gettext_lazy("对象"))
@@ -94,6 +98,7 @@ class RoundForm(TokenForm):
         coerce=int,
         help_text=gettext_lazy("自完成期限起算，到期后名单和回答自动删除。"),
     )
+    # False in a post from the earlier release's form, which lacks this field and all question fields.
     has_questions = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
 
     def __init__(self, data: Any = None, files: Any = None, *, choices: RoundChoices, initial: dict[str, Any]) -> None:
@@ -105,7 +110,7 @@ class RoundForm(TokenForm):
         self._set_choices("targets", choices.targets)
         self._set_choices("areas", choices.areas)
 
-        # A disabled field keeps its initial value.
+        # These are the required fields that the earlier release's form lacks. Disabled, they use their initial values.
         for name in ("targets", "purpose", "keep_months"):
             is_left_out = data is not None and name not in data
             if is_left_out and name in self.fields:
@@ -190,7 +195,12 @@ class RoundForm(TokenForm):
         return f"{translate_wording(self['purpose'].value() or '')} · {period}"
 
     def _read_question(self, question: RoundQuestion) -> RoundQuestion:
-        """Return a question as it was edited; typed options make it a choice, and a choice without any is a text."""
+        """Return a question as it was edited.
+
+        The kind and the options may contradict each other. If the options were edited, they decide: typing options for
+        a text question makes it a single choice, and clearing them makes a choice a text. If they were not, the kind
+        decides: changing a choice to a number drops its options.
+        """
         if question.fact:
             return question
 
@@ -201,7 +211,7 @@ class RoundForm(TokenForm):
         were_options_edited = typed_options != OPTION_SEPARATOR.join(question.options)
         if were_options_edited:
             options = split_options(typed_options)
-        elif kind in {NUMBER, TEXT}:  # any options still in the field are left over from the question's former kind
+        elif kind in {NUMBER, TEXT}:
             options = ()
         else:
             options = question.options
@@ -216,11 +226,12 @@ class RoundForm(TokenForm):
         editable_facts = filter(is_editable_fact, self.choices.facts)
         fact = find_fact_by_heading(question.label.rstrip("？?"), editable_facts)
         if fact and not question.options:
+            # The fact's own type decides which answers are valid, so the question is stored as a plain TEXT one.
             return replace(question, kind=TEXT, fact=fact.key)
         return question
 
     def _read_questions(self) -> list[RoundQuestion]:
-        if not self.cleaned_data["has_questions"]:  # an older page, which sends no question fields
+        if not self.cleaned_data["has_questions"]:
             return [offer.question for offer in self.offers if offer.ticked and not offer.refusal]
 
         ticked_questions = [

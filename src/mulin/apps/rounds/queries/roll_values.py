@@ -90,16 +90,20 @@ class RollValues:
         rather than the answer. It shows the answer only where the roll cannot hold it.
         """
         value = answer.value if answer else ""
+        if question.fact not in self.facts:
+            return value
+
         is_declined_or_unsure = value in NO_VALUE
-        if question.fact not in self.facts or is_declined_or_unsure:
+        if is_declined_or_unsure:
             return value
         if roll_text := self.get_masked_text(stop, question):
             return roll_text
 
-        # The roll is empty. That agrees with NO to a yes-or-no fact and with NOTHING (such as "has no telephone") to a
-        # text, as it stores neither. Any other answer is not what the roll says now, so the cell stays empty.
-        agrees_with_empty_roll = value in {NO, NOTHING}
-        return value if agrees_with_empty_roll else ""
+        # A negative answer is stored as an empty value in the roll, so it is shown from the answer. Any other answer
+        # no longer matches the empty roll and is not shown.
+        said_no = value == NO  # to a yes-or-no fact, such as living alone
+        said_there_is_none = value == NOTHING  # to a text fact, such as a telephone number
+        return value if said_no or said_there_is_none else ""
 
     def describe(self, question: RoundQuestion, value: str) -> str:
         """Return a question's value in the reader's language."""

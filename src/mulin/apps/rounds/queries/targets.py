@@ -68,8 +68,9 @@ def require_permitted_selection(selection: Selection) -> None:
         else:
             codes.update(condition.values)
 
-    local_codes = codes - BUILTIN_KINDS.keys()
-    if local_codes:
+    # No built-in kind is named after an ethnic group, so the names are loaded only if some other kind is used.
+    uses_local_kind = bool(codes - BUILTIN_KINDS.keys())
+    if uses_local_kind:
         mark_kinds = get_resident_mark_kinds_by_code()
         mark_names = [kind.name for code, kind in mark_kinds.items() if code in codes]
         require_no_ethnic_group(*mark_names)

@@ -164,6 +164,22 @@ def split_options(text: str) -> tuple[str, ...]:
     return tuple(option for option in options if option)
 
 
+def _find_chosen_options(question: RoundQuestion, text: str) -> list[str]:
+    """Return the options that a text names, either in their own words ("米、油") or by their numbers."""
+    typed_parts = split_options(text)
+    named_options = [option for option in question.options if option in typed_parts or _lists_option(text, option)]
+
+    # An option may itself contain 、 and so cover several typed parts. The text is therefore measured in characters
+    # rather than in parts: if the options that were found are shorter than what was typed, some of it is no option.
+    typed_length = len(SEPARATOR.join(typed_parts))
+    matched_length = len(SEPARATOR.join(named_options))
+    if matched_length >= typed_length:
+        return named_options
+
+    option_numbers = parse_question_answer(question, text)
+    return [question.options[number - 1] for number in option_numbers]
+
+
 def parse_answer(question: RoundQuestion, typed: str) -> str:
     """Return an answer that stays with the round as it is stored; options may be given by their numbers."""
     text = collapse_whitespace(typed)
@@ -175,15 +191,7 @@ def parse_answer(question: RoundQuestion, typed: str) -> str:
         number = parse_question_answer(question, text)[0]
         return str(number)
 
-    typed_options = split_options(text)
-    chosen_options = [option for option in question.options if option in typed_options or _lists_option(text, option)]
-    # An option may itself contain 、, so the two lists cannot be compared item by item: the one option "米、油"
-    # is split into two typed ones. Joined again they have the same length, unless some of the text matched no option.
-    # It is then read as option numbers.
-    has_unmatched_text = len(SEPARATOR.join(chosen_options)) < len(SEPARATOR.join(typed_options))
-    if has_unmatched_text:
-        chosen_options = [question.options[number - 1] for number in parse_question_answer(question, text)]
-
+    chosen_options = _find_chosen_options(question, text)
     is_allowed_count = question.kind == MANY or len(chosen_options) == 1
     require(chosen_options and is_allowed_count, _("请从列表中选择。"))
     return SEPARATOR.join(chosen_options)

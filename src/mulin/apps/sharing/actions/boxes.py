@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from typing import Literal
 
 from django.db import transaction
 from django.db.models import Q, QuerySet
@@ -124,6 +125,27 @@ def _receive_box(box: Box, station: Station, now: datetime) -> int:
     return book_count
 
 
+def _classify_box_scan(box: Box, station: Station) -> Literal["departure", "arrival", "repeat"]:
+    """Return what it means that a box is scanned at a station; refuse a box that cannot be there.
+
+    `box.station` is where the box was packed or last received, and it stays so while the box is in transit.
+    `box.target` is where it is to go, or None from its arrival until a new destination is set.
+    """
+    if box.target == station:
+        # This includes a box that its sender has recalled, and one that the sender forgot to scan out.
+        return "arrival"
+
+    is_in_transit = box.sent_at is not None
+    if box.station != station:
+        # Any station can receive a box in transit, even if it is not the target.
+        require(is_in_transit, _("该书箱在其他借用点，尚未发出。"))
+        return "arrival"
+
+    was_sent_from_here = is_in_transit
+    was_received_here = box.target is None
+    return "repeat" if was_sent_from_here or was_received_here else "departure"
+
+
 def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box, int]:
     """Handle the scan of a book box: dispatch it if scanned at its current station, else record its arrival.
 
@@ -133,28 +155,21 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
     require_station_keeper(by, station, now)
     with open_lending_register_transaction(station.place_path, by=by, now=now) as entries:
         box = _lock_box(box)
-        # A box's `station` is where it was last received, and stays so in transit. A box that is at rest after arriving
-        # has no `target`, and one that its sender has recalled has its own `station` as its target.
-        is_in_transit = box.sent_at is not None
-        is_at_target = box.target == station
-        is_at_origin = box.station == station and not is_at_target
-        is_repeated_scan = is_at_origin and (is_in_transit or box.target is None)  # after sending, or after arriving
-        if is_repeated_scan:
+        scan = _classify_box_scan(box, station)
+        if scan == "repeat":
             return box, box.copies.count()
 
-        # Any station can receive a box in transit, but only its target can receive one that was not scanned out.
-        is_leaving = is_at_origin
-        can_be_received = is_in_transit or is_at_target
-        require(is_leaving or can_be_received, _("该书箱在其他借用点，尚未发出。"))
         # Take out the books that must stay behind; on arrival too, if the sender forgot to scan the box.
-        if not is_in_transit:
+        if box.sent_at is None:
             box.copies.exclude(pk__in=_list_packable_books(box.station)).update(box=None)
 
+        is_leaving = scan == "departure"
         destination = box.target if is_leaving else station
         route = {"source": box.station.facility.name, "target": destination.facility.name}  # type: ignore[union-attr]
         book_count = _dispatch_box(box, now) if is_leaving else _receive_box(box, station, now)
-
         box.save()
+
+        # Either way the stock of these titles has changed, so their queues are matched with the free copies again.
         assign_copies_to_waiting_readers(box.copies.values_list("item", flat=True), now)
         verb = "box_sent" if is_leaving else "box_arrived"
         entries.add_entry(verb, count=book_count, **route)

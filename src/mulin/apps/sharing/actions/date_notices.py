@@ -50,6 +50,8 @@ def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None
     if loan.state == State.READY:
         return DateChange(key, before=None, after=slot, why=_describe_pickup_and_return_days(loan) + remark)
 
+    # `why` is set when a date is declined or expires, and is empty when somebody cancels it. A borrower is not notified
+    # of their own cancellation, so a date without `why` is worded as cancelled by a keeper.
     reason = f"未预约成功：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER
     return DateChange(key, before=slot, after=None, why=reason)
 
