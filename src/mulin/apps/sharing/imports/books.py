@@ -74,7 +74,8 @@ class BooksImport:
         self._barcode_uses: dict[tuple[int, str], _BarcodeUse] = {}  # by station and barcode
         # Catalogued copies that no row has matched yet, by stock key: the station and the item's key.
         self._unmatched = Counter[tuple[int, str]]()
-        self._ended = Counter[tuple[int, str, str]]()  # of these, the lost, withdrawn and broken ones, by state
+        # The lost, withdrawn and broken copies that no ended row has matched yet, by stock key and state.
+        self._unmatched_ended = Counter[tuple[int, str, str]]()
         self._catalogued_keys: set[tuple[int, str]] = set()  # the stock keys before the import
         self._row_numbers: set[str] = set()  # values of the barcode column that are no barcodes
 
@@ -90,7 +91,7 @@ class BooksImport:
 
         ended_copies = copies.filter(state__in=ENDED_STATES)
         ended_counts = ended_copies.values_list("home", "item__key", "state").annotate(Count("pk"))
-        self._ended = Counter(
+        self._unmatched_ended = Counter(
             {(station_id, item_key, state): count for station_id, item_key, state, count in ended_counts}
         )
 
@@ -117,9 +118,9 @@ class BooksImport:
     def _find_row_numbers_in_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
         """Return the barcode column's values that only number the sheet's rows and must not become barcodes.
 
-        `find_row_numbers` picks the values that look like row numbers, such as any number of up to four digits.
-        A small library may really use such barcodes, so further evidence is needed. The numbers have to include 1,
-        and either begin with a plain 1 and 2 or belong to other books in the catalogue.
+        A short number such as 17 may be a row number, or a real barcode of a small library. The values are taken for
+        row numbers only if they include 1, and are either written as a spreadsheet counts (1, 2 rather than 001, 002)
+        or are known in the catalogue as barcodes of other books.
         """
         if "barcode" not in mapped:
             return set()
@@ -129,24 +130,26 @@ class BooksImport:
             title = codes.normalize_book_title(line.cells[mapped["title"]].text)
             titles_by_number[line.cells[mapped["barcode"]].text] = build_name_key(title)
 
-        numbers = {number for number in find_row_numbers(titles_by_number) if number.isdecimal()}
+        # `find_row_numbers` keeps the values that are short or form a series.
+        numbers = {number for number in find_row_numbers(titles_by_number.keys()) if number.isdecimal()}
         includes_one = 1 in map(int, numbers)  # also when padded, as in 001
         if not includes_one:
             return set()
 
+        is_unpadded = {"1", "2"} <= numbers
+        if is_unpadded or self._are_barcodes_of_other_books(numbers, titles_by_number):
+            return numbers
+        return set()
+
+    def _are_barcodes_of_other_books(self, numbers: set[str], titles_by_number: dict[str, str]) -> bool:
+        """Return whether, of the numbers that are catalogued barcodes, at least half have another title there."""
         station_ids = {station.pk for station in self._list_community_stations()}
         stored_titles = {
             code: build_name_key(use.title)
             for (station_id, code), use in self._barcode_uses.items()
             if code in numbers and station_id in station_ids
         }
-        # A plain 1, 2 is how a spreadsheet counts its rows. A padded 001, 002 may well be real barcodes.
-        if {"1", "2"} <= numbers:
-            return numbers
-
-        # `is_another_list` holds if at least half of the numbers that the catalogue knows have another title there.
-        title_agreement = compare_names_by_number(titles_by_number, stored_titles)
-        return numbers if title_agreement.is_another_list else set()
+        return compare_names_by_number(titles_by_number, stored_titles).is_another_list
 
     def _get_lending_station(self, text: str) -> Station:
         if text:
@@ -208,14 +211,16 @@ class BooksImport:
             raise Wrong("count", message % {"text": row.text(ENDED_WORDS)[:20]})
 
         stock_key = (new_copy.station.pk, new_copy.details.compute_key(new_copy.station))
-        if stock_key not in self._catalogued_keys:
+        is_catalogued_title = stock_key in self._catalogued_keys
+        if not is_catalogued_title:
             self._new_copies += [new_copy] * count
             return "new"
-        if self._ended[*stock_key, new_copy.state] < count:
+        if self._unmatched_ended[*stock_key, new_copy.state] < count:
             raise Wrong("barcode", _("该书已登记，无法确定是哪一册，请填写条码。"))
 
-        # These copies are now accounted for, so that a later row cannot match them again.
-        self._ended[*stock_key, new_copy.state] -= count
+        # These copies are now accounted for, so that a later row cannot match them again. `_unmatched` counts copies in
+        # every state, so an earlier row of copies in stock may have used it up already; it stops at 0.
+        self._unmatched_ended[*stock_key, new_copy.state] -= count
         self._unmatched[stock_key] = max(0, self._unmatched[stock_key] - count)
         return "same"
 

@@ -41,7 +41,15 @@ def fit_due_date_around_reservations(
 ) -> tuple[date, date] | None:
     """Return a loan's due date and the last day on which it blocks the item; None if it is reserved even today.
 
-    The loan may run until `last_day`, but is shortened so that it does not get in the way of `other_loans`.
+    The loan may run until `last_day`, but is shortened so that it does not get in the way of `other_loans`. The item
+    may come back on the first reserved day, when the next borrower collects it; it does not block that day.
+
+    For example, for a long loan from a station that is closed at weekends:
+
+        reserved from    due on       blocks until
+        Thursday         Wednesday    Wednesday
+        Monday           Monday       Sunday
+        Sunday           Friday       Friday
     """
     # A due date on a closed day moves on to the next open day, so reservations matter up to that later day.
     unshortened_due_on = compute_due_date(station, last_day, now)
@@ -50,14 +58,16 @@ def fit_due_date_around_reservations(
         return None
 
     due_on = compute_due_date(station, min(last_free_day, last_day), now)
+    due_on = _pull_back_if_past_reservation(due_on, last_free_day, station, now)
+    last_blocked_day = min(due_on, last_free_day)
+    return due_on, last_blocked_day
 
-    # The item may come back on the first reserved day, when the next borrower collects it. If closed days have moved
-    # the due date beyond that, it moves back to an open day instead. For example, if the item is reserved from
-    # Sunday and the station is closed at weekends, it is due on Friday and not on Monday.
+
+def _pull_back_if_past_reservation(due_on: date, last_free_day: date, station: Station, now: datetime) -> date:
+    """Return `due_on`, or an earlier open day if closed days have pushed it beyond the first reserved day."""
     first_reserved_day = last_free_day + DAY
-    if due_on > first_reserved_day:
-        last_open_day = OpenDays().find_last_open_day(station.facility, to_local_date(now), last_free_day)
-        due_on = last_open_day or last_free_day
+    if due_on <= first_reserved_day:
+        return due_on
 
-    # A return on the first reserved day does not count as blocking that day.
-    return due_on, min(due_on, last_free_day)
+    last_open_day = OpenDays().find_last_open_day(station.facility, to_local_date(now), last_free_day)
+    return last_open_day or last_free_day

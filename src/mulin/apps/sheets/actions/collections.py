@@ -33,7 +33,8 @@ from mulin.core.refusals import require
 def _require_mergeable_form(fill: Fill, opened: OpenForm) -> None:
     """Require a blank worksheet that every community can fill; a `sealed` file names people."""
     require(not fill.sealed and not opened.came_filled, _("该文件可能含有居民信息或数据，不能下发。请上传空白表。"))
-    require(opened.layout, _("一人一表的表格无法汇总，不能下发。"))
+    has_table = opened.layout is not None  # without one, it is a form of labelled blanks, filled in once per person
+    require(has_table, _("一人一表的表格无法汇总，不能下发。"))
     if opened.setup.mode == RowMode.COUNTS:
         _require_grids_with_community(opened)
 
@@ -49,6 +50,22 @@ def _require_grids_with_community(opened: OpenForm) -> None:
 
     message = _("各社区的网格不同，预填了网格名称的表格无法汇总。请将网格名称留空，由各社区填写。")
     require(all("community" in area_keys for area_keys in area_keys_by_slot), message)
+
+
+def _build_setup_for_communities(opened: OpenForm) -> FormSetup:
+    """Return the office's setup as the communities receive it. Its `slots` say what goes into each field of the form.
+
+    `strip_local_values` removes from the slots whatever holds for one place only, including text that was typed in for
+    a whole slot. What the office typed is meant for all communities, so those slots are put back.
+    """
+    typed_slots = {name: assignment for name, assignment in opened.setup.slots.items() if assignment.source == TYPED}
+    shared_slots = opened.setup.strip_local_values().slots
+    return replace(
+        opened.setup,
+        slots={**shared_slots, **typed_slots},
+        first_day=str(get_form_period_start(opened)),
+        others={},  # the setups of the file's further worksheets; only one sheet is collected
+    )
 
 
 def send_form_to_communities(
@@ -73,17 +90,7 @@ def send_form_to_communities(
     plan = compute_form_fill_values(opened)
     _require_mergeable_form(fill, opened)
     opened = replace(opened, setup=confirm_proposed_setup(opened.setup, plan))
-
-    # `strip_local_values` removes whatever holds for one place only, including text that was typed in for a whole slot.
-    # What the office typed is meant for all communities, so the setup that is sent to them gets it back. The setup
-    # that is remembered for later uploads of this form, from `opened`, does not.
-    typed_slots = {name: assignment for name, assignment in opened.setup.slots.items() if assignment.source == TYPED}
-    sent_setup = replace(
-        opened.setup,
-        slots={**opened.setup.strip_local_values().slots, **typed_slots},
-        first_day=str(get_form_period_start(opened)),
-        others={},  # the setups of the file's further worksheets; only one sheet is collected
-    )
+    sent_setup = _build_setup_for_communities(opened)
 
     with transaction.atomic():
         if earlier_uuid := idempotency.claim_form_token(key, now=now):

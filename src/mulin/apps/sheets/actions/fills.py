@@ -92,33 +92,37 @@ def keep_fill_for_round(*, fill: Fill, opened: OpenForm, plan: FillPlan, until: 
 
 
 def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
-    """Return the form's file without any personal data, or empty bytes if that cannot be ensured.
-
-    `layout.kind` is how the table was read: as a "blank" list, a list with "rows", or a table of "counts".
-    `setup.kind` is normally "", and otherwise forces the parser to read the table as that kind.
-    """
-    # The rows of a table that is forced to be read as counts may really be people, which the last check would miss.
-    is_forced_to_counts = opened.setup.kind == "counts"
-    if fill.sealed and is_forced_to_counts:
-        return b""
-    if fill.sealed and opened.layout is None:  # only a table can be emptied
+    """Return the form's file without any personal data, or empty bytes if that cannot be ensured."""
+    if fill.sealed and not _is_safe_to_empty(opened):
         return b""
 
-    # A file that came filled is emptied if it is a count table or the worker chose to replace its rows, since what
-    # remains is then the blank form. A list whose rows are kept stays as it is, for the last check to judge.
     content = opened.data
     form = opened.form
-    if opened.layout and opened.came_filled:
-        is_content_replaced = opened.setup.replace_rows or opened.layout.kind == "counts"
-        if is_content_replaced:
-            content = empty_form(content, opened.layout) or b""
-            if not content:
-                return b""
-            # A forced kind described the filled table, so the emptied one is parsed without it.
-            setup_with_detected_kind = replace(opened.setup, kind="")
-            form = parse_form_file(content, setup_with_detected_kind, opened.viewer)
+    if opened.layout and _has_content_to_discard(opened):
+        content = empty_form(content, opened.layout) or b""
+        if not content:
+            return b""
+        # The worker's choice of `kind` was made for the filled table, so the emptied one is parsed without it.
+        form = parse_form_file(content, replace(opened.setup, kind=""), opened.viewer)
 
     return b"" if may_contain_personal_data(content, form) else content
+
+
+def _is_safe_to_empty(opened: OpenForm) -> bool:
+    """Return whether a blank form may be taken from a file that may name people.
+
+    Only a table can be emptied. The worker can also force the parser to read a table as counts, with `setup.kind`. Its
+    rows may then really be people, and `may_contain_personal_data` would not notice them.
+    """
+    is_forced_to_counts = opened.setup.kind == "counts"
+    return opened.layout is not None and not is_forced_to_counts
+
+
+def _has_content_to_discard(opened: OpenForm) -> bool:
+    """Return whether the table was uploaded with figures, or with rows that the worker has chosen to replace."""
+    if not (opened.layout and opened.came_filled):
+        return False
+    return opened.setup.replace_rows or opened.layout.kind == "counts"
 
 
 def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> RememberedForm:
@@ -188,6 +192,17 @@ def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     Listed.objects.bulk_create(Listed(fill=fill, person=person) for person in listed_people)
 
 
+def _confirm_all_sheets(opened: OpenForm, plan: FillPlan, other_sheets: list[PlannedSheet]) -> FormSetup:
+    """Return the first sheet's confirmed setup, with those of the file's further sheets in its `others`.
+
+    `others` is also the record of which sheets the worker has selected, so it includes one that could not be filled.
+    """
+    other_setups = {
+        sheet.opened.setup.sheet: confirm_proposed_setup(sheet.opened.setup, sheet.plan) for sheet in other_sheets
+    }
+    return replace(confirm_proposed_setup(opened.setup, plan), others=other_setups)
+
+
 def hand_over_filled_form(
     *,
     fill: Fill,
@@ -200,6 +215,8 @@ def hand_over_filled_form(
 ) -> tuple[files.Download, list[UUID]]:
     """Fill in the file, log the handover and remember the form; return the file (never stored) and its people."""
     gate.require_permission(by, "change", fill)
+    # There are two logs. `log=True` records that the worker has read sensitive values, and `log_form_handover` below
+    # records to whom they were given.
     plan = compute_form_fill_values(opened, log=True)
     require(not plan.refusal, plan.refusal)
     other_sheets = plan_other_sheets(opened, log=True)
@@ -216,30 +233,25 @@ def hand_over_filled_form(
         in_old_format=in_old_format,
     )
 
-    confirmed_other_setups = {
-        sheet.opened.setup.sheet: confirm_proposed_setup(sheet.opened.setup, sheet.plan) for sheet in other_sheets
-    }
     confirmed_setup = replace(
-        confirm_proposed_setup(opened.setup, plan),
+        _confirm_all_sheets(opened, plan, other_sheets),
         recipient=recipient,
         purpose=purpose,
         returns_old=in_old_format,
-        others=confirmed_other_setups,
     )
     confirmed_form = replace(opened, setup=confirmed_setup)
-    filled_other_sheets = [sheet for sheet in other_sheets if not sheet.plan.refusal]
-    sheets = [PlannedSheet(confirmed_form, plan), *filled_other_sheets]
+    filled_sheets = [PlannedSheet(confirmed_form, plan), *(sheet for sheet in other_sheets if not sheet.plan.refusal)]
 
     with transaction.atomic():
         # Lock the fill, so that a double click does not write the list of people twice.
         Fill.objects.select_for_update().filter(pk=fill.pk).values("pk").first()
-        for sheet in sheets:
+        for sheet in filled_sheets:
             log_form_handover(sheet.opened, sheet.plan, recipient, purpose)
         mark_form_fill_done(fill, confirmed_form, plan)
         if fill.collection_id is None:  # the office's setup is not for a community to replace
             remember_form_setup(fill=fill, opened=confirmed_form, by=by, now=now)
 
-    named_people = dict.fromkeys(uuid for sheet in sheets for uuid in sheet.plan.people)
+    named_people = dict.fromkeys(uuid for sheet in filled_sheets for uuid in sheet.plan.people)
     return download, list(named_people)
 
 

@@ -57,6 +57,13 @@ def _store_submitted_content(
     fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
 
 
+def _build_rows_for_office(office_blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:
+    """Return the rows that the office receives: the values of the `plan`, and all that the community typed itself."""
+    rows = submissions.list_submitted_rows(office_blank, opened, plan)
+    _write_joined_file(office_blank, rows)  # a trial run, which refuses any value that the office's file cannot take
+    return rows
+
+
 def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
     """Submit a community's form, `opened` from its `fill`, as the answer to the office's collection."""
     gate.require_permission(by, "change", fill)
@@ -70,9 +77,7 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     require(not plan.refusal, plan.refusal)
 
     office_blank = submissions.open_collected_form(fill.collection, by, now)
-    rows = submissions.list_submitted_rows(office_blank, opened, plan)
-    # A trial run, which refuses now any value that the office's file cannot take.
-    _write_joined_file(office_blank, rows)
+    rows = _build_rows_for_office(office_blank, opened, plan)
 
     subdistrict = find_subdistrict()
     confirmed_setup = replace(
@@ -88,6 +93,7 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
         if answer.fill_id == fill.pk:  # submitted already
             return
 
+        # The log names every column that the office receives, so it is written from `rows` and not from `plan`.
         log_form_handover(opened, FillPlan(lines=rows), confirmed_setup.recipient, confirmed_setup.purpose)
         mark_form_fill_done(fill, replace(opened, setup=confirmed_setup, now=now), plan)
         _store_submitted_content(fill, confirmed_setup, rows, gaps)

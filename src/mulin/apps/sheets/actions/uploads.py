@@ -20,7 +20,7 @@ from mulin.apps.sheets import encryption
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.queries import upload_setup
 from mulin.apps.sheets.queries.fills import CONVERSION
-from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, find_old_format, may_contain_personal_data
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, find_old_format, may_contain_personal_data
 from mulin.apps.sheets.queries.initial_setup import find_printed_record_key
 from mulin.apps.sheets.rules.setup import FormSetup
 from mulin.core import gate, jobs
@@ -88,34 +88,43 @@ def _store_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> Fill
     return fill
 
 
-def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
-    """Give a fill its file, and the title, setup and reference date that are proposed for it."""
+def _propose_setup(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> upload_setup.Proposal:
+    """Parse an uploaded file and propose how to fill it in."""
     if fill.collection:
-        proposal = upload_setup.propose_completed_form(upload.data, fill.collection, fill.place, by, now)
-    else:
-        upload_as_read = upload_setup.parse_uploaded_form(upload.data, upload.head_row, fill.place, by, now)
-        proposal = upload_setup.propose_uploaded_form(
-            upload_as_read, fill.title, is_stored_blank=upload.is_stored_blank
-        )
+        return upload_setup.propose_completed_form(upload.data, fill.collection, fill.place, by, now)
 
-    opened = proposal.opened
-    parsed_file = opened.form
-    remembered_form = proposal.form  # the saved setup of the same form from an earlier time, or None
+    upload_as_read = upload_setup.parse_uploaded_form(upload.data, upload.head_row, fill.place, by, now)
+    return upload_setup.propose_uploaded_form(upload_as_read, fill.title, is_stored_blank=upload.is_stored_blank)
 
-    # `old_format` is "xls" or "doc" if the file was converted from that, so that it can be returned in it. An upload
-    # that needed no conversion may inherit it with its setup, as a community's copy does from the office's blank form.
+
+def _choose_old_format(upload: Upload, opened: OpenForm) -> str:
+    """Return the old format, "xls" or "doc", in which the filled file can be handed back, or "" for none.
+
+    That is the format from which the upload was converted. An upload that needed no conversion may inherit one with its
+    setup, as a community's copy does from the office's blank form. That must fit the file: a .docx cannot become "xls".
+    """
     old_format = upload.old_format or opened.setup.old_format
-    is_convertible = libreoffice.NEW_FORMATS.get(old_format) == parsed_file.extension
-    setup = replace(opened.setup, old_format=old_format if is_convertible else "")
+    fits_file = libreoffice.NEW_FORMATS.get(old_format) == opened.form.extension
+    return old_format if fits_file else ""
 
+
+def _may_name_people(upload: Upload, opened: OpenForm) -> bool:
     # `opened.source` is set if the form is about records other than residents, such as hotline tickets. A form on
     # which one record's number is already printed is treated like one that names people.
     names_a_record = opened.source is not None and bool(find_printed_record_key(opened, opened.source))
-    # A file that may name people is `sealed`: stored encrypted under the browser's key.
-    fill.sealed = names_a_record or may_contain_personal_data(upload.data, parsed_file)
+    return names_a_record or may_contain_personal_data(upload.data, opened.form)
+
+
+def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
+    """Give a fill its file, and the title, setup and reference date that are proposed for it."""
+    proposal = _propose_setup(fill, upload, by, now)
+    opened = proposal.opened  # the parsed file with its proposed setup
+    setup = replace(opened.setup, old_format=_choose_old_format(upload, opened))
+
+    fill.sealed = _may_name_people(upload, opened)  # a sealed file is stored encrypted under the browser's key
     require(upload.secret or not fill.sealed, _("该文件可能含有居民信息，请重新上传。"))
     fill.file = encryption.encrypt_upload(upload.data, upload.secret) if fill.sealed else upload.data
-    fill.form = remembered_form
+    fill.form = proposal.form  # the `RememberedForm` from an earlier upload of the same form, or None
     fill.title = proposal.title
     fill.setup = setup.to_json()
     fill.day = opened.day

@@ -72,21 +72,25 @@ class SheetCorrections:
         self.change(setup=setup, day=day, place=form.cleaned_data.get("place"), answers=form.answers)
 
     def _propose_title(self, new_setup: FormSetup, day: date) -> FormSetup:
-        """Return the setup with the title that follows from starting or ending an update, or from another day."""
-        ends_update = self.setup.update_rows and not new_setup.update_rows
+        """Return `new_setup` with the title that suits its change from the stored setup.
+
+        `setup.title` replaces the title printed in the file, and "" keeps the printed one. Bringing a list up to date
+        moves the month in its title, so that "Allowances for May" becomes "Allowances for June".
+        """
+        was_updating = self.setup.update_rows
+        ends_update = was_updating and not new_setup.update_rows
         if ends_update:
-            return replace(new_setup, title="")  # the file keeps its own title
+            return replace(new_setup, title="")
 
-        # `setup.title` replaces the title printed in the file, and is "" if that one stays. A new day therefore moves
-        # the month only in a title that is being replaced already.
-        starts_update = new_setup.update_rows and not self.setup.update_rows
-        has_replaced_title_and_new_day = new_setup.title and day != self.opened.day
-        if not starts_update and not has_replaced_title_and_new_day:
-            return new_setup
+        starts_update = new_setup.update_rows and not was_updating
+        # A title that replaces the printed one follows the reference date. A printed title does not.
+        follows_new_day = new_setup.title and day != self.opened.day
+        if starts_update or follows_new_day:
+            last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
+            title = propose_title(self.opened.form.title, day, last_fill, is_update=new_setup.update_rows)
+            return replace(new_setup, title=title)
 
-        last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
-        title = propose_title(self.opened.form.title, day, last_fill, is_update=new_setup.update_rows)
-        return replace(new_setup, title=title)
+        return new_setup
 
     def start_update(self, _form: object) -> None:
         """Bring the list that the file came with up to date."""
@@ -140,9 +144,13 @@ class SheetCorrections:
         return replace(self.opened, setup=chosen_setup, form=reread_form), title
 
     def _keep_slot_assignments(self, new_setup: FormSetup) -> FormSetup:
-        """Return the new setup with the worker's earlier choices of what goes into each slot that still exists.
+        """Return the new setup with the worker's earlier choices of what goes into each slot.
 
-        They are dropped if the mode has changed, except from one kind of list to another.
+        A slot is a place to fill in: a column or named row of the table, or a labelled blank such as "Filled in by".
+        The choice for a column or row is kept if the new setup still has it. The setup proposed for a table lists no
+        blanks, so their choices (keys that begin with "blank:") are kept without that test.
+
+        All choices are dropped if the mode has changed, except from one kind of list to another.
         """
         stays_a_list = new_setup.mode in LISTS and self.setup.mode in LISTS
         if new_setup.mode != self.setup.mode and not stays_a_list:
@@ -151,7 +159,7 @@ class SheetCorrections:
         kept_slots = {
             key: assignment
             for key, assignment in self.setup.slots.items()
-            if key in new_setup.slots or key.startswith("blank:")  # a labelled blank, not a row or column
+            if key in new_setup.slots or key.startswith("blank:")
         }
         return replace(new_setup, slots={**new_setup.slots, **kept_slots})
 
