@@ -134,6 +134,8 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     for help_session in helps.filter(state=State.PLANNED):
         _call_off_help_of_erased_person(help_session, person, by, now)
 
+    # The order matters. The sessions called off above no longer refer to the person, so the queries below do not find
+    # them. That is how a request that now waits for another helper avoids being dropped and losing its `words`.
     helps.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
     helps.update(words="", objection_words="", objected_at=None, answer="", late_why="")
     helps.filter(helper=person).update(helper=None, insurance="")

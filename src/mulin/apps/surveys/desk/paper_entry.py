@@ -81,7 +81,7 @@ def _record_typed_answer(request: Request, number: str, stack: uuid.UUID, form: 
         now=timezone.now(),
         # A paper form was filled in by the respondent; at the counter or by phone a worker does it for them.
         proxy=channel != "paper",
-        instead=values.get("instead", False),
+        instead=values.get("instead", False),  # the checkbox to replace an earlier answer with the same code
         stack=stack,
         key=values["key"],
     )
@@ -99,7 +99,7 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
         request.POST or None,
         survey=survey,
         questions=survey_queries.list_localized_questions(survey),
-        typed=True,
+        typed=True,  # the variant of the form for entry by keyboard alone
         initial=initial,
     )
 
@@ -110,7 +110,9 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
                 _report_saved_answer(request, number, answer)
                 return redirect(request.path)
 
-            if isinstance(attempt.refusal, answers.Answered):
+            # Reached only if the answer was refused; the block above has then added the reason to the form.
+            is_code_already_used = isinstance(attempt.refusal, answers.Answered)
+            if is_code_already_used:
                 form.add_replace_checkbox()
 
         form.focus_first_error()

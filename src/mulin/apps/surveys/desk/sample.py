@@ -85,9 +85,11 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
     number = survey.thread.number
     by = request.viewer
     now = timezone.now()
-    is_drawn = bool(survey.frame_counts)
+    is_drawn = bool(survey.frame_counts)  # the households in each stratum, which are counted when the sample is drawn
     can_draw = not is_drawn and survey.state in {Survey.State.DRAFT, Survey.State.OPEN}
-    is_yearly_and_announced = survey.yearly and survey.seed  # the seed is set when the method is announced
+    # Announcing the method sets the `seed`, which decides who is drawn. The yearly survey may announce only once, so
+    # that nobody can try one seed after another until the sample suits them.
+    is_yearly_and_announced = survey.yearly and survey.seed
     was_announced_before_today = survey.seed_on is not None and survey.seed_on < to_local_date(now)
 
     def run_sampling(draw_sample: Callable[..., int], _form: object) -> str:

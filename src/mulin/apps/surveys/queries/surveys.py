@@ -28,6 +28,7 @@ from mulin.core.gate import Viewer
 from mulin.core.questions import TEXT, Question, parse_stored_question
 from mulin.core.records import undo_window
 from mulin.core.refusals import Refusal
+from mulin.engines import sample
 
 FINALIZED_EVENT = "survey_final"
 
@@ -171,21 +172,21 @@ def _build_answer_for_tabulation(answer: SurveyAnswer) -> CountedAnswer:
     return CountedAnswer(answer.place_path, answer.stratum, answer.age, json.loads(answer.values), answer.adults)
 
 
-def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
+def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], sample.Weights]:
     """Return the answers from a survey's sample with their weights, and the weighting's diagnostics."""
     answers = [
         _build_answer_for_tabulation(answer)
         for answer in list_valid_answers(survey).exclude(stratum="").order_by("uuid")
     ]
     known_figures = {(figure.place_path, figure.age): figure.count for figure in list_population_figures(survey)}
-    weights, nonresponse_shares = survey_results.compute_answer_weights(
+    weighting, nonresponse_shares = survey_results.compute_answer_weights(
         answers, PopulationTotals(known_figures, survey.frame_counts)
     )
     weighted_answers = [
         replace(answer, weight=weight, nonresponse_share=share)
-        for answer, weight, share in zip(answers, weights.weights, nonresponse_shares, strict=True)
+        for answer, weight, share in zip(answers, weighting.weights, nonresponse_shares, strict=True)
     ]
-    return weighted_answers, weights
+    return weighted_answers, weighting
 
 
 def build_enough_answers_filter(survey: str = "pk") -> Q:
@@ -199,7 +200,7 @@ def build_enough_answers_filter(survey: str = "pk") -> Q:
 
 def compute_survey_results(survey: Survey) -> dict[str, Any]:
     """Compute a survey's publishable results: the sample with margins of error, other answers separately."""
-    sample_answers, weights = weight_sample_answers(survey)
+    sample_answers, weighting = weight_sample_answers(survey)
     other_answers = [_build_answer_for_tabulation(answer) for answer in list_valid_answers(survey).filter(stratum="")]
     if max(len(sample_answers), len(other_answers)) < survey_results.MIN_CELL_SIZE:
         raise Refusal(
@@ -216,17 +217,18 @@ def compute_survey_results(survey: Survey) -> dict[str, Any]:
 
     return {
         "counting": survey.counting,
-        "whole": sum(survey.frame_counts.values()),
+        "whole": sum(survey.frame_counts.values()),  # all the households from which the sample was drawn
         "n": len(sample_answers),
         "apart": apart_count,
         "asked": response_counts.invited,
         "empty": response_counts.empty,
         "refused": response_counts.refused,
         "away": response_counts.away,
-        "effective_tenths": weights.effective_tenths,
-        "design_permille": weights.design_permille,
-        "trimmed": weights.trimmed,
-        "off_permille": weights.off_permille,
+        # Weighted answers are only as precise as a smaller number of unweighted ones: the effective sample size.
+        "effective_tenths": weighting.effective_tenths,  # that size, in tenths of an answer
+        "design_permille": weighting.design_permille,  # the answers needed for one effective answer, in thousandths
+        "trimmed": weighting.trimmed,  # how many extreme weights were capped
+        "off_permille": weighting.off_permille,  # the largest gap left to a known population share, in thousandths
         "sources": sources,
         "questions": survey_results.tabulate_all_questions(questions, sample_answers, groups, weighted=True),
         "others": survey_results.tabulate_all_questions(questions, other_answers, {}, weighted=False),

@@ -3,6 +3,9 @@
 A tabulated question is a dict with its "key", its "kind", the number of answers "n", and "rows". Each row has the
 "label" and "count" of one option. "by", if present, maps a grouping such as "age" to a table. The "cells" of a table
 have a line for each option in its "labels", and a column for each of its "groups".
+
+Answers from the random sample and answers from outside it are tabulated separately. Only the sample has weights, so
+`weighted=True` also means "these answers are the sample". Only then are tables by group made and a budget allocated.
 """
 
 from __future__ import annotations
@@ -193,8 +196,8 @@ class _Band(NamedTuple):
 def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE) -> list[tuple[str, int, int]]:
     """Group numeric answers into bands of a minimum size, about five bands if there are many values.
 
-    The ends are open, so that nobody's extreme number is said. Where only one band would be left of different numbers
-    there is none.
+    To keep the most extreme answers private, the first and last bands are labelled "≤" and "≥" if they span several
+    numbers. If different numbers all end up in a single band, the result is empty.
 
     >>> group_numbers_into_bands([1, 2, 2], 1)
     [('1', 1, 1), ('2', 2, 2)]
@@ -206,7 +209,8 @@ def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE)
     if len(tally) > MAX_UNBANDED_VALUES:
         wanted_size = max(least, len(numbers) // TARGET_BAND_COUNT)
 
-    # Each band grows until it is large enough. A last band that is too small then joins the one before it.
+    # Each band grows to `wanted_size`. The last gets whatever is left, and may stay smaller. But below `least`, which
+    # is the minimum for privacy, it joins the band before it.
     bands: list[_Band] = []
     for number, count in tally:
         if bands and bands[-1].size < wanted_size:
@@ -272,6 +276,7 @@ def tabulate_question(
 
     With fewer than `MIN_CELL_SIZE` answers the result says only that there were too few.
     """
+    is_sample = weighted
     answers = [answer for answer in all_answers if answer.values.get(question.key)]
     tabulated: dict[str, Any] = {
         "key": question.key,
@@ -291,7 +296,7 @@ def tabulate_question(
         return tabulated | {"statements": statements}
 
     if question.kind == BUDGET:
-        return _tabulate_budget_question(question, answers, deciding=weighted)
+        return _tabulate_budget_question(question, answers, deciding=is_sample)
 
     answer_values = [answer.values[question.key] for answer in answers]
     choices_by_option = []  # each option's label, and for every answer whether it chose the option
@@ -313,7 +318,7 @@ def tabulate_question(
         else:
             tabulated["rows"].append(_build_option_percentage_row(label, answers, chosen, weighted=weighted))
 
-    if weighted:  # only the sample is broken down by group
+    if is_sample:
         tables = {
             name: _tabulate_by_group(question, answers, choices_by_option, hidden_flags, group)
             for name, group in groups.items()

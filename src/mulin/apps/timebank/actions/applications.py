@@ -110,6 +110,15 @@ def _lock_application_for_decision(application: Application, by: Viewer) -> Appl
 
 
 def _build_transfer_command(application: Application, by: Viewer, now: datetime) -> Command:
+    """Build the ledger command for an application that moves minutes from one account to another.
+
+    New minutes come from the account ISSUE, and cancelled ones return to it.
+
+    - GRANT gives the card minutes from the public pool.
+    - WRITEOFF forgives a debt: the card is issued new minutes, with which the ledger repays the debt at once.
+    - GIFT passes minutes to a relative's card.
+    - LAPSE removes expired minutes from the card.
+    """
     own_account = get_or_open_account(application.person, by=by, now=now).account
     # Unless the kind says otherwise, the minutes leave the card and return to the issuing account.
     source = own_account

@@ -74,31 +74,46 @@ def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int]) -> Help:
     )
 
 
-def _reconfirm_help(help_session: Help, visit: HelpGiven, person_ids: dict[str, int]) -> None:
-    """Clear a stored help's objection; if it was dropped, unconfirmed or refused, queue it again as now reported."""
-    if help_session.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
-        help_session.remember_participants(help_session.recorder, help_session.confirmer)
-        help_session.helper_id = person_ids[visit.helper]
-        help_session.served_id = person_ids.get(visit.served)
-        help_session.place_path = visit.place_path
-        help_session.began = visit.began
-        help_session.ended = visit.ended
-        help_session.recorder = strip_ref_prefix(visit.recorder)
-        help_session.confirmer = strip_ref_prefix(visit.confirmer)
-        help_session.state = State.CONFIRMED
-        help_session.approver = ""
-        help_session.why = ""
-        help_session.decided_at = None
+def _requeue_help(help_session: Help, visit: HelpGiven, person_ids: dict[str, int]) -> None:
+    """Set stored help back to CONFIRMED with the details that are now reported, without saving it."""
+    help_session.remember_participants(help_session.recorder, help_session.confirmer)
+    help_session.helper_id = person_ids[visit.helper]
+    help_session.served_id = person_ids.get(visit.served)
+    help_session.place_path = visit.place_path
+    help_session.began = visit.began
+    help_session.ended = visit.ended
+    help_session.recorder = strip_ref_prefix(visit.recorder)
+    help_session.confirmer = strip_ref_prefix(visit.confirmer)
+    help_session.state = State.CONFIRMED
+    help_session.approver = ""
+    help_session.why = ""
+    help_session.decided_at = None
 
-    help_session.objection = ""
-    help_session.objection_words = ""
-    help_session.objected_at = None
-    help_session.answer = ""
-    help_session.save()
+
+def _reconfirm_stored_help(visits_by_uuid: dict[str, HelpGiven], person_ids: dict[str, int]) -> None:
+    """Apply a new confirmation to help that is already stored.
+
+    Help that is DROPPED or GIVEN (done, but unconfirmed) is queued for approval again. Help with an objection from its
+    recipient loses the objection, and is queued again if it was REFUSED. All other help is left as it is.
+    """
+    unconfirmed_states = [State.DROPPED, State.GIVEN]
+    has_objection = ~Q(objection="")
+    for help_session in Help.objects.filter(Q(state__in=unconfirmed_states) | has_objection, uuid__in=visits_by_uuid):
+        if help_session.state in unconfirmed_states or help_session.state == State.REFUSED:
+            _requeue_help(help_session, visits_by_uuid[str(help_session.uuid)], person_ids)
+
+        help_session.objection = ""
+        help_session.objection_words = ""
+        help_session.objected_at = None
+        help_session.answer = ""
+        help_session.save()
 
 
 def on_help_confirmed(event: HelpConfirmed) -> None:
-    """Queue help that another app planned and confirmed for approval; a repeated event adds nothing."""
+    """Queue help that another app planned and confirmed for approval; a repeated event adds nothing.
+
+    In each `visit` of the event, `helper` and `served` are the uuids of people, and `help` is the uuid of its `Help`.
+    """
     party_uuids = {visit.helper for visit in event.given} | {visit.served for visit in event.given}
     people = Person.objects.filter(uuid__in=[party_uuid for party_uuid in party_uuids if party_uuid])
     person_ids = {str(person_uuid): pk for person_uuid, pk in people.values_list("uuid", "pk")}
@@ -110,17 +125,10 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
     Help.objects.bulk_create(
         _build_confirmed_help(visit, person_ids) for visit in visits if visit.help not in stored_uuids
     )
-    if not stored_uuids:
-        return
 
-    visits_by_uuid = {visit.help: visit for visit in visits}
-    # Stored help is confirmed anew if a correction has dropped it or set it back to GIVEN (done, but unconfirmed), or
-    # if the recipient has objected to it. So help that a worker refused is queued again only if it has an objection.
-    is_unconfirmed = Q(state__in=[State.DROPPED, State.GIVEN])
-    has_objection = ~Q(objection="")
-    is_reconfirmable = is_unconfirmed | has_objection
-    for help_session in Help.objects.filter(is_reconfirmable, uuid__in=stored_uuids & set(visits_by_uuid)):
-        _reconfirm_help(help_session, visits_by_uuid[str(help_session.uuid)], person_ids)
+    repeated_visits = {visit.help: visit for visit in visits if visit.help in stored_uuids}
+    if repeated_visits:
+        _reconfirm_stored_help(repeated_visits, person_ids)
 
 
 def build_help_evidence_for_ledger(help_session: Help) -> Visit:
@@ -133,6 +141,7 @@ def build_help_evidence_for_ledger(help_session: Help) -> Visit:
         planned_until = help_session.planned_until
 
     times = (planned_at, planned_from, planned_until, help_session.began, help_session.ended)  # as ordered in `Visit`
+    # `Visit` requires all five times, so a missing one raises TypeError there instead of shifting the others.
     timestamps = [ledger_store.to_ledger_timestamp(at) for at in times if at is not None]
     helper = str(help_session.helper.uuid) if help_session.helper else ""
     beneficiary = str(help_session.served.uuid) if help_session.served else f"place:{help_session.place_path}"
