@@ -9,11 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
+from typing import Any
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries import count_tables
-from mulin.apps.sheets.queries.count_tables import ResidentCounter
+from mulin.apps.sheets.queries.count_tables import CountCell, ResidentCounter
 from mulin.apps.sheets.queries.form_loading import list_writable_columns
 from mulin.apps.sheets.queries.initial_setup import propose_resident_query
 from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, PlannedRow
@@ -53,32 +54,42 @@ class _RowCounter:
     ) -> None:
         """Write a row's figures into its planned line.
 
-        `sheet_row` is the row as it stands in the uploaded file, or None for a new row. A number that is already
-        printed there is overwritten only if the worker chose to replace the file's figures (`replace_rows`).
-        Otherwise it stays, and is noted in `plan.differences` if the count differs.
-
-        `line.cells` gets the number to write, and `line.figures` the whole result for the preview. A result has no
-        `count` if the cell cannot be counted, as when its label is not understood; the cell then stays empty.
+        `sheet_row` is the row as it stands in the uploaded file, or None for a new row. A text that is printed there
+        always stays. A printed number stays too, unless the worker chose to replace the file's figures.
         """
         for slot, column_measure in zip(self.columns, self.column_measures, strict=True):
             column_number = _get_column_number(slot)
             printed_value = sheet_row.values.get(column_number) if sheet_row else None
             is_empty = sheet_row is None or column_number in sheet_row.open  # `open`: its empty, writable columns
-            if not is_empty and not isinstance(printed_value, int | Decimal):  # a printed text is left alone
+            has_printed_number = isinstance(printed_value, int | Decimal)
+            if not is_empty and not has_printed_number:
                 continue
 
-            # A cell labelled as the whole population is not narrowed by the title's conditions.
-            counts_everybody = count_tables.EVERYBODY.search(row_label + slot.label)
-            base_measure = Measure() if counts_everybody else self.title_measure
-            criteria = count_tables.build_cell_counting_criteria(base_measure, row_measure, column_measure)
-            figure = self.counter.count_cell(criteria)
+            figure = self._count_cell(row_measure, column_measure, cell_label=row_label + slot.label)
             if is_empty or self.formatter.opened.setup.replace_rows:
-                line.figures[slot.key] = figure
-                line.cells[slot.key] = figure.count.number if figure.count else None
-            elif figure.count and figure.count.number != printed_value:
-                linked_row = PlannedRow(RowSubject(line.item.label, url=figure.count.url), row=line.row)
-                difference = CellDifference(linked_row, slot, sheet_value=printed_value, roll_value=figure.count.number)
-                self.formatter.plan.differences.append(difference)
+                _write_figure(line, slot, figure)
+            else:
+                self._note_difference(line, slot, figure, printed_value)
+
+    def _count_cell(self, row_measure: Measure | None, column_measure: Measure | None, *, cell_label: str) -> CountCell:
+        # If the row's or the column's label says "total population", the title's conditions do not narrow the cell.
+        counts_everybody = count_tables.EVERYBODY.search(cell_label)
+        base_measure = Measure() if counts_everybody else self.title_measure
+        criteria = count_tables.build_cell_counting_criteria(base_measure, row_measure, column_measure)
+        return self.counter.count_cell(criteria)
+
+    def _note_difference(self, line: PlannedRow, slot: Slot, figure: CountCell, printed_value: Any) -> None:
+        """Add a printed number to the plan's differences if the count came out otherwise."""
+        if figure.count and figure.count.number != printed_value:
+            linked_row = PlannedRow(RowSubject(line.item.label, url=figure.count.url), row=line.row)
+            difference = CellDifference(linked_row, slot, sheet_value=printed_value, roll_value=figure.count.number)
+            self.formatter.plan.differences.append(difference)
+
+
+def _write_figure(line: PlannedRow, slot: Slot, figure: CountCell) -> None:
+    """Plan one cell. A figure has no `count` if the cell cannot be counted, as when its label is not understood."""
+    line.figures[slot.key] = figure  # for the preview
+    line.cells[slot.key] = figure.count.number if figure.count else None  # for the file
 
 
 def plan_count_table(formatter: CellFormatter) -> None:
@@ -86,6 +97,8 @@ def plan_count_table(formatter: CellFormatter) -> None:
     opened = formatter.opened
     plan = formatter.plan
     counter = count_tables.ResidentCounter(formatter.opened)
+    # A column's `source` says what fills it. A counted column has the source `AS_LABELLED` if its label says whom it
+    # counts, or `COUNT` followed by a query string if a worker has chosen that.
     columns = [
         slot for slot in list_writable_columns(opened) if opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
     ]
@@ -101,8 +114,9 @@ def plan_count_table(formatter: CellFormatter) -> None:
     # The rows and columns about other communities or grids:
     plan.elsewhere_keys = {key for key, measure in measures.items() if counter.is_elsewhere(measure)}
 
-    # Whom the title and each label were read as, in words:
+    # The labels can show that the table covers more people than its title names, so they affect the title's measure.
     title_measure = counter.get_title_measure([*column_measures, *row_measures])
+    # Whom the title and each label were read as, in words:
     plan.scope_description = counter.describe_measure(title_measure)
     plan.measure_descriptions = {key: counter.describe_measure(measure) for key, measure in measures.items()}
 

@@ -86,30 +86,34 @@ def list_community_and_grid_conditions(measure: Measure | None) -> list[Conditio
     return [condition for condition in measure.conditions if condition.key in AREAS]
 
 
-def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
-    """Decide from the other labels of the same axis whom a bare "total" (合计) counts.
+def _find_total_measure(other_measures: Sequence[Measure | None]) -> Measure | None:
+    """Return whom a bare "total" (合计) counts, judging by the other labels of its axis."""
+    understood_measures = [measure for measure in other_measures if measure is not None]
+    conditions = [condition for measure in understood_measures for condition in measure.conditions]
+    attributes = {condition.key for condition in conditions}
 
-    Beside nothing but age bands it is their sum: with 60-69岁 and 70-79岁 it counts those aged 60 to 79. It counts
-    everybody if it stands alone, or if the other labels otherwise divide people by sex or age. Beside groups such as
-    党员 and 残疾人 it could mean their sum or everybody, so it is treated as not understood.
-    """
+    # Beside nothing but age bands, it is their sum: with 60-69岁 and 70-79岁 it counts those aged 60 to 79.
+    are_age_bands = attributes == {"age"} and all(len(measure.conditions) == 1 for measure in understood_measures)
+    if are_age_bands:
+        age_bands = tuple(dict.fromkeys(condition.values[0] for condition in conditions))
+        return Measure((Condition("age", age_bands),))
+
+    # Alone, or beside labels that divide people by sex or age in some other way, it counts everybody.
+    if not other_measures or attributes & {"sex", "age"}:
+        return Measure()
+
+    # Beside groups such as 党员 (party members) and 残疾人 (the disabled), it could mean their sum or everybody.
+    return None
+
+
+def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
+    """Return the measures of an axis, with that of each bare "total" (合计) replaced by whom it counts there."""
     total_flags = [
         measure == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
         for slot, measure in zip(slots, measures, strict=True)
     ]
     other_measures = [measure for measure, is_total in zip(measures, total_flags, strict=True) if not is_total]
-    understood_measures = [measure for measure in other_measures if measure is not None]
-    conditions = [condition for measure in understood_measures for condition in measure.conditions]
-    keys = {condition.key for condition in conditions}
-    are_age_bands = keys == {"age"} and all(len(measure.conditions) == 1 for measure in understood_measures)
-
-    total = None
-    if are_age_bands:
-        age_bands = tuple(dict.fromkeys(condition.values[0] for condition in conditions))
-        total = Measure((Condition("age", age_bands),))
-    elif not other_measures or keys & {"sex", "age"}:
-        total = Measure()
-
+    total = _find_total_measure(other_measures)
     return [total if is_total else measure for measure, is_total in zip(measures, total_flags, strict=True)]
 
 
@@ -198,7 +202,11 @@ class ResidentCounter:
         return [slot.label for slot in self.opened.slots if not (has_table and slot.blank)]
 
     def parse_slot_measure(self, slot: Slot) -> Measure | None:
-        """Return the residents that a row or column counts; None if it stays empty or is not understood."""
+        """Return the residents that a row or column counts; None if it stays empty or is not understood.
+
+        A slot's `source` is the setting that says what fills it. `AS_LABELLED` means those whom its label describes.
+        `COUNT` is a prefix, followed by the query string of a filter that a worker chose, as in "count:age=60..".
+        """
         source = self.opened.setup.get(slot).source
         if source.startswith(COUNT):
             query = QueryDict(source.removeprefix(COUNT))
@@ -222,40 +230,56 @@ class ResidentCounter:
         return Measure() if holds_name_or_number else self._parse_label(slot)
 
     def _parse_label(self, slot: Slot) -> Measure | None:
-        """Return whom a label counts: those of its whole, if it is a 其中, narrowed by each of its texts in turn.
+        """Return whom a label's words describe, or None if any of them is not understood.
 
-        For example, after a column 老年人 (the elderly), 其中：女性 (of which women) counts the elderly women. A bare
-        女 after 党员, if the table has no other, may or may not mean the women among them. Its whole is then not
-        `is_certain`, and it is not counted.
+        A label narrows its whole, or everybody if it has none. For example, after a column 老年人 (the elderly),
+        其中：女性 (of which women) counts the elderly women.
         """
         whole = self.wholes.get(slot.key)
         unit = _find_unit(slot)
         if not slot.heads or unit not in _COUNTS_HOUSEHOLDS_BY_UNIT:
             return None
-        if whole and not whole.is_certain:
+
+        base_measure = self._find_base_measure(whole)
+        if base_measure is None:
             return None
 
-        measure = self._parse_whole(whole.slot) if whole else Measure()
+        texts = self._list_label_texts(slot, shared_head_count=whole.shared_head_count if whole else 0)
+        measure = self._narrow_by_texts(base_measure, texts)
         if measure is None:
             return None
-
-        shared_head_count = whole.shared_head_count if whole else 0
-        community_path = self.opened.place.path
-        for text in self._list_label_texts(slot, shared_head_count):
-            if area := self._parse_area_label(text, community_path):
-                part_measure: Measure | None = Measure((area,))
-                if area.key == "community":
-                    community_path = area.values[0]  # a grid named after this is looked for in this community
-            elif labels.TOTAL.fullmatch(text):
-                part_measure = Measure()
-            else:
-                part_measure = labels.parse_count_table_label(text, self.vocabulary)
-
-            if part_measure is None:
-                return None
-            measure = measure.combine_with(part_measure)
-
         return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
+
+    def _find_base_measure(self, whole: Whole | None) -> Measure | None:
+        """Return the residents among whom a label counts, or None if that is unclear."""
+        if whole is None:
+            return Measure()
+
+        # A column 女 (women) after 党员 (party members), without 其中, could mean the women among them or all women.
+        # The whole is certain only if the table repeats that 女 heading, as it does when every group has its own.
+        if not whole.is_certain:
+            return None
+        return self._parse_whole(whole.slot)
+
+    def _narrow_by_texts(self, measure: Measure, texts: Sequence[str]) -> Measure | None:
+        """Add the conditions of each text to a measure; return None if a text is not understood."""
+        # Grids of different communities may share a name. Once a text has named a community, the grids in the
+        # following texts are looked up in that community only.
+        grid_search_path = self.opened.place.path
+        for text in texts:
+            if area := self._parse_area_label(text, grid_search_path):
+                text_measure: Measure | None = Measure((area,))
+                if area.key == "community":
+                    grid_search_path = area.values[0]
+            elif labels.TOTAL.fullmatch(text):
+                text_measure = Measure()
+            else:
+                text_measure = labels.parse_count_table_label(text, self.vocabulary)
+
+            if text_measure is None:
+                return None
+            measure = measure.combine_with(text_measure)
+        return measure
 
     def _list_label_texts(self, slot: Slot, shared_head_count: int) -> list[str]:
         """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes.
@@ -282,14 +306,30 @@ class ResidentCounter:
         return any(not self.is_within_place(area.key, value) for area in areas for value in area.values)
 
     def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
-        """Parse whom each row or column label counts; one total among areas is their sum, several are unknown."""
+        """Return whom each label of one axis (all rows, or all columns) counts.
+
+        What a "total" (合计) means depends on the labels beside it, so totals are settled last.
+        """
         measures = labels.trim_overlapping_age_bands([self.parse_slot_measure(slot) for slot in slots])
         areas_by_label = map(list_community_and_grid_conditions, measures)
         areas = [label_areas[-1] for label_areas in areas_by_label if label_areas]  # each label's innermost area
-        if not areas:
-            has_unknown_areas = any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots)
-            return measures if has_unknown_areas else _interpret_total_labels(slots, measures)
+        if areas:
+            return self._interpret_area_totals(measures, areas)
 
+        # If labels look like communities or grids but none is known here, a total is left to count everybody.
+        has_unknown_areas = any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots)
+        if has_unknown_areas:
+            return measures
+        return _interpret_total_labels(slots, measures)
+
+    def _interpret_area_totals(
+        self, measures: list[Measure | None], areas: Sequence[Condition]
+    ) -> list[Measure | None]:
+        """Return the measures of an axis that lists communities or grids, with its totals settled.
+
+        In the rows 一网格, 二网格, 合计, the total counts those two grids. With several totals, it is unclear
+        which areas each one adds up, so none is understood.
+        """
         sum_of_areas = self._sum_areas(areas)
         bare_total = Measure()  # what a label without conditions, such as 合计, parses to
         total = sum_of_areas if measures.count(bare_total) == 1 else None
@@ -371,7 +411,11 @@ class ResidentCounter:
     def _count_within_area(
         self, measure: Measure, area_ids: set[int], matches_by_condition: dict[Condition, _Matches]
     ) -> CountCell:
-        """Count those among an area's residents who meet every condition, and those who may but cannot be told."""
+        """Count those among an area's residents who meet every condition, and those who may but cannot be told.
+
+        `area_ids` are the residents known to live in the cell's area. `community_ids` are all residents of the
+        communities in which that area lies.
+        """
         communities = {self.residents[pk].community for pk in area_ids}
         community_ids = self._list_community_residents(frozenset(communities))
 
@@ -385,6 +429,8 @@ class ResidentCounter:
 
         all_matches = matches_by_condition.values()
         met_ids = area_ids.intersection(*(matches.met for matches in all_matches))
+        # A resident without a recorded door may live in any grid of the community, and is not in `area_ids`. Those
+        # who possibly meet every condition are therefore sought in the whole community.
         possible_ids = community_ids.intersection(*(matches.met | matches.unknown for matches in all_matches))
         number = len(met_ids)
         uncounted = len(possible_ids - met_ids)

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.form_loading import REFUSALS, OpenForm
 from mulin.apps.sheets.queries.other_sheets import PlannedSheet
-from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.setup import SERIAL
 from mulin.apps.sheets.rules.value_formats import WrittenValue
 from mulin.core.refusals import Refusal, require
@@ -110,41 +110,54 @@ def _build_layout_with_serial_columns(opened: OpenForm) -> Layout:
     return replace(layout, columns=columns)
 
 
+def _map_values_to_columns(line: PlannedRow, column_numbers: Mapping[str, int]) -> dict[int, Any]:
+    """Return a planned row's values by column number; the plan holds them by slot key."""
+    return {
+        column_numbers[key]: value for key, value in line.cells.items() if value is not None and key in column_numbers
+    }
+
+
+def _list_removed_row_numbers(plan: FillPlan) -> frozenset[int]:
+    """Return the rows to take out of a list that is being brought up to date.
+
+    A row is `moved` if its resident now belongs in another section of the list. It is taken out like a removed one,
+    and the plan has a new row for it.
+    """
+    removed_rows = [*plan.update.removed, *plan.update.moved] if plan.update else []
+    return frozenset(match.row.number for match in removed_rows)
+
+
 def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
+    """Write a plan into one sheet: add the new rows, and complete, correct or remove those that the file came with."""
     layout = _build_layout_with_serial_columns(opened)
     column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
 
-    new_rows: list[dict[int, Any]] = []
-    # Both are by row and column number. `cells` are written only where the file is empty, whereas `changed_cells`
-    # overwrite what it holds.
-    cells: dict[tuple[int, int], Any] = {}
-    changed_cells: dict[tuple[int, int], Any] = {}
-    for line in plan.lines:
-        values = {
-            column_numbers[key]: value
-            for key, value in line.cells.items()
-            if value is not None and key in column_numbers
-        }
-        if line.row:  # the number of a row that the file came with
-            cells |= {(line.row, number): value for number, value in values.items()}
-            changed_cells |= {(line.row, column_numbers[key]): value for key, value in line.changed_cells.items()}
-        else:
-            new_rows.append(values)
+    # `line.row` is the row's number in the file, or 0 for a new row.
+    new_lines = [line for line in plan.lines if not line.row]
+    existing_lines = [line for line in plan.lines if line.row]
 
-    # A moved row is taken out here, and comes back as one of the new rows.
-    removed_rows = [*plan.update.removed, *plan.update.moved] if plan.update else []
-    removed_numbers = frozenset(match.row.number for match in removed_rows)
+    # Both are keyed by (row number, column number).
+    values_for_empty_cells: dict[tuple[int, int], Any] = {}
+    overwriting_values: dict[tuple[int, int], Any] = {}
+    for line in existing_lines:
+        for column_number, value in _map_values_to_columns(line, column_numbers).items():
+            values_for_empty_cells[line.row, column_number] = value
+        for key, value in line.changed_cells.items():
+            overwriting_values[line.row, column_numbers[key]] = value
+
     # A list may be divided into sections (`layout.parts`); `line.part` says into which of them a new row goes.
-    parts_of_new_rows = [line.part for line in plan.lines if not line.row] if layout.parts else []
+    parts_of_new_rows = [line.part for line in new_lines] if layout.parts else []
     return fill_sheet(
         data,
         layout,
-        rows=new_rows,
+        rows=[_map_values_to_columns(line, column_numbers) for line in new_lines],
         parts=parts_of_new_rows,
-        cells=cells,
+        cells=values_for_empty_cells,
         blanks=_map_values_to_blanks(opened, plan.blanks),
         replace=opened.setup.replace_rows and opened.came_filled,
-        update=ListUpdate(removed=removed_numbers, changed=changed_cells, title=opened.setup.title),
+        update=ListUpdate(
+            removed=_list_removed_row_numbers(plan), changed=overwriting_values, title=opened.setup.title
+        ),
     )
 
 

@@ -1,4 +1,8 @@
-"""Opening a form's file: finding its table and combining it with a setup, a place and a date."""
+"""Opening a form's file: finding its table and combining it with a setup, a place and a date.
+
+A parsed form is a `Layout` if it is a table, or a `Document` if it is a form for one person. Either can come from an
+Excel file or a Word file.
+"""
 
 from __future__ import annotations
 
@@ -136,9 +140,12 @@ def _may_name_people_on_own_sheet(form: Layout | Document) -> bool:
 
 
 def _may_name_people_on_other_sheets(data: bytes, form: Layout | Document) -> bool:
+    # Each table of a Word file counts as a sheet. The other tables are not inspected, so any of them may name people.
     if isinstance(form, Layout) and form.extension == "docx":
         return len(list_word_sheets(OfficePackage(data))) > 1
-    return bool(form.sheet) and _has_names_on_other_worksheets(data, form)
+
+    is_in_workbook = bool(form.sheet)  # a one-person form in a Word file has no sheet
+    return is_in_workbook and _has_names_on_other_worksheets(data, form)
 
 
 def _has_names_on_other_worksheets(data: bytes, form: Layout | Document) -> bool:
@@ -159,6 +166,16 @@ def _has_entries_under_name_heading(lines: list[SheetRow]) -> bool:
             return True
         name_columns |= {column for column, text in texts.items() if "".join(text.split()).endswith("姓名")}
     return False
+
+
+def _has_printed_figures(count_table: Layout) -> bool:
+    """Return whether a count table holds a number to the right of the columns that label its rows."""
+    last_label_column = max(count_table.label_columns, default=0)
+    return any(
+        column_number > last_label_column and isinstance(value, int | Decimal)
+        for row in count_table.rows
+        for column_number, value in row.values.items()
+    )
 
 
 @dataclass(frozen=True)
@@ -190,12 +207,10 @@ class OpenForm:
         """Return whether the uploaded worksheet already held people or figures, which the setup may remove."""
         if self.layout is None:
             return False
-        if self.layout.kind != "counts":
-            return self.layout.kind == "rows"
-
-        last_label_column = max(self.layout.label_columns, default=0)
-        cells = (cell for row in self.layout.rows for cell in row.values.items())
-        return any(number > last_label_column and isinstance(value, int | Decimal) for number, value in cells)
+        is_count_table = self.layout.kind == "counts"
+        if is_count_table:
+            return _has_printed_figures(self.layout)
+        return self.layout.kind == "rows"  # a list with rows, as opposed to a blank list
 
     @property
     def has_rows(self) -> bool:

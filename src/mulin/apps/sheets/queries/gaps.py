@@ -1,4 +1,8 @@
-"""The cells of a list that the roll leaves empty, and the answers that were collected for them at the doors."""
+"""The cells of a list that the roll leaves empty, and the answers that were collected for them at the doors.
+
+The roll is the residents' records, and a fact is one of its fields. A `Slot` is a column, a labelled row or a single
+blank of the form. A gap is a column that stays empty for some residents. Workers ask for it in a round of home visits.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +55,7 @@ class Row(Protocol):
     """A planned row, as far as its gaps depend on it."""
 
     item: RowSubject
-    row: int
+    row: int  # its number in the uploaded file, or 0 for a new row
 
     def is_filled(self, slot: Slot) -> bool:
         """Return whether something is written into the row's cell."""
@@ -64,7 +68,7 @@ def compute_form_key(opened: OpenForm) -> str:
 
 
 def can_have_gaps(opened: OpenForm) -> bool:
-    """Return whether a form lists residents and is not for the wall, where no answer belongs."""
+    """Return whether a form lists residents and will not be posted publicly (`wall`)."""
     return opened.setup.mode in LISTS and not opened.setup.wall
 
 
@@ -126,6 +130,13 @@ def _takes_answer(row: Row, column_number: int, open_columns_by_row: Mapping[int
     return not sheet_row_number or column_number in open_columns_by_row[sheet_row_number]
 
 
+def _can_be_asked(opened: OpenForm, slot: Slot, withheld_keys: Collection[str]) -> bool:
+    """Return whether a slot is a visible column with a heading, into which an answer may be written."""
+    if not slot.column or slot.column.hidden or not slot.heads:
+        return False
+    return slot.writable and slot.key not in withheld_keys and is_open_to_answers(opened, slot)
+
+
 def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
     """Yield each column that is empty for somebody who was not asked yet; `rows` are the rows planned for the list.
 
@@ -137,19 +148,17 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
 
     answers = load_door_answers(opened)
     withheld_keys = list_withheld_form_fields(opened)
+    # A sheet row's `open` holds the numbers of its empty, writable columns.
     open_columns_by_row = {row.number: row.open for row in opened.layout.rows} if opened.layout else {}
 
-    asked_fact_keys = set()
+    asked_fact_keys: set[str] = set()
     for slot in opened.slots:
         column = slot.column
-        if not column or column.hidden or not slot.heads:  # only a visible column with a heading can be asked about
-            continue
-        may_be_filled = slot.writable and slot.key not in withheld_keys and is_open_to_answers(opened, slot)
-        if not may_be_filled:
+        if not column or not _can_be_asked(opened, slot, withheld_keys):
             continue
 
         fact_key = _find_editable_fact(opened, slot)  # "" if an answer would not go into the resident's record
-        if fact_key in asked_fact_keys:
+        if fact_key and fact_key in asked_fact_keys:
             continue
 
         source = opened.setup.get(slot).source
