@@ -1,4 +1,11 @@
-"""Tasks that follow from the deadlines of voices and matters, for the community and the responsible unit."""
+"""Tasks that follow from the deadlines of voices and matters, for the community and the responsible unit.
+
+A matter that was reopened as not solved and is now held by the sub-district office is "escalated". Assigning and
+following up such a matter is a task only for staff with `STEER_PERMISSION`.
+
+A deadline such as `due_at` is often midnight, which belongs to the day after the last one. So a task takes its day from
+the second before the deadline (`build_last_second_expression`): a deadline of 6 May 00:00 is due on 5 May.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +29,7 @@ from mulin.core.records import tasks
 
 OPEN_MATTER_PERMISSION = "matter.open"
 STEER_PERMISSION = "matter.steer"
+_NO_ACTION = ""  # a task's link opens the record's page without a form
 
 
 def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
@@ -51,7 +59,10 @@ def _list_open_commitments() -> QuerySet[Commitment]:
 
 
 def _list_overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
-    """Return overdue matters, except those that already have a task for a due commitment or for assignment."""
+    """Return overdue matters, except those that already have a task for a due commitment or for assignment.
+
+    An escalated matter is left out too, unless the viewer has `STEER_PERMISSION` at its place.
+    """
     promise_due = _list_open_commitments().filter(matter=OuterRef("pk"), due_on__lte=to_local_date(now))
     overdue = Matter.objects.filter(
         viewer.build_scope_filter(OPEN_MATTER_PERMISSION), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
@@ -79,10 +90,13 @@ def _list_unit_assistance(viewer: Viewer, _now: datetime) -> QuerySet[Assistance
 
 
 def _build_due_date_expression() -> Case:
-    """Build an expression for a commitment's due date, or the hotline's deadline if that is earlier."""
-    hotline_deadline = ExpressionWrapper(tasks.build_last_second_expression("matter__ticket_due_at"), DateTimeField())
-    hotline_day = TruncDate(hotline_deadline, tzinfo=ZONE)
-    return Case(When(GreaterThan(F("due_on"), hotline_day), then=hotline_day), default="due_on")
+    """Build an expression for a commitment's due date, or the hotline's last day if that is earlier."""
+    hotline_last_second = ExpressionWrapper(
+        tasks.build_last_second_expression("matter__ticket_due_at"), output_field=DateTimeField()
+    )
+    hotline_last_day = TruncDate(hotline_last_second, tzinfo=ZONE)
+    # Without a hotline ticket, `ticket_due_at` is NULL. The condition is then not met, and `due_on` applies.
+    return Case(When(GreaterThan(F("due_on"), hotline_last_day), then=hotline_last_day), default="due_on")
 
 
 def _build_task_url(page: str, action: str, number: str) -> str:
@@ -92,14 +106,24 @@ def _build_task_url(page: str, action: str, number: str) -> str:
 
 
 def register_deadline_tasks() -> None:
-    """Register the task types; one with an empty `verb` is for units, and its `rows` alone decide who gets it."""
+    """Register the task types.
+
+    `rows` returns the rows that are tasks for a viewer. It is called only for holders of the permission `verb`, or for
+    everybody if that is empty, as in the types for units. The other options are:
+
+    - `text`, `whom`, `place`: the columns with a task's description, the unit concerned and the path of its place.
+    - `key`: the column whose value is passed to `url`. `pile_url` is a list on which many such tasks can be done.
+    - `day`: when it is due. With `hourly`, it is overdue from that second on, and not only from the next day.
+    - `grid_first`: it goes to the worker of its grid (patch of homes) even if a colleague wrote last in its thread.
+    - `covers`: the deadline fields that the type watches. A test uses it to find deadlines that have no task.
+    """
     matter_options: dict[str, Any] = {
         "day": tasks.build_last_second_expression("due_at"),
         "hourly": True,
         "text": "title",
         "key": "thread__number",
     }
-    unit_url = partial(_build_task_url, "unit_matter", "")
+    unit_url = partial(_build_task_url, "unit_matter", _NO_ACTION)
     tasks.register(
         tasks.TaskType(
             name="voice.waiting",
@@ -149,7 +173,7 @@ def register_deadline_tasks() -> None:
             title=_("跟进逾期事项"),
             verb=OPEN_MATTER_PERMISSION,
             rows=_list_overdue_matters,
-            url=partial(_build_task_url, "matter_desk", ""),
+            url=partial(_build_task_url, "matter_desk", _NO_ACTION),
             whom="holder__name",
             covers=("voice.Matter.due_at", "voice.Matter.ticket_due_at"),
             icon="hourglass",

@@ -1,4 +1,9 @@
-"""The entries of `voice` in the staff menu."""
+"""The entries of `voice` in the staff menu.
+
+An entry is shown to holders of one of its `verbs` (permissions). `near` lists the beginnings of other URL paths on
+which it is highlighted as the current entry. `tasks` lists the task types that the number beside it counts, by name or
+by a prefix such as "voice.". A task is counted only for the entry with the longest match.
+"""
 
 from django.utils.translation import gettext_lazy, pgettext_lazy
 

@@ -73,9 +73,11 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
 
     for matter in matters:
         history = parse_entry_rows(entries_by_thread[matter.thread_id])
-        # The queries leave out only what a resident undid by taking back an evaluation. A result that staff took
-        # back by a correction is found only here, and may have been the matter's only newsworthy step.
-        if any(line.verb in NEWSWORTHY_EVENT_TYPES for line in _list_lines_to_retell(history)):
+        # The SQL above has excluded the steps that a resident undid by taking back an evaluation. Staff can also take
+        # back a result, by a correction, and `_list_lines_to_retell` drops those. A story cannot be written without
+        # any newsworthy step, so one must remain, though it need not lie in the period.
+        has_step_to_tell = any(line.verb in NEWSWORTHY_EVENT_TYPES for line in _list_lines_to_retell(history))
+        if has_step_to_tell:
             yield _build_matter_story(matter, history, photos[matter.thread_id], span)
 
 
@@ -106,25 +108,24 @@ def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
 
 
 def _build_matter_story(
-    matter: Matter, history: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
+    matter: Matter, entries: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
 ) -> Story:
+    """Build a matter's story; `entries` are those up to the end of the period, plus any later corrections."""
     number = matter.thread.number
-    # The story is told from `lines`. To say which commitment was open at the end of the period, it also replays the
-    # entries as they were written. `history` includes later corrections, which must be left out of that replay.
-    lines = _list_lines_to_retell(history)
-    entries_until_period_end = [entry for entry in history if entry.at <= span.until]
+    corrected_lines = _list_lines_to_retell(entries)
+    entries_until_period_end = [entry for entry in entries if entry.at <= span.until]
     story_text = news_text.write_matter_story(
         number,
         matter.title,
         matter.details,
-        lines,
+        corrected_lines,  # what the story tells
         voices=matter.speaker_count,
         today=to_local_date(span.until),
         overdue=_is_listed_as_overdue(matter, span),
-        history=entries_until_period_end,
+        history=entries_until_period_end,  # replayed to find the commitments that were open at the end of the period
     )
 
-    photo_digests = [digest for line in lines for digest in line.payload.get("photos", ())]
+    photo_digests = [digest for line in corrected_lines for digest in line.payload.get("photos", ())]
     story_photos = [photos[digest] for digest in photo_digests if digest in photos]
 
     weight = story_text.weight

@@ -17,7 +17,8 @@ from mulin.apps.voice.rules.state import Phase
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-_AFTER_PETITION = (Voice.State.REFERRED, Voice.State.WITHDRAWN)  # in other states the query is spared
+# A voice becomes REFERRED when it is made a petition, and may be WITHDRAWN afterwards.
+_STATES_WITH_PETITION = (Voice.State.REFERRED, Voice.State.WITHDRAWN)
 
 
 def _is_follow_up_caller_only(viewer: Viewer) -> bool:
@@ -59,8 +60,9 @@ class VoicePolicy:
         if verb == "own":
             return is_own
 
-        has_petition = row.state in _AFTER_PETITION and hasattr(row, "petition")
-        if has_petition and viewer.ref in row.petition.aside.split():  # recused
+        # The state is tested first, because `hasattr` on the reverse one-to-one relation runs a query.
+        has_petition = row.state in _STATES_WITH_PETITION and hasattr(row, "petition")
+        if has_petition and viewer.ref in row.petition.aside.split():  # `aside` lists the recused staff
             return False
 
         if verb == "read":

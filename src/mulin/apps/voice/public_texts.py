@@ -1,4 +1,8 @@
-"""What take-downs must know of reports and matters, and the check of public texts that follows an erasure."""
+"""What take-downs must know of reports and matters, and the check of public texts that follows an erasure.
+
+A take-down masks some words in the public texts under a register number. By default it rewrites every typed text in
+the rows of that number's thread.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,10 @@ def _list_quoted_voices(thread: Thread) -> Iterator[tuple[Voice, Sealed]]:
 
 
 def _outdate_open_forms(change: registry.TextChange) -> None:
-    """Make a form that was opened before a take-down ask again, since it still holds the old wording."""
+    """Raise the `version` of the changed matters, so that a form opened before the take-down counts as outdated.
+
+    Such a form still holds the old wording, and saving it unchecked would publish the masked words again.
+    """
     Matter.objects.filter(thread__number__in=change.numbers).update(version=F("version") + 1)
 
 
@@ -38,8 +45,10 @@ def register_public_texts() -> None:
     registry.register(
         "voice",
         registry.PublicTexts(
+            # A take-down leaves these alone. The first two are private, and the last two hold category codes.
             untouched=("voice.Voice", "voice.CallRequest", "voice.Matter.category", "voice.Decision"),
             quotes=_list_quoted_voices,
+            # Called during a take-down for copies of the texts outside the thread. Here those are the open forms.
             rewrite_copies=_outdate_open_forms,
         ),
     )

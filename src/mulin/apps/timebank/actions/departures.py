@@ -43,6 +43,8 @@ def on_person_stayed(event: PersonStayed) -> None:
     """Restore help cancelled when a resident was wrongly recorded as gone, unless its time is past or taken."""
     _withdraw_card_closure(event)
 
+    # `event.left_at` is the moment at which the departure was recorded. Help that was cancelled because of it has
+    # exactly that moment as its `decided_at`, which tells it from help that was cancelled for other reasons.
     involves_person = Q(helper__uuid=event.person) | Q(served__uuid=event.person)
     dropped_sessions = Help.objects.filter(involves_person, state=State.DROPPED, decided_at=event.left_at)
     has_departed_party = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
@@ -51,12 +53,16 @@ def on_person_stayed(event: PersonStayed) -> None:
         if _try_to_restore_help(help_session, event.at):
             help_session.decided_at = None
             help_session.save(update_fields=["state", "decided_at"])
-        elif help_session.requested:
-            # The plan's time is past or taken, but the recipient had asked for this help (`requested`) and still needs
-            # it. `call_off_help` turns only PLANNED help back into an open request, so it is given that state first.
-            help_session.state = State.PLANNED
-            help_session.decided_at = None
-            call_off_help(help_session, still_wanted=True, by=SYSTEM, now=event.at)
+        elif help_session.requested:  # the recipient had asked for this help, and so still needs it
+            _reopen_as_request(help_session, event.at)
+
+
+def _reopen_as_request(help_session: Help, now: datetime) -> None:
+    """Turn dropped help whose plan cannot be restored into an open request for a new helper."""
+    # `call_off_help` clears the plan and tells both sides, but it reopens only PLANNED help.
+    help_session.state = State.PLANNED
+    help_session.decided_at = None
+    call_off_help(help_session, still_wanted=True, by=SYSTEM, now=now)
 
 
 def _try_to_restore_help(help_session: Help, now: datetime) -> bool:
@@ -64,25 +70,24 @@ def _try_to_restore_help(help_session: Help, now: datetime) -> bool:
     if help_session.planned_at is None:  # it was an offer or a request that had not been matched
         help_session.state = State.OFFERED if help_session.helper_id else State.ASKED
         return True
-
-    _restore_plan_if_possible(help_session, now)
-    return help_session.state != State.DROPPED
+    return _restore_plan_if_possible(help_session, now)
 
 
-def _restore_plan_if_possible(help_session: Help, now: datetime) -> None:
-    """Set dropped help to planned again, unsaved, if its time lies ahead and its helper is still free."""
+def _restore_plan_if_possible(help_session: Help, now: datetime) -> bool:
+    """Set dropped help to PLANNED, unsaved, if its time lies ahead and its helper is free; return whether it was."""
     starts = help_session.planned_from
     ends = help_session.planned_until
     if not (help_session.helper_id and starts and ends):
-        return
+        return False
     if starts <= now:
-        return
+        return False
 
-    with suppress(Refusal):
+    with suppress(Refusal):  # raised if the helper is no longer free
         availability.require_helpers_available([availability.BusyPeriod(help_session.helper_id, starts, ends)])
         help_session.state = State.PLANNED
         notices.withdraw_pending_notices(help_session, now)
         notices.notify_help_planned(help_session, now)
+    return help_session.state == State.PLANNED
 
 
 def _withdraw_card_closure(event: PersonStayed) -> None:

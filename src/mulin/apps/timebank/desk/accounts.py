@@ -57,6 +57,7 @@ from mulin.core.workbench import (
 
 ROWS = 20
 _MAX_SEARCH_LENGTH = 120
+_MAX_PEOPLE_OFFERED = MOST + 1  # as many as `find_people_by_typed_text` returns for an inexact search
 _PROOFS_SHOWN = 5
 ICONS = {
     "redeem": "hand-heart",
@@ -70,6 +71,7 @@ ICONS = {
 
 
 def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]) -> Listing:
+    """Build the list of cards; `matching_people` are the residents that the caller found for the search text."""
     status = Account.objects.filter(pk=OuterRef("account")).values("status")
     cards_to_close = select_cards_to_close(viewer)
     cards = gate.filter_visible(
@@ -81,15 +83,16 @@ def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]
         tags = ((_("已迁出或去世"), "gold"),) if row.person.left_on else ()
         return Cell(row.person.name, reverse("timebank:account", args=[row.person.uuid]), tags=tags)
 
+    def filter_by_search_result(rows: Any, _search_text: str) -> Any:
+        return rows.filter(person__in=matching_people)
+
     # The list shows no balances, because every look at a balance is logged for its holder.
     return Listing(
         title=gettext_lazy("储蓄卡查询"),
         rows=listed_cards.annotate(status=Subquery(status)),
         views=[ListTab(_("全部")), ListTab(_("待注销"), "?view=to_close", cards_to_close.count())],
         filters=[
-            SearchFilter(
-                _("姓名、首字母、门牌、电话或卡号"), apply=lambda rows, _text: rows.filter(person__in=matching_people)
-            ),
+            SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=filter_by_search_result),
             ChoiceFilter("status", _("状态"), [(code, label) for code, (label, _style) in CARD_STATES.items()]),
             build_community_filter(viewer, MANAGE_HOURS_PERMISSION),
         ],
@@ -111,7 +114,11 @@ def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def list_time_bank_cards(request: Request) -> HttpResponse:
-    """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet."""
+    """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet.
+
+    The search looks for residents rather than cards. If it does not find exactly one for certain, the page offers the
+    matching residents above the list, and the list shows only their cards.
+    """
     viewer = request.viewer
     text = request.GET.get("q", "")[:_MAX_SEARCH_LENGTH]
     matching_people: list[Person] = []
@@ -126,8 +133,7 @@ def list_time_bank_cards(request: Request) -> HttpResponse:
             if is_certain and len(matching_people) == 1:
                 return redirect("timebank:account", matching_people[0].uuid)
 
-    # A loose search already stops at MOST + 1 people, but exact namesakes are not limited, so cut them to the same.
-    candidates = matching_people[: MOST + 1]
+    candidates = matching_people[:_MAX_PEOPLE_OFFERED]
     context = {
         "section": "find",
         "wrong": attempt.why,

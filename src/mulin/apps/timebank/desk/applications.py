@@ -111,18 +111,24 @@ def list_card_applications(request: Request) -> HttpResponse:
 
 
 def _list_application_history(application: Application) -> list[TimelineItem]:
-    logins = (f"login:{application.entered_by}", f"login:{application.decided_by}")
-    names = actor_names.get_public_actor_names(logins)
-    # The holder may have entered the application in person.
-    names[f"login:{application.person.uuid}"] = application.person.name
+    # `entered_by` and `decided_by` hold a bare uuid: that of the actor's resident record if there is one, and otherwise
+    # that of the login. A name is found for a staff login and for the card's holder, and is "" for anybody else.
+    staff_names = actor_names.get_public_actor_names(
+        (f"login:{application.entered_by}", f"login:{application.decided_by}")
+    )
 
-    applicant = names.get(f"login:{application.entered_by}", "")
+    def get_actor_name(actor_uuid: str) -> str:
+        if actor_uuid == str(application.person.uuid):
+            return application.person.name
+        return staff_names.get(f"login:{actor_uuid}", "")
+
+    applicant = get_actor_name(application.entered_by)
     submission = TimelineItem(application.asked_at, _("提交申请"), who=applicant, quote=application.words, icon="inbox")
     if not application.decided_at:
         return [submission]
 
     state_label, _style = APPLICATION_STATES[application.state]
-    decider = names.get(f"login:{application.decided_by}", "")
+    decider = get_actor_name(application.decided_by)
     return [TimelineItem(application.decided_at, state_label, who=decider, text=application.why), submission]
 
 

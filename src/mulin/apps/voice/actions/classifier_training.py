@@ -118,6 +118,12 @@ def _to_thousandths(share: float) -> int:
 
 
 def _build_classifier_accuracy_fields(model: Model) -> dict[str, object]:
+    """Return the `Learnt` fields for a model's quality on held-out examples, with shares in thousandths.
+
+    The classifier is sure of an example if its best category leads by at least `quality.margin`. `quality.filed` is
+    the share of such examples, and `quality.filed_right` the share of those that it got right. If no lead is reliable
+    enough, `filed` is 0 and the margin is infinite, which is stored as None.
+    """
     quality: Quality | None = model.qualities.get(KIND)
     if quality is None:
         return {}
