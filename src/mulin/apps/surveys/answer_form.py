@@ -42,7 +42,7 @@ def _build_question_hint(question: Question, earlier_questions: Sequence[Questio
         parts.append(gettext("请填整数"))
 
     if question.kind == AGREE:
-        statement_count = question.top
+        statement_count = len(question.options)
         legend = gettext("共 %(n)s 句，每句一个数字，连续输入：1 同意，2 不同意，3 说不好，0 未答")
         parts.append(legend % {"n": statement_count})
 
@@ -94,6 +94,7 @@ def _build_typist_help_text(question: Question, choices: Sequence[tuple[str, str
 
 
 def _build_question_field(question: Question, label: str, hint: str, *, typed: bool) -> forms.Field:
+    # `offered` are the question's `options` as respondents read them: those of a budget question show their costs.
     choices = [(str(number), option) for number, option in enumerate(question.offered, 1)]
     if question.kind == TEXT:
         text_widget = forms.TextInput() if typed else forms.Textarea(attrs={"rows": 3})
@@ -268,7 +269,8 @@ class AnswerForm(TokenForm):
         for question in self.questions:
             if question.kind == AGREE and not self.typed:
                 # Collect the fields of its statements; "0" stands for no answer.
-                statement_names = [f"{question.key}_{position}" for position in range(1, question.top + 1)]
+                statement_count = len(question.options)
+                statement_names = [f"{question.key}_{position}" for position in range(1, statement_count + 1)]
                 values[question.key] = [values.get(name) or "0" for name in statement_names]
             if question.key not in values or question.kind == TEXT:
                 continue

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime, timedelta
 from functools import partial
+from typing import NamedTuple
 
 from django.utils.translation import gettext_lazy as _
 
@@ -72,32 +73,46 @@ def _find_suspiciously_rapid_answers(sources_and_times: Sequence[tuple[str, date
     return rushed_indices
 
 
+class _AnswerOrigin(NamedTuple):
+    """How an answer came in."""
+
+    is_by_proxy: bool  # somebody else gave it on the respondent's behalf
+    is_rushed: bool
+
+
+def _list_weighted_answers_with_origins(survey: Survey) -> list[tuple[CountedAnswer, _AnswerOrigin]]:
+    """Return the weighted answers of the sample, each with how it came in."""
+    # Only the answers and invitations of the sample have a stratum.
+    sample_answers = survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
+    entries = list(sample_answers.values_list("by", "place_path", "at", "proxy"))
+    if not entries:
+        return []
+
+    sources_and_times = [(worker or path, at) for worker, path, at, _proxy in entries]
+    rushed_indices = _find_suspiciously_rapid_answers(sources_and_times)
+    origins = [
+        _AnswerOrigin(is_by_proxy=proxy, is_rushed=index in rushed_indices)
+        for index, (_worker, _path, _at, proxy) in enumerate(entries)
+    ]
+
+    # `weight_sample_answers` loads the same answers, also ordered by uuid.
+    weighted_answers, _diagnostics = survey_queries.weight_sample_answers(survey)
+    return [(answer, origins[index]) for index, answer in enumerate(weighted_answers)]
+
+
 def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
     """Return each sampled household's answers, if any, with the observation that the four indicators share.
 
-    An `Observation` is one item that an indicator counts. Its `good` depends on the indicator's own question, so it
-    is only a placeholder here, and `_list_question_indicator_observations` fills it in.
+    An `Observation` is one item that an indicator counts.
     """
-    # Only the answers and invitations of the sample have a stratum. `weight_sample_answers` returns these same
-    # answers, also ordered by uuid, but without saying who entered them or when. The two lists are matched by index.
-    sample_answers = survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
-    entries = list(sample_answers.values_list("by", "place_path", "at", "proxy"))
-    sources_and_times = [(worker or path, at) for worker, path, at, _proxy in entries]
-    rushed_indices = _find_suspiciously_rapid_answers(sources_and_times)
-
-    weighted_answers: list[CountedAnswer] = []
-    if entries:
-        weighted_answers, _diagnostics = survey_queries.weight_sample_answers(survey)
-
     group_questions = ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))
     observations: list[tuple[CountedAnswer | None, Observation]] = []
-    for index, answer in enumerate(weighted_answers):
-        _worker, _path, _at, is_by_proxy = entries[index]
+    for answer, origin in _list_weighted_answers_with_origins(survey):
         observation = Observation(
             path=answer.place,
-            good=0,
-            noted=is_by_proxy,  # somebody else gave the answers on the respondent's behalf
-            rushed=index in rushed_indices,
+            good=0,  # `_list_question_indicator_observations` replaces this for each indicator's own question
+            noted=origin.is_by_proxy,
+            rushed=origin.is_rushed,
             weight=answer.weight,
             unseen=answer.nonresponse_share,  # the part of the household's stratum that did not answer, in millionths
             groups=tuple(group for group, question in group_questions if _answered_yes(answer, question.key)),

@@ -64,6 +64,14 @@ _NEUTRAL_BRACKET = re.compile(
 )
 # What a heading has around the name of a group: 是否 in front, or 户, 人员 and the like after two characters or more.
 _AROUND_GROUP_NAME = re.compile("^是否[为是]?|(?<=..)(?:户|人员?|家庭|对象|老年?人|情况)$")
+# The parts of a note that defines a term, such as “老年人”是指65周岁以上人员。
+_AFTER_TERM = '[人数量”"栏]{0,3}:?'  # an ending such as 人数, a closing quote, 栏 (column), a colon
+_MEANS = "是?指的?是?"  # 指, 是指 or 指的是
+_BEFORE_RESTRICTION = "(?=不含|不包括|仅|只)"  # "excludes" or "only"
+_REST_OF_CLAUSE = r"[^。;\n]+"
+_ONLY_COUNTS = re.compile("^[仅只](?:统计|填报?|包括|含|限)?")
+# The ending "number of" in a heading, after two characters or more.
+_COUNT_ENDING = re.compile("(?<=..)(?:总?数量?|人数)$")
 # A group heading that says nothing about who is counted below it.
 GROUP = re.compile("(?:居住|经济|健康|身体)(?:情况|状况)?|(?:特殊|重点)(?:群体|人群|人员)")
 TOTAL = re.compile("[合总小]计|全(?:街道|社区|镇|村)|总数")
@@ -226,17 +234,15 @@ def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
     >>> find_definitions("老年人数", ["注：1.老年人是指65周岁以上人员；2.残疾人不含智力残疾。"])
     ['65周岁以上人员']
     """
-    name = re.sub("(?<=..)(?:总?数量?|人数)$", "", heading)  # without the ending "number of": 老年人数 becomes 老年
+    name = _COUNT_ENDING.sub("", heading)  # 老年人数 becomes 老年
     if len(name) <= 1:
         return []
 
     text = normalize_input("。".join(notes))
-    # The name is followed by 是指 (means), 不含 (excludes) or 仅 (only), and the group is the rest of that clause.
-    # 不含 and 仅 are only looked ahead at, so they stay in the group: without 不含 it would say the opposite.
-    definition_pattern = rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)"
+    # A restriction such as 不含 (excludes) stays in the captured meaning, which would say the opposite without it.
+    definition_pattern = f"{re.escape(name)}{_AFTER_TERM}(?:{_MEANS}|{_BEFORE_RESTRICTION})({_REST_OF_CLAUSE})"
     meanings = re.findall(definition_pattern, text)
-    # "Only counts" adds nothing to a definition, so it is removed together with its verb: 仅统计低保 becomes 低保.
-    return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", meaning) for meaning in meanings]
+    return [_ONLY_COUNTS.sub("", meaning) for meaning in meanings]  # 仅统计低保 (only counts 低保) becomes 低保
 
 
 def mentions_known_group(label: str, vocabulary: Mapping[str, Condition]) -> bool:

@@ -26,7 +26,7 @@ class Whole(NamedTuple):
 
     slot: Slot
     shared_head_count: int  # how many of the part's first headings only repeat the whole's
-    is_certain: bool = True
+    is_certain: bool = True  # False for a guess, which callers neither count nor check
 
 
 def find_wholes(slots: Sequence[Slot]) -> dict[str, Whole]:
@@ -64,53 +64,74 @@ def _find_enclosing_row(slot: Slot, earlier_slots: Sequence[Slot]) -> Whole | No
 def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[str, Whole]) -> Whole | None:
     """Return the whole of a column that says 其中: the previous column, or that column's own whole.
 
-    In the columns 老年人 | 其中:男 | 其中:女, the whole of 其中:男 is the previous column. 其中:女 follows a column
-    that is a part at the same level of headings, so it has the same whole, 老年人.
-
-    In 老年人 | 其中:60-69岁 | 70-79岁, the last column is a part of 老年人 at level 0. A further column with the heads
-    ("70-79岁", "其中:女") says 其中 at level 1, so it divides 70-79岁 again, and that column is its whole.
+    In the columns 老年人 | 其中:男 | 其中:女, the whole of both parts is 老年人.
     """
-    # The level of headings, from the top, at which the column says 其中. The levels above must be the previous one's.
+    # The level is the index in `heads` of the heading that says 其中. The headings above must be the previous one's.
     level = next((level for level, head in enumerate(slot.heads) if _OF_WHICH.match(head)), None)
     previous = earlier_slots[-1]
     if level is None or previous.heads[:level] != slot.heads[:level]:
         return None
 
+    # If the previous column is certainly a part itself, this one shares its whole, unless its 其中 is at a lower level.
+    # For example, these four columns follow one another:
+    #
+    #     heads                    level  whole
+    #     ("老年人",)              none   none
+    #     ("其中:60-69岁",)        0      老年人
+    #     ("70-79岁",)             0      老年人 (found by `_find_unmarked_whole`)
+    #     ("70-79岁", "其中:女")   1      70-79岁
     previous_whole = wholes.get(previous.key)
     if previous_whole and previous_whole.is_certain:
-        previous_level = previous_whole.shared_head_count  # the level at which the previous column is a part
-        subdivides_previous = level > previous_level
-        if not subdivides_previous:
+        level_of_previous_part = previous_whole.shared_head_count
+        is_beside_previous_part = level <= level_of_previous_part
+        if is_beside_previous_part:
             return Whole(previous_whole.slot, shared_head_count=level)
     return Whole(previous, shared_head_count=level)
 
 
 def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *, is_repeated: bool) -> Whole | None:
-    """Return the whole of a bare 女 or age band that follows 其中：男, or that follows a category such as 党员."""
-    heading = slot.heads[-1]
-    previous_heading = _OF_WHICH.sub("", previous.heads[-1]).lstrip(":")
-    is_sex = _BARE_SEX.fullmatch(heading)
-    if not is_sex and not _BARE_AGE.fullmatch(heading):
-        return None
-
-    # 其中：男, then 女: a part of the same whole as the previous one. That one may have an extra level of headings, as
-    # in ("党员", "其中", "男") before ("党员", "女"), so its heads need only begin with this slot's upper headings.
+    """Return the whole of a slot that does not say 其中, but only names a sex or an age band."""
     previous_whole = wholes.get(previous.key)
-    upper_headings = slot.heads[:-1]
-    same_kind_of_heading = _BARE_SEX if is_sex else _BARE_AGE
-    is_under_same_headings = upper_headings == previous.heads[: len(upper_headings)]
-    continues_previous = same_kind_of_heading.fullmatch(previous_heading) and is_under_same_headings
-    if previous_whole and continues_previous:
-        return previous_whole._replace(shared_head_count=len(upper_headings))
+    upper_head_count = len(slot.heads) - 1
 
-    # 党员, then 女: probably the women among them, and certainly so if the table has 女 more than once. The two have
-    # to stand side by side at one level, so here their upper headings must be equal.
-    follows_category = not (
-        _POPULATION.fullmatch(previous_heading)
-        or _BARE_SEX.fullmatch(previous_heading)
-        or _BARE_AGE.fullmatch(previous_heading)
-    )
-    if is_sex and follows_category and upper_headings == previous.heads[:-1]:
+    # In 党员 | 其中:男 | 女, the 其中 also applies to 女, so it has the same whole as 其中:男.
+    if previous_whole and _continues_breakdown(slot, previous):
+        return previous_whole._replace(shared_head_count=upper_head_count)
+
+    # In 党员 | 女, the 女 probably means the women among 党员. That is taken as certain if the table repeats the
+    # heading, as in 党员 | 女 | 残疾人 | 女.
+    if _is_sex_after_category(slot, previous):
+        # If the category is a part itself, as in 党员 | 其中:预备党员 | 女, then 女 is read as one more part of 党员.
         whole_slot = previous_whole.slot if previous_whole else previous
-        return Whole(whole_slot, shared_head_count=len(upper_headings), is_certain=is_repeated)
+        return Whole(whole_slot, shared_head_count=upper_head_count, is_certain=is_repeated)
     return None
+
+
+def _get_plain_heading(slot: Slot) -> str:
+    """Return a slot's innermost heading without 其中: 其中:男 becomes 男."""
+    return _OF_WHICH.sub("", slot.heads[-1]).lstrip(":")
+
+
+def _continues_breakdown(slot: Slot, previous: Slot) -> bool:
+    """Return whether a slot and the previous one name two sexes, or two age bands, below the same headings."""
+    heading = slot.heads[-1]
+    previous_heading = _get_plain_heading(previous)
+    are_both_sexes = _BARE_SEX.fullmatch(heading) and _BARE_SEX.fullmatch(previous_heading)
+    are_both_ages = _BARE_AGE.fullmatch(heading) and _BARE_AGE.fullmatch(previous_heading)
+    if not (are_both_sexes or are_both_ages):
+        return False
+
+    # The previous slot may have one more level of headings, as in ("党员", "其中", "男") before ("党员", "女").
+    upper_headings = slot.heads[:-1]
+    return previous.heads[: len(upper_headings)] == upper_headings
+
+
+def _is_sex_after_category(slot: Slot, previous: Slot) -> bool:
+    """Return whether a slot names only a sex and stands next to a category of residents, such as 党员."""
+    if not _BARE_SEX.fullmatch(slot.heads[-1]):
+        return False
+
+    previous_heading = _get_plain_heading(previous)
+    is_category = not any(pattern.fullmatch(previous_heading) for pattern in (_POPULATION, _BARE_SEX, _BARE_AGE))
+    has_same_upper_headings = slot.heads[:-1] == previous.heads[:-1]
+    return is_category and has_same_upper_headings

@@ -133,15 +133,20 @@ def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssign
 
     example = str(slot.column.example or "") if slot.column else ""
     if slot.choices or has_code_in_example_row(slot):
-        choice = find_matching_choice(word, slot.choices or [example])
-        # `column.codes` is a key printed in the heading, such as "1.男 2.女". The choice 女 is then written as 2.
-        is_written_as_code = slot.column and choice in slot.column.codes
-        if choice == word.label and not is_written_as_code:
-            return FormattedValue(choice)
-        # Anything but the roll's own word is shown to a worker first. So is None, which means that no choice fits.
-        return FormattedValue(choice, word=word.label, needs_confirmation=True)
+        # A form without a list may still show one code, such as 2-女, in its example row. That is then the only choice.
+        return _propose_choice(word, slot, choices=slot.choices or [example])
 
     return FormattedValue(_choose_spelling(word, instructions=f"{slot.hint} {notes}", example=example))
+
+
+def _propose_choice(word: Word, slot: Slot, choices: Sequence[str]) -> FormattedValue:
+    """Return the choice that means a word, or None; a worker must confirm it unless the cell will show that word."""
+    choice = find_matching_choice(word, choices)
+    # A heading may print a key such as "1.男 2.女" (`column.codes`). The workbook's writer later turns 女 into 2.
+    will_be_written_as_code = slot.column and choice in slot.column.codes
+    if choice == word.label and not will_be_written_as_code:
+        return FormattedValue(choice)
+    return FormattedValue(choice, word=word.label, needs_confirmation=True)
 
 
 def _choose_spelling(word: Word, instructions: str, example: str) -> str:
@@ -290,9 +295,12 @@ def is_same_address(cell_text: str, ours: str) -> bool:
     if not common_count:
         return _normalize_text(cell_text) == _normalize_text(ours)
 
+    # One address may leave out leading numbers, but a single number is too little to match a longer address:
+    # 301 does not match 3幢301, as it could be in any building.
     has_enough_numbers = common_count > 1 or len(their_numbers) == len(our_numbers)
     has_same_numbers = their_numbers[-common_count:] == our_numbers[-common_count:]
 
+    # The compound is the text before the first digit. It may be shortened at the front, or be left out as in 3-301.
     their_compound = re.split(r"\d", _normalize_text(cell_text))[0]
     our_compound = re.split(r"\d", _normalize_text(ours))[0]
     is_same_compound = their_compound.endswith(our_compound) or our_compound.endswith(their_compound)

@@ -144,11 +144,17 @@ def record_survey_answer(
     stack: uuid.UUID | None = None,
     key: str = "",
 ) -> SurveyAnswer | None:
-    """Record a completed questionnaire; each code counts once, whatever the channel.
+    """Record a completed questionnaire for the survey with this `number`.
 
-    A proxy's answer is replaced by the respondent's own, and that one by an answer a worker enters
-    `instead` on request; the earlier one remains as history. A repeated form token returns the first result.
-    A `stack` identifies the pile of paper forms that is being typed in.
+    `code` is printed on a household's invitation and counts once, whatever the channel. `proxy` says that somebody
+    else answered on the respondent's behalf. A second answer under one code is refused, except in two cases, in which
+    it replaces the first and that one stays as history:
+
+    - The first was given by a proxy, and the second is the respondent's own.
+    - A worker enters the second with `instead`, because the respondent asked for a change.
+
+    `stack` identifies the pile of paper forms that is being typed in. `key` is the form's token; a repeated token
+    returns the first result.
     """
     is_entered_by_staff = door in STAFF_CHANNELS
     with transaction.atomic():

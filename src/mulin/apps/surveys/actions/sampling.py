@@ -87,7 +87,7 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
-        if survey.frame_counts:
+        if survey.frame_counts:  # empty until the sample is drawn
             raise Refusal(_("已完成抽样，名单不能更换。"))
         if not survey.seed or survey.seed_on is None:
             raise Refusal(_("请先公布抽样办法，次日再抽样。"))
@@ -105,7 +105,9 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
         invitations = _build_invitations(survey, drawn_by_stratum)
         Invitation.objects.bulk_create(invitations, batch_size=500)
 
-        survey.frame = canon.to_canonical_json({stratum: len(households) for stratum, households in frame.items()})
+        # `survey.frame` stores only each stratum's number of households, as JSON. `survey.frame_counts` parses it.
+        household_counts = {stratum: len(households) for stratum, households in frame.items()}
+        survey.frame = canon.to_canonical_json(household_counts)
         survey.save(update_fields=["frame"])
         payload = {
             "code": day_code,
