@@ -1,4 +1,8 @@
-"""Every form sent several times at once is done once; and the same act by several people at once."""
+"""Every form sent several times at once is done once; and the same act by several people at once.
+
+A `Ground` is the world of the page samples with all the pages and forms that a crawl has found in it. The fixture
+`walked` gives a function that loads it into the database. `ground.accepted` are its forms that accept plausible input.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +36,9 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 Rows = dict[str, dict[object, tuple[object, ...]]]
 PRESSES = 8
+# How many times the forms are sent, in turn.
+_EVERY_EIGHTH_FORM_OFTEN = (PRESSES, 2, 2, 2, 2, 2, 2, 2)
+_EVERY_FORM_OFTEN = (PRESSES,)
 IGNORED_COLUMN_ENDINGS = (
     "id",
     "uuid",
@@ -152,34 +159,40 @@ def submit_at_once(pool: ThreadPoolExecutor, form: Form, times: int) -> list[obj
 
 @pytest.mark.postgresql  # SQLite lets one write at a time, so it would show less
 @pytest.mark.usefixtures("_unset_paper")
-# How often the forms are sent, in turn: every eighth one `PRESSES` times and the others twice; in soak, all of them.
-@pytest.mark.parametrize("presses", [(PRESSES, *[2] * 7), pytest.param((PRESSES,), marks=pytest.mark.soak)], ids=str)
+@pytest.mark.parametrize(
+    "presses", [_EVERY_EIGHTH_FORM_OFTEN, pytest.param(_EVERY_FORM_OFTEN, marks=pytest.mark.soak)], ids=str
+)
 def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int, ...]) -> None:
-    """Equal requests in parallel, for each accepted form that has one: no new row twice, the register whole."""
+    """Send each form with a token several times at once: no new row may be there twice, and the register must verify.
+
+    Nothing is rolled back between the forms, so some are refused because of what earlier ones did. Those prove nothing,
+    and more than 80 must therefore be accepted.
+    """
     forms = [form for form in ground.accepted if has_once_token(form)]
 
-    assert len(forms) > 25
+    assert len(forms) > 80
 
     accepted_count = 0
-    writes = read_last_writes()
-    before = read_rows(table for table, _transaction in writes)
+    last_writes = read_last_writes()
+    known_rows = read_rows(table for table, _transaction in last_writes)
     with open_thread_pool(PRESSES) as pool:
         for form, times in zip(forms, cycle(presses)):
             statuses = submit_at_once(pool, form, times)
 
             assert all(isinstance(code, int) and code < 500 for code in statuses), f"{form} {statuses}"
 
-            earlier_writes = writes
-            writes = read_last_writes()
-            written_tables = [table for table, _transaction in writes - earlier_writes]
-            after = read_rows(written_tables)
-            assert not find_duplicate_rows(before, after), form
+            # Only the tables whose last transaction has changed are read again.
+            writes_after_form = read_last_writes()
+            written_tables = [table for table, _transaction in writes_after_form - last_writes]
+            rows_after_form = read_rows(written_tables)
+            assert not find_duplicate_rows(before=known_rows, after=rows_after_form), form
 
-            before |= after
+            last_writes = writes_after_form
+            known_rows |= rows_after_form
             if any(code in {200, 302} for code in statuses):
                 accepted_count += 1
 
-    assert accepted_count > 80, "the others are refused after what earlier forms did, and prove nothing"
+    assert accepted_count > 80
     assert list(checks.run_integrity_checks()) == []
 
 

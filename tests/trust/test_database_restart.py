@@ -184,6 +184,8 @@ def check_database_crashes(times: int) -> None:
                 assert down_answer.status == 503
                 assert "无法连接" in down_answer.text
 
+                # A form that is sent meanwhile must give back what was typed. It gets 503, or 403 if its CSRF token
+                # could not be loaded either. A copy of the visit leaves the cookies of `visit` as they are.
                 slip_visit = Visit(visit.port, dict(visit.cookies))
                 slip_answer = slip_visit.send("/slip/", {"number": "GH-2026-000001-2", "secret": "x"})
                 assert slip_answer.status in {403, 503}

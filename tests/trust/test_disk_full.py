@@ -59,26 +59,35 @@ def limit_file_size() -> Iterator[None]:
 
 @contextmanager
 def limit_postgresql_table() -> Iterator[None]:
-    """Stop PostgreSQL's table of sealed texts from growing; its log goes on, as its files are always 16 MB."""
+    """Stop PostgreSQL's table of sealed texts from growing, by limiting the size of its server process's files.
+
+    The limit applies to every file that the process writes, including the write-ahead log, whose files have 16 MB.
+    The table is therefore first made larger than that, so that a limit at its size stops only the table.
+    """
+    log_file_bytes = 2**24
     with connection.cursor() as cursor:
-        # The table is made larger than a log file, so that a limit at its size stops only the table.
+        # 550,000 hashes of 32 characters are 17.6 million bytes.
         cursor.execute("SELECT string_agg(md5(n::text), '') FROM generate_series(1, 550000) n")
         (large_text,) = cursor.fetchone()
         Sealed.objects.create(text=large_text)
+        # PostgreSQL keeps long values in a file of their own, the TOAST table (`reltoastrelid`).
         cursor.execute(
             "SELECT pg_backend_pid(), pg_relation_size(reltoastrelid) FROM pg_class "
             "WHERE oid = 'records_sealed'::regclass"
         )
         pid, size = cursor.fetchone()
 
-        assert size > 2**24
+        assert size > log_file_bytes
 
-        limit_statement = f"COPY (SELECT 1) TO PROGRAM 'prlimit --pid {pid} --fsize=%s:'"  # as the user it runs as
-        cursor.execute(limit_statement % size)
+        def set_file_size_limit(limit: int | str) -> None:
+            # PostgreSQL runs the program under its own system user, who may change the limits of that process.
+            cursor.execute(f"COPY (SELECT 1) TO PROGRAM 'prlimit --pid {pid} --fsize={limit}:'")
+
+        set_file_size_limit(size)
         try:
             yield
         finally:
-            cursor.execute(limit_statement % "unlimited")
+            set_file_size_limit("unlimited")
 
 
 LIMITS = (limit_postgresql_table,) if os.environ.get("DATABASE_URL") else (limit_sqlite_pages, limit_file_size)

@@ -1,6 +1,8 @@
-"""Every class of data there is, on the first day that something of it is due: that goes, the rest stays as it was.
+"""Every category of data, on the first day that something of it is due: that goes, the rest stays as it was.
 
-A new app joins by naming its classes (`retention.register`).
+A new app joins by naming its categories (`retention.register`). `ground` is the world of the page samples, and
+`ground.undone()` rolls back what is done inside it. That world is slow to build, so the mark `WALK` keeps these tests
+to the runs on PostgreSQL and to soak.
 """
 
 from __future__ import annotations
@@ -60,6 +62,7 @@ def _read_values(model: type[Model]) -> Any:
 def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
     now = timezone.now()
     due_categories = []
+    # The access log expires by sealed hours, so it has nothing due until the current hour has been sealed.
     seal_pending_access_log(now=now + timedelta(hours=2))
     for category in retention.list_data_categories():
         day = find_first_due_day(category, now)
@@ -70,6 +73,7 @@ def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
         with ground.undone():
             due_rows = list_due_rows(category, day)
 
+            # This is the first day on which anything is due, so a period that is two days longer must keep it all.
             assert not list_due_rows(category, day, days=category.days + 2), f"{category.name}: a longer rule keeps it"
 
             before = read_tables(due_rows)
@@ -89,7 +93,7 @@ def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
 
     assert len(due_categories) > len(retention.list_data_categories()) / 2, "the samples hold too little"
 
-    with ground.undone():  # one verification for all classes
+    with ground.undone():  # one verification for all categories
         for category, day in due_categories:
             while retention.delete_expired_batch(category, now=day):
                 pass

@@ -4,7 +4,9 @@ Every private column in the world of the samples gets a marker, a number of its 
 asked, with rows that are there. Wherever a marker turns up, all twelve visitors ask, and the gate is asked about its
 row. Paper is read before it is set, so that PDFs count too. All this reading must leave every table as it was.
 
-`ground` is the sample data with its crawled pages. `PRIVATE` names the private columns by the label of their model.
+`ground` is the sample data with its crawled pages. It is slow to build, so the mark `WALK` keeps its tests to the runs
+on PostgreSQL and to soak. `PRIVATE` names the private columns by the label of their model. The fixture `_unset_paper`
+replaces each PDF by its text.
 """
 
 from __future__ import annotations
@@ -70,10 +72,12 @@ def _resolve_path(path: str) -> ResolverMatch:
 
 
 def _list_owners(text: Model) -> list[Model]:
-    """The rows whose words a sealed text is."""
+    """Return the rows that refer to a sealed (erasable) text. Whoever may read one of them may read the text."""
+    # A `SealKey` is only the text's key. A `Remark` shares its text with a voice, and the voice decides who reads it.
+    labels_of_non_owners = {"records.SealKey", "deliberation.Remark"}
     owners: list[Model] = []
     for model in apps.get_models():
-        if model._meta.label in {"records.SealKey", "deliberation.Remark"}:
+        if model._meta.label in labels_of_non_owners:
             continue
         for field in model._meta.concrete_fields:
             if field.related_model is type(text):
@@ -154,8 +158,10 @@ def may_read(row: Any, viewer: Viewer) -> bool:
         return may_read(getattr(row, THROUGH[label]), viewer)
 
     person = getattr(row, "person", None)
-    is_own_login = label == "access.Login" and viewer.ref == f"login:{row.uuid}"  # with the sentences she keeps
-    is_about_viewer = bool(person) and str(person.uuid) == viewer.person  # her own copy holds everything about her
+    # Everybody may read her own login, whose private columns are her username and her stock phrases. A resident may
+    # also read every row about her, because she can ask for a copy of all her data.
+    is_own_login = label == "access.Login" and viewer.ref == f"login:{row.uuid}"
+    is_about_viewer = bool(person) and str(person.uuid) == viewer.person
     if is_own_login or is_about_viewer:
         return True
 
@@ -347,6 +353,7 @@ def collect_sightings(
 @WALK
 @pytest.mark.usefixtures("_unset_paper", "_less_repeated")
 def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Ground) -> None:
+    # `identify_page` is None for a path that no URL pattern matches.
     paths = [path for path in dict.fromkeys(list_all_paths(ground)) if identify_page(path)]
     all_clients = sign_in_visitors()
     suggestion_requests = build_suggestion_requests()
@@ -380,6 +387,8 @@ def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Gro
     assert len(readers_by_column) > 15, "a scan that sees nothing proves nothing"
     assert {"worker", "office", "resident", "unit"} <= readers_by_column["voice.CallRequest.text"]
     assert "worker" in readers_by_column["places.Place.name"]
+    # A passer-by sees no private column at all, except sealed texts and captions ("records.") that belong to a public
+    # row. For those, `may_read` has decided above.
     for column_label, readers in readers_by_column.items():
         if not column_label.startswith("records."):
             assert "passer-by" not in readers, column_label

@@ -1,4 +1,8 @@
-"""Every sampled staff page follows the workbench: one of its heads, and at most one filled button."""
+"""Every sampled staff page follows the workbench: one of its heads, and at most one filled button.
+
+`ground` is the world of the page samples with its crawled pages. It is slow to build, so the mark `WALK` keeps this
+test to the runs on PostgreSQL and to soak.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +32,7 @@ def find_faults(main: lxml.html.HtmlElement) -> Iterator[str]:
 
 def list_staff_pages(ground: Ground) -> Iterator[tuple[samples.Sample, lxml.html.HtmlElement]]:
     """Give the main part of every staff sample that stands in the staff frame."""
+    # `ground.pages` begins with one page for each sample, in the same order. The pages found by links come after them.
     for sample, page in zip(samples.PAGES, ground.pages, strict=False):
         if not sample.desk:
             continue

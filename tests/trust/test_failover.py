@@ -141,8 +141,10 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         assert any(receipts.is_receipt_secret_valid(voice, secret) for secret in possible_secrets)
         assert list_attachment_types(voice) == ["image"]
 
+    # A request commits the report, and later the session. Losing the session's commit always leaves the report stored.
+    # Losing the report's own commit does so only if that commit was `stored`.
     expected_at_least = 2 if stored else 1
-    assert stored_despite_error >= expected_at_least, "the report's own commit, and the session's after it"
+    assert stored_despite_error >= expected_at_least
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -172,7 +174,8 @@ def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: Worl
     run_retention_job(now=last_written_at)
     assert {file.name for file in storage.list_files()} == {lost_red.path, lost_navy.path} | committed_paths
 
-    # Later the second copy of the red photo goes; the only copy of the navy one stays.
+    # Later, a file without a row goes if its content is stored under another name, or was erased on purpose. Either is
+    # true of the red photo. The navy one stays: with a wrong or an older database it could be the only copy of a photo.
     run_retention_job(now=last_written_at + timedelta(hours=2))
     assert {file.name for file in storage.list_files()} == {lost_navy.path} | committed_paths
 
@@ -267,6 +270,8 @@ def test_form_without_a_key_does_not_promise_to_be_stored_once(world: World) -> 
 
 @pytest.mark.parametrize("signed_in", [False, True])
 def test_a_reader_gets_a_plain_page_with_the_telephone(world: World, *, signed_in: bool) -> None:
+    # Showing this page caches the street's telephone, 000-12345678, twice: for a minute under `DUTY_KEY`, and for good
+    # under another key that the error page reads.
     client, _fields = open_form(world, signed_in=signed_in)
     cache.delete(context_processors.DUTY_KEY)  # the outage has lasted more than a minute
     with refused():
@@ -294,6 +299,7 @@ def test_a_write_that_reached_a_standby_is_no_fault_of_ours(rf: RequestFactory) 
 @pytest.mark.postgresql
 def test_a_connection_to_a_standby_is_not_kept_and_one_to_the_primary_is(world: World) -> None:
     client, form_values = open_form(world)
+    # Only the open connection becomes read-only. The first request fails and drops it, so the second gets a new one.
     make_read_only()
     first_response = client.post("/say/", form_values)
     second_response = client.post("/say/", form_values)
@@ -338,22 +344,27 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
 def test_the_worker_and_the_tick_go_on_after_an_outage(
     outage: Callable[[], Any], monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
+    """The worker's loop makes two rounds, each with a tick, a job and a rest. The first fails and the second works.
+
+    `standby` makes only the open connection read-only, so that outage ends when the worker drops its connection.
+    `refused` lasts until it is left.
+    """
     counting_job.register_counting_job()
     counting_job.enqueue_counting_job(rows=3)
     ongoing_outage = outage()  # entered and left by hand, because it ends inside the worker's loop
     rest_numbers = count(1)
 
     class StopEvent(threading.Event):
-        """The worker rests by waiting for this event. Its first rest ends the outage, its second the test."""
+        """The worker rests by waiting for this event. Its first rest ends `refused`, its second the test."""
 
         def wait(self, timeout: float | None = None) -> bool:
             if next(rest_numbers) > 1:
                 self.set()
-            elif outage is refused:  # a standby stays one: the worker must connect anew by itself
+            elif outage is refused:
                 ongoing_outage.__exit__(None, None, None)
             return self.is_set()
 
-    monkeypatch.setattr(worker, "MINUTE", 0)
+    monkeypatch.setattr(worker, "MINUTE", 0)  # a tick in every round
     monkeypatch.setattr(worker, "run_minute_tick", lambda _now: counting_job.count_row(row=100))  # not a row of the job
     monkeypatch.setattr(worker.signal, "setitimer", lambda *_: None)
 
@@ -362,4 +373,4 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
 
     assert "the tick failed" in caplog.messages
     assert Job.objects.get().state == State.DONE
-    assert counting_job.list_row_counts() == [1, 1, 1, 1]  # the job's three rows and the tick's
+    assert counting_job.list_row_counts() == [1, 1, 1, 1]  # the job's three rows, and that of the one tick that worked

@@ -12,7 +12,8 @@ from django.db.migrations.loader import MigrationLoader
 from tests import schema_dump
 from tests.project.homes import new_home
 
-# Runs in a new installation; STAY is put in front of it and lists the migrations to go back to.
+# This script runs in a new installation. `STAY` is defined in front of it, as a list of (app, migration) pairs: the
+# script undoes all that come after these, applies them again, and prints the tables' counts of rows at each stage.
 BACK_AND_FORTH = """
 import json
 from django.apps import apps
@@ -30,11 +31,13 @@ def count_rows_by_table():
 
 counts_before = count_rows_by_table()
 executor = MigrationExecutor(connection)
-targets = [(app, name) for app, name in STAY if apps.get_app_config(app).name.startswith("mulin.")]
-undone = {(step.app_label, step.name) for step, is_backwards in executor.migration_plan(targets) if is_backwards}
-targets = sorted(set(targets) - undone)  # some first ones need later ones of other apps
+wanted_targets = [(app, name) for app, name in STAY if apps.get_app_config(app).name.startswith("mulin.")]
+# Undoing a migration also undoes those of other apps that depend on it. A target among these cannot stay applied.
+undone = {(step.app_label, step.name) for step, is_backwards in executor.migration_plan(wanted_targets) if is_backwards}
+targets = sorted(set(wanted_targets) - undone)
 
-appendonly.remove_append_only_triggers()  # the locks of tables that go
+# Triggers protect the append-only tables, some of which the backward migrations drop.
+appendonly.remove_append_only_triggers()
 steps = executor.migration_plan(targets)
 executor.migrate(targets)
 counts_undone = count_rows_by_table()
@@ -74,14 +77,16 @@ def undo_and_redo_migrations(stay: list[tuple[str, str]], folder: Path) -> int:
 
 
 def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> None:
-    """Those that the demo's dump does not hold yet, and the last one that changes a table of `voice`.
+    """Undo and redo the migrations that are newer than the demo's dump of the database.
 
-    The others cannot change. Django renders every model again for each migration that is planned after the undone
-    one, and `voice` comes last.
+    Those in the dump do not change any more, so only soak tries them all. To have at least one migration to undo, this
+    test also takes the last one that changes a table of `voice`. That app is the quickest choice: Django renders every
+    model again for each migration that is planned after the undone one, and it plans `voice` last.
     """
     dump_text = schema_dump.DUMP.read_text("utf-8")
     # The app and the name of each row such as: INSERT INTO "django_migrations" VALUES (7, 'voice', '0001_initial', ...
     dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", dump_text))
+    # A "reword_labels" migration only changes the labels of choices, and no table.
     last_voice_change = max(name for app, name in dumped if app == "voice" and not name.endswith("reword_labels"))
     # The list is sorted, so each app ends up with its latest migration.
     latest_kept_by_app = {app: name for app, name in dumped if app != "voice" or name < last_voice_change}
