@@ -2,6 +2,8 @@
 
 Neither changes a voice's words, receipt or recording time. A matter's oldest voice governs its
 clock, and the matter gets its own clock back when an older voice leaves.
+
+A matter is opened from one voice, and takes that voice's register number.
 """
 
 from __future__ import annotations
@@ -37,6 +39,7 @@ from mulin.core.refusals import Refusal
 
 SELF_LINK_REASON = "本人说是同一件事"
 MAX_IDENTICAL_VOICES = 2000  # letter-for-letter equal voices that one press joins
+_FIRST_RESPONSE_TIME = TimeAllowance(hours=24)  # a waiting voice is due this long after it was recorded
 
 
 def build_voice_link_payload(
@@ -204,11 +207,25 @@ def record_voice_about_matter(*, about: str, record: Callable[[], Receipt], by: 
     return receipt
 
 
+def _postpone_deadline(locked: MatterTransaction, due: datetime, *, new_start: datetime) -> datetime:
+    """Return `due` postponed for a clock that now starts at `new_start`; it never moves earlier.
+
+    `due` may include pauses, so it is not computed anew. It moves by as much as the standard deadline does. For
+    example, if that moves from 10 to 12 March, a deadline that a pause had put on 13 March becomes 15 March.
+    """
+    response_class = get_matter_response_class(locked)
+    old_standard_due = compute_response_deadline(response_class, locked.state.clock_start)
+    new_standard_due = compute_response_deadline(response_class, new_start)
+    # `was` and `now` both take a deadline.
+    shifted_due = deadlines.shift_deadline_to_new_start(due, was=old_standard_due, now=new_standard_due)
+    return max(shifted_due, due)
+
+
 def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: str) -> dict[str, Any]:
     """Build the payload for unlinking a report from a matter; the deadline then counts from the oldest left.
 
     For example, a matter has reports of 1 and 4 March, so its clock started on 1 March. Unlinking the first moves the
-    start to 4 March, and the deadline with it. Unlinking must never bring either forward, hence the two `max`.
+    start to 4 March, and the deadline with it. Unlinking never brings either forward.
     """
     state = locked.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
@@ -221,14 +238,8 @@ def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: 
     new_start = Voice.objects.filter(thread__number__in=remaining_numbers).earliest("recorded_at").recorded_at
     payload["clock_start"] = max(new_start, state.clock_start).isoformat()
 
-    # `own_due` is the matter's deadline apart from any hotline's. It may include pauses, so it is not computed anew,
-    # but moved by as much as the standard deadline moves between the old start and the new one.
-    if state.own_due is not None and state.phase in UNANSWERED:
-        response_class = get_matter_response_class(locked)
-        old_standard_due = compute_response_deadline(response_class, state.clock_start)
-        new_standard_due = compute_response_deadline(response_class, new_start)
-        due = deadlines.shift_deadline_to_new_start(state.own_due, was=old_standard_due, now=new_standard_due)
-        payload["due"] = max(due, state.own_due).isoformat()
+    if state.own_due is not None and state.phase in UNANSWERED:  # `own_due` is the deadline apart from any hotline's
+        payload["due"] = _postpone_deadline(locked, state.own_due, new_start=new_start).isoformat()
     return payload
 
 
@@ -236,14 +247,16 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
     """Unlink a voice from a matter; the voice waits again, with its original deadline."""
     if not reason.strip():
         raise Refusal(_("请填写移出原因。"))
-    if voice == matter:
+    is_founding_voice = voice == matter  # both are register numbers
+    if is_founding_voice:
         raise Refusal(_("该诉求是本事项的原始诉求，不能移出。可将本事项合并到其他事项。"))
 
     with write_to_register(by=by, now=now) as writer:
         locked = lock_matter(writer, matter)
         locked_voice = lock_voice(voice)
         gate.require_permission(by, "matter.open", locked_voice)
-        if Matter.objects.filter(thread__number=voice).exists():
+        is_founding_voice_of_merged_matter = Matter.objects.filter(thread__number=voice).exists()
+        if is_founding_voice_of_merged_matter:
             raise Refusal(_("该诉求是某个已合并事项的原始诉求，请通过“取消合并”整体分出。"))
 
         locked.apply_entry("unlinked", build_voice_unlink_payload(locked, locked_voice, reason.strip()))
@@ -252,7 +265,7 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
 
         undo_voice_links(locked.matter, [locked_voice], now=now)
         locked_voice.due_at = locked_voice.cap_at_hotline_deadline(
-            deadlines.add_time_allowance(locked_voice.recorded_at, TimeAllowance(hours=24))
+            deadlines.add_time_allowance(locked_voice.recorded_at, _FIRST_RESPONSE_TIME)
         )
         locked_voice.state = Voice.State.WAITING
         locked_voice.save(update_fields=["state", "due_at"])

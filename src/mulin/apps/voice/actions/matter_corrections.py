@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from datetime import date, datetime, timedelta
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.http import Http404
 from django.utils import translation
@@ -42,7 +42,12 @@ from mulin.core.refusals import Refusal, require
 from mulin.core.takedowns.actions import keep_words_hidden, withdraw_replaced_content
 from mulin.core.takedowns.masking import iter_typed_texts
 
-Deadlines = tuple[datetime, dict[str, date]]  # the matter's own, and the days of the commitments that move
+
+class Deadlines(NamedTuple):
+    """A matter's own deadline, and the days of those commitments that move with it, by commitment id."""
+
+    due: datetime
+    promised_days: dict[str, date]
 
 
 def _compute_raised_deadlines(
@@ -51,45 +56,51 @@ def _compute_raised_deadlines(
     """Count a more urgent class from now: a unit cannot have been late for a time that it did not know."""
     raised = min(due, deadlines.compute_response_deadline(response_class, now))
     last_day = max(to_deadline_day(raised), to_local_date(now))
-    return raised, {commitment.id: last_day for commitment in state.open_commitments if commitment.due > last_day}
+    moved_days = {commitment.id: last_day for commitment in state.open_commitments if commitment.due > last_day}
+    return Deadlines(raised, moved_days)
 
 
 def _read_deadlines_before_correction(
     state: MatterState, due: datetime, last_correction: EntryData | None
 ) -> Deadlines:
-    """Return the deadlines that the last correction of urgency replaced, if its deadline is still in force."""
+    """Return the deadlines that the last correction of urgency replaced, if its deadline is still in force.
+
+    A correction's payload has the deadline that it set in "due", and those that it replaced in "was_due" (the
+    matter's) and "was_days" (the commitments').
+    """
     if last_correction is None or parse_entry_datetime(last_correction.payload["due"]) != due:
-        return due, {}
+        return Deadlines(due, promised_days={})
 
     payload = last_correction.payload
     open_ids = {commitment.id for commitment in state.open_commitments}
     promised_days = {
         promise_id: parse_entry_date(day) for promise_id, day in payload["was_days"].items() if promise_id in open_ids
     }
-    return parse_entry_datetime(payload["was_due"]), promised_days
+    return Deadlines(parse_entry_datetime(payload["was_due"]), promised_days)
+
+
+def _restore_later_deadlines(state: MatterState, due: datetime, former: Deadlines) -> Deadlines:
+    """Put back each of the `former` deadlines that is later than the present one."""
+    present_days = {commitment.id: commitment.due for commitment in state.open_commitments}
+    later_days = {promise_id: day for promise_id, day in former.promised_days.items() if day > present_days[promise_id]}
+    return Deadlines(max(due, former.due), later_days)
 
 
 def _compute_lowered_deadlines(
     state: MatterState, due: datetime, response_class: ResponseClass, last_correction: EntryData | None
 ) -> Deadlines:
-    """Return the deadlines of a matter that becomes less urgent; `due` is its present own deadline.
-
-    Before anything is promised, the new class is counted from the matter's start. A promised day does not depend on
-    the class, but raising the urgency may have brought it forward. So the days that the last correction replaced are
-    put back. In both cases no deadline moves earlier.
-    """
-    due_before_correction, days_before_correction = _read_deadlines_before_correction(state, due, last_correction)
+    """Return the deadlines of a matter that becomes less urgent; none moves earlier. `due` is its present one."""
+    former_deadlines = _read_deadlines_before_correction(state, due, last_correction)
     has_promised_day = state.phase in {Phase.PROMISED, Phase.PLANNED}
     if has_promised_day:
-        present_days = {commitment.id: commitment.due for commitment in state.open_commitments}
-        later_days = {
-            promise_id: day for promise_id, day in days_before_correction.items() if day > present_days[promise_id]
-        }
-        return max(due, due_before_correction), later_days
+        # A promised day does not depend on the class, but an earlier raising of the urgency may have brought it
+        # forward. That is undone.
+        return _restore_later_deadlines(state, due, former_deadlines)
 
+    # Before anything is promised, the new class is counted from the matter's start.
     paused_time = timedelta(days=state.paused_days)
     due_in_new_class = deadlines.compute_response_deadline(response_class, state.clock_start) + paused_time
-    return max(due, due_in_new_class), {}
+    return Deadlines(max(due, due_in_new_class), promised_days={})
 
 
 def _list_working_units(state: MatterState) -> set[str]:
@@ -228,6 +239,8 @@ def _collect_changed_texts(
     if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
         forbid_exposing_matter_hotline_callers(locked.matter.pk, *typed.values())
 
+    # Words that were taken down from any version of the report stand in it as placeholders. If the writer types such
+    # words again, `keep_words_hidden` puts their placeholder back, so that a correction cannot publish them anew.
     earlier_versions = [_format_report(entries[position]) for position in step.versions]
     new_texts = {name: keep_words_hidden(value, earlier_versions) for name, value in typed.items()}
     return {name: value for name, value in new_texts.items() if value != old_payload[name]}

@@ -174,14 +174,16 @@ def _restore_state_before_merge(source: MatterTransaction, reason: str) -> None:
 
 
 def _restore_evaluators(source: MatterTransaction, target: MatterTransaction) -> None:
-    """Let the speakers who gained the right to evaluate while in the target keep it in the source."""
-    # Unlinking does not change `follower_voices`. The source's set is therefore as it was at the merge, and the
-    # target's set still says which of the returning voices were only following at the end.
-    promoted_followers = source.state.follower_voices - target.state.follower_voices
-    speaker_marks.update_matter_evaluator_flags(source, judge=promoted_followers)
+    """Let the speakers who gained the right to evaluate while in the target keep it in the source.
 
-    # Who may evaluate is also stored on each voice's link, and `save_and_notify` writes only what differs from
-    # `saved_marks`. The returning voices have new links with nothing stored yet.
+    A voice stays in a matter's `follower_voices` when it leaves that matter, so both sets can still be compared.
+    """
+    followers_at_merge = source.state.follower_voices
+    followers_at_unmerge = target.state.follower_voices
+    speaker_marks.update_matter_evaluator_flags(source, judge=followers_at_merge - followers_at_unmerge)
+
+    # Each voice's link row also stores whether it may evaluate, and the returning voices have new, blank links.
+    # `saved_marks` is what `save_and_notify` takes to be stored already, so it is emptied to have everything written.
     source.saved_marks = {}
 
 

@@ -129,6 +129,8 @@ def edit_matter_text(
         if payload["title"] != locked.matter.title:
             retracting.retitle_notifications(number, old_title=locked.matter.title, title=payload["title"])
 
+        # The entry changes only the title in the matter's state. `save_and_notify` saves that state to the row, and the
+        # `description` attribute with it. It does not save `where`, which was therefore saved above.
         locked.apply_entry("edited", payload)
         locked.matter.description = description.strip()
         edited = locked.save_and_notify()
@@ -163,26 +165,28 @@ def assign_matter_to_unit(
 def decide_extension_request(
     *, number: str, by: Viewer, now: datetime, agreed: bool, text: str = "", commitment: UUID | None = None
 ) -> Matter:
-    """Approve or refuse the later date that a unit requested for one commitment or its plan.
+    """Approve or refuse the later date that a unit requested.
 
-    The unit cannot decide, and the worker who made the request for it cannot approve. Without `commitment`,
-    the one with the latest requested date is meant.
+    The date is that of one commitment or, for a matter in the phase PLANNED, that of the plan's next milestone.
+    `commitment` is the commitment's uuid; without it, the one with the latest requested date is meant.
+
+    The unit cannot decide, and the worker who made the request for it cannot approve.
     """
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if by.groups & locked.state.involved_units:
             raise Refusal(_("单位不能审核自己的延期申请。"))
-        promise = commitments.find_extension_request(locked, commitment)  # None if the request is for the plan
-        # Entries are replayed to compute the state. In older ones, the farthest commitment was the matter's deadline.
-        # The marker says that this entry follows the present rule, by which the nearest one is.
-        payload = {"text": text.strip(), **NEAREST_DEADLINE_MARKER}
-        if agreed and commitments.find_extension_requester(locked, promise) == by.ref:
+        pending = commitments.find_extension_request(locked, commitment)  # the commitment's state; None for a milestone
+        if agreed and commitments.find_extension_requester(locked, pending) == by.ref:
             raise Refusal(_("该延期申请由您代单位提交，请由其他同事审核。"))
 
-        if promise is not None:
+        # Moving a commitment's date changes the matter's deadline. The marker makes that the nearest date among its
+        # open commitments. Old entries lack the marker, and are still replayed with the farthest date.
+        payload = {"text": text.strip(), **NEAREST_DEADLINE_MARKER}
+        if pending is not None:
             # A request is normally stored on its commitment. One that an earlier version of Mulin recorded is in
-            # `proposed_day` instead. One of the two is always set; `promise.due` is only for the type checker.
-            day = promise.requested_due or locked.state.proposed_day or promise.due
-            payload |= {"id": promise.id, "what": promise.what, "was": promise.due.isoformat(), "due": day.isoformat()}
+            # `proposed_day` instead. One of the two is always set; `pending.due` is only for the type checker.
+            day = pending.requested_due or locked.state.proposed_day or pending.due
+            payload |= {"id": pending.id, "what": pending.what, "was": pending.due.isoformat(), "due": day.isoformat()}
         verb = "date_agreed" if agreed else "date_refused"
         locked.apply_entry(verb, payload)
         save_commitment_dates(locked.matter, locked.state)

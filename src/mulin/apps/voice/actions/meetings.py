@@ -199,30 +199,38 @@ def _assign_unit_named_in_resolution(locked: MatterTransaction, unit: Group, eve
 
 
 def on_commitment_appraised(event: CommitmentAppraised) -> None:
-    """Record a speaker's appraisal at a meeting as the evaluation of the matter.
+    """Record an appraisal at a meeting as the appraiser's evaluation of the matter.
 
-    Two cases raise a `Refusal`, which also undoes the appraisal at the meeting: the worker who enters it recorded the
-    unit's answer, or the appraiser wrote that answer or works for a responsible unit.
-
-    In the cases that `_may_record_appraisal` rules out, the appraisal stands at the meeting but does not count as the
-    voice's evaluation.
+    `event.person` is the appraiser, and `event.by` is the worker who enters the appraisal. It counts for each voice of
+    which the appraiser is the speaker, as far as `_may_record_appraisal` allows.
     """
     matter_number = _resolve_matter_number_after_merges(event.number)
     if not matter_number:
         return
 
-    # The block writes nothing; `lock_matter` just needs a writer. The event is published inside the meeting's
-    # transaction, so the lock is still held after the block ends.
+    # `lock_matter` needs a writer even where nothing is written. The lock outlasts the block, because the event is
+    # published inside the meeting's transaction.
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         locked = lock_matter(writer, matter_number)
-        evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
-        # `event.logins` are the appraiser's own logins.
-        appraiser_wrote_answer = any(ref in locked.state.answer_authors for ref in event.logins)
-        if appraiser_wrote_answer or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
-            raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
-    if not event.person:
-        return
+        _forbid_appraisal_of_own_work(event, locked)
 
+    if event.person:
+        _evaluate_voices_of_appraiser(event, matter_number, locked)
+
+
+def _forbid_appraisal_of_own_work(event: CommitmentAppraised, locked: MatterTransaction) -> None:
+    """Refuse if the worker or the appraiser recorded the unit's answer, or the appraiser works for a responsible unit.
+
+    The refusal also undoes the appraisal at the meeting.
+    """
+    evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
+    # `event.logins` are the appraiser's own logins.
+    appraiser_wrote_answer = any(ref in locked.state.answer_authors for ref in event.logins)
+    if appraiser_wrote_answer or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
+        raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
+
+
+def _evaluate_voices_of_appraiser(event: CommitmentAppraised, matter_number: str, locked: MatterTransaction) -> None:
     voices = Voice.objects.filter(
         speaker__uuid=event.person,
         state=Voice.State.LINKED,
@@ -230,7 +238,9 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         links__matter__thread__number=matter_number,
     )
     for index, voice in enumerate(voices.select_related("thread", "speaker").order_by("pk")):
-        if index > 0:  # reload the state: the person's previous voice may just have been evaluated
+        # `locked.state` is a snapshot, which does not show an evaluation recorded for the previous voice.
+        may_be_stale = index > 0
+        if may_be_stale:
             with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
                 locked = lock_matter(writer, matter_number)
 
@@ -250,6 +260,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
 
 
 def _may_record_appraisal(event: CommitmentAppraised, voice: Voice, locked: MatterTransaction) -> bool:
+    """Return whether an appraisal counts as this voice's evaluation; if not, it still stands at the meeting."""
     state = locked.state
     number = voice.thread.number
     is_window_over = state.window_ends is None or event.at >= state.window_ends
