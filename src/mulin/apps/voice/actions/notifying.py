@@ -19,6 +19,7 @@ from mulin.apps.voice.queries.assessment_deadlines import (
     KEPT_SAY_KIND,
     REQUESTS,
     SHORT_REQUEST,
+    OwnDeadline,
     map_voices_to_evaluation_deadlines,
 )
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
@@ -160,12 +161,20 @@ def cancel_late_evaluation_invitation(matter: Matter, state: MatterState, voice:
     )
 
 
-def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: datetime) -> None:
-    """Tell residents whose own evaluation deadline has not passed that they may evaluate the closed matter.
+def _plan_late_invitation(deadline: OwnDeadline, now: datetime) -> tuple[str, datetime]:
+    """Return the words that tell a speaker how long they can evaluate, and until when the message may be sent."""
+    # The speaker's time to evaluate is already running, so the message names its last day.
+    if deadline.is_notified:
+        return f"{format_brief_time(to_deadline_day(deadline.ends))}前", deadline.ends
 
-    A speaker has `WINDOW_DAYS` to evaluate, counted from when the request to do so reached them. If none has reached
-    them yet (`is_notified` is false), `deadline.ends` is the latest moment that is allowed in any case.
-    """
+    # The speaker's `WINDOW_DAYS` start only when this message arrives, but cannot run past `deadline.ends`. The
+    # message promises all those days, so it must be sent at least that long before.
+    last_start_of_window = deadline.ends - timedelta(days=WINDOW_DAYS)
+    return f"{WINDOW_DAYS}天内", min(last_start_of_window, now + MAX_PENDING_AGE)
+
+
+def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: datetime) -> None:
+    """Tell residents whose own evaluation deadline has not passed that they may evaluate the closed matter."""
     deadlines = {
         number: deadline
         for number, deadline in map_voices_to_evaluation_deadlines(matter).items()
@@ -178,24 +187,14 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     messages = []
     evaluators = (voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state))
     for draft in build_speaker_notification_drafts(evaluators):
-        evaluation_ends = deadlines[draft.number].ends
-        was_notified = deadlines[draft.number].is_notified
-        if was_notified:
-            span = f"{format_brief_time(to_deadline_day(evaluation_ends))}前"
-            send_until = evaluation_ends
-        else:
-            # The message promises a whole window, so it is sent only while one still fits.
-            span = f"{WINDOW_DAYS}天内"
-            last_start_of_window = evaluation_ends - timedelta(days=WINDOW_DAYS)
-            send_until = min(last_start_of_window, now + MAX_PENDING_AGE)
-
+        time_limit_text, send_until = _plan_late_invitation(deadlines[draft.number], now)
         details = MessageDetails(
             kind=KEPT_SAY.name,
-            short=ShortMessage(f"{span}仍可评价", title=matter.title),
+            short=ShortMessage(f"{time_limit_text}仍可评价", title=matter.title),
             link=links[draft.number],
             until=send_until,
         )
-        text = f"您反映的“{matter.title}”，{span}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
+        text = f"您反映的“{matter.title}”，{time_limit_text}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
         messages.append((draft, notifications.build_notification(APP, draft, matter.thread.number, text, details)))
     notifications.save_deliverable_notifications(messages, now)
 

@@ -21,6 +21,7 @@ from mulin.core.gate import Viewer
 from mulin.core.records.calendar import VERB
 from mulin.core.refusals import Refusal
 
+_RULES_PERMISSION = VERB  # "rules.set", which also covers the calendar of working days
 LONGEST_HOURS = 24 * 31
 LONGEST_DAYS = 366
 MAX_MINIMUM_SAMPLE = 1000
@@ -28,25 +29,30 @@ MAX_MINIMUM_SAMPLE = 1000
 
 @dataclass(frozen=True)
 class ResponseClassValues:
-    """The values of a new response class version; only one of hours, days and working days is set."""
+    """The values of a new version of a response class.
+
+    A response class is a level of urgency for residents' matters, such as "danger" or "ordinary". It sets the time
+    within which the responsible unit must respond. Only one of `hours`, `days` and `working_days` is set.
+    """
 
     name: str
     name_en: str
     hours: int
     days: int
     working_days: int
-    pause_days: int
+    pause_days: int  # how long a matter's deadline may be paused in all
+    # The hours overdue after which the community, the subdistrict office and its leaders are notified.
     tell_community: int
     tell_office: int
     tell_leaders: int
-    promise_days: int = 60
+    promise_days: int = 60  # how far ahead a unit may promise a result without approval
 
 
 def add_response_class_version(
     *, code: str, version: ResponseClassValues, starts_on: date, source: str, by: Viewer, now: datetime
 ) -> ResponseClass:
     """Add a version of a response class from a date on; matters opened earlier keep their version."""
-    if not by.can_somewhere(VERB):
+    if not by.can_somewhere(_RULES_PERMISSION):
         raise Http404
     filled_units = [count for count in (version.hours, version.days, version.working_days) if count]
     if len(filled_units) != 1:
@@ -87,7 +93,7 @@ def add_response_class_version(
 
 def set_minimum_sample_size(*, least: int, starts_on: date, source: str, by: Viewer, now: datetime) -> RateRule:
     """Set, from a date on, the smallest number of matters for which a percentage is shown."""
-    if not by.can_somewhere(VERB):
+    if not by.can_somewhere(_RULES_PERMISSION):
         raise Http404
     if not 1 <= least <= MAX_MINIMUM_SAMPLE:
         raise Refusal(_("件数须在 1 到 %(most)s 之间。") % {"most": MAX_MINIMUM_SAMPLE})

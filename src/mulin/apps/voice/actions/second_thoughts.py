@@ -1,4 +1,8 @@
-"""What a resident can do after a one-press evaluation: take it back, or answer the other two questions."""
+"""What a resident can do after a one-press evaluation: take it back, or answer the other two questions.
+
+A verdict is the closure or reopening of a matter that evaluations caused. `state.verdict` holds it only while it can
+still be undone.
+"""
 
 from __future__ import annotations
 
@@ -47,14 +51,19 @@ def _get_own_evaluation(locked: MatterTransaction, voice: Voice) -> Evaluation:
 
 
 def _build_undo_payload(locked: MatterTransaction, voice: str) -> dict[str, object]:
-    """Name the entries that are taken back, so that counts and stories can leave them out."""
+    """Return the payload of the entry that undoes an evaluation.
+
+    It names the entries that are taken back by their `seq`, so that counts and stories can leave them out. If there
+    is a verdict, applying the entry is refused unless this voice's evaluation is among those that caused it.
+    """
     seqs_latest_first = Entry.objects.filter(thread=locked.thread).order_by("-seq").values_list("seq", flat=True)
     answer_seqs = seqs_latest_first.filter(verb="judged", payload__contains=f'"voice":"{voice}"')  # it is JSON text
     verdict_seqs = seqs_latest_first.filter(verb__in=VERDICT_EVENT_TYPES)
     return {
         "voice": voice,
         "answer_seq": answer_seqs.first(),
-        "verdict_seq": verdict_seqs.first() if locked.state.verdict else 0,
+        "verdict_seq": verdict_seqs.first() if locked.state.verdict else 0,  # 0: nothing has been decided yet
+        # The evaluation period is extended to at least this time, so that the resident can choose again.
         "open_until": (locked.writer.now + TIME_TO_CHOOSE_AGAIN).isoformat(),
     }
 
@@ -62,8 +71,8 @@ def _build_undo_payload(locked: MatterTransaction, voice: str) -> dict[str, obje
 def _retract_verdict(locked: MatterTransaction, decided_at: datetime) -> None:
     """Stop the messages about an undone verdict, correct those already delivered, and tell the other apps.
 
-    A verdict is the closure or reopening that evaluations caused at `decided_at`. Call this after the undo is applied,
-    when `locked.state` is again as it was before the verdict.
+    `decided_at` is the time of the verdict. Call this after the undo is applied, when `locked.state` is again as it
+    was before the verdict.
     """
     number = locked.thread.number
     now = locked.writer.now

@@ -128,7 +128,10 @@ def _make_voice_confidential(writer: RegisterWriter, voice: Voice) -> None:
     """Withdraw the consent to publish the caller's words and unlink the caller; the voice is not saved here."""
     if voice.words_public:
         writer.add_entry(voice.thread, "consent_withdrawn", {})
-    unlink_confidential_caller(voice)
+    unlink_confidential_caller(voice)  # this also widens `voice.place_path` from the caller's home to the community
+
+    # The thread holds a copy of that path. If a matter was opened from this voice, the thread has become the matter's
+    # (its kind is "matter"), and is left as it is.
     if voice.thread.kind == "voice":
         writer.update_thread(voice.thread, place_path=voice.place_path)
 

@@ -55,12 +55,15 @@ def _lock_matter_for_unit(
 ) -> Iterator[MatterTransaction]:
     """Lock a matter for a unit's answer, which a worker may record on its behalf.
 
-    The permission is `answer` for the matter's holder, or `owe` for a unit that promised a part of it.
+    The unit that is responsible for a matter is its `holder`. The permission "answer" belongs to its members and to
+    the community's workers. "owe" belongs to them too, and also to any other unit that promised a part of the work.
     `relayed` says who in the holding unit gave the answer, and when, where a worker records it for the unit.
     """
     with matter_transaction(number, permission, by=by, now=now, key=key) as locked:
         is_in_holding_unit = str(locked.matter.holder.uuid) in by.groups
-        if not is_in_holding_unit and gate.has_permission(by, "answer", locked.matter):
+        # An outsider with "answer" is a worker. One who has only "owe" speaks for their own unit, not for the holder.
+        is_worker_acting_for_holder = not is_in_holding_unit and gate.has_permission(by, "answer", locked.matter)
+        if is_worker_acting_for_holder:
             locked.writer.on_behalf_of = f"unit:{locked.matter.holder.uuid}"
             locked.relayed = relayed.build_payload(now) if relayed else {}
         yield locked
@@ -132,6 +135,19 @@ def propose_commitment_date(
         return locked.save_and_notify()
 
 
+def _find_latest_day_without_approval(locked: MatterTransaction, milestone_text: str, now: datetime) -> date:
+    """Return the latest day that a unit may give its next milestone without the community's approval."""
+    # This is the response class's limit or, after a missed milestone, the missed day itself.
+    latest_day = commitments.compute_max_date_without_approval(locked, now)
+
+    # Entering the current milestone again cannot postpone it either. `own_due` is that milestone's deadline.
+    state = locked.state
+    repeats_milestone = state.milestone and commitments.is_same_wording(state.milestone, milestone_text)
+    if repeats_milestone and state.own_due is not None:
+        return min(latest_day, to_deadline_day(state.own_due))
+    return latest_day
+
+
 def set_next_milestone(
     *,
     number: str,
@@ -145,9 +161,8 @@ def set_next_milestone(
 ) -> Matter:
     """Mark a matter as planned and record its next milestone with a due date.
 
-    The community must agree to a date beyond the response class's limit, to a later date for the same
-    milestone, and to any date after a missed milestone. A matter that a meeting has resolved keeps the resolution's
-    deadline. `later` lists the milestones after the next one, a line each.
+    `later` lists the milestones after the next one, a line each. A date that is too far off takes effect only once
+    the community approves it.
     """
     clean_text = _require_non_blank_text(text, _("请填写下一步安排。"))[:300]
     with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
@@ -159,20 +174,16 @@ def set_next_milestone(
         if later_steps:
             payload["text"] = require_max_length(f"{clean_text}；此后：{later_steps}", _MAX_MILESTONE_LIST_LENGTH)
 
-        is_under_resolution = has_only_resolved_commitments(locked.matter)  # a meeting imposed every open commitment
+        # If a meeting's resolution imposed every open commitment, its deadline stays whatever the milestone says.
+        is_under_resolution = has_only_resolved_commitments(locked.matter)
         if is_under_resolution:
-            locked.apply_entry("milestone", {**payload, "under_resolution": True})
-            return locked.save_and_notify()
+            payload["under_resolution"] = True
+        else:
+            latest_allowed = _find_latest_day_without_approval(locked, clean_text, now)
+            needs_approval = due > latest_allowed
+            if needs_approval:
+                payload["until"] = latest_allowed.isoformat()  # the deadline that applies until `due` is approved
 
-        # After a missed milestone this is the missed day itself, so any later date needs approval.
-        latest_allowed = commitments.compute_max_date_without_approval(locked, now)
-        state = locked.state
-        current_deadline = state.own_due  # the matter's own, even if a hotline ticket sets an earlier one
-        repeats_milestone = state.milestone and commitments.is_same_wording(state.milestone, clean_text)
-        if repeats_milestone and current_deadline is not None:
-            latest_allowed = min(latest_allowed, to_deadline_day(current_deadline))
-        if due > latest_allowed:
-            payload["until"] = latest_allowed.isoformat()  # the deadline while `due` awaits approval
         locked.apply_entry("milestone", payload)
         return locked.save_and_notify()
 

@@ -1,4 +1,8 @@
-"""Correcting a voice: the answer or referral that ended it, and its speaker's telephone and photos."""
+"""Correcting a voice: the answer or referral that ended it, and its speaker's telephone and photos.
+
+A voice is one resident's report, and its speaker is that resident. `voice.links` tie it to matters, the cases on which
+units work. `voice.words.shredded_at` is set once the speaker's personal data has been erased.
+"""
 
 from __future__ import annotations
 
@@ -119,22 +123,33 @@ def _forbid_redirecting_own_evaluation(by: Viewer, voice: Voice, locked: MatterT
         raise Refusal(_("该事项正在回访，参与办理的人员不能修改反映人的电话。请由本人凭回执修改，或请街道更正。"))
 
 
+def _list_replaced_entry_times(thread: Thread) -> list[datetime]:
+    """Return the times of a thread's entries that a later entry has corrected."""
+    entries = load_thread_entries(thread)
+    times = []
+    for step in corrections.list_steps(entries):
+        # `versions` holds the indexes in `entries` of an entry and of each of its corrections. The last is in force.
+        times += [entries[index].at for index in step.versions[:-1]]
+    return times
+
+
 def _list_messages_for_new_phone(voice: Voice) -> list[Notification]:
-    """Return the messages to a voice's speaker, leaving out finished ones about steps that were corrected since."""
+    """Return the messages to a voice's speaker that may have to go to a corrected number.
+
+    Every unsent message is included, since it has to be readdressed. One that is already done is left out if it
+    reported something that has been corrected since, so that the wrong news is not sent again.
+    """
+    # A message's `number` names the voice whose speaker gets it. Its `about` names the thread that it reports on.
     messages = list(Notification.objects.filter(app=notifying.APP, number=voice.thread.number).order_by("pk"))
+    threads = Thread.objects.filter(number__in={message.about for message in messages})
 
     # A message is matched to the entry that it reports by the thread's number and the entry's time.
-    outdated_entries = set()
-    for thread in Thread.objects.filter(number__in={message.about for message in messages}):
-        entries = load_thread_entries(thread)
-        for step in corrections.list_steps(entries):
-            replaced_positions = step.versions[:-1]  # the last version is the one in force
-            outdated_entries |= {(thread.number, entries[position].at) for position in replaced_positions}
-
-    def is_finished_and_outdated(message: Notification) -> bool:
-        return message.done_at is not None and (message.about, message.at) in outdated_entries
-
-    return [message for message in messages if not is_finished_and_outdated(message)]
+    outdated_entries = {(thread.number, at) for thread in threads for at in _list_replaced_entry_times(thread)}
+    return [
+        message
+        for message in messages
+        if message.done_at is None or (message.about, message.at) not in outdated_entries
+    ]
 
 
 def correct_voice_phone(
@@ -182,10 +197,11 @@ def correct_voice_phone(
 
         payload = correcting.build_correction_payload(Corrected.PHONE, reason, was=old_phone, right=new_phone)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
-        # Forget the follow-up calls that were made to the wrong number.
+        # Each link records the follow-up calls to the speaker about its matter. Those went to the wrong number.
         voice.links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
         # Text messages go only to the number in the resident record. At any other number, a worker calls instead.
         _tell_again_at_new_phone(voice, by_text_message=record_has_new_phone, now=now)
+        # Who may evaluate a matter depends on who its speakers are, so that is worked out again.
         speakers.refresh_matter_evaluators([voice], writer)
     return voice
 

@@ -79,6 +79,53 @@ def _choose_part(request: Request, parts: Sequence[Part], offered_parts: Sequenc
     return offered_parts[0] if offered_parts else None
 
 
+def _build_tabs_only_action(tabs: list[tuple[Link, bool]]) -> Action:
+    """Return the action for a page on which no part is chosen, so that it shows only its tabs."""
+
+    def build_form(*form_args: Any) -> forms.CorrectionForm:
+        form = forms.CorrectionForm(*form_args, asks_reason=False)
+        form.tabs = tabs
+        return form
+
+    return replace(
+        _build_menu_entry(offered=bool(tabs)),
+        form=build_form,
+        intro="voice/correction_tabs.html",
+        buttons="voice/correction_choice.html",
+    )
+
+
+def _build_part_action(request: Request, part: Part, tabs: list[tuple[Link, bool]], record_version: str) -> Action:
+    """Return the action that shows and saves one part's form.
+
+    The form carries the record's version in its hidden field `based_on`. If another version comes back than the
+    current one, a colleague has changed the record while the form was open.
+    """
+    initial = {**part.values, "part": part.name, "based_on": record_version}
+
+    def build_form(*form_args: Any) -> forms.CorrectionForm:
+        form = part.form(*form_args, initial=initial)
+        form.tabs = tabs
+        part_has_text = "text" in initial
+        if part_has_text and form.is_bound and form["based_on"].value() != record_version:
+            form.fields["text"].help_text = _("当前内容：%(text)s") % {"text": initial["text"]}
+        return form
+
+    # A user can take a step back altogether instead of rewording it. That would also discard a colleague's change
+    # that the user has not seen, so such a request is never merged with one (see `Part.edits`).
+    is_taking_back = request.POST.get("how") == forms.TAKE_BACK
+    return replace(
+        _build_menu_entry(offered=bool(tabs)),
+        form=build_form,
+        intro="voice/correction_tabs.html",
+        run=part.run,
+        note=part.note,
+        button=_("确认更正"),
+        success=_("已更正。"),
+        edits=part.edits and not is_taking_back,
+    )
+
+
 def _build_correction_action(
     request: Request, parts: Sequence[Part], entries: Sequence[EntryData], links: Sequence[Link]
 ) -> Action:
@@ -89,34 +136,10 @@ def _build_correction_action(
     # A tab is a link and whether it is the current one.
     tabs = [(Link(other.label, f"?do={CORRECT}&part={other.name}"), other is part) for other in offered_parts]
     tabs += [(link, False) for link in links]
-    initial = {**part.values, "part": part.name} if part else {}
-    initial["based_on"] = queries.compute_correction_version(entries)  # the record's version, sent back by the form
 
-    def build_form(*form_args: Any) -> forms.CorrectionForm:
-        form = part.form(*form_args, initial=initial) if part else forms.CorrectionForm(*form_args, asks_reason=False)
-        form.tabs = tabs
-        is_text_sent = "text" in initial and form.is_bound
-        if is_text_sent and form["based_on"].value() != initial["based_on"]:  # the record has changed meanwhile
-            form.fields["text"].help_text = _("当前内容：%(text)s") % {"text": initial["text"]}
-        return form
-
-    action_without_part = replace(
-        _build_menu_entry(offered=bool(tabs)), form=build_form, intro="voice/correction_tabs.html"
-    )
-    if part is None:  # the page shows only the tabs
-        return replace(action_without_part, buttons="voice/correction_choice.html")
-
-    # Taking a step back discards all of it, including a colleague's change that the user has not seen. So such a
-    # request is never merged with that change, and is refused if there was one.
-    merges_colleagues_changes = part.edits and request.POST.get("how") != forms.TAKE_BACK
-    return replace(
-        action_without_part,
-        run=part.run,
-        note=part.note,
-        button=_("确认更正"),
-        success=_("已更正。"),
-        edits=merges_colleagues_changes,
-    )
+    if part is None:
+        return _build_tabs_only_action(tabs)
+    return _build_part_action(request, part, tabs, record_version=queries.compute_correction_version(entries))
 
 
 def _build_urgency_part(matter: Matter, arguments: dict[str, Any]) -> Part:
