@@ -59,20 +59,27 @@ def create_commitment(
 
 
 def _get_first_commitment_day(locked: MatterTransaction, now: datetime) -> date:
-    """Return the day on which a matter's responsible unit first named a due date, or today if it has not yet."""
+    """Return the day on which a matter's responsible unit first named a due date, or today if it has not yet.
+
+    The matter's history is read from the start. The search begins anew whenever the holder has to answer again, for
+    example after a reopening, or when another unit accepts a handover. An acceptance can be undone as a mistake; the
+    date that counted just before it then counts again.
+    """
     first_named_at = None
-    named_at_before_acceptance = None  # to go back to if the last acceptance is undone
+    named_at_before_acceptance = None
     for entry in locked.writer.list_thread_entries(locked.matter.thread):
-        if entry.verb in handovers.ACCEPTANCE_EVENT_TYPES:
+        if entry.verb in handovers.ACCEPTANCE_EVENT_TYPES:  # "accepted", and "handover_accepted", which also restarts
             named_at_before_acceptance = first_named_at
 
-        names_own_date = entry.verb in {"promised", "milestone"} and "resolution" not in entry.payload
         if entry.verb == handovers.ACCEPTANCE_UNDONE:
             first_named_at = named_at_before_acceptance
         elif entry.verb in RESTARTING_EVENT_TYPES:
             first_named_at = None
-        elif first_named_at is None and names_own_date:
-            first_named_at = entry.at
+        elif first_named_at is None and entry.verb in {"promised", "milestone"}:
+            # A meeting's resolution can impose a commitment. Its date was named by the meeting, not by the unit.
+            is_imposed_by_meeting = "resolution" in entry.payload
+            if not is_imposed_by_meeting:
+                first_named_at = entry.at
 
     return to_local_date(first_named_at or now)
 
@@ -90,12 +97,23 @@ def is_same_wording(text: str, other: str) -> bool:
     return _keep_letters_and_digits(text) == _keep_letters_and_digits(other)
 
 
+def _list_agreed_days(locked: MatterTransaction) -> list[date]:
+    """Return the due dates in force: those of the open commitments, and that of a plan's next milestone."""
+    state = locked.state
+    agreed_days = [commitment.due for commitment in state.open_commitments]
+    # For a planned matter, `own_due` is the milestone's date. `state.due` may be a hotline's earlier deadline instead.
+    if state.phase is Phase.PLANNED and state.own_due is not None:
+        agreed_days.append(to_deadline_day(state.own_due))
+    return agreed_days
+
+
 def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) -> date:
     """Return the latest due date that a unit may set without the community's approval.
 
     The response class gives a span of days, which counts from the day on which the unit first named a date, or one
     step after another could put the result off for ever. For example, with a span of 30 days and a first commitment
-    made on 1 March, the limit is 31 March.
+    made on 1 March, the limit is 31 March. If the community has since agreed to 30 June, the unit may name any day up
+    to that, but at most 30 days ahead: on 1 May the limit is 31 May, and on 15 June it is 30 June.
 
     A unit that is late with its answer or its plan is held to the missed date.
     """
@@ -104,17 +122,11 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
     if state.phase is not Phase.PROMISED and state.due is not None and state.due <= now:
         return to_deadline_day(state.due)
 
-    agreed_days = [commitment.due for commitment in state.open_commitments]
-    # `own_due` is the date of the plan's next milestone. `due` may be earlier, if a hotline has set a deadline.
-    if state.phase is Phase.PLANNED and state.own_due is not None:
-        agreed_days.append(to_deadline_day(state.own_due))
-
+    agreed_days = _list_agreed_days(locked)
     today = to_local_date(now)
     max_span = timedelta(days=get_matter_response_class(locked).promise_days)
     limit_from_first_date = _get_first_commitment_day(locked, now) + max_span
-    # Even when that limit has passed, the unit may still name today or any day up to one that is already agreed.
     latest_day = max(limit_from_first_date, today, *agreed_days)
-    # An agreed day may be far off, so the result is never more than the span from today.
     return min(latest_day, today + max_span)
 
 
@@ -206,7 +218,10 @@ def find_extension_request(locked: MatterTransaction, commitment: uuid.UUID | No
 
 
 def find_extension_requester(locked: MatterTransaction, promise: CommitmentState | None) -> str | None:
-    """Return the actor who last requested a later date for a commitment, or for the plan."""
+    """Return the actor who last requested a later date for a commitment, or for the plan if `promise` is None.
+
+    A plan's request is a "date_proposed" entry, or a "milestone" entry whose date is later than the unit may set.
+    """
     verbs = ["date_proposed"] if promise else ["date_proposed", "milestone"]
     entries = locked.matter.thread.entries.filter(verb__in=verbs).order_by("-seq")
     for actor, payload in entries.values_list("actor", "payload"):

@@ -56,11 +56,12 @@ def build_correction_payload(
 def list_notifications_of_step(
     number: str, step: Step, entries: Sequence[EntryData], *, also_at: Iterable[datetime] = ()
 ) -> QuerySet[Notification]:
-    """Return the messages that told of a step, in its first wording or in a corrected one, and those of `also_at`.
+    """Return the messages that announced a step, such as a unit's report that its work is done, except those to units.
 
-    Messages to units are left out.
+    A message has the time of the entry that caused it. `step.versions` are the positions in `entries` of the step's own
+    entry and of each correction of it. `also_at` gives the times of further entries whose messages are wanted, such as
+    that of the matter's closing, which followed from the step.
     """
-    # A message is matched to an entry by its time; `versions` are the positions of the step's entries.
     moments = [entries[position].at for position in step.versions]
     messages = Notification.objects.filter(about=number, at__in=[*moments, *also_at])
     return messages.exclude(app=direct_recipients.APP, number__startswith=direct_recipients.UNIT)

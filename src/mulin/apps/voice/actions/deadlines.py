@@ -1,4 +1,8 @@
-"""Deadlines of matters: computing, pausing and resuming them, and escalating overdue matters."""
+"""Deadlines of matters: computing, pausing and resuming them, and escalating overdue matters.
+
+`state.due` is the deadline in force, which may be an earlier one that a hotline has set. `state.own_due` is the
+matter's own deadline, ignoring any hotline's. Both are None while the matter's clock is not running.
+"""
 
 from __future__ import annotations
 
@@ -72,28 +76,34 @@ def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
 
 
 def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: datetime) -> str:
-    """Return a matter's ISO deadline once an older resident's report joins it, or "" if it is unaffected."""
+    """Return a matter's ISO deadline once an older resident's report joins it, or "" if it is unaffected.
+
+    The time for a unit's first answer counts from the matter's oldest report, so an older one brings the deadline
+    forward. For example, a report that is two days older moves a deadline of 10 March to 8 March. If a pause had
+    extended it to 13 March, it keeps that extension and becomes 11 March.
+    """
     state = locked.state
     due = state.own_due
-    if due is None or state.phase not in UNANSWERED or state.round > 1:
+    # After an answer, the deadline is the date that the unit named. After a reopening, it counts from the reopening.
+    awaits_first_answer = state.phase in UNANSWERED and state.round <= 1
+    if due is None or not awaits_first_answer:
         return ""
     if recorded_at >= state.clock_start:
         return ""
 
     response_class = get_matter_response_class(locked)
-    shifted_due = deadlines.shift_deadline_to_new_start(
-        due,
-        was=compute_response_deadline(response_class, state.clock_start),
-        now=compute_response_deadline(response_class, recorded_at),
-    )
-    return min(shifted_due, due).isoformat()
+    due_from_old_start = compute_response_deadline(response_class, state.clock_start)
+    due_from_new_start = compute_response_deadline(response_class, recorded_at)
+    # This moves `due` by the difference between the other two deadlines.
+    shifted_due = deadlines.shift_deadline_to_new_start(due, was=due_from_old_start, now=due_from_new_start)
+    return min(shifted_due, due).isoformat()  # linking a report may never postpone a deadline
 
 
 def _compute_dates_after_pause(locked: MatterTransaction, until: date, now: datetime) -> dict[str, Any]:
     """Return a pause's payload: the matter's later deadline ("due") and each open commitment's later day ("days")."""
     state = locked.state
     if state.own_due is None:
-        return {}
+        return {}  # the clock is not running, so `apply_entry` will refuse the pause
 
     calendar = _find_working_calendar(get_matter_response_class(locked))
     extend_deadline = partial(deadlines.extend_deadline_for_pause, at=now, until=until, working=calendar)
@@ -131,18 +141,17 @@ def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
 
 
 def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> dict[str, Any]:
-    """Return the payload of a "resumed" entry, with the earlier dates that apply if the pause ends ahead of time.
+    """Return the dates that a "resumed" entry changes, which are none unless the pause ends ahead of time.
 
     Pausing moved every date on by the whole planned pause. The new dates start again from `unpaused_due`, the date
     without the pause, and add only the time that was really paused.
 
-    "days" holds the commitments' new dates, and "due" the matter's new deadline. An empty "due" means that the entry
-    sets no deadline itself. The key is always written, because an entry without it is read as one of an earlier
-    release.
+    "days" holds the commitments' new dates, of which the nearest becomes the matter's deadline. If no commitment was
+    moved by the pause, "due" holds the new deadline instead.
     """
     state = locked.state
     if state.paused_at is None or state.paused_until is None or now >= end_of_day(state.paused_until):
-        return {"due": ""}  # the pause ran its full length, so the dates stay as they are
+        return {}
 
     calendar = _find_working_calendar(get_matter_response_class(locked))
     resume_deadline = partial(deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=calendar)
@@ -152,17 +161,16 @@ def _compute_dates_after_resuming(locked: MatterTransaction, now: datetime) -> d
         if commitment.unpaused_due
     }
     if commitment_days:
-        # When an entry has "days", the nearest of them becomes the matter's deadline, so no "due" is needed.
-        return {"due": "", "days": commitment_days}
-
-    if state.unpaused_due is None:
-        return {"due": ""}
-    return {"due": resume_deadline(state.unpaused_due).isoformat()}
+        return {"days": commitment_days}
+    if state.unpaused_due is not None:
+        return {"due": resume_deadline(state.unpaused_due).isoformat()}
+    return {}
 
 
 def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None:
     """End the pause of a matter that is already locked; the caller saves it."""
-    locked.apply_entry("resumed", _compute_dates_after_resuming(locked, now))
+    # An entry without the key "due" is read as one of an earlier release, so "" is written if there is no new deadline.
+    locked.apply_entry("resumed", {"due": "", **_compute_dates_after_resuming(locked, now)})
     save_commitment_dates(locked.matter, locked.state)
 
 

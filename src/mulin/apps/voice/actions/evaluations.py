@@ -1,4 +1,9 @@
-"""Speakers' evaluations of a matter, the resulting closure or reopening, and unsuccessful follow-up calls."""
+"""Speakers' evaluations of a matter, the resulting closure or reopening, and unsuccessful follow-up calls.
+
+A voice is a resident's report, and its speaker is that resident. A matter joins the voices about one problem, and a
+unit (an organisation) is responsible for solving it. A follower is a voice whose speaker gets news of the matter but
+may not evaluate it yet.
+"""
 
 from __future__ import annotations
 
@@ -49,53 +54,88 @@ def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransacti
 
 
 def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
-    """Refuse an evaluation by or through the responsible unit, by a stranger, or through the voice's recorder."""
-    belongs_to_unit_that_answered = by.groups & locked.state.involved_units
-    if belongs_to_unit_that_answered:
+    """Refuse an evaluation that this viewer may not give or record for this voice."""
+    _refuse_conflict_of_interest(by, voice, locked)
+    _require_access_through_channel(by, voice, locked.matter, channel)
+    _refuse_recorder_of_voice(by, voice)
+
+
+def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransaction) -> None:
+    """Refuse if the viewer or the speaker would be evaluating their own unit's work.
+
+    The first and the last test are both about the viewer. The first looks at the units that the viewer is signed in
+    for. The last also finds somebody who works for such a unit but is signed in otherwise, for example as a resident.
+    """
+    is_signed_in_for_unit = by.groups & locked.state.involved_units
+    if is_signed_in_for_unit:
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
         raise Refusal(_("反映人在承办单位任职，不参加评价。"))
     forbid_evaluation_by_answer_recorder(by.ref, locked)
-    # This also finds a viewer who, as a person, works for such a unit but is signed in without its group.
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
 
-    is_own_voice = gate.has_permission(by, "own", voice)
-    if channel in Evaluation.SELF_GIVEN:
-        if not is_own_voice:
-            raise Http404
-        if channel == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, locked.matter):
-            raise Refusal(_("该反映人还通过邻里卡或窗口反映过此事，请用邻里卡登录或凭当时的回执评价。"))
-    elif not gate.has_permission(by, "voice.judge", voice):
-        raise Http404
 
-    speaker = str(voice.speaker.uuid) if voice.speaker else ""
+def _require_access_through_channel(by: Viewer, voice: Voice, matter: Matter, channel: str) -> None:
+    """Require the speaker for a channel in `SELF_GIVEN`, and a worker who may record evaluations for any other.
+
+    Speakers prove that a voice is theirs with their resident's card (CARD), or with the voice's receipt (SLIP).
+    """
+    is_own_voice = gate.has_permission(by, "own", voice)
+    if channel not in Evaluation.SELF_GIVEN:
+        if not gate.has_permission(by, "voice.judge", voice):
+            raise Http404
+        return
+
+    if not is_own_voice:
+        raise Http404
+    # Voices with the same name and phone number count as one speaker, and anybody can enter those online and get a
+    # receipt. If a registered resident also has a voice in the matter, such a receipt must not evaluate in their name.
+    if channel == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, matter):
+        raise Refusal(_("该反映人还通过邻里卡或窗口反映过此事，请用邻里卡登录或凭当时的回执评价。"))
+
+
+def _refuse_recorder_of_voice(by: Viewer, voice: Voice) -> None:
+    """Refuse whoever recorded the voice, unless that is the speaker, who entered their own report.
+
+    `by.person` is the uuid of the viewer's person record, or "" without one. A recorder without a record therefore
+    counts as the speaker of a voice that is linked to no record either.
+    """
+    speaker_uuid = str(voice.speaker.uuid) if voice.speaker else ""
     is_recorder = bool(by.ref) and by.ref == voice.recorded_by
-    if is_recorder and by.person != speaker:
+    if is_recorder and by.person != speaker_uuid:
         raise Refusal(_("登记人不能登记回访，请由其他同事回访。"))
 
 
 def _check_late_evaluation_allowed(
     locked: MatterTransaction, voice_number: str, channel: str, filled_on: date | None
 ) -> dict[str, object]:
-    """Return the part of an entry's payload that lets an evaluation count after the evaluation period.
+    """Return the excuse for an evaluation after the matter's evaluation period, as part of its entry's payload.
 
-    It is empty both when the evaluation is in time and when it is late without an excuse. The second case is refused
-    afterwards by `apply_entry`, which accepts an evaluation of a closed matter only with "told_late" or "filled_on".
+    There are two excuses: "told_late" for a speaker whose own deadline is still running, and "filled_on" for a paper
+    form that was completed in time. Without one the result is empty. An evaluation in time needs none, and
+    `apply_entry` refuses one of a closed matter that has none.
     """
     now = locked.writer.now
     if not is_evaluation_window_over(locked.matter, now=now):
         return {}
     own_deadline = map_voices_to_evaluation_deadlines(locked.matter).get(voice_number)
-    if own_deadline is None:
+    if own_deadline is None:  # the voice is not one of those that may evaluate, or no result was reported
         return {}
 
     if now < own_deadline.ends:  # a speaker who was told of the result late has a later deadline
         return {"told_late": True}
-    if channel != Evaluation.How.PAPER:
-        return {}
+    if channel == Evaluation.How.PAPER:
+        last_day = to_deadline_day(own_deadline.ends)
+        return {"filled_on": _clean_paper_form_day(filled_on, last_day, now).isoformat()}
+    return {}
 
-    last_day = to_deadline_day(own_deadline.ends)
+
+def _clean_paper_form_day(filled_on: date | None, last_day: date, now: datetime) -> date:
+    """Return the day on which a paper form was completed; a form without a date counts as completed on `last_day`.
+
+    It is refused if it was completed after `last_day`, or is typed in more than `PAPER_DAYS` after that.
+    """
     filled_on = filled_on or last_day
     days_since_deadline = (to_local_date(now) - last_day).days
     params = {"day": language.format_short_date(last_day), "n": PAPER_DAYS}
@@ -103,7 +143,7 @@ def _check_late_evaluation_allowed(
     require(
         in_time, _("评价已于%(day)s截止，此前填写的表格可在 %(n)s 天内补录。如未解决，请登记“问题又出现了”。") % params
     )
-    return {"filled_on": filled_on.isoformat()}
+    return filled_on
 
 
 def _clean_text_beside_recording(text: str, recording: ValidatedRecording | None) -> str:
@@ -120,7 +160,8 @@ def _note_evaluation_words(
     """Bring an evaluation's comment and photos to a worker's attention.
 
     Both calls scan the comment for words of danger, and make the voice urgent if there are any. `note_later_words` also
-    gives a worker the task of reading it, which is needless if a worker took it down and the matter is solved.
+    gives a worker the task of reading it and looking at the photos. No such task is made if a worker took the
+    evaluation down and the matter is solved, unless there is a recording: that cannot be scanned, and has to be heard.
     """
     if is_settled_with_worker and not has_recording:
         attention.note_danger_in_words(voice, comment, now)
@@ -173,8 +214,10 @@ def record_evaluation(
 
         sealed, comment_ref = store_sealed_text(comment_text) if comment_text else (None, None)
         via_worker = how not in Evaluation.SELF_GIVEN
-        # A worker who records the evaluation has spoken with the speaker, which verifies a mere follower.
-        speaker_marks.update_matter_evaluator_flags(locked, judge=[voice] if via_worker else ())
+        # This brings up to date which of the matter's voices may evaluate, and which share a speaker. A worker who
+        # records an evaluation has dealt with the speaker, so a follower gains the right to evaluate (`judge`).
+        verified_voices = [voice] if via_worker else ()
+        speaker_marks.update_matter_evaluator_flags(locked, judge=verified_voices)
         on_behalf_of = ""
         if via_worker and locked_voice.speaker is not None:
             on_behalf_of = str(locked_voice.speaker.uuid)

@@ -59,14 +59,19 @@ def finish_matter(
             return locked.matter
 
         unit = find_finishing_unit(locked.matter, by)
-        finished = _choose_commitments(locked, unit, commitments, by)
-        is_unpromised_work = not finished
-        owners = [str(unit.uuid)] if is_unpromised_work else [commitment.owner for commitment in finished]
+        done_commitments = _choose_commitments(locked, unit, commitments, by)
+        if done_commitments:
+            owners = [commitment.owner for commitment in done_commitments]
+            payload = _identify_commitments(done_commitments)
+        else:
+            owners = [str(unit.uuid)]
+            payload = _identify_unpromised_work(locked, unit)
+
         is_entered_by_worker = by.groups.isdisjoint(owners)
         if is_entered_by_worker:
+            # An entry is written on behalf of one party only. Of several owners, the first is named.
             locked.writer.on_behalf_of = f"unit:{owners[0]}"
 
-        payload = _identify_unpromised_work(locked, unit) if is_unpromised_work else _identify_commitments(finished)
         done_at = now
         if relayed and is_entered_by_worker:  # a unit cannot date its own report back
             done_at = _clean_completion_time(locked, relayed)
@@ -79,11 +84,12 @@ def finish_matter(
         # of earlier releases lack it, and are replayed with the farthest date.
         locked.apply_entry("delivered", {**payload, **NEAREST_DEADLINE_MARKER})
 
-        if is_unpromised_work:
+        if not done_commitments:
             _create_unpromised_work(locked, unit, done_at)
-        Commitment.objects.filter(uuid__in=[commitment.id for commitment in finished]).update(delivered_at=done_at)
+        done_ids = [commitment.id for commitment in done_commitments]
+        Commitment.objects.filter(uuid__in=done_ids).update(delivered_at=done_at)
 
-        for commitment in finished:
+        for commitment in done_commitments:
             publish_event(CommitmentDelivered(number, commitment.id, now))
         if not locked.state.open_commitments:
             publish_event(MatterDelivered(number, now))

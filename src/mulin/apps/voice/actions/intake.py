@@ -148,6 +148,25 @@ def _build_speaker_payload(speaker: Speaker, *, words_public: bool) -> dict[str,
     return payload
 
 
+def _clean_first_words(words: str, heard_at: datetime | None, now: datetime, *, has_file: bool) -> tuple[str, datetime]:
+    """Return a new voice's text and the time it was received; the text may be empty if a file stands in for it."""
+    if has_file:
+        return clean_limited_text(words), clean_voice_received_time(heard_at, now)
+    return clean_voice_text_and_time(words, heard_at, now)
+
+
+def _compute_first_response_deadline(ticket_due_at: datetime | None, now: datetime) -> datetime:
+    response_due = now + FIRST_RESPONSE_TIME
+    return min(response_due, ticket_due_at) if ticket_due_at else response_due
+
+
+def _get_person_acted_for(by: Viewer, speaker: Speaker) -> str:
+    """Return the uuid of the registered speaker for whom a staff member records a voice, or ""."""
+    person_ref = str(speaker.person.uuid) if speaker.person else ""
+    is_staff = bool(by.grants)  # a resident has no granted permissions
+    return person_ref if is_staff and by.person != person_ref else ""
+
+
 def record_voice(
     *,
     by: Viewer,
@@ -180,8 +199,8 @@ def record_voice(
     The response time runs from `now`, not from `heard_at`. Repeating a `key` records nothing and returns the same
     receipt.
 
-    - `words` may be empty if there is a `recording`, or a `name_file` function that makes a placeholder text from the
-      number for a file that will arrive later.
+    - `words` may be empty if there is a `recording`, or if a photo or recording will arrive later. For the latter the
+      caller passes `name_file`, a function that makes a placeholder text from the voice's number.
     - `place` is the speaker's door or community, and decides who works on the voice. `where` locates the problem.
     - `stack` is shared by the paper notes that a worker enters as one batch.
     - For a voice from a hotline, `ticket` is its number there and `handed_at` when the hotline handed it over.
@@ -197,18 +216,12 @@ def record_voice(
         The recording is invalid.
     """
     checked_recording = recordings.validate_optional_audio_recording(recording)
-    may_lack_text = checked_recording or name_file
-    if may_lack_text:
-        text = clean_limited_text(words)
-        heard_time = clean_voice_received_time(heard_at, now)
-    else:
-        text, heard_time = clean_voice_text_and_time(words, heard_at, now)
+    text, heard_time = _clean_first_words(words, heard_at, now, has_file=bool(checked_recording or name_file))
     words_public = words_public and bool(text)
 
     location = ProblemLocation(where) if isinstance(where, str) else where
     location_fields = location.to_voice_fields()
-    response_due = now + FIRST_RESPONSE_TIME
-    due = min(response_due, ticket_due_at) if ticket_due_at else response_due
+    due = _compute_first_response_deadline(ticket_due_at, now)
 
     if confidential:
         # A confidential voice is not linked to the person's record or home, and its text does not name the caller.
@@ -217,17 +230,13 @@ def record_voice(
         text = redact_caller_details(text, *speaker.get_contact_for_voice())
         place = find_community_of_path(place.path) or place
         words_public = False
-        location_fields["for_unit"] = False
+        location_fields["for_unit"] = False  # `for_unit` lets the responsible unit read the location and see the photos
 
     name, telephone = speaker.get_contact_for_voice()
     if words_public:
         require_guardian_consent(speaker.person, now)
 
-    person_ref = str(speaker.person.uuid) if speaker.person else ""
-    is_staff = bool(by.grants)  # a resident has no granted permissions
-    is_staff_acting_for_speaker = is_staff and by.person != person_ref
-    on_behalf_of = person_ref if is_staff_acting_for_speaker else ""
-    with write_to_register(by=by, now=now, on_behalf_of=on_behalf_of) as writer:
+    with write_to_register(by=by, now=now, on_behalf_of=_get_person_acted_for(by, speaker)) as writer:
         earlier_number = idempotency.claim_form_token(key, now=now)
         if earlier_number is not None:
             return _load_earlier_receipt(earlier_number, key, with_slip=with_slip)
@@ -291,7 +300,7 @@ def record_voice(
             search.VOICE, voice.pk, search_text, marks=search.build_community_search_tags(place.path)
         )
         if not has_ended:
-            # `only_aloud` means that the stored text is merely the placeholder for a recording.
+            # The property `only_aloud` recognises the placeholder text of a recording, which may arrive only later.
             has_recording = checked_recording is not None or voice.only_aloud
             words_and_place = f"{text}。{location_fields['where']}"
             attention.note_first_words(voice, words_and_place, recording=has_recording, urgent=urgent, now=now)
@@ -425,9 +434,12 @@ def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, 
     voice.save(update_fields=["speaker_name", "speaker_phone", "ticket", "danger"])
     erase_voice_location(voice)
 
-    sealed_texts = [voice.words, *(correction.words for correction in voice.corrections.select_related("words"))]
-    sealed_texts += list_sealed_letter_texts(writer.list_thread_entries(voice.thread))
-    sealed_texts += list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
+    # Despite its name, `voice.corrections` holds the speaker's own supplements. The corrections that staff made to the
+    # record are entries of the thread.
+    supplement_texts = [supplement.words for supplement in voice.corrections.select_related("words")]
+    letter_texts = list(list_sealed_letter_texts(writer.list_thread_entries(voice.thread)))
+    staff_correction_texts = list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
+    sealed_texts = [voice.words, *supplement_texts, *letter_texts, *staff_correction_texts]
     writer.add_entry(voice.thread, "redacted", {"sealed": [str(sealed_text.uuid) for sealed_text in sealed_texts]})
     for sealed_text in sealed_texts:
         erase_sealed_text(sealed_text, now=now)
