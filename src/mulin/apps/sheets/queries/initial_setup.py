@@ -73,22 +73,24 @@ def list_completed_form_fills(form: RememberedForm | None, place: Place) -> Quer
 
 
 def propose_reference_date(named: date | None, last: tuple[date, date] | None, today: date) -> date:
-    """Propose a form's reference date. `last` is the previous fill's (reference date, completion date).
+    """Propose a form's reference date.
 
-    The form's own date applies unless it is past and was already used. Then the previous date moves on by
-    the months elapsed, so that people who have died since are not listed again; a month's end stays a
-    month's end.
+    `named` is the date printed on the form, if any. `last` is the previous fill's (reference date, completion date).
+    A date that has been used already must move on, so that people who have died since are not listed again.
     """
     if last is None:
         return named or today
 
     last_reference_day, last_done_on = last
+    # The printed date applies if it is later than the one used last time, or is not yet past.
     if named and (named > last_reference_day or named >= today):
         return named
-    was_filled_as_of_that_day = last_reference_day == last_done_on
-    if was_filled_as_of_that_day and not _is_month_end(last_reference_day):
+
+    # If the last fill referred to the day on which it was made, this one does too, unless that was a month's end.
+    if last_reference_day == last_done_on and not _is_month_end(last_reference_day):
         return today
 
+    # Otherwise the date moves on by the months since the last fill. For example, after a month 30 June becomes 31 July.
     months_elapsed = max(0, round((today - last_done_on).days / MONTH_DAYS))
     moved_day = add_months(last_reference_day, months_elapsed)
     return last_day_of_month(moved_day) if _is_month_end(last_reference_day) else moved_day
@@ -107,27 +109,37 @@ def propose_title(printed: str, day: date, last: Fill | None, *, is_update: bool
     that the file already lists people, and that this list is being brought up to date.
     """
     printed_month = titles.find_title_month(printed, day)
-    last_title_month = titles.find_title_month(last.title, last.day) if last else None
     if printed_month is None:
         return ""
 
-    reference_month = day.replace(day=1)
-    if last and last_title_month:
-        # The title keeps its distance from the reference date. For example, if the last fill was titled June and
-        # referred to 31 May, one that refers to 30 June is titled July.
-        expected_month = shift_month(last_title_month, titles.count_months_between(last.day, day))
-    else:
-        expected_month = max(printed_month, reference_month)
-
-    if not is_update or expected_month > printed_month:
-        month = expected_month
-    elif printed_month < reference_month:  # an update moves a past month's list on by one month at least
-        month = shift_month(printed_month, 1)
-    else:  # the list of the current or a future month keeps its month
-        month = printed_month
+    month = _propose_title_month(printed_month, day, last)
+    if is_update:
+        month = max(month, _get_earliest_month_of_update(printed_month, day))
 
     title = titles.move_title_to_month(printed, month)
     return "" if title == printed else title
+
+
+def _propose_title_month(printed_month: date, day: date, last: Fill | None) -> date:
+    """Return the first day of the month that the title should name for the reference date `day`."""
+    last_title_month = titles.find_title_month(last.title, last.day) if last else None
+    if last and last_title_month:
+        # The title keeps its distance from the reference date. For example, if the last fill was titled June and
+        # referred to 31 May, one that refers to 30 June is titled July.
+        return shift_month(last_title_month, titles.count_months_between(last.day, day))
+
+    # With no earlier title to follow, it names the month of the reference date, unless a later one is printed.
+    return max(printed_month, day.replace(day=1))
+
+
+def _get_earliest_month_of_update(printed_month: date, day: date) -> date:
+    """Return the earliest month that an updated list may be titled with.
+
+    The file already is the list of its printed month, so the update never names an earlier one. If that month is over
+    on the reference date `day`, the update names at least the next one.
+    """
+    is_printed_month_over = printed_month < day.replace(day=1)
+    return shift_month(printed_month, 1) if is_printed_month_over else printed_month
 
 
 def propose_update_date(day: date, printed: date | None, today: date) -> date:
@@ -252,18 +264,23 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     Most slots get `AS_LABELLED`, which counts whomever the slot's label describes, such as 60岁以上. The exceptions are
     the columns that say which area a row is about, and the blanks that date or sign the form.
     """
-    proposed = by_heading | {
-        slot.key: sources.FACT + "community" for slot in slots if _REPORTING_UNIT_LABEL.fullmatch(slot.label)
-    }
-
-    # If the form does not name its rows, Mulin must say which area a row is about, so the columns that number the row
-    # and name the area keep their sources. If it does name them, every slot is read by its label.
+    date_or_signature_keys = {slot.key for slot in slots if _is_date_or_signature_blank(slot)}
+    reporting_unit_keys = {slot.key for slot in slots if _REPORTING_UNIT_LABEL.fullmatch(slot.label)}
+    # If the form does not name its rows, Mulin must number each row and say which area it is about.
+    must_name_rows = not any(slot.row for slot in slots)
     row_naming_sources = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
-    has_named_rows = any(slot.row for slot in slots)
-    kept_sources = set() if has_named_rows else row_naming_sources
-    proposed = {key: source if source in kept_sources else sources.AS_LABELLED for key, source in proposed.items()}
 
-    return proposed | {slot.key: sources.EMPTY for slot in slots if _is_date_or_signature_blank(slot)}
+    proposed = {}
+    for key, heading_source in by_heading.items():
+        if key in date_or_signature_keys:
+            proposed[key] = sources.EMPTY
+        elif must_name_rows and key in reporting_unit_keys:
+            proposed[key] = sources.FACT + "community"
+        elif must_name_rows and heading_source in row_naming_sources:
+            proposed[key] = heading_source
+        else:
+            proposed[key] = sources.AS_LABELLED
+    return proposed
 
 
 def _is_date_or_signature_blank(slot: Slot) -> bool:
@@ -326,6 +343,7 @@ def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[st
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     count_like_slots = [slot for slot in blanks if slot.unit or re.search("数|人口|其中", slot.label)]
     count_slots = [slot for slot in count_like_slots if labels.parse_count_table_label(slot.heads[-1], vocabulary)]
+    # A blank such as 家庭人口 (household size) shows that the form is about one household, whose members are counted.
     return len(count_slots) > 1 and not any(_HOUSEHOLD_SIZE.match(slot.label) for slot in blanks)
 
 
@@ -353,31 +371,39 @@ def _find_record_type_for_columns(
     return record_types[0] if insist and record_types else None
 
 
-def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
-    """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
-    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    resident_slots = [
-        slot for slot in unassigned_slots if slot.writable and slot.heads and not headings.is_about_third_party(slot)
-    ]
-    # After a column for the household's size, a label such as 男 asks how many of its members are male. There, only a
-    # column that is made for ticks or has a drop-down is taken to be about the resident.
+def _list_tickable_slots(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]:
+    """Return those of the slots that may ask whether the row's own resident meets a condition.
+
+    After a column for the household's size, a label such as 男 asks how many of its members are male. There, only a
+    column that is made for ticks or has a drop-down is taken to be about the resident.
+    """
     keys_before_size = {
         slot.key for slot in takewhile(lambda slot: not _HOUSEHOLD_SIZE.search(slot.label), opened.slots)
     }
-    tickable_slots = [
-        slot
-        for slot in resident_slots
-        if slot.key in keys_before_size or (slot.column and slot.column.tick) or slot.choices
-    ]
+    tickable_slots = []
+    for slot in slots:
+        is_about_resident = slot.writable and slot.heads and not headings.is_about_third_party(slot)
+        takes_tick_or_choice = (slot.column and slot.column.tick) or slot.choices
+        if is_about_resident and (slot.key in keys_before_size or takes_tick_or_choice):
+            tickable_slots.append(slot)
+    return tickable_slots
 
+
+def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
+    """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
+    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+    tickable_slots = _list_tickable_slots(opened, unassigned_slots)
+
+    # A measure is a parsed label: its `conditions` say whom it describes. It is None if the label is not understood.
     measures = labels.trim_overlapping_age_bands(
         [labels.parse_count_table_label("".join(slot.heads), vocabulary) for slot in tickable_slots]
     )
     proposed_sources = {}
     for slot, measure in zip(tickable_slots, measures, strict=True):
-        # `measure.households` is True if the label counts households, False if it counts people, and None if it says
-        # neither. A label that counts asks for a figure, not for a tick.
-        conditions = measure.conditions if measure and measure.households is None else ()
+        # `households` is None unless the label says what it counts, households or people. Such a label asks for a
+        # figure, not for a tick.
+        asks_for_figure = measure is not None and measure.households is not None
+        conditions = measure.conditions if measure and not asks_for_figure else ()
         if len(conditions) == 1 and conditions[0].key in {"sex", "age"}:
             proposed_sources[slot.key] = f"{sources.IS}{conditions[0]}"
         elif slot.heads[-1] == "年龄段" and slot.choices:

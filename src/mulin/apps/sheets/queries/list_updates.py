@@ -7,6 +7,7 @@ index and a resident who belongs there.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from itertools import count
 from typing import Any
@@ -25,7 +26,7 @@ from mulin.apps.sheets.rules.value_formats import WrittenValue, matches_resident
 from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, require
-from mulin.engines.workbook import Layout, Row, format_value_for_column
+from mulin.engines.workbook import Column, Layout, Row, format_value_for_column
 
 KEEP = "keep"
 REMOVE = "remove"
@@ -123,25 +124,37 @@ def _update_ages(formatter: CellFormatter, update: PlannedUpdate, layout: Layout
         for slot in age_slots:
             if not slot.column:
                 continue
-            sheet_value = rows[line.row].values.get(slot.column.number)
+            old_age = rows[line.row].values.get(slot.column.number)
             is_age_known = line.item.values.get(opened.setup.get(slot).source) is not None
-            if sheet_value is None or not is_age_known:
+            if old_age is None or not is_age_known:
                 continue
 
-            roll_value = formatter.format_slot_value(line.item, slot, report=False)
-            printed_unit = str(sheet_value).lstrip("0123456789 ")  # what follows the number, as 岁 in "82岁"
-            if type(roll_value) is int and printed_unit in {"岁", "周岁"}:  # `isinstance` would let a tick's bool pass
-                roll_value = f"{roll_value}{printed_unit}"
-            # The column's format is applied here only to compare; `roll_value` is formatted when it is written. The
-            # test for a list is for the type checker: only a blank with boxes to tick gets one, never a column.
-            written_value = None if isinstance(roll_value, list) else format_value_for_column(slot.column, roll_value)
-            must_be_emptied = written_value is None  # such as the tick of an age band that the resident has left
-            if must_be_emptied or not matches_resident_roll_value(sheet_value, written_value):
-                line.changed_cells[slot.key] = roll_value
-                update.age_changes.append(CellDifference(line, slot, sheet_value, roll_value))
+            new_age = _add_printed_age_unit(formatter.format_slot_value(line.item, slot, report=False), old_age)
+            if _is_cell_outdated(slot.column, old_age, new_age):
+                line.changed_cells[slot.key] = new_age
+                update.age_changes.append(CellDifference(line, slot, old_age, new_age))
 
+    # `plan.differences` shows the worker the cells that disagree with the roll and are left as they are. Outdated ages
+    # were noted there before the update, but are now rewritten.
     age_keys = {slot.key for slot in age_slots}
     plan.differences = [difference for difference in plan.differences if difference.slot.key not in age_keys]
+
+
+def _add_printed_age_unit(new_age: WrittenValue, old_age: object) -> WrittenValue:
+    """Give a number of years the unit of the cell that it replaces: 83 in place of "82岁" becomes "83岁"."""
+    is_number_of_years = isinstance(new_age, int) and not isinstance(new_age, bool)
+    printed_unit = str(old_age).lstrip("0123456789 ")
+    if is_number_of_years and printed_unit in {"岁", "周岁"}:
+        return f"{new_age}{printed_unit}"
+    return new_age
+
+
+def _is_cell_outdated(column: Column, old_value: object, new_value: WrittenValue) -> bool:
+    """Return whether writing a new value in the column's format would change a cell that is not empty."""
+    # The test for a list is for the type checker: only a blank with boxes to tick gets one, never a column.
+    written_value = None if isinstance(new_value, list) else format_value_for_column(column, new_value)
+    must_be_emptied = written_value is None  # such as the tick of an age band that the resident has left
+    return must_be_emptied or not matches_resident_roll_value(old_value, written_value)
 
 
 def find_part_of_row(layout: Layout, row: int) -> int:
@@ -155,28 +168,40 @@ def _add_rows(
     """Add those who are not listed yet, and move whoever now belongs to another part of the list."""
     opened = formatter.opened
     plan = formatter.plan
-    # `plan.matches` still includes the rows that are to be removed. A resident whose row the worker has removed is
-    # therefore found here, and is not added again.
-    matches = {match.person.uuid: match for match in plan.matches if match.person}
-    # Nor is a resident added who may be meant by a row that the worker has yet to settle.
-    unsettled_uuids = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
-    placed_people = {(part, item.person) for part, item in placements}
-    household_numbers = _read_household_numbers(opened, placements, matches)
+    # `plan.matches` still includes the rows that are to be removed. A resident whose row the worker has removed
+    # therefore counts as listed, and is not added again.
+    match_by_person = {match.person.uuid: match for match in plan.matches if match.person}
+    # An open match is a row for which the worker has yet to choose among several residents, its `candidates`.
+    maybe_listed_uuids = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
+    parts_by_person: dict[Person | None, set[int]] = defaultdict(set)
+    for part, item in placements:
+        parts_by_person[item.person].add(part)
+    household_numbers = _read_household_numbers(opened, placements, match_by_person)
 
     for part, item in placements:
         people = _list_row_people(opened, item)
-        match = next((matches[uuid] for uuid in people if uuid in matches), None)
+        match = next((match_by_person[uuid] for uuid in people if uuid in match_by_person), None)
         if match:
             # A resident can fit several parts, so the row stays as long as its present part is one of them.
             listed_part = find_part_of_row(layout, match.row.number)
-            still_fits_listed_part = (listed_part, item.person) in placed_people
-            if not still_fits_listed_part:
+            if listed_part not in parts_by_person[item.person]:
                 _move_row(formatter, update, match, part)
-        elif people.isdisjoint(unsettled_uuids) and item.person:
-            roll_household_number = item.values.get(HOUSEHOLD_SERIAL)
-            item.values[HOUSEHOLD_SERIAL] = household_numbers.get(roll_household_number)
-            plan.lines.append(formatter.build_planned_row(item, list_writable_columns(opened), part))
-            update.added.append(item.person)
+        elif people.isdisjoint(maybe_listed_uuids):
+            _add_row(formatter, update, item, part, household_numbers)
+
+
+def _add_row(
+    formatter: CellFormatter, update: PlannedUpdate, item: RowSubject, part: int, household_numbers: dict[object, Any]
+) -> None:
+    """Plan a row for a resident whom the file does not list yet."""
+    if not item.person:
+        return
+
+    # The households were numbered from 1 when their rows were loaded. The new row must follow the file's numbering.
+    loaded_household_number = item.values.get(HOUSEHOLD_SERIAL)
+    item.values[HOUSEHOLD_SERIAL] = household_numbers.get(loaded_household_number)
+    formatter.plan.lines.append(formatter.build_planned_row(item, list_writable_columns(formatter.opened), part))
+    update.added.append(item.person)
 
 
 def _read_household_numbers(
@@ -230,5 +255,7 @@ def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, Wr
             is_repeated_amount = is_repeated_figure and opened.setup.get(slot).source != HOUSEHOLD_SERIAL
             cells[slot.key] = None if is_repeated_amount else value
 
+    # `line.cells` are for the cells that were empty, and None there means that nothing is written. `line.changed_cells`
+    # replace what the row held, so None there empties the cell.
     filled_cells = {key: value for key, value in line.cells.items() if value is not None}
     return cells | filled_cells | line.changed_cells

@@ -6,6 +6,8 @@ register of residents, and a fact is one of its fields.
 `assignment.source` is a string that says what fills a slot. For example, "fact:phone" is a fact, "is:sex:female" (`IS`)
 is whether the resident meets a condition, and `MARKS` is all the resident's tags. `opened.source` is something else: it
 is set if the rows are another app's records instead of residents.
+
+A `Word` is a text that forms spell in different ways. It is matched with a slot's choices before it is written.
 """
 
 from __future__ import annotations
@@ -116,7 +118,7 @@ class CellFormatter:
     def __init__(self, opened: OpenForm, plan: FillPlan) -> None:
         self.opened = opened
         self.plan = plan
-        self.notes = " ".join(opened.form.notes)
+        self.notes = " ".join(opened.form.notes)  # the instructions printed on the form
         self.withheld_slot_keys = list_withheld_form_fields(opened)
         nothing_symbol = opened.layout.nothing if opened.layout else ""
         self.nothing_symbol = nothing_symbol or None  # what the form wants for "there is none", such as /
@@ -150,32 +152,31 @@ class CellFormatter:
     def format_slot_value(self, item: RowSubject, slot: Slot, *, report: bool = True) -> WrittenValue:
         """Return a person's or record's value formatted for a form field; None leaves the cell empty.
 
-        Without `report`, the value is only for comparison: answers given at the door are not used, and nothing is
-        noted in the plan.
+        With `report=False` the value is only for comparing a filled cell with the roll. It therefore comes from the
+        roll alone, without the answers given on door-to-door rounds, and causes no warning in the plan.
         """
         assignment = self.opened.setup.get(slot)
         answer = self._find_door_answer(item, slot) if report else None
         if answer is not None:
             return self._format_door_answer(slot, answer)
 
+        if slot.key in self.withheld_slot_keys:  # the viewer may not read its fact, or a public list may not show it
+            return None
+
         # `item.values` is keyed by source, and may have one that is no fact, such as the household's serial number.
         reads_roll = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
-        # A slot is withheld if the viewer may not read its fact or the list is public. It has no constant value, so
-        # it stays empty.
-        if not reads_roll or slot.key in self.withheld_slot_keys:
+        if not reads_roll:
             return self.get_constant_value(slot)
         return self._format_roll_value(item, slot, assignment, report=report)
 
     def _format_roll_value(
         self, item: RowSubject, slot: Slot, assignment: SlotAssignment, *, report: bool
     ) -> WrittenValue:
-        """Format a value from the residents' roll, or from another kind of record.
-
-        None means that the value is unknown, and leaves the cell empty. `NotRecorded` means that there is none, such as
-        the grade of disability of somebody who has no disability. A `Word` is a text that forms spell in different
-        ways, and is matched with the slot's choices.
-        """
+        """Format a value from the residents' roll, or from another kind of record."""
         value = self._read_value(item, slot)
+
+        # None means that a value is unknown. `NotRecorded` means that there is none, such as the grade of disability
+        # of somebody who has no disability.
         if isinstance(value, NotRecorded):
             return self.nothing_symbol
         if isinstance(value, bool) and slot.key in self.tick_slot_keys:
@@ -184,29 +185,45 @@ class CellFormatter:
         if assignment.fact == "birth_date" and value and is_date_part:
             return _extract_date_part(value, slot.heads[-1])
 
-        # Another app's records bring plain texts. A private one is not made a `Word`, because a `Word` that needs a
-        # code is shown unmasked on the page on which codes are confirmed.
-        is_other_record = bool(self.opened.source)
-        if is_other_record and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
-            value = Word(value)
-
-        # The catalogue describes only residents' facts, so it does not apply to a record's column of the same key.
-        fact = self.opened.catalogue.get(assignment.fact)
-        is_yes_no = fact is not None and fact.type == FactType.YES_NO and not is_other_record
-        # Some forms offer the fact's name in place of "yes", such as 党员 (Party member).
-        word_for_yes = get_fact_word(fact).label if fact and is_yes_no else ""
-        formatted = value_formats.format_value_for_form_field(
-            _strip_preprinted_place_suffix(value, slot), slot, assignment, title=word_for_yes, notes=self.notes
-        )
-
+        value = self._convert_record_text_to_word(value, slot)
+        formatted = self._spell_for_slot(value, slot, assignment)
         if report:
+            is_yes_no = self._is_yes_no_fact(assignment.fact)
             self._record_new_code_or_missing_value(item, slot, value, formatted, is_yes_no=is_yes_no)
         return formatted.value
+
+    def _convert_record_text_to_word(self, value: Value, slot: Slot) -> Value:
+        """Make a text of another app's record a `Word`, so that it is matched with the slot's choices.
+
+        A private text stays plain, because the page on which a worker confirms such matches shows them unmasked.
+        """
+        if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
+            return Word(value)
+        return value
+
+    def _is_yes_no_fact(self, key: str) -> bool:
+        """Return whether the rows are residents and this fact of theirs is a yes or no, such as Party membership."""
+        fact = self.opened.catalogue.get(key)
+        return not self.opened.source and fact is not None and fact.type == FactType.YES_NO
+
+    def _spell_for_slot(self, value: Value, slot: Slot, assignment: SlotAssignment) -> FormattedValue:
+        """Spell a value as the form does: as one of the slot's choices or codes, or as the form's notes quote it."""
+        # Some drop-downs offer the fact's name, such as 党员 (Party member), in place of "yes". That name is
+        # passed as `title`.
+        fact_name = ""
+        if self._is_yes_no_fact(assignment.fact):
+            fact_name = get_fact_word(self.opened.catalogue[assignment.fact]).label
+
+        return value_formats.format_value_for_form_field(
+            _strip_preprinted_place_suffix(value, slot), slot, assignment, title=fact_name, notes=self.notes
+        )
 
     def _read_value(self, item: RowSubject, slot: Slot) -> Value:
         """Return as much of a value as the field is to show: masked, as an age band, or without its entrance."""
         assignment = self.opened.setup.get(slot)
         value = item.values.get(assignment.source)
+        # The fact "door" is the door number, such as 2单元301. If the form asks for the entrance (单元)
+        # separately, only 301 is left.
         if assignment.fact == "door" and isinstance(value, str) and self.has_entrance_field:
             _entrance, _separator, value = value.rpartition("单元")
         if self.opened.setup.wall:  # the list will be posted publicly
@@ -221,7 +238,7 @@ class CellFormatter:
         return gaps.load_door_answers(self.opened)
 
     def _find_door_answer(self, item: RowSubject, slot: Slot) -> str | bool | None:
-        """Return what a resident answered at the door for a cell that the roll leaves empty."""
+        """Return what a resident answered on a door-to-door round for a cell that the roll leaves empty."""
         answer = self._door_answers.get(item.person.pk, {}).get(slot.key) if item.person else None
         if answer is None or slot.key in self.withheld_slot_keys or not gaps.is_open_to_answers(self.opened, slot):
             return None
@@ -229,11 +246,12 @@ class CellFormatter:
         return answer if roll_value is None else None
 
     def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
-        """Format an answer given at the door. A text is written as it is, except in a column that is made for ticks."""
+        """Format an answer from a door-to-door round. A text is written as it is, except in a column for ticks."""
         is_tick_column = slot.column and slot.column.tick
-        # The empty text stands for a declined answer, and leaves the cell empty in any column.
-        if isinstance(answer, str) and not (is_tick_column and answer):
-            return answer if answer in slot.choices else value_formats.parse_typed_cell_value(answer)
+        if isinstance(answer, str):
+            was_declined = not answer  # this leaves the cell empty in any column
+            if was_declined or not is_tick_column:
+                return answer if answer in slot.choices else value_formats.parse_typed_cell_value(answer)
 
         # What is left is a yes or a no: a bool, or a text such as 是 or 否 in a tick column.
         is_yes = answer is True or answer in value_formats.YES
@@ -254,7 +272,8 @@ class CellFormatter:
             # The roll does not record that somebody lacks a tag, so the cell stays empty instead of saying 否. The
             # preview warns with the number of such cells, but only for a column that expects 是 or 否 in each row.
             expects_yes_or_no = not (slot.column and slot.column.tick) and not slot.blank
-            self.plan.unrecorded[slot.key] += 1 if expects_yes_or_no else 0
+            if expects_yes_or_no:
+                self.plan.unrecorded[slot.key] += 1
         elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional_sources:
             self.plan.missing[slot.key].append(item)
 
@@ -263,12 +282,14 @@ class CellFormatter:
         return PlannedRow(item, {slot.key: self.format_slot_value(item, slot) for slot in slots}, part=part)
 
     def _get_mask(self, key: str) -> masks.Mask:
-        """Return what a public list does with a resident's fact, or with a column of other records."""
+        """Return the function that masks a fact, or a column of another app's records, in a public list."""
         fact = self.opened.catalogue.get(key)
         if not self.opened.source:
             return fact.on_walls if fact else masks.show_value
         if key not in self.private_keys:
             return masks.show_value
+
+        # A record's private column is hidden entirely, unless a fact of the same key has a mask that it can borrow.
         if fact and fact.on_walls is not masks.show_value:
             return fact.on_walls
         return masks.hide_text

@@ -1,4 +1,9 @@
-"""Building the plan of cell values for each kind of form."""
+"""Building the plan of cell values for each kind of form.
+
+A `Slot` is a column or a single blank of the form. The worker's setup assigns it a `source`, a string that says what
+fills it. The roll is the register of residents, and a fact is one of its fields: the source `FACT + "name"` is the
+resident's name. The steps that take a `formatter` add their results to `formatter.plan`.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +28,8 @@ from mulin.apps.sheets.rules.setup import (
     RowMode,
     Slot,
 )
-from mulin.core.people.facts import SelectionCount
+from mulin.apps.sheets.rules.value_formats import WrittenValue
+from mulin.core.people.facts import Selection, SelectionCount
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, catch_refusal, require
 from mulin.engines.workbook import Row
@@ -63,82 +69,103 @@ def compute_form_fill_values(
     return plan
 
 
+def _select_residents(opened: OpenForm, plan: FillPlan, selection: Selection) -> list[Person]:
+    """Return the residents who meet the form's selection, and describe it in the plan."""
+    selected = selection.run(opened.viewer, opened.now)
+    people = list(selected.people)
+    plan.scope_description = selected.describe()
+    plan.count = SelectionCount(len(people), selected.uncounted.count(), selection.url, selection.uncounted_url)
+    return people
+
+
 def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[Person] | None, *, log: bool) -> None:
+    """Plan an empty list of residents. It must have a selection, even if the `reported` people are listed instead."""
     opened = formatter.opened
     plan = formatter.plan
     selection = opened.selection
     if selection is None:
         raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
 
-    # The roll is the register of residents. A column reads either one field of it (a fact) or, with the source `MARKS`,
-    # all of a resident's tags.
+    # A column reads either one fact or, with the source `MARKS`, all of a resident's tags.
     assignments = (opened.setup.get(slot) for slot in opened.slots)
     reads_roll = any(assignment.fact or assignment.source == MARKS for assignment in assignments)
     require(reads_roll, _("没有可从档案填写的列。请在“调整各列”中指定，或在“调整表头”中更正列名所在行。"))
-    people = reported
-    if people is None:
-        selected = selection.run(opened.viewer, opened.now)
-        people = list(selected.people)
-        plan.scope_description = selected.describe()
-        plan.count = SelectionCount(len(people), selected.uncounted.count(), selection.url, selection.uncounted_url)
+    people = _select_residents(opened, plan, selection) if reported is None else reported
 
     columns = list_writable_columns(opened)
-    # The people that a community reported already include the members of each household, so none must be added.
-    is_list_complete = reported is not None
-    subjects = row_subjects.load_person_or_household_rows(
-        opened, people, log=log, one_row_per_household=is_list_complete
-    )
+    # A list of household members normally adds everybody who lives with one of `people`. A community's reported people
+    # include them already, and `one_row_per_household=True` is how the loader is told to add nobody.
+    adds_nobody = reported is not None
+    subjects = row_subjects.load_person_or_household_rows(opened, people, log=log, one_row_per_household=adds_nobody)
     placements = assign_rows_to_sections(opened, plan, subjects)
     plan.lines = [formatter.build_planned_row(item, columns, part) for part, item in placements]
 
 
 def _note_difference(formatter: CellFormatter, line: PlannedRow, slot: Slot, sheet_value: object) -> None:
-    """Note in the plan a pre-filled cell that says something other than the roll, whether in words or as a code."""
+    """Note in the plan a filled cell that says something other than the roll, whether in words or as a code."""
     fact_key = formatter.opened.setup.get(slot).fact
-    roll_value = formatter.format_slot_value(line.item, slot, report=False)
+    roll_value = formatter.format_slot_value(line.item, slot, report=False)  # only compared, so it raises no warnings
+    # A heading may print codes, as in 性别（1.男 2.女）. A cell that says 1 then agrees with the roll's 男.
     coded_value = slot.column.codes.get(str(roll_value), roll_value) if slot.column else roll_value
     is_same = any(
         value_formats.matches_resident_roll_value(sheet_value, value, fact_key) for value in (roll_value, coded_value)
     )
-    if roll_value not in (None, formatter.nothing_symbol) and not is_same:
+    if _says_something(formatter, roll_value) and not is_same:
         formatter.plan.differences.append(CellDifference(line, slot, sheet_value, roll_value))
 
 
+def _says_something(formatter: CellFormatter, value: object) -> bool:
+    """Return whether a value is neither unknown nor the form's symbol for "there is none", such as /."""
+    return value not in (None, formatter.nothing_symbol)
+
+
+def _read_row_choice(formatter: CellFormatter, row: Row, item: RowSubject, slot: Slot, column: int) -> WrittenValue:
+    """Return the worker's choice for one cell, or else what the resident answered on a door-to-door round."""
+    answer = formatter.opened.answers.get(f"cell:{row.number}:{column}")
+    return answer if answer in slot.choices else formatter.format_slot_value(item, slot)
+
+
 def _complete_existing_row(formatter: CellFormatter, row: Row, item: RowSubject, *, is_matched: bool) -> None:
-    """Fill a row's empty cells and note differing ones; an unmatched row gets only the worker's answers."""
+    """Plan the values for the empty cells of a row that came with the file, and check its other cells.
+
+    `is_matched` means that the row was recognised as a current resident or a record, whose values are in `item`.
+    Without a match, only the columns that are chosen by hand for each row (`BY_ROW`) are filled.
+    """
     opened = formatter.opened
     line = PlannedRow(item, row=row.number)
     for slot in list_writable_columns(opened):
-        column_number = slot.column.number if slot.column else 0
+        column = slot.column.number if slot.column else 0  # in a table, each of these slots has a column
         assignment = opened.setup.get(slot)
-        is_empty = column_number in row.open
-        sheet_value = row.values.get(column_number)
-        is_filled = sheet_value not in {None, "", formatter.nothing_symbol}
 
-        if is_empty and assignment.source == BY_ROW:  # the worker chooses for each row
-            answer = opened.answers.get(f"cell:{row.number}:{column_number}")
-            line.cells[slot.key] = answer if answer in slot.choices else formatter.format_slot_value(item, slot)
-        elif is_empty and is_matched:
-            line.cells[slot.key] = formatter.format_slot_value(item, slot)
-        elif is_matched and assignment.fact and is_filled:
-            _note_difference(formatter, line, slot, sheet_value)
+        can_be_written = column in row.open  # the cell is empty, and is not locked or covered by a merged cell
+        if can_be_written:
+            if assignment.source == BY_ROW:
+                line.cells[slot.key] = _read_row_choice(formatter, row, item, slot, column)
+            elif is_matched:
+                line.cells[slot.key] = formatter.format_slot_value(item, slot)
+        elif is_matched and assignment.fact:
+            sheet_value = row.values.get(column)
+            if sheet_value != "" and _says_something(formatter, sheet_value):
+                _note_difference(formatter, line, slot, sheet_value)
 
     formatter.plan.lines.append(line)
 
 
 def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> None:
+    """Plan a list that came with people on it: match each row to a resident by name or ID number, and complete it."""
     opened = formatter.opened
     plan = formatter.plan
-    name_slot = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
+    identifying_slot = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
     rows = opened.layout.rows if opened.layout else ()
-    if opened.setup.is_submission and not name_slot:  # a community's completed file: its rows are taken as they are
+    if opened.setup.is_submission and not identifying_slot:
+        # This is a community's completed file, whose rows are taken as they are.
         plan.lines = [PlannedRow(RowSubject(label="", url=""), row=row.number) for row in rows]
         return
 
-    require(name_slot, _("表中已有内容，但未识别到姓名或身份证号列。请在“调整各列”中指定。"))
-    number_slot = opened.find_column_by_source(FACT + "id_number")
+    require(identifying_slot, _("表中已有内容，但未识别到姓名或身份证号列。请在“调整各列”中指定。"))
+    id_number_slot = opened.find_column_by_source(FACT + "id_number")
     require(
-        any(matching.read_cell_text(row, slot) for row in rows for slot in (name_slot, number_slot)),
+        any(matching.read_cell_text(row, slot) for row in rows for slot in (identifying_slot, id_number_slot)),
         _("表中各行已有内容，但没有姓名。请在“人员和日期”中勾选“清除表中原有的名单或数据”，或删除这些内容后重新上传。"),
     )
 

@@ -1,8 +1,13 @@
 """The subjects of a form's rows (people, households or other records), each with its values in Chinese.
 
 A fact is a field of the roll, the register of residents. A mark is a yes/no fact such as 残疾 (disabled), and may have
-a detail such as the grade. Each column of a form has a source, a string that says what fills it: a prefix and a fact's
-key, as in "fact:phone" (the resident's own) or "head:phone" (the head of the household's), or `MARKS` for all marks.
+a detail such as the grade. Each column of a form has a source, a string that says what fills it:
+
+- `FACT`, as in "fact:phone": the resident's own fact.
+- `HEAD`, as in "head:phone": that of the head of the resident's household.
+- `OR_NO` and a mark's key: the mark, with 否 (no) where none is recorded.
+- `IS`, as in "is:sex:female": whether the resident meets a condition on sex or age.
+- `MARKS`: all the resident's marks.
 """
 
 from __future__ import annotations
@@ -143,14 +148,22 @@ def _map_data_sources_to_values(
             )
         elif fact and source.startswith(FACT):
             values[source] = _convert_resident_value_for_form(fact, roll_values)
-        elif fact and source.startswith(OR_NO):  # 否 where no mark is recorded
+        elif fact and source.startswith(OR_NO):
             values[source] = bool(roll_values[fact.key])
-        elif source.startswith(IS):  # whether the resident meets a condition on sex or age
+        elif source.startswith(IS):
             condition = facts.Condition.from_text(source.removeprefix(IS))
             value = roll_values[condition.key]
             values[source] = None if value is None else is_value_within_condition(condition, value)
 
     return values
+
+
+def _map_form_sources_to_values(
+    opened: OpenForm, read_source_by_form_source: Mapping[str, str], roll_values: Mapping[str, facts.Value]
+) -> dict[str, Value]:
+    """Return a value for each of the form's sources, reading it through the source that stands in for it."""
+    values = _map_data_sources_to_values(opened, read_source_by_form_source.values(), roll_values)
+    return {form_source: values.get(read_source) for form_source, read_source in read_source_by_form_source.items()}
 
 
 def _load_facts(
@@ -203,8 +216,7 @@ def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) 
 
     items = [build_empty_row_for_person(member) for member in members]
     for member, item in zip(members, items, strict=True):
-        values = _map_data_sources_to_values(opened, own_sources.values(), roll_values[member.pk])
-        item.values = {source: values.get(own_source) for source, own_source in own_sources.items()}
+        item.values = _map_form_sources_to_values(opened, own_sources, roll_values[member.pk])
     return items
 
 
@@ -224,14 +236,13 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
     """Return a row for each household of these people, with its head's details and the marks of any member."""
     households = group_by_household(opened, people)
     sources = _list_form_data_sources(opened)
-    # The row is about the head, so a source such as "head:phone" is read as "fact:phone". `own_sources` maps the
-    # form's source to the one that is read, and is used below to file each value under the form's source again.
-    own_sources = {
+    # The row is about the head, so a source such as "head:phone" is read as "fact:phone".
+    read_source_by_form_source = {
         source: source.replace(HEAD, FACT)
         for source in sources
         if source == MARKS or source.startswith((FACT, HEAD, OR_NO, IS))
     }
-    keys = _list_needed_fact_keys(opened, own_sources.values(), FACT, OR_NO, IS)
+    keys = _list_needed_fact_keys(opened, read_source_by_form_source.values(), FACT, OR_NO, IS)
     roll_values = facts.load_household_values(
         households, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
@@ -239,18 +250,11 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
     items = []
     for number, household in enumerate(households, 1):
         household_values = roll_values[household.head.pk]
-        # If no head is recorded, `household.head` is just the first member, whose name and number must not pass for
-        # the head's. Only what holds for the whole household is kept: its address and size, and the yes/no facts,
-        # which are true if they are true of any member.
         if not household.has_head:
-            household_values = {
-                key: value if key in _HOUSEHOLD_FACTS or isinstance(value, bool) else None
-                for key, value in household_values.items()
-            }
+            household_values = _clear_personal_values(household_values)
 
-        values = _map_data_sources_to_values(opened, own_sources.values(), household_values)
         item = build_empty_row_for_person(household.head)
-        item.values = {source: values.get(own_source) for source, own_source in own_sources.items()}
+        item.values = _map_form_sources_to_values(opened, read_source_by_form_source, household_values)
         item.values[HOUSEHOLD_SERIAL] = number
         item.people = tuple(member.uuid for member in household.members)
         items.append(item)
@@ -258,24 +262,46 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
     return items
 
 
+def _clear_personal_values(household_values: Mapping[str, facts.Value]) -> dict[str, facts.Value]:
+    """Keep only what holds for a whole household that has no recorded head.
+
+    Its `head` is then just the first member, whose name and number must not pass for the head's. What stays is the
+    address and size, and the yes/no facts, which are true if they are true of any member.
+    """
+    return {
+        key: value if key in _HOUSEHOLD_FACTS or isinstance(value, bool) else None
+        for key, value in household_values.items()
+    }
+
+
 def load_person_or_household_rows(
     opened: OpenForm, people: Sequence[Person], *, log: bool, one_row_per_household: bool = False
 ) -> list[RowSubject]:
-    """Return the rows for the chosen people: one per person, per household or per household member.
+    """Return the rows for the chosen people, according to the form's mode.
 
-    In the mode MEMBERS, every member of a chosen person's household normally gets a row. Despite its name,
-    `one_row_per_household` only turns that off, so that exactly `people` are listed. It is passed when a community has
-    submitted the list, which then already includes the members.
+    - HOUSEHOLDS: one row for each of their households.
+    - MEMBERS: one row for each member of their households. With `one_row_per_household`, the other members are not
+      added, and the rows are exactly `people`.
+    - Any other mode: one row for each of `people`.
     """
     if opened.setup.mode == RowMode.HOUSEHOLDS:
         return load_household_rows(opened, people, log=log)
-    if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_form_data_sources(opened):
-        return load_person_rows(opened, sort_in_roll_order(people), log=log)
+    if opened.setup.mode == RowMode.MEMBERS:
+        return _load_rows_grouped_by_household(opened, people, only_given_people=one_row_per_household, log=log)
 
-    # The rows are grouped and numbered by household. `household.chosen` are those of its members who are in `people`.
-    adds_other_members = opened.setup.mode == RowMode.MEMBERS and not one_row_per_household
+    has_household_number_column = HOUSEHOLD_SERIAL in _list_form_data_sources(opened)
+    if has_household_number_column:
+        return _load_rows_grouped_by_household(opened, people, only_given_people=True, log=log)
+    return load_person_rows(opened, sort_in_roll_order(people), log=log)
+
+
+def _load_rows_grouped_by_household(
+    opened: OpenForm, people: Sequence[Person], *, only_given_people: bool, log: bool
+) -> list[RowSubject]:
+    """Return one row for each person, household by household, each with its household's serial number."""
     households = group_by_household(opened, people)
-    member_lists = [household.members if adds_other_members else household.chosen for household in households]
+    # `household.chosen` are those of its members who are in `people`.
+    member_lists = [household.chosen if only_given_people else household.members for household in households]
     items = load_person_rows(opened, [member for members in member_lists for member in members], log=log)
 
     household_numbers = (number for number, members in enumerate(member_lists, 1) for _member in members)
