@@ -152,7 +152,7 @@ def _build_follow_up_context(
         work_lines = _list_work_since_reopening(matter)
         # The voice is filtered out if the viewer recorded it for the speaker, or if the work was the viewer's own.
         has_conflict_of_interest = not list_voices_for_follow_up(request.viewer, matter, [voice])
-        # A speaker who was told late still has time after the matter's window has closed.
+        # A speaker who was told of the unit's result late may evaluate even after the matter's window has closed.
         can_be_evaluated = matter.phase in JUDGING or speaker_page.told_late
         works_for_responsible_unit = speaker_page.is_unit_staff
         asks_for_evaluation = can_be_evaluated and not speaker_page.evaluation and not works_for_responsible_unit
@@ -176,7 +176,14 @@ def _build_follow_up_context(
 
 @declare_page_access(verb="voice.judge", get=False, post=True)
 def show_speaker_phone(request: Request, number: str) -> HttpResponse:
-    """Show a speaker's phone number and log the access, with viewer and purpose, for the person concerned."""
+    """Show a speaker's phone number and log the access, with viewer and purpose, for the person concerned.
+
+    The button that posts here may send one of these fields:
+
+    - "call" is the id of a unit's request to have the speaker called.
+    - "back" is `BACK_TO_NEXT` if the worker is ringing one speaker after the other.
+    - "matter" is the number of the matter on whose page the button was pressed, for the link back.
+    """
     viewer = request.viewer
     all_voices = Voice.objects.select_related("thread", "place", "speaker")
     voice = gate.filter_visible(all_voices, viewer, "read").filter(thread__number=number).first()
@@ -192,33 +199,48 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
     with log_access(subjects=[subject], field="phone", purpose=number, by=viewer, now=timezone.now()):
         digits = voice.telephone
 
-    call_id = request.POST.get("call", "")
-    is_valid_id = call_id.isascii() and call_id.isdigit()
-    call = voices.list_open_call_requests(viewer).filter(pk=call_id).first() if is_valid_id else None
-    if call:  # a unit has asked for this call
-        context = {
-            "voice": voice,
-            "digits": digits,
-            "call": call,
-            "form": _build_record_call_outcome_action(request, call).form(),
-        }
-        response = render(request, "voice/phone.html", context)
-    elif voices.find_voice_ids_awaiting_evaluation([voice]):  # the number stands above the evaluation form
-        form = StaffEvaluationForm(initial={"how": Evaluation.How.PHONE})
-        form.fields["solved"].widget.attrs["autofocus"] = request.POST.get("back") == BACK_TO_NEXT
-        follow_up_context = _build_follow_up_context(request, voice, form, CallAttemptForm(prefix="rung"))
-        response = render(request, "voice/judge_desk.html", {**follow_up_context, "digits": digits})
+    if call := _find_posted_call_request(request):
+        response = _render_phone_for_call_request(request, voice, digits, call)
+    elif voices.find_voice_ids_awaiting_evaluation([voice]):
+        response = _render_phone_above_evaluation_form(request, voice, digits)
     else:
-        may_read = viewer.can("voice.read", voice.place_path)
-        response = render(
-            request,
-            "voice/phone.html",
-            {"voice": voice, "digits": digits, "reads": may_read, "back": _get_return_url(request, number)},
-        )
+        response = _render_phone_alone(request, voice, digits)
 
     # The page shows a phone number.
     response["Cache-Control"] = "no-store"
     return response
+
+
+def _find_posted_call_request(request: Request) -> CallRequest | None:
+    call_id = request.POST.get("call", "")
+    if not (call_id.isascii() and call_id.isdigit()):
+        return None
+    return voices.list_open_call_requests(request.viewer).filter(pk=call_id).first()
+
+
+def _render_phone_for_call_request(request: Request, voice: Voice, digits: str, call: CallRequest) -> HttpResponse:
+    context = {
+        "voice": voice,
+        "digits": digits,
+        "call": call,
+        "form": _build_record_call_outcome_action(request, call).form(),
+    }
+    return render(request, "voice/phone.html", context)
+
+
+def _render_phone_above_evaluation_form(request: Request, voice: Voice, digits: str) -> HttpResponse:
+    form = StaffEvaluationForm(initial={"how": Evaluation.How.PHONE})
+    form.fields["solved"].widget.attrs["autofocus"] = request.POST.get("back") == BACK_TO_NEXT
+    follow_up_context = _build_follow_up_context(request, voice, form, CallAttemptForm(prefix="rung"))
+    return render(request, "voice/judge_desk.html", {**follow_up_context, "digits": digits})
+
+
+def _render_phone_alone(request: Request, voice: Voice, digits: str) -> HttpResponse:
+    may_read = request.viewer.can("voice.read", voice.place_path)
+    return_url = _get_return_url(request, voice.thread.number)
+    return render(
+        request, "voice/phone.html", {"voice": voice, "digits": digits, "reads": may_read, "back": return_url}
+    )
 
 
 def _get_return_url(request: Request, number: str) -> str:

@@ -8,7 +8,7 @@ from typing import Any
 
 from django import forms
 from django.contrib import messages
-from django.core.paginator import Paginator
+from django.core.paginator import Page, Paginator
 from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
@@ -31,7 +31,7 @@ from mulin.apps.voice.queries.paper_forms import (
     get_receipt_subject_lines,
     sort_receipts_for_delivery,
 )
-from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
+from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, SimilarItem, find_similar_items
 from mulin.core import gate
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.disclosure import render_printout
@@ -217,6 +217,34 @@ def _try_saving_intake_form(
         return None
 
 
+def _paginate_typed_voices(request: Request, typed_voices: QuerySet[Voice]) -> tuple[Page[Voice], Voice | None]:
+    """Return the requested page of the voices typed so far, and the voice typed last."""
+    paginator = Paginator(typed_voices, ROWS)
+    page = paginator.get_page(request.GET.get("page"))
+    # The voices are listed newest first, so the first page saves a query for the latest one.
+    page_starts_with_latest = page.number == 1 and paginator.count > 0
+    latest = page[0] if page_starts_with_latest else typed_voices.first()
+    return page, latest
+
+
+def _find_items_similar_to_voice(voice: Voice, viewer: Viewer, now: datetime) -> list[SimilarItem]:
+    return find_similar_items(
+        voice.words.text,
+        viewer=viewer,
+        path=voice.place_path,
+        now=now,
+        without=voice.thread.number,
+        most=_MAX_SIMILAR_ITEMS,
+    )
+
+
+def _confirm_voice_recorded(request: Request, voice: Voice, draft_name: str) -> None:
+    message = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
+    # The tag tells `draft.js` that the form was saved, so that it deletes the browser's draft.
+    messages.success(request, message, extra_tags=f"draft-{draft_name}")
+    warn_of_new_danger(request, voice.thread.number)
+
+
 def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     """Show and save the intake form above the voices typed so far; `?anew=` names a mistyped voice to type again."""
     viewer = request.viewer
@@ -224,21 +252,15 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
     now = timezone.now()
 
     typed_voices = _list_typed_voices(viewer, stack, now)
-    paginator = Paginator(typed_voices, ROWS)
-    page = paginator.get_page(request.GET.get("page"))
-    # The voices are listed newest first, so the first page saves a query for the latest one.
-    page_starts_with_latest = page.number == 1 and paginator.count > 0
-    latest = page[0] if page_starts_with_latest else typed_voices.first()
+    page, latest = _paginate_typed_voices(request, typed_voices)
 
-    initial = _prefill_community_day_and_channel(latest, viewer, stack, now)
     speaker = _prefill_speaker(request)
-    initial |= speaker
     mistyped = _find_mistyped_voice_to_replace(viewer, request.GET.get("anew", ""))
-    form = IntakeForm(
-        request.POST or None,
-        communities=communities,
-        initial=_prefill_form_from_mistyped_voice(mistyped) if mistyped else initial,
-    )
+    if mistyped:
+        initial = _prefill_form_from_mistyped_voice(mistyped)
+    else:
+        initial = _prefill_community_day_and_channel(latest, viewer, stack, now) | speaker
+    form = IntakeForm(request.POST or None, communities=communities, initial=initial)
 
     # The name under which the browser keeps what has been typed but not yet saved.
     draft_subject = mistyped or stack or speaker.get("person")
@@ -248,27 +270,15 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
     if request.method == "POST":
         voice = _try_saving_intake_form(form, viewer, stack, now, mistyped)
         if voice is not None:
-            message = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
-            messages.success(request, message, extra_tags=f"draft-{draft_name}")
-            warn_of_new_danger(request, voice.thread.number)
+            _confirm_voice_recorded(request, voice, draft_name)
             return redirect(request.path)
         form.focus_first_error()
         status = 422
 
     # Below the form, the page asks whether the voice typed last repeats a similar item. If there is nothing to ask,
     # the page for single voices lists the viewer's unfinished batches in that place.
-    waiting_voice = None
-    similar = []
-    if latest and not mistyped and _is_waiting_with_words(latest):
-        waiting_voice = latest
-        similar = find_similar_items(
-            latest.words.text,
-            viewer=viewer,
-            path=latest.place_path,
-            now=now,
-            without=latest.thread.number,
-            most=_MAX_SIMILAR_ITEMS,
-        )
+    waiting_voice = latest if latest and not mistyped and _is_waiting_with_words(latest) else None
+    similar = _find_items_similar_to_voice(waiting_voice, viewer, now) if waiting_voice else []
     shows_open_batches = stack is None and not similar
 
     context = {

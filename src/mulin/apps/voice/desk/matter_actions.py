@@ -1,4 +1,7 @@
-"""The actions offered on a matter's page to staff and to units."""
+"""The actions offered on a matter's page to staff and to units.
+
+A form's `key` field is its one-time token, by which an action recognises a repeated submission.
+"""
 
 from __future__ import annotations
 
@@ -55,11 +58,12 @@ class MatterActions:
 
     def build_permitted_actions(self) -> Actions:
         """Return the actions that the viewer is permitted, in menu order."""
-        # The responsible unit, and the workers who may act for it, have the permission "answer". They also have these
-        # wider permissions:
-        # - "owe", like any other unit that has an open commitment on the matter;
-        # - "finish", like those units and, while a reopened matter is unassigned, the units that worked on it before;
-        # - "reply", like any unit that has ever made a commitment on the matter or answered it.
+        # The permissions without a dot are checked on the matter. The responsible unit, and the workers who may act
+        # for it, have all four. Other units have:
+        # - "owe" if they have an open commitment on the matter;
+        # - "finish" if they have "owe", or if they worked on the matter before it was reopened and it is unassigned;
+        # - "reply" if they have ever made a commitment on the matter or answered it;
+        # - never "answer".
         groups: tuple[tuple[str, Callable[[], Actions]], ...] = (
             (reminders.STEER_PERMISSION, self._build_supervision_actions),
             ("reply", self._build_reply_actions),
@@ -78,7 +82,7 @@ class MatterActions:
 
         # The permission "take" (answering a handover) exists only while a handover is pending. Whoever may "answer"
         # gets the action at other times too, hidden, so that a form sent too late is refused with a message.
-        may_answer_matter = "accept" in actions
+        may_answer_matter = gate.has_permission(self.viewer, "answer", self.matter)
         if may_answer_matter or gate.has_permission(self.viewer, "take", self.matter):
             actions["take"] = self._build_handover_answer_action()
         return {name: self._add_message_and_redirect(name, action) for name, action in actions.items()}
@@ -334,6 +338,10 @@ class MatterActions:
     def _build_defer_or_decline_actions(self) -> Actions:
         matter = self.matter
         unit_action = partial(Action, group=self.unit_group)
+        # A unit that has committed itself to a date cannot swap that for a plan, and must ask for an extension. If a
+        # meeting's resolution imposed all the open commitments, it may still record milestones towards them.
+        has_no_commitment_yet = matter.phase in ANSWERING - {Phase.PROMISED}
+        may_plan = has_no_commitment_yet or has_only_resolved_commitments(matter)
         return {
             "plan": unit_action(
                 _("列入计划"),
@@ -341,7 +349,7 @@ class MatterActions:
                     unit_actions.set_next_milestone, "text", "due", "later", "key", relayed=True
                 ),
                 partial(matter_forms.build_next_milestone_form, matter),
-                offered=matter.phase in ANSWERING - {Phase.PROMISED} or has_only_resolved_commitments(matter),
+                offered=may_plan,
                 note=_("适用于短期内无法办结的事项，请填写下一步安排和日期。内容将公开，事项仍为在办。"),
                 icon="clipboard-list",
             ),
@@ -381,8 +389,11 @@ class MatterActions:
             data = form.cleaned_data
             unit_actions.accept_or_refuse_handover(**self.kwargs, agreed=data["agreed"] == "yes", text=data["text"])
 
-        # `handover` is the UUID of the unit that is asked to take over; the unit that asks may not answer for it.
-        is_own_offer = self.is_holder and self.matter.handover not in self.viewer.groups
+        # The permission "take" belongs to the unit that is asked to take over, and to workers who may act for any unit.
+        # Such a worker may be a member of the unit that asks, and is then not offered the answer, unless they are a
+        # member of the asked unit too.
+        is_in_asked_unit = self.matter.handover in self.viewer.groups  # `handover` is that unit's UUID
+        is_own_offer = self.is_holder and not is_in_asked_unit
         return Action(
             _("答复转派"),
             save_handover_answer,

@@ -59,13 +59,18 @@ def _build_intake_channel_cell(matter: Any) -> Cell:
 
 
 def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
-    """Build a matter's deadline cell; `promised_on` is the due date of a unit that does only part of the work."""
+    """Build a matter's deadline cell.
+
+    A unit's own list also has matters that other units hold, on which it has an open commitment. Its query
+    (`queries/unit.py`) annotates these with `promised_on`, that commitment's due date, which is shown instead.
+    """
     if matter.phase in JUDGING and matter.window_ends:
         return Cell(note=_("回访截至 %(day)s") % {"day": format_deadline(matter.window_ends)})
     promised_on = getattr(matter, "promised_on", None)
     if not promised_on:
         return build_deadline_cell(matter.due_at, now)
 
+    # `due_at` is already capped by a hotline ticket's deadline, but a commitment's date is not.
     own_deadline = end_of_day(promised_on)
     if matter.ticket_due_at:
         own_deadline = min(own_deadline, matter.ticket_due_at)

@@ -150,7 +150,7 @@ def _is_viewers_own_unit(matter: Matter, viewer: Viewer, offered: set[str]) -> b
 
 
 def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> NextStep:
-    """Return the next step when the unit must act; staff may record it for the unit, or urge a late unit."""
+    """Return the next step when the unit must act, worded for those who do the work or for those who wait for it."""
     is_own_unit = _is_viewers_own_unit(matter, viewer, offered)
     # By phase: the unit's next action, the text for the unit itself, and the text for those who wait for it.
     step, own_text, waiting_text = {
@@ -159,12 +159,23 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
         Phase.PLANNED: ("promise", _("已列入计划，日期确定后请承诺时限。"), _("%(unit)s已列入计划，尚未承诺时限。")),
         Phase.PROMISED: ("deliver", _("完成后请填写办理结果并办结。"), _("%(unit)s正在办理。")),
     }[Phase(matter.phase)]
-    if is_own_unit:
+    if is_own_unit or _is_contributing_unit(matter, viewer, step, offered):
         return NextStep(own_text, step, is_viewers_turn=True)
-    if step in offered and not viewer.can("voice.read", matter.place_path):  # not staff, so in another involved unit
-        return NextStep(own_text, step, is_viewers_turn=True)
+    return _build_waiting_step(matter, waiting_text % {"unit": matter.holder.title}, step, offered, now)
 
-    text = waiting_text % {"unit": matter.holder.title}
+
+def _is_contributing_unit(matter: Matter, viewer: Viewer, step: str, offered: set[str]) -> bool:
+    """Return whether a viewer outside the responsible unit may take the step for a unit of their own.
+
+    Staff are offered a unit's steps only to record them for it. Anybody else is offered one only as a member of
+    another unit that works on the matter.
+    """
+    is_staff = viewer.can("voice.read", matter.place_path)
+    return step in offered and not is_staff
+
+
+def _build_waiting_step(matter: Matter, text: str, step: str, offered: set[str], now: datetime) -> NextStep:
+    """Return what somebody who waits for the unit can do: urge it if it is late, or record its `step` for it."""
     is_late = bool(matter.due_at and matter.due_at <= now)
     if is_late and "urge" in offered:
         return NextStep(text + _("已逾期，可以催办。"), "urge")
@@ -194,23 +205,31 @@ def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: s
 
     Until it is assigned, its `holder` is the community's committee or the sub-district's office. The step "ask"
     assigns it to a unit. A viewer who may not assign it, such as a unit that had it before, gets the step "reply".
+    `offered` holds the names of the actions in the viewer's menu.
     """
     if matter.phase == Phase.MEETING:
         return NextStep(_("多次重办仍未解决，待提交会议讨论。"))
     if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
         return None
 
-    # A reopened matter that the office holds is for the office to assign, not for a community's worker.
-    is_escalated = matter.phase == Phase.OPEN and matter.round > 1 and matter.holder.kind == GroupKind.OFFICE
-    if is_escalated and "ask" in offered and not viewer.can("matter.steer", matter.place_path):
+    was_reopened = matter.round > 1
+    may_assign = "ask" in offered
+
+    # A reopened matter that the office holds is for the office to assign. A community's worker still has the action in
+    # the menu, but is told to wait and gets no primary button.
+    is_escalated = matter.phase == Phase.OPEN and was_reopened and matter.holder.kind == GroupKind.OFFICE
+    if is_escalated and may_assign and not viewer.can("matter.steer", matter.place_path):
         return NextStep(_("已提级到街道，待街道派单。"))
-    if "refer" in offered and matter.round > 1:
-        # The text names both choices, assigning and referring outside; the primary button is for assigning.
+
+    may_refer_outside = "refer" in offered  # only where a community runs the installation without a sub-district
+    if may_refer_outside and was_reopened:
+        # The text names both choices, assigning and referring outside. The primary button is for assigning, and the
+        # page leaves it out if that action is not offered.
         text = _("反映人评价未解决，请重新派单；社区无法办理的，请转外部门。")
         return NextStep(text, "ask", is_viewers_turn=True)
 
     text = _describe_returned_matter() if matter.phase == Phase.RETURNED else _("尚未派单。")
-    return NextStep(text, "ask", is_viewers_turn=True) if "ask" in offered else NextStep(text, "reply")
+    return NextStep(text, "ask", is_viewers_turn=True) if may_assign else NextStep(text, "reply")
 
 
 def _describe_returned_matter() -> str:

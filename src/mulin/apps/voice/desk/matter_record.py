@@ -80,7 +80,8 @@ def _list_extension_requests(lines: Sequence[HistoryLine], commitments: Iterable
     """Return the history lines that the form for reviewing an extension quotes.
 
     A unit asks for more time in two ways. It proposes a later date for a commitment ("date_proposed"), or it files a
-    plan ("milestone") whose date is later than it may set without the community's approval.
+    plan ("milestone") whose date is later than it may set without the community's approval. The form is offered only
+    while some request awaits approval, so the result does not matter at other times.
     """
     date_requests = [line for line in lines if line.verb in {"date_proposed", "milestone"}]
     # `asks` is true while a commitment's requested date awaits approval.
@@ -89,8 +90,7 @@ def _list_extension_requests(lines: Sequence[HistoryLine], commitments: Iterable
     if latest_by_commitment:
         return list(latest_by_commitment.values())
 
-    # A request about a plan's date names no commitment, so the latest request is quoted. It may already be decided,
-    # but the form is only offered while some request awaits approval.
+    # No commitment is waiting, so the pending request is a plan, and it is taken to be the latest request.
     return date_requests[-1:]
 
 
@@ -184,14 +184,18 @@ def _list_ticket_links(matter: Matter) -> list[Link]:
 
 
 def _is_unit_ready_to_finish(matter: Matter, viewer: Viewer, actions: Mapping[str, Action]) -> bool:
-    """Return whether the viewer's unit still has work on a matter, so that its page opens with the form for 办结."""
+    """Return whether a unit's page opens with the form for reporting the matter as finished (办结).
+
+    A unit may finish a matter without having made a commitment first. So the form is left out only if the unit may
+    not finish the matter, or if it made commitments in this round and has delivered them all.
+    """
     if "deliver" not in actions or not actions["deliver"].offered:
         return False
 
     own_commitments = matter.commitments.filter(round=matter.round, owner__uuid__in=viewer.groups, dropped_at=None)
     delivery_times = list(own_commitments.values_list("delivered_at", flat=True))
-    has_undelivered_commitment = None in delivery_times
-    return not delivery_times or has_undelivered_commitment
+    has_delivered_everything = bool(delivery_times) and None not in delivery_times
+    return not has_delivered_everything
 
 
 def _list_menu_links(matter: Matter, viewer: Viewer, actions: Mapping[str, Action], *, is_staff: bool) -> list[Link]:
@@ -204,6 +208,21 @@ def _list_menu_links(matter: Matter, viewer: Viewer, actions: Mapping[str, Actio
     if is_staff and gate.has_permission(viewer, "matter.open", matter):
         links += _list_ticket_links(matter)
     return links
+
+
+def _choose_main_button(
+    matter: Matter, next_step: NextStep, follow_ups: Sequence[Link], *, is_staff_page: bool, finishes_here: bool
+) -> str | Link:
+    """Return the page's primary button: a link, the name of an action, or "" for no button."""
+    if matter.merged_into:
+        # A unit may open the working page only of a matter in which it is involved, so it gets the public page.
+        target_page = "voice:matter_desk" if is_staff_page else "voice:thread"
+        return Link(_("打开合并后的事项"), reverse(target_page, args=[matter.merged_into]), "arrow-right")
+    if finishes_here:  # the form on the page has its own button
+        return ""
+    if next_step.step == FOLLOW_UP:  # this step is chosen only if there are `follow_ups`
+        return follow_ups[0]
+    return next_step.step
 
 
 def _serve_matter(request: Request, number: str, action_name: str, url_name: str) -> HttpResponse:
@@ -233,7 +252,8 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
 
     is_staff_page = url_name == "voice:matter_desk"
     finishes_here = not is_staff_page and _is_unit_ready_to_finish(matter, viewer, actions)
-    if finishes_here:  # the page's one filled button is that of its form
+    if finishes_here:
+        # A `frequent` action has a shortcut outside the menu. The page with the finishing form shows none of them.
         actions = {name: replace(action, frequent=False) for name, action in actions.items()}
 
     list_link = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
@@ -249,17 +269,9 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     )
 
     links = _list_menu_links(matter, viewer, actions, is_staff=is_staff_page)
-
-    main_button: str | Link  # a link, the name of an action, or "" for no button
-    if matter.merged_into:
-        merged_url = reverse(url_name if is_staff_page else "voice:thread", args=[matter.merged_into])
-        main_button = Link(_("打开合并后的事项"), merged_url, "arrow-right")
-    elif finishes_here:
-        main_button = ""
-    elif next_step.step == FOLLOW_UP:
-        main_button = follow_ups[0]
-    else:
-        main_button = next_step.step
+    main_button = _choose_main_button(
+        matter, next_step, follow_ups, is_staff_page=is_staff_page, finishes_here=finishes_here
+    )
     return serve_record(request, record, actions, next_step=main_button, links=links)
 
 
