@@ -1,4 +1,13 @@
-"""No mark, 民族 or identity number reaches a role without their verb, and no number is stored in clear."""
+"""Marks, ethnicity and identity numbers reach only roles with the permission, and no number is stored in clear.
+
+A mark is a sensitive fact about a resident, such as "disabled" or "dibao" (低保, the minimum living allowance).
+`build_roll` adds twelve residents, who have 12 marks and 11 identity numbers between them; the world has no others.
+The following live in the community `world.gh`, whose code is GH:
+
+- `roll["wu"]` is 吴月娥, who has the marks "dibao" and "disabled". `roll["zhou"]` is her husband.
+- `roll["jiang"]` is 蒋宝林, the only one of the twelve without a number.
+- `roll["lu"]` is 陆阿根, who has one mark and the number 990101194606300315. `roll["gu"]` is 顾秀珍.
+"""
 
 from __future__ import annotations
 
@@ -90,15 +99,16 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
         raise typeset.NoFont("not set: only its words count")
 
     monkeypatch.setattr(typeset, "sheet", keep_words)
+    ethnicity_in_csv = f",{ETHNICITY}"
     secrets = {
         number,
-        DETAIL,
-        f">{ETHNICITY}</dd>",
-        f",{ETHNICITY}",
-        HANDED,
-        "用途：办事时核对身份",
-        "核实居民标签",
-        ">低保</span>",
+        DETAIL,  # the value of her "disabled" mark
+        f">{ETHNICITY}</dd>",  # her ethnicity as a value on a page
+        ethnicity_in_csv,
+        HANDED,  # the purpose for which her data was handed over
+        "用途：办事时核对身份",  # the purpose that the access log gives for showing her number
+        "核实居民标签",  # the title of the task to check a mark, which was made due above
+        ">低保</span>",  # the label of her "dibao" mark
     }
 
     addresses = list(list_addresses(wu.uuid, mark.uuid, wu.place.uuid, wu.place.parent.uuid))
@@ -120,9 +130,10 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
         contents.append(" ".join(printed_texts).encode())
         return {secret for secret in secrets if any(secret.encode() in content for content in contents)}
 
-    # Her own community's worker finds them.
+    # Her own community's worker finds the secrets, which proves that the search works. The ethnicity has to be found
+    # on a page only; its CSV form is searched for in case an export leaks it.
     worker_secrets = find_secrets(sign_in_with_role("worker", world.gh))
-    assert worker_secrets >= secrets - {f",{ETHNICITY}"}, "the walk must be able to find them"
+    assert worker_secrets >= secrets - {ethnicity_in_csv}, "the walk must be able to find them"
 
     # Nobody else does, and no look is logged.
     wrong_clients = {role: sign_in_with_role(role, world.street) for role in WRONG_ROLES}
@@ -184,16 +195,18 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     rows = f"姓名,门牌,出生年份,身份证号,低保\n严阿娣,1-101,,{imported_number},是\n错一位,1-102,{refused_number},,\n"
     upload_response = worker.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())})
     import_url = upload_response["Location"]
+    # The form gives each field's column, counted from 0. `mapped` confirms the columns, and `whose` is the community.
     columns = {"mapped": "1", "name": "0", "door": "1", "birth_year": "2", "id_card": "3", "whose": "GH"}
     preview = worker.get(import_url, columns).content
     worker.post(import_url, columns)
     assert Person.objects.filter(name="严阿娣", marks__kind="dibao").exclude(identity_number=None).count() == 1
-    assert IdentityNumber.objects.count() == 13
+    assert IdentityNumber.objects.count() == 13  # 11 from `build_roll` + 1 typed + 1 imported
 
     # Gather everything that was written, a backup included.
     creation.create_backup_set(BackupFolder(tmp_path / "backups"), BackupRetention(), now=now)
 
     files = [path for top in (tmp_path, Path(settings.MEDIA_ROOT)) for path in top.rglob("*") if path.is_file()]
+    # An import stores the uploaded list as <uuid>.data and the problems of its refused rows as <uuid>.problems.
     assert {".data", ".problems"} <= {path.suffix for path in files}
     contents = {"database": dump_database(), "log": caplog.text.encode(), "preview": preview}
     contents |= {str(path): b"\n".join(list_unpacked_contents(path.read_bytes())) for path in files}
@@ -218,6 +231,11 @@ print(numbers, Mark.objects.count())
 def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     transactional_db: None, tmp_path: Path
 ) -> None:
+    """Each backup has a keys file that lists the erasable rows existing at that time.
+
+    A restore erases those that the given keys file does not list. So an old backup that is restored with a newer
+    keys file does not bring back what was deleted between the two.
+    """
     roll = build_roll(populate_town().world)
     backup_folder = BackupFolder(tmp_path / "backups")
     now = timezone.now()
@@ -227,5 +245,5 @@ def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     new_backup = creation.create_backup_set(backup_folder, BackupRetention(), now=now)
     with new_home(tmp_path / "new") as home:
         home.succeeds("restore", str(old_backup.folder), "--keys", str(new_backup.keys), "--to-home", str(home.folder))
-        # 陆阿根's number is back; 顾秀珍's and one mark stay deleted.
+        # 陆阿根's number is back and 顾秀珍's stays deleted. 12 marks - 1 deleted = 11.
         assert home.ask(PRINT_NUMBERS_AND_MARK_COUNT) == "['990101194606300315'] 11"
