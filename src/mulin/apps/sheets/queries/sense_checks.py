@@ -1,8 +1,12 @@
 """Plausibility checks of a planned file. A doubtful value is left empty, and each finding becomes a question.
 
 A slot is one fillable part of a form: a table's `column`, a count table's `row`, or a `blank`, which is a single field
-such as "Name: ____". A slot's source says what fills it: FACT + "sex" is the resident's own sex, and HEAD + "sex" that
-of the head of the resident's household. `opened.layout` is the form's table, or None if it has only blanks.
+such as "Name: ____". A slot's source says what fills it: FACT + "sex" is the resident's own sex, HEAD + "sex" that of
+the head of the resident's household, and MEMBER + "sex" that of a family member listed on the resident's form.
+
+`opened.layout` is the form's table, or None if it has only blanks. `opened.setup.mode` says what each of `plan.lines`
+is about: a resident (PEOPLE, MEMBERS), a household (HOUSEHOLDS), a row of figures (COUNTS) or another kind of record
+(SOURCE). With ONE, the form has no table, and each line is a whole copy of it.
 """
 
 from __future__ import annotations
@@ -17,7 +21,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.parts import find_wholes
-from mulin.apps.sheets.rules.setup import FACT, HEAD, MEMBER, SERIAL, RowMode, Slot
+from mulin.apps.sheets.rules.setup import FACT, HEAD, MEMBER, SERIAL, RowMode, Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
 from mulin.core.people.personal_details import parse_sex_from_identity_number
@@ -180,38 +184,53 @@ def _name_cell(line: PlannedRow, slot: Slot) -> str:
     return " · ".join(filter(None, (line.item.label, slot.label)))
 
 
-def _list_misplaced_identity_slots(opened: OpenForm) -> list[Slot]:
-    """Return the fields that are set to a resident's own sex, age or number, but seem to ask for the head's.
+def _is_own_identity_source(assignment: SlotAssignment) -> bool:
+    return assignment.source.startswith(FACT) and assignment.fact in _IDENTITY_FACTS
 
-    That is all of them if the form names only the head, and otherwise those that come again after the head's name. For
-    example, in "name | sex | head's name | sex" the second "sex" is misplaced if it is set to the resident's own.
-    """
+
+def _list_misplaced_identity_slots(opened: OpenForm) -> list[Slot]:
+    """Return the fields that are set to a resident's own sex, age or number, but seem to ask for the head's."""
     setup = opened.setup
+    names_only_the_head = setup.is_about_household
+    if names_only_the_head:
+        return [slot for slot in opened.slots if _is_own_identity_source(setup.get(slot))]
+
+    # With both names on the form, a field is misplaced if it follows the head's name and repeats one of the resident's.
+    # In "name | sex | head's name | sex", that is the second "sex".
     misplaced_slots = []
-    follows_head_name = False  # whether the nearest name before a column is the head's
-    own_sources = set()
+    follows_head_name = False  # whether the nearest name before a field is the head's
+    residents_sources = set()
     for slot in opened.slots:
         assignment = setup.get(slot)
         if assignment.source in _NAME_SOURCES:
             follows_head_name = assignment.source == FACT + "head_name"
-        if not assignment.source.startswith(FACT) or assignment.fact not in _IDENTITY_FACTS:
-            continue
-
-        if setup.is_about_household or (follows_head_name and assignment.source in own_sources):
-            misplaced_slots.append(slot)
-        if not follows_head_name:
-            own_sources.add(assignment.source)
+        elif _is_own_identity_source(assignment):
+            if not follows_head_name:
+                residents_sources.add(assignment.source)
+            elif assignment.source in residents_sources:
+                misplaced_slots.append(slot)
     return misplaced_slots
 
 
-def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
-    """Leave out a resident's own details that would stand beside the name of the household's head."""
+def _is_every_line_about_head(opened: OpenForm) -> bool:
+    """Return whether each line of the plan is filled for the head of a household, and never for another member."""
     setup = opened.setup
-    # `is_about_household` means that the head's name is the only name on the form. A form for one household is then
-    # filled for the head, and a row that the file came with is matched by that name. In both cases, as in a list of
-    # households, the row's resident is the one named. Otherwise it is any member, whose details would mislead.
-    is_resident_the_one_named = setup.is_about_household and (opened.has_rows or setup.mode == RowMode.ONE)
-    if setup.mode == RowMode.HOUSEHOLDS or is_resident_the_one_named:
+    if setup.mode == RowMode.HOUSEHOLDS:
+        return True
+
+    # If the head's name is the only name on the form, rows that the file came with (`has_rows`) are matched to
+    # residents by that name, and a form without a table is filled once for each head.
+    names_only_the_head = setup.is_about_household
+    return names_only_the_head and (opened.has_rows or setup.mode == RowMode.ONE)
+
+
+def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
+    """Leave out a resident's own details where a reader would take them for those of the household's head.
+
+    For example, a list of residents may have the columns "head's name | ID number". In the row for the head's son, the
+    son's number would stand beside his father's name.
+    """
+    if _is_every_line_about_head(opened):
         return
 
     for slot in _list_misplaced_identity_slots(opened):
@@ -231,7 +250,8 @@ def _is_head(line: PlannedRow) -> bool:
 
 def _check_identity_numbers(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
     """Question a sex or a birth date that contradicts the identity number beside it."""
-    # The slots about one person: those with the same prefix and, in a small table, on the same line.
+    # Group the slots by the person whom they describe. A form for one resident may list the family, a member to a row.
+    # All those blanks have the prefix MEMBER, so they are told apart by their row number, `blank.line`.
     slots_by_person: dict[tuple[str, int], dict[str, Slot]] = {}
     for slot in opened.slots:
         assignment = opened.setup.get(slot)

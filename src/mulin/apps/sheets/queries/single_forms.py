@@ -42,6 +42,27 @@ def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
     return gate.filter_visible(people, opened.viewer, "read").select_related("place").first()
 
 
+def _load_copy_subjects(
+    opened: OpenForm, people: list[Person], households: list[HouseholdRow], *, log: bool
+) -> list[tuple[RowSubject, HouseholdRow]]:
+    """Return the values of each household or resident that gets a copy, together with that subject's household."""
+    if opened.setup.is_about_household:
+        return list(zip(row_subjects.load_household_rows(opened, people, log=log), households, strict=True))
+
+    items = row_subjects.load_person_rows(opened, people, log=log)
+    # A household's `chosen` are those of its `members` who are among `people`.
+    household_by_person = {person: household for household in households for person in household.chosen}
+    return [(item, household_by_person[person]) for item, person in zip(items, people, strict=True)]
+
+
+def _load_rows_by_member(opened: OpenForm, households: list[HouseholdRow], *, log: bool) -> dict[Person, RowSubject]:
+    """Return the values of every member of these households; there are none if the form has no table of members."""
+    members = []
+    if any(opened.setup.get(slot).source.startswith(MEMBER) for slot in opened.slots):
+        members = list(dict.fromkeys(member for household in households for member in household.members))
+    return dict(zip(members, row_subjects.load_member_rows(opened, members, log=log), strict=True))
+
+
 def plan_forms_for_residents(formatter: CellFormatter, *, log: bool) -> None:
     """Plan a copy for the chosen resident, or for each one selected; a household's form is about its head.
 
@@ -55,26 +76,19 @@ def plan_forms_for_residents(formatter: CellFormatter, *, log: bool) -> None:
     message = _("每次最多填写 %(most)s 份，当前为 %(n)s 份。请按网格或其他条件分批填写。")
     require(copy_count <= MOST_COPIES, message % {"most": MOST_COPIES, "n": copy_count})
 
-    # One row of values and one household for each copy.
-    if opened.setup.is_about_household:
-        items = row_subjects.load_household_rows(opened, people, log=log)
-        copy_households = households
-    else:
-        items = row_subjects.load_person_rows(opened, people, log=log)
-        # A household's `chosen` are those of its `members` who are among `people`.
-        household_by_person = {person: household for household in households for person in household.chosen}
-        copy_households = [household_by_person[person] for person in people]
+    subjects = _load_copy_subjects(opened, people, households, log=log)
+    rows_by_member = _load_rows_by_member(opened, [household for _item, household in subjects], log=log)
+    for item, household in subjects:
+        members = _list_members(opened, item, household, rows_by_member)
+        plan.lines += _plan_copies(formatter, item, members)
 
-    has_members = any(opened.setup.get(slot).source.startswith(MEMBER) for slot in opened.slots)
-    all_members = []
-    if has_members:
-        all_members = list(dict.fromkeys(member for household in copy_households for member in household.members))
-    member_rows = dict(zip(all_members, row_subjects.load_member_rows(opened, all_members, log=log), strict=True))
-    for item, household in zip(items, copy_households, strict=True):
-        plan.lines += _plan_copies(formatter, item, _list_members(opened, item, household, member_rows))
+        # `item.people` are those whose data the copies disclose, which includes the members listed on them.
+        member_uuids = [uuid for member in members for uuid in member.people]
+        item.people = tuple(dict.fromkeys((*item.people, *member_uuids)))
 
+    first_item, _household = subjects[0]  # `_select_people` refuses an empty selection
     plan.blanks = plan.lines[0].cells if plan.lines else {}
-    plan.scope_description = plan.scope_description or items[0].label
+    plan.scope_description = plan.scope_description or first_item.label
 
 
 def _select_people(formatter: CellFormatter) -> list[Person]:
@@ -125,31 +139,31 @@ def _list_members(
 
 
 def _plan_copies(formatter: CellFormatter, item: RowSubject, members: Sequence[RowSubject]) -> list[PlannedRow]:
-    """Return the copies for one person or household; members for whom there is no line go onto a further copy."""
+    """Return the copies for one person or household.
+
+    The table of members has a fixed number of rows, and those who do not fit go onto a further copy. For example, five
+    members on a form with three rows give two copies. Both have the same values outside that table.
+    """
     opened = formatter.opened
     member_slots = [slot for slot in opened.slots if opened.setup.get(slot).source.startswith(MEMBER)]
     own_slots = [slot for slot in opened.slots if slot.writable and slot not in member_slots]
     own_cells = formatter.build_planned_row(item, own_slots).cells
-    lines_per_copy = max(map(_get_line, member_slots), default=1)
-
-    # The copy discloses the members' data too.
-    member_uuids = [uuid for member in members for uuid in member.people]
-    item.people = tuple(dict.fromkeys((*item.people, *member_uuids)))
+    members_per_copy = max(map(_get_line, member_slots), default=1)
 
     copies = []
-    for start in range(0, max(1, len(members)), lines_per_copy):  # one copy even without members
-        copy_members = members[start : start + lines_per_copy]
+    for start in range(0, max(1, len(members)), members_per_copy):  # one copy even without members
+        member_by_row_number = dict(enumerate(members[start : start + members_per_copy], start=1))
         cells = {
-            slot.key: formatter.format_slot_value(copy_members[_get_line(slot) - 1], slot)
+            slot.key: formatter.format_slot_value(member_by_row_number[_get_line(slot)], slot)
             for slot in member_slots
-            if _get_line(slot) <= len(copy_members)
+            if _get_line(slot) in member_by_row_number
         }
         copies.append(PlannedRow(item, own_cells | cells))
     return copies
 
 
 def _get_line(slot: Slot) -> int:
-    """Return a field's line in the form's small table of members, counted from 1."""
+    """Return the number of a field's row in the form's small table of members, counted from 1."""
     return max(1, slot.blank.line) if slot.blank else 1
 
 

@@ -64,6 +64,9 @@ def _list_resident_count_choices(opened: OpenForm) -> Choices:
 def _list_count_table_choices(opened: OpenForm) -> Choices:
     catalogue = opened.catalogue
     choices = [(sources.AS_LABELLED, _("按栏目名称统计"))]
+
+    # If the form prints no row labels, the rows are generated: one for each community or grid if a column takes that
+    # name, and otherwise one for the whole place. Only such rows have an area's name to put into a column.
     has_named_rows = any(slot.row for slot in opened.slots)
     if not has_named_rows:
         area_keys = [key for key in ("street", "community", "grid") if key in catalogue]
@@ -99,16 +102,9 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
     return choices
 
 
-def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
-    """Return all choices for filling one form field: constants, serial numbers and data fields (`of_facts`).
-
-    A slot is a table's `column`, a count table's `row`, or a `blank` outside any table.
-    """
-    choices = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
-    # A blank beside a table, such as the reporting unit above it, is about no resident and can take no data field.
-    is_blank_beside_table = slot.blank and opened.layout
-    if is_blank_beside_table:
-        return [*choices, (sources.PLACE, _("填报单位名称")), (sources.TODAY, _("填表日期"))]
+def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
+    """Return the choices that only some slots have: the date, serial numbers, row-by-row values and members' data."""
+    choices = []
     if not slot.row:
         choices.append((sources.TODAY, _("填表日期")))
     if slot.column:
@@ -130,8 +126,25 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
             (sources.MEMBER + key, _("家庭成员的%(fact)s") % {"fact": fact.label})
             for key, fact in opened.catalogue.items()
         ]
+    return choices
 
+
+def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
+    """Return all choices for filling one form field: constants, serial numbers and data fields (`of_facts`).
+
+    A slot is a table's `column`, a count table's `row`, or a `blank` outside any table.
+    """
+    choices = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
+    # A blank beside a table, such as the reporting unit above it, is about no resident and can take no data field.
+    is_blank_beside_table = slot.blank and opened.layout
+    if is_blank_beside_table:
+        return [*choices, (sources.PLACE, _("填报单位名称")), (sources.TODAY, _("填表日期"))]
+
+    choices += _list_choices_for_kind_of_slot(opened, slot)
     choices += of_facts
+
+    # A source such as "is:sex:female" says whether the resident meets a condition on sex or age. It is derived from the
+    # slot's heading when the form is first set up. There is no list of such conditions, so it can only be kept.
     current_source = opened.setup.get(slot).source
     if current_source.startswith(sources.IS):
         choices.append((current_source, _("是否为“%(label)s”") % {"label": slot.label}))

@@ -1,4 +1,9 @@
-"""What a community's submission holds: its figures or its own rows, and a summary of what it leaves empty."""
+"""What a community's submission holds: its figures or its own rows, and a summary of what it leaves empty.
+
+The sub-district's office sends out a `blank` form, and each community hands in its own copy (`opened`). A slot is a
+part of a form that can be filled. It is either a column (`slot.column`) or, in a table of counts, a labelled row
+(`slot.row` is its number). A slot's key is built from its headings, so it is the same in both files.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +29,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.encryption import decrypt_file, encrypt_file
 from mulin.core.places.models import Place
 from mulin.core.refusals import require
-from mulin.engines.workbook import Layout
+from mulin.engines.workbook import Layout, Row
 
 _OPTIONAL_COLUMN_LABEL = re.compile("备注|说明")
 
@@ -105,38 +110,55 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
     return submitted_rows
 
 
-def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, plan: FillPlan) -> list[PlannedRow]:
-    """Return a count table's rows under the numbers that they have in the blank form, or as new ones.
+def _map_keys_to_column_numbers(opened: OpenForm, layout: Layout, *, with_label_columns: bool) -> dict[str, int]:
+    """Return the number of each column in the community's table of counts, by the column's key.
 
-    If the blank form names no rows, each community's rows are added to it as new ones. A community's total row is then
-    left out, as it would stand among them like one more row of figures.
+    The columns that hold the row labels are no slots in the community's copy. If the blank form has no rows, they are
+    ordinary column slots there, so `with_label_columns` adds them under such a slot's key: its headings joined by "/".
+    """
+    column_numbers: dict[str, int] = {}
+    if with_label_columns:
+        column_numbers = {"/".join(column.heads): column.number for column in layout.columns}
+    return column_numbers | {slot.key: slot.column.number for slot in opened.slots if slot.column}
+
+
+def _read_count_cells(
+    file_row: Row, line: PlannedRow, column_numbers: dict[str, int], *, replace_rows: bool
+) -> dict[str, WrittenValue]:
+    """Return one row of counts by column key: what the file holds, overridden by the figures planned in `line`."""
+    # By column number, a row has its typed `values`, the `results` of its formulas, and its `open` (empty) cells.
+    used_columns = {*file_row.values, *file_row.results, *file_row.open}
+    file_values = {**file_row.results, **file_row.values}
+    cells: dict[str, WrittenValue] = {
+        key: file_values.get(number) for key, number in column_numbers.items() if number in used_columns
+    }
+    # An empty planned cell overrides the file's figure only if the file's figures are to be replaced.
+    return cells | {key: value for key, value in line.cells.items() if value is not None or replace_rows}
+
+
+def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, plan: FillPlan) -> list[PlannedRow]:
+    """Return the rows of a community's table of counts, ready to be put into the office's blank form.
+
+    A blank form may print its row labels, such as "aged 60-69". Each row then gets the number that it has in that form.
+    Or it has only column headings, and every community writes its own rows. These get the number 0, which means a new
+    row, and the community's total row is left out, as it would stand among them like one more row of figures.
     """
     blank_row_numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
-    column_numbers: dict[str, int] = {}
-    if not blank_row_numbers:  # the blank form names no rows, so the columns that label them are submitted too
-        column_numbers = {"/".join(column.heads): column.number for column in layout.columns}
-    column_numbers |= {slot.key: slot.column.number for slot in opened.slots if slot.column}
+    writes_own_rows = not blank_row_numbers
+    column_numbers = _map_keys_to_column_numbers(opened, layout, with_label_columns=writes_own_rows)
 
     # These three have one entry for each row of the table: its slot, what the file holds, and what Mulin has planned.
     row_slots = [slot for slot in opened.slots if slot.row]
     submitted_rows = []
-    for slot, file_row, line in zip(row_slots, list_count_table_rows(layout), plan.lines, strict=True):
-        is_about_other_community = slot.key in plan.elsewhere_keys
+    for row_slot, file_row, line in zip(row_slots, list_count_table_rows(layout), plan.lines, strict=True):
+        is_about_other_community = row_slot.key in plan.elsewhere_keys
         is_total = file_row in layout.total_rows
-        if is_about_other_community or (is_total and not blank_row_numbers):
+        if is_about_other_community or (is_total and writes_own_rows):
             continue
 
-        # By column number, a row has its typed `values`, the `results` of its formulas, and its `open` (empty) cells.
-        used_columns = {*file_row.values, *file_row.results, *file_row.open}
-        file_values = {**file_row.results, **file_row.values}
-        cells: dict[str, WrittenValue] = {
-            key: file_values.get(number) for key, number in column_numbers.items() if number in used_columns
-        }
-        # A planned figure overrides the file's. An empty one does so only if the file's figures are to be replaced.
-        cells |= {key: value for key, value in line.cells.items() if value is not None or opened.setup.replace_rows}
-
+        cells = _read_count_cells(file_row, line, column_numbers, replace_rows=opened.setup.replace_rows)
         kept_cells = _keep_cells_for(blank, cells, plan)
-        submitted_rows.append(PlannedRow(line.item, kept_cells, row=blank_row_numbers.get(slot.key, 0)))
+        submitted_rows.append(PlannedRow(line.item, kept_cells, row=blank_row_numbers.get(row_slot.key, 0)))
     return submitted_rows
 
 
@@ -160,8 +182,11 @@ def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[Plan
         for slot in expected_slots
     }
 
-    is_own_list = opened.has_rows and opened.setup.mode != RowMode.SOURCE
-    changes = compare_with_previous_list(fill, opened, plan) if is_own_list else None
+    # Unlisted residents are counted only if the community's file came with its own rows (`has_rows`). Then the
+    # comparison is with the residents who meet the conditions today, and `new` are those of them who are not in it.
+    # With the mode SOURCE, the rows are other records than residents.
+    is_typed_list_of_residents = opened.has_rows and opened.setup.mode != RowMode.SOURCE
+    changes = compare_with_previous_list(fill, opened, plan) if is_typed_list_of_residents else None
     return SubmissionGaps(
         empty={label: count for label, count in empty_counts.items() if count},
         unlisted=len(changes.new) if changes else 0,

@@ -1,4 +1,15 @@
-"""How an uploaded file is to be filled: as the last time, as its headings suggest, or as the office has asked."""
+"""How an uploaded file is to be filled: as the last time, as its headings suggest, or as the office has asked.
+
+An `OpenForm` (`opened`) is a parsed file, `opened.form`, with the `setup` for filling it. It is immutable, so each step
+returns a new one. `opened.came_filled` says that the file already holds people or figures. A `RememberedForm` stores
+the setup of a form that was filled before, and a `Fill` is one occasion on which a place filled it.
+
+These fields of a setup matter here:
+
+- `slots` says what fills each slot: a column, a single field, or a labelled row (`slot.row`) in a table of counts.
+- `update_rows` brings the file's list up to date, whereas `replace_rows` discards the file's rows and starts afresh.
+- `wall` says that the result will be posted publicly, so its values are masked.
+"""
 
 from __future__ import annotations
 
@@ -55,43 +66,61 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
 
 
 def _is_own_list(form: RememberedForm | None, last_fill: Fill | None) -> bool:
-    """Return whether a place filled this list from a blank form, or has brought it up to date before."""
+    """Return whether the upload continues a list that the place keeps in Mulin from one period to the next.
+
+    That is so if the place filled the list from a blank form, or has brought it up to date before.
+    """
     if not (form and last_fill):
         return False
     return bool(form.blank) or FormSetup.from_json(last_fill.setup).update_rows
 
 
+def _choose_title(opened: OpenForm, file_title: str) -> str:
+    printed_title = mask_identity_numbers_in_text(collapse_whitespace(opened.form.title))
+    return (printed_title or file_title)[:_MAX_TITLE_LENGTH]
+
+
+def _apply_first_setup(opened: OpenForm, form: RememberedForm | None, title: str, last_fill: Fill | None) -> OpenForm:
+    if form:
+        return _apply_remembered_setup(opened, form, title, last_fill)
+    return _apply_setup_from_headings(opened, title)
+
+
+def _move_to_next_period(
+    opened: OpenForm, last_fill: Fill | None, *, is_own_list: bool, is_stored_blank: bool
+) -> OpenForm:
+    """Propose the reference date and, for a file from an earlier period, the update of its list and title."""
+    dated = replace(opened, day=initial_setup.propose_next_reference_date(opened.form.day, last_fill, opened.now))
+    if is_own_list or is_stored_blank:
+        return _follow_last_fill_in_all_sheets(dated, last_fill, is_stored_blank=is_stored_blank)
+    return dated
+
+
 def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank: bool) -> Proposal:
     """Propose how to fill an upload; a list that this place has filled before is brought up to date.
 
-    `is_stored_blank` says that the file is not a new upload, but the blank copy kept with a remembered form. An
-    `OpenForm` is immutable, so each step returns a new one: first with the setup, then the day, then the updating.
+    `is_stored_blank` says that the file is not a new upload, but the blank copy kept with a remembered form.
     """
-    printed_title = mask_identity_numbers_in_text(collapse_whitespace(opened.form.title))
-    title = (printed_title or file_title)[:_MAX_TITLE_LENGTH]
-    form_with_same_headings = initial_setup.find_remembered_form(opened, title)
-    has_same_title = form_with_same_headings and form_with_same_headings.title_key == strip_dates_from_title(title)
-    same_form = form_with_same_headings if has_same_title else None
+    title = _choose_title(opened, file_title)
 
-    last_fill = initial_setup.list_completed_form_fills(same_form, opened.place).first()  # None without `same_form`
-    is_own_list = _is_own_list(same_form, last_fill)
-
-    if form_with_same_headings:
-        opened = _apply_remembered_setup(opened, form_with_same_headings, title, last_fill)
-    else:
-        opened = _apply_setup_from_headings(opened, title)
+    # A remembered form with the same headings lends its setup. It is the same form only if its title matches too.
+    similar_form = initial_setup.find_remembered_form(opened, title)
+    has_same_title = similar_form and similar_form.title_key == strip_dates_from_title(title)
+    same_form = similar_form if has_same_title else None
+    fill_of_same_form = initial_setup.list_completed_form_fills(same_form, opened.place).first()  # None without one
+    proposed = _apply_first_setup(opened, similar_form, title, fill_of_same_form)
 
     # A filled file may be an earlier download whose columns have changed, so that only its title identifies it.
-    if last_fill is None and opened.came_filled:
-        last_fill = _find_last_fill_by_title(title, opened.place)
-        if last_fill:
-            opened = _take_over_selection(opened, FormSetup.from_json(last_fill.setup))
-            is_own_list = True
+    fill_with_same_title = None
+    if fill_of_same_form is None and proposed.came_filled:
+        fill_with_same_title = _find_last_fill_by_title(title, opened.place)
+    if fill_with_same_title:
+        proposed = _take_over_selection(proposed, FormSetup.from_json(fill_with_same_title.setup))
 
-    opened = replace(opened, day=initial_setup.propose_next_reference_date(opened.form.day, last_fill, opened.now))
-    if is_own_list or is_stored_blank:
-        opened = _follow_last_fill_in_all_sheets(opened, last_fill, is_stored_blank=is_stored_blank)
-    return Proposal(opened, title, same_form)
+    last_fill = fill_of_same_form or fill_with_same_title
+    is_own_list = fill_with_same_title is not None or _is_own_list(same_form, fill_of_same_form)
+    proposed = _move_to_next_period(proposed, last_fill, is_own_list=is_own_list, is_stored_blank=is_stored_blank)
+    return Proposal(proposed, title, same_form)
 
 
 def _apply_setup_from_headings(opened: OpenForm, title: str) -> OpenForm:
@@ -134,7 +163,7 @@ def _follow_last_fill_in_all_sheets(opened: OpenForm, last_fill: Fill | None, *,
 
 
 def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_blank: bool) -> FormSetup:
-    """Return the setup of a sheet that comes from an earlier month: its list is updated, and its title follows."""
+    """Return the setup of a sheet from an earlier month: its list is updated, and the month in its title moves on."""
     setup = opened.setup
     is_update = opened.came_filled and setup.mode in LISTS and setup.query is not None
     if is_update:
@@ -145,6 +174,21 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
         setup = replace(setup, title=title)
 
     return setup
+
+
+def _keep_only_columns(setup: FormSetup) -> FormSetup:
+    """Return what a setup can lend to another form with the same headings: how its columns are filled."""
+    slots = setup.strip_local_values().slots  # without typed texts and counts that are tied to one place
+    return replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
+
+
+def _complete_setup_from_file(setup: FormSetup, opened: OpenForm, title: str, *, is_other_form: bool) -> FormSetup:
+    """Propose from the file what a remembered setup leaves open: the selection, public posting and further sheets."""
+    titles = initial_setup.list_form_title_candidates(opened, title)
+    query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
+    is_posted_publicly = setup.wall or initial_setup.is_for_public_posting(opened, title)
+    other_setups = other_sheets.propose_other_setups(opened) if is_other_form else setup.others
+    return replace(setup, query=query, wall=is_posted_publicly, others=other_setups)
 
 
 def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last_fill: Fill | None) -> OpenForm:
@@ -163,19 +207,11 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
     if is_form_for_one != was_form_for_one and not fits_either_kind:
         return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
 
-    # First decide what is kept from the stored setup.
-    kept = _adapt_setup_to_file(stored_setup, opened)
+    setup = _adapt_setup_to_file(stored_setup, opened)
     is_other_form = form.title_key != strip_dates_from_title(title)
     if is_other_form:
-        slots = kept.strip_local_values().slots
-        kept = replace(kept, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
-
-    # Then propose the rest from this file.
-    titles = initial_setup.list_form_title_candidates(opened, title)
-    query = kept.query if kept.query is not None else initial_setup.propose_resident_query(opened, *titles)
-    is_posted_publicly = kept.wall or initial_setup.is_for_public_posting(opened, title)
-    other_setups = other_sheets.propose_other_setups(opened) if is_other_form else kept.others
-    setup = replace(kept, query=query, wall=is_posted_publicly, others=other_setups)
+        setup = _keep_only_columns(setup)
+    setup = _complete_setup_from_file(setup, opened, title, is_other_form=is_other_form)
     return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
 
 
@@ -214,9 +250,13 @@ def propose_completed_form(
     setup = first_reading.setup
     if examples := _find_untouched_examples(blank, first_reading):
         setup = replace(setup, example_rows=examples)
-    # A table whose rows the community has named gets them counted like printed ones.
-    named_rows = {slot.key: SlotAssignment(AS_LABELLED) for slot in first_reading.slots if slot.row}
-    setup = replace(setup, slots={**named_rows, **setup.slots})
+
+    # In a table of counts, the community may have written row labels that the office's setup does not know. Such a row
+    # is set to AS_LABELLED, which counts the residents whom its label describes. The office's own settings win.
+    row_defaults = {slot.key: SlotAssignment(AS_LABELLED) for slot in first_reading.slots if slot.row}
+    setup = replace(setup, slots={**row_defaults, **setup.slots})
+
+    # The parser leaves example rows out of the table, so the file is parsed again now that they are known.
     opened = replace(first_reading, setup=setup, form=parse_form_file(data, setup, viewer))
 
     require(opened.layout and opened.layout.rows, _("该文件尚未填写内容。如无内容可报，请点击“开始填报”后直接报送。"))
@@ -241,7 +281,11 @@ def _parse_completed_sheet(data: bytes, blank: OpenForm, setup: FormSetup) -> La
 
 
 def _find_untouched_examples(blank: OpenForm, opened: OpenForm) -> list[int]:
-    """Return the example rows of a completed file, with any row that still says what the blank form's example did."""
+    """Return the row numbers to treat as examples, or [] if the parser's own choice needs no correction.
+
+    A community may leave the blank form's example row as it was, and the parser may take it for data. A setup's
+    `example_rows` replaces the parser's choice, so the result includes the examples that the parser did find.
+    """
     if not (blank.layout and opened.layout):
         return []
 

@@ -80,6 +80,17 @@ class _LastNamed(Enum):
     HEAD_OTHERWISE = auto()  # the household's head, who then gets only the headings that come a second time
 
 
+class _FieldKind(Enum):
+    """The part that a field plays in deciding whom a row's plain headings describe."""
+
+    OWN_NAME = auto()  # the first field for the resident's name
+    OTHER_NAME = auto()  # a second such field, or a third party's name
+    HEAD_NAME = auto()
+    ONLY_ADDRESS = auto()  # the form's only address, standing after a relative's field such as 母亲电话
+    PLAIN = auto()  # a fact of anybody whose heading does not say whose it is, such as 性别
+    OTHER = auto()
+
+
 def is_about_third_party(slot: Slot) -> bool:
     """Return whether a form field's headings or hint refer to somebody other than the row's resident."""
     # A hint of two to seven characters, such as （监护人）, is read as part of the heading. A longer one is taken for
@@ -107,14 +118,17 @@ def _infer_data_source_from_heading(slot: Slot, find: FindFact) -> str:
 
     offers_marks = any(_is_resident_mark_key(find(strip_choice_code(choice))) for choice in slot.choices)
     is_marks_heading = _KIND_OF_RESIDENT_HEADING.fullmatch(heading) or find(heading) == "mark"
-    if is_marks_heading or (offers_marks and _may_ask_for_marks(heading, find)):
-        offers_other_choices = slot.choices and not offers_marks
-        return EMPTY if offers_other_choices else MARKS
+    # A heading such as 人员类别 (kind of person) asks for marks, unless it has a drop-down in which no choice is one.
+    if is_marks_heading:
+        return MARKS if offers_marks or not slot.choices else EMPTY
+
+    # Under another heading, a drop-down with a mark among its choices can ask for marks too.
+    if offers_marks and _may_ask_for_marks(heading, find):
+        return MARKS
 
     source = _infer_fact_source(groups, heading, find)
-    if source in _HUKOU_CHOICES:
-        return _choose_hukou_source(slot) or source
-    return source
+    source_by_choices = _choose_hukou_source(slot) if source in _HUKOU_CHOICES else EMPTY
+    return source_by_choices or source
 
 
 def _may_ask_for_marks(heading: str, find: FindFact) -> bool:
@@ -143,33 +157,45 @@ def _find_fact_key(groups: Sequence[str], heading: str, find: FindFact) -> str:
     return ""
 
 
+def _find_naming_heading(groups: Sequence[str], heading: str, find: FindFact) -> tuple[Sequence[str], str]:
+    """Return the groups above the heading that names a field's fact, and that heading.
+
+    It is usually the field's own. But 本人 (self) below 联系方式 (contact), or 月 (month) below 出生 (birth), names no
+    fact, so the nearest group takes its place.
+    """
+    if groups:
+        is_part_of_birth_date = heading in DAY_PARTS and find(groups[-1]) == "birth_date"
+        if heading == "本人" or is_part_of_birth_date:
+            return groups[:-1], groups[-1]
+    return groups, heading
+
+
+def _infer_head_source(heading: str, find: FindFact) -> str:
+    """Return the source for a heading such as 户主电话 (head's telephone), or EMPTY if it is not of that form."""
+    if not heading.startswith("户主"):
+        return EMPTY
+    key = find(heading.removeprefix("户主").removeprefix("的"))
+    return HEAD + key if is_fact_of_anybody(key) else EMPTY
+
+
 def _infer_fact_source(printed_groups: Sequence[str], printed_heading: str, find: FindFact) -> str:
     """Return the fact that a heading names, as the resident's own or as that of the household's head (户主)."""
-    is_named_by_group = printed_groups and (
-        printed_heading == "本人" or (printed_heading in DAY_PARTS and find(printed_groups[-1]) == "birth_date")
-    )
-    if is_named_by_group:  # 联系方式 / 本人, or 出生 / 月
-        groups, naming_heading = printed_groups[:-1], printed_groups[-1]
-    else:
-        groups, naming_heading = printed_groups, printed_heading
-
-    heading = _IN_A_SENTENCE.get(naming_heading, naming_heading)
+    groups, heading = _find_naming_heading(printed_groups, printed_heading, find)
+    heading = _IN_A_SENTENCE.get(heading, heading)
     key = _find_fact_key(groups, heading, find)
-    if not key and heading.startswith("户主"):
-        head_key = find(heading.removeprefix("户主").removeprefix("的"))
-        if is_fact_of_anybody(head_key):
-            return HEAD + head_key
+    if not key:
+        return _infer_head_source(heading, find)
+    if not is_fact_of_anybody(key):
+        return FACT + key
 
-    if is_fact_of_anybody(key) and any(group.startswith("户主") for group in groups):
+    # Anybody may have this fact, so the groups above the heading decide whose it is.
+    if any(group.startswith("户主") for group in groups):
         # The head's name is a fact of every resident, with a key of its own; the head's other facts are not.
         return FACT + "head_name" if key == "name" else HEAD + key
 
     # Below a group that says more than "basic information", a plain heading may be about somebody else.
     are_groups_neutral = all(_NEUTRAL_GROUP.fullmatch(_SUBJECT_PREFIX.sub("", group)) for group in groups)
-    if is_fact_of_anybody(key) and not are_groups_neutral:
-        return EMPTY
-
-    return FACT + key if key else EMPTY
+    return FACT + key if are_groups_neutral else EMPTY
 
 
 def _is_resident_mark_key(key: str) -> bool:
@@ -198,6 +224,28 @@ def _find_own_name_slot(slots: Sequence[Slot], name_slots: Sequence[Slot], sourc
     return next((slot for slot in name_slots if not is_about_third_party(slot)), None)
 
 
+def _find_named_owners(slots: Sequence[Slot], sources: dict[str, str]) -> tuple[str, set[str]]:
+    """Return the owner in the resident's name field, and the owners in the other name fields, except the head.
+
+    For example, "姓名 | 烈士姓名" gives ("", {"烈士"}), and "烈士姓名" alone gives ("烈士", set()).
+    """
+    name_slots = [slot for slot in slots if _get_core_word(slot) == "姓名" and len(slot.heads) == 1]
+    own_name_slot = _find_own_name_slot(slots, name_slots, sources)
+    own_owner = _get_owner(own_name_slot) if own_name_slot else ""
+    other_owners = {_get_owner(slot) for slot in name_slots if slot is not own_name_slot} - {"", "户主", own_owner}
+    return own_owner, other_owners
+
+
+def _may_be_word_for_resident(owner: str, fact_key: str, sources: dict[str, str]) -> bool:
+    """Return whether an owner is taken for the resident, although the resident's name field does not use that word.
+
+    It must be a word for a person, and no other field may ask for the same fact of the resident. This never applies to
+    a name, because `_find_own_name_slot` alone decides which name is the resident's.
+    """
+    is_asked_elsewhere = FACT + fact_key in sources.values()
+    return fact_key != "name" and not is_asked_elsewhere and bool(_PERSON_NOUN.fullmatch(owner))
+
+
 def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: FindFact) -> dict[str, str]:
     """Decide whether headings with an owner, such as 烈士性别, are about the resident or about somebody else.
 
@@ -205,33 +253,24 @@ def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: F
     resident, so 烈士性别 stays empty. In "烈士姓名 | 烈士性别", 烈士 is the only one named, and so is the resident.
     Headings below a group are left as they are, because their group has decided already.
     """
-    name_slots = [slot for slot in slots if _get_core_word(slot) == "姓名" and len(slot.heads) == 1]
-    own_name_slot = _find_own_name_slot(slots, name_slots, sources)
-    own_owner = _get_owner(own_name_slot) if own_name_slot else ""
-    other_owners = {_get_owner(slot) for slot in name_slots if slot is not own_name_slot} - {"", "户主", own_owner}
+    own_owner, other_owners = _find_named_owners(slots, sources)
 
     corrected_sources = dict(sources)
     for slot in slots:
         owner = _get_owner(slot)
         fact_key = find(_get_core_word(slot))
-        source = FACT + fact_key
         is_below_group = len(slot.heads) > 1
         if not owner or is_below_group or is_about_third_party(slot) or not fact_key:
             continue
 
         # A later heading may shorten the owner: 烈士性别 after 革命烈士姓名.
-        is_of_other_named_person = any(other_owner.endswith(owner) for other_owner in other_owners)
-        # An owner with no name field is taken for the resident if it is a word for a person, and no other field asks
-        # for this fact, including those that this loop has just corrected.
-        is_only_field_for_fact = (
-            source not in corrected_sources.values() and _PERSON_NOUN.fullmatch(owner) and fact_key != "name"
-        )
-        is_of_resident = owner == own_owner or is_only_field_for_fact
-        had_no_source = sources[slot.key] == EMPTY
-        if is_of_other_named_person:
+        if any(other_owner.endswith(owner) for other_owner in other_owners):
             corrected_sources[slot.key] = EMPTY
-        elif is_of_resident and had_no_source:
-            corrected_sources[slot.key] = source
+            continue
+
+        is_of_resident = owner == own_owner or _may_be_word_for_resident(owner, fact_key, corrected_sources)
+        if is_of_resident and sources[slot.key] == EMPTY:
+            corrected_sources[slot.key] = FACT + fact_key
     return corrected_sources
 
 
@@ -266,41 +305,86 @@ def _assign_plain_headings_to_people(slots: Sequence[Slot], sources: dict[str, s
     - name | ID | head's name | ID: the second ID is the head's, because it is a repetition (HEAD_OTHERWISE).
     - name | head's name | ID: the only ID is the resident's (also HEAD_OTHERWISE).
     """
-    own_name_follows = FACT + "name" in sources.values()
+    is_own_name_to_come = FACT + "name" in sources.values()
     last_named = _LastNamed.RESIDENT
     proposed: dict[str, str] = {}
-    previous_heading = ""
     for previous, slot in zip((None, *slots), slots, strict=False):
         source = sources[slot.key]
-        heading = slot.heads[-1] if slot.heads else ""
-        key = source.removeprefix(FACT)
-        is_own_name = key == "name" and source not in proposed.values()  # the first name is the resident's
-        is_other_name = key == "name" or (len(slot.heads) == 1 and not source and _is_third_party_name(slot))
+        is_repeated = source in proposed.values()
+        kind = _classify_field(slot, previous, sources, is_repeated=is_repeated)
 
-        if is_own_name:
-            last_named = _LastNamed.RESIDENT
-            own_name_follows = False
-        elif is_other_name:
-            # In a list, somebody such as a sponsor (介绍人) seldom gets more than one column, so the next ones are the
-            # resident's again. In a form for one person, whose slots are blanks, that person's details may follow.
-            is_named_without_details = _ONLY_NAMED.fullmatch(heading) and slot.column
-            last_named = _LastNamed.RESIDENT if is_named_without_details else _LastNamed.THIRD_PARTY
-            source = EMPTY
-        elif key == "head_name":
-            last_named = _LastNamed.HEAD_BEFORE_RESIDENT if own_name_follows else _LastNamed.HEAD_OTHERWISE
-        elif _is_home_after_relative(slot, previous) and list(sources.values()).count(source) == 1:
-            last_named = _LastNamed.RESIDENT  # the form's only address is the resident's
-        elif is_fact_of_anybody(key) and not _is_heading_about_listed_resident(slot):
-            # A plain heading: it belongs to whoever was named last.
-            is_employers_address = heading == "地址" and _EMPLOYER.fullmatch(previous_heading)
-            is_repeated = source in proposed.values() and heading not in DAY_PARTS
-            source = EMPTY if is_employers_address else _choose_owners_source(key, last_named, is_repeated=is_repeated)
-        elif last_named is _LastNamed.THIRD_PARTY and not _may_describe_third_party(slot, heading):
-            last_named = _LastNamed.RESIDENT  # the third party's details have ended
+        if kind is _FieldKind.OTHER_NAME or not slot.writable:
+            proposed[slot.key] = EMPTY
+        elif kind is _FieldKind.PLAIN:
+            proposed[slot.key] = _choose_plain_heading_source(
+                slot, previous, source, last_named, is_repeated=is_repeated
+            )
+        else:
+            proposed[slot.key] = source
 
-        proposed[slot.key] = source if slot.writable else EMPTY
-        previous_heading = heading
+        if kind is _FieldKind.OWN_NAME:
+            is_own_name_to_come = False
+        last_named = _find_last_named_after(slot, kind, last_named, is_own_name_to_come=is_own_name_to_come)
     return proposed
+
+
+def _get_own_heading(slot: Slot | None) -> str:
+    return slot.heads[-1] if slot and slot.heads else ""
+
+
+def _classify_field(slot: Slot, previous: Slot | None, sources: dict[str, str], *, is_repeated: bool) -> _FieldKind:
+    """Return a field's kind; `is_repeated` says that an earlier field has been given the same source."""
+    source = sources[slot.key]
+    key = source.removeprefix(FACT)
+    if key == "name":
+        return _FieldKind.OTHER_NAME if is_repeated else _FieldKind.OWN_NAME
+    if key == "head_name":
+        return _FieldKind.HEAD_NAME
+    if source == EMPTY and len(slot.heads) == 1 and _is_third_party_name(slot):
+        return _FieldKind.OTHER_NAME
+    if _is_home_after_relative(slot, previous) and list(sources.values()).count(source) == 1:
+        return _FieldKind.ONLY_ADDRESS
+    if is_fact_of_anybody(key) and not _is_heading_about_listed_resident(slot):
+        return _FieldKind.PLAIN
+    return _FieldKind.OTHER
+
+
+def _find_last_named_after(
+    slot: Slot, kind: _FieldKind, last_named: _LastNamed, *, is_own_name_to_come: bool
+) -> _LastNamed:
+    """Return whom the plain headings after this field describe, given that those before it describe `last_named`."""
+    heading = _get_own_heading(slot)
+    if kind in {_FieldKind.OWN_NAME, _FieldKind.ONLY_ADDRESS}:  # both are the resident's
+        return _LastNamed.RESIDENT
+
+    if kind is _FieldKind.HEAD_NAME:
+        return _LastNamed.HEAD_BEFORE_RESIDENT if is_own_name_to_come else _LastNamed.HEAD_OTHERWISE
+
+    if kind is _FieldKind.OTHER_NAME:
+        # In a list, somebody such as a sponsor (介绍人) seldom gets more than one column, so the next ones are the
+        # resident's again. In a form for one person, whose slots are blanks, that person's details may follow.
+        is_named_without_details = _ONLY_NAMED.fullmatch(heading) and slot.column
+        return _LastNamed.RESIDENT if is_named_without_details else _LastNamed.THIRD_PARTY
+
+    # A field that cannot be about a third party ends that person's details. In "spouse's name | remarks | telephone",
+    # the telephone is the resident's again.
+    follows_third_party = kind is _FieldKind.OTHER and last_named is _LastNamed.THIRD_PARTY
+    if follows_third_party and not _may_describe_third_party(slot, heading):
+        return _LastNamed.RESIDENT
+    return last_named
+
+
+def _choose_plain_heading_source(
+    slot: Slot, previous: Slot | None, source: str, last_named: _LastNamed, *, is_repeated: bool
+) -> str:
+    heading = _get_own_heading(slot)
+    # In "工作单位 | 地址" (employer | address), the address is the employer's.
+    if heading == "地址" and _EMPLOYER.fullmatch(_get_own_heading(previous)):
+        return EMPTY
+
+    # The columns 年, 月 and 日 all have the birth date as their source, but together they ask for it only once.
+    is_asked_again = is_repeated and heading not in DAY_PARTS
+    return _choose_owners_source(source.removeprefix(FACT), last_named, is_repeated=is_asked_again)
 
 
 def _may_describe_third_party(slot: Slot, heading: str) -> bool:
@@ -334,25 +418,33 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
     """Return whether the source proposed for a field rests on more than its heading says, so a worker must check it."""
     source = proposed.get(slot.key, EMPTY)
     if source == MARKS:
-        # A heading such as 人员类别 (kind of person) may mean another classification than marks. A drop-down removes
-        # the doubt, since MARKS is proposed for one only if its choices include marks.
+        # A heading that begins with 人员, 对象 or 身份, such as 人员类别 (kind of person), may mean another
+        # classification than marks. A drop-down removes the doubt, since MARKS is proposed for one only if its choices
+        # include marks.
         return not slot.choices and bool(re.match("人员|对象|身份", slot.heads[-1]))
     if not source.startswith(FACT) or not is_fact_of_anybody(source.removeprefix(FACT)):
         return False
 
-    # The heading itself leaves a doubt: it has an unknown owner, or is a bare 年 or 月.
+    # An owner, such as 烈士 in 烈士性别, leaves a doubt unless it is a known word for the listed person. The set
+    # phrases of a certificate (`_IN_A_SENTENCE`) are matched whole, so no part of them counts as an owner.
     owner = _get_owner(slot)
     if owner:
         return not is_main_person_role(owner) and slot.heads[-1] not in _IN_A_SENTENCE
+
+    # Without a group above it, 年 or 月 does not say which date is meant.
     if slot.heads[-1] in DAY_PARTS:
         return len(slot.heads) == 1
 
-    # From here on, the doubt comes from the field before. For a fact that does not identify anybody, the only such case
-    # is an address after a relative's field, which may be the relative's.
+    return _does_previous_field_raise_doubt(slot, previous, proposed)
+
+
+def _does_previous_field_raise_doubt(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> bool:
+    """Return whether the field before suggests that this field's plain heading may be about somebody else."""
+    source = proposed[slot.key]
+    # For a fact that does not identify anybody, the only such case is an address after a relative's field.
     if previous is None or not previous.heads or source.removeprefix(FACT) not in _IDENTITY_FACTS:
         return _is_home_after_relative(slot, previous)
 
-    # The field before it suggests that an identifying detail could be somebody else's.
     follows_head = proposed.get(previous.key) == FACT + "head_name" and FACT + "name" in proposed.values()
     follows_employer = source == FACT + "phone" and _EMPLOYER.fullmatch(previous.heads[-1])
     follows_other_name = _ONLY_NAMED.fullmatch(previous.heads[-1])
