@@ -265,6 +265,16 @@ def _costs_more_than_any_pair(seconds: int, problem: pairing.Problem) -> bool:
     return seconds > int(problem.cost.max()) + highest_load_cost
 
 
+def _clamp_extra_walking_seconds(seconds: int, problem: pairing.Problem) -> int:
+    """Return `seconds`, the extra cost of the next best helper, or the code `DISPLACES_OTHERS` if that helper is full.
+
+    A full helper can take a household only by giving up another, and the engine adds a penalty for that to `seconds`.
+    A figure that is too high for any pair is therefore taken to mean a full helper.
+    """
+    is_helper_full = _costs_more_than_any_pair(seconds, problem)
+    return DISPLACES_OTHERS if is_helper_full else seconds
+
+
 class _ComparedPairings(NamedTuple):
     """The three pairings that a proposal compares, in their stored order. Each maps a household to its helper."""
 
@@ -290,10 +300,7 @@ def _build_proposed_pair(
     if explanation.others:
         next_best = explanation.others[0]
         next_best_helper = next_best.helper
-        # A full helper can take this household only by giving up another, and the engine adds a penalty for that to
-        # the extra cost, `more`. A figure that is too high for any pair is therefore taken to mean a full helper.
-        is_helper_full = _costs_more_than_any_pair(next_best.more, problem)
-        extra_seconds = DISPLACES_OTHERS if is_helper_full else next_best.more
+        extra_seconds = _clamp_extra_walking_seconds(next_best.more, problem)
 
     return ProposedPair(
         home=home,
