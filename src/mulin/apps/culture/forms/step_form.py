@@ -116,9 +116,7 @@ class NameResolver:
         if namesakes:
             return namesakes[0]
 
-        if not self._may_keep_unmatched_text(typed, strangers=strangers):
-            message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
-            raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
+        self._refuse_unknown_name(typed, strangers=strangers)
         return typed
 
     def _search_for_resident(self, typed: str) -> Person | None:
@@ -130,6 +128,11 @@ class NameResolver:
             return matches[0]
         # This is called for its refusal, which lists the doors of namesakes and asks for one of them.
         return people.get_person_by_typed_name(typed, self.viewer)
+
+    def _refuse_unknown_name(self, typed: str, *, strangers: bool) -> None:
+        if not self._may_keep_unmatched_text(typed, strangers=strangers):
+            message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
+            raise Refusal(message % {"text": typed[:_MAX_QUOTED_LENGTH]})
 
     def _may_keep_unmatched_text(self, typed: str, *, strangers: bool) -> bool:
         """Return whether a text that matched nobody may be passed on as it was typed."""
