@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
@@ -178,7 +178,12 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
 
 @declare_page_access(verb="voice.record", post=True)
 def paste_group_chat(request: Request) -> HttpResponse:
-    """Let a worker paste a group chat, tick messages and record them as voices, then return to the intake page."""
+    """Let a worker paste a group chat, tick messages and record them as voices, then return to the intake page.
+
+    The form is posted twice. The first POST has only the pasted text, and is answered with a preview that has fields
+    for each message. The preview's hidden field `previewed` holds a hash of the text. The second POST records the
+    ticked messages if that hash still matches (`form.is_previewed`); an edited text is previewed again.
+    """
     by = request.viewer
     now = timezone.now()
     subject = ActionSubject(title=_("登记诉求"), url=reverse("voice:intake"))
@@ -195,15 +200,17 @@ def paste_group_chat(request: Request) -> HttpResponse:
             return None
 
         preview = build_form(pasted=data["text"], initial={"community": data["community"].path})
-        return render_action(request, subject, replace(action, button=_("登记所选消息")), "", preview)
+        return render_action(request, subject, build_action(is_second_step=True), name="", form=preview)
 
-    action = Action(
-        TITLE,
-        preview_or_record,
-        build_form,
-        note=_("仅保存勾选的消息，来源记为“微信群”。之后可在诉求页面点击“发到群里”回复。"),
-        success="",
-        button=_("登记所选消息") if request.POST.get("previewed") else _("下一步：核对"),
-        fields="voice/chat_fields.html",
-    )
-    return serve_action(request, subject, action)
+    def build_action(*, is_second_step: bool) -> Action:
+        return Action(
+            TITLE,
+            preview_or_record,
+            build_form,
+            note=_("仅保存勾选的消息，来源记为“微信群”。之后可在诉求页面点击“发到群里”回复。"),
+            success="",
+            button=_("登记所选消息") if is_second_step else _("下一步：核对"),
+            fields="voice/chat_fields.html",
+        )
+
+    return serve_action(request, subject, build_action(is_second_step=bool(request.POST.get("previewed"))))

@@ -49,11 +49,13 @@ def _is_dated_back(form: forms.BaseForm) -> bool:
 def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, viewer: Viewer) -> AnyForm:
     """Add fields for who in the unit answered, and when, if a worker acts for another unit.
 
-    The committee counts as the worker's own unit. A form submitted without these fields is left unchanged.
+    The committee counts as the worker's own unit.
     """
     is_own_unit = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
     if action_name not in RELAYABLE_ACTIONS or is_own_unit:
         return form
+    # The page always posts `told_by`, if only as "". A POST that lacks the key altogether is accepted without these
+    # fields, and its answer then names nobody in the unit.
     if form.is_bound and "told_by" not in form.data:
         return form
 

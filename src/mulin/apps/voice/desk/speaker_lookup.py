@@ -1,7 +1,12 @@
-"""Identifying the speaker, and any person spoken for, from what a worker typed at the counter or from paper."""
+"""Identifying the speaker, and any person spoken for, from what a worker typed at the counter or from paper.
+
+A name field can hold a plain name, a name with a door, a card number or initials. If several people may be meant, the
+form is shown again with a choice among them. The whole lookup then runs once more, with the worker's pick.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 
@@ -21,13 +26,13 @@ from mulin.core.groups.queries import find_unit_by_name
 from mulin.core.people import disambiguation
 from mulin.core.people.actions.registration import find_or_add_person
 from mulin.core.people.models import Person
-from mulin.core.people.queries import build_namesake_details, list_visible_namesakes
+from mulin.core.people.queries import Namesake, build_namesake_details, list_visible_namesakes
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 
 
 class Unclear(Exception):  # noqa: N818 - not a fault: a question back
-    """The error raised when a name and door do not identify the speaker, so that the worker must pick one."""
+    """Raised when the form must be shown again, after an error or a choice among people has been added to it."""
 
 
 class _NameLookup(NamedTuple):
@@ -65,7 +70,7 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
     Raises
     ------
     Unclear
-        Several people may be meant; the form then asks which.
+        A name identifies nobody for certain; the form then shows an error or asks who is meant.
     """
     name = form.cleaned_data["name"].strip()
     phone = form.cleaned_data["phone"]
@@ -88,30 +93,31 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
 
 
 def _resolve_or_add_person(lookup: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
-    """Return the person whom a name field means, and register a new resident if it means nobody on record.
+    """Return the person whom a name field means, and register a new resident if it means nobody on record."""
+    picked_none_of_them = disambiguation.is_none_of_them_answer(
+        lookup.answer, lookup.name, lookup.form.cleaned_data["door"]
+    )
+    if not picked_none_of_them:
+        person = _identify_by_door_card_or_initials(lookup, viewer) or _find_picked_namesake(lookup, viewer)
+        if person is not None:
+            return person
 
-    If several people may be meant, the form is shown again with a choice among them. The lookup then runs once more,
-    with the worker's pick in `lookup.answer`.
-    """
-    is_new_person = disambiguation.is_none_of_them_answer(lookup.answer, lookup.name, lookup.form.cleaned_data["door"])
-    person = None if is_new_person else _find_picked_or_identified_person(lookup, viewer)
-    if person is not None:
-        return person
+    person = _match_or_register_plain_name(lookup, viewer, now, phone, is_new_person=picked_none_of_them)
+    # The two lookups above search only among people whom the viewer may see. This one can also find others.
+    _require_resident_within_reach(person, viewer)
+    return person
 
+
+def _match_or_register_plain_name(
+    lookup: _NameLookup, viewer: Viewer, now: datetime, phone: str, *, is_new_person: bool
+) -> Person:
+    """Return the resident with the typed name, or register one; if the match is in doubt, ask who is meant."""
     match = find_or_add_person(
         name=lookup.name, place=lookup.home, phone=phone, by=viewer, now=now, another=is_new_person
     )
-    # `match.candidates` may include people who have left or are registered in another community. The lookup above
-    # does not find those, so the worker's pick is looked for among them too.
-    person = match.person or disambiguation.find_chosen_person(lookup.answer, match.candidates)
-    if person is None:
-        disambiguation.add_person_choice_field(
-            lookup.form, lookup.question, match.candidates, other=lookup.none_of_them
-        )
-        raise Unclear
-
-    _require_resident_within_reach(person, viewer)
-    return person
+    # The candidates include people who have left or are registered in another community. A pick of one of those
+    # arrives here, because `_find_picked_namesake` does not find them.
+    return match.person or _require_pick_among(match.candidates, lookup)
 
 
 def _require_resident_within_reach(person: Person, viewer: Viewer) -> None:
@@ -132,11 +138,8 @@ def _find_resident_by_name_and_door(lookup: _NameLookup, viewer: Viewer) -> Pers
     return people[0]
 
 
-def _find_picked_or_identified_person(lookup: _NameLookup, viewer: Viewer) -> Person | None:
-    """Return the person identified by a name with a door, a card number or initials, or else the worker's pick.
-
-    None means that the field is to be treated as a plain name, which the caller matches or registers.
-    """
+def _identify_by_door_card_or_initials(lookup: _NameLookup, viewer: Viewer) -> Person | None:
+    """Return the person for a name with a door, a card number or initials; None if the text finds nobody that way."""
     try:
         resident = _find_resident_by_name_and_door(lookup, viewer)
         if resident is not None:
@@ -148,19 +151,21 @@ def _find_picked_or_identified_person(lookup: _NameLookup, viewer: Viewer) -> Pe
 
     if is_certain:
         return matches[0]
-    if matches:
-        return _require_pick_among(matches, lookup)
+    if not matches:
+        return None
+    return _require_pick_among([build_namesake_details(person) for person in matches], lookup)
+
+
+def _find_picked_namesake(lookup: _NameLookup, viewer: Viewer) -> Person | None:
+    """Return the worker's pick if it is one of the community's current residents with the typed name."""
     if not lookup.answer:
         return None
-
-    # A plain name was typed, and the worker has since picked one of the people of that name.
     namesakes = list_visible_namesakes(lookup.name, lookup.form.cleaned_data["community"].path, viewer=viewer)
     return disambiguation.find_chosen_person(lookup.answer, namesakes)
 
 
-def _require_pick_among(people: list[Person], lookup: _NameLookup) -> Person:
-    """Return the person whom the worker picked; if there is none yet, add the choice to the form and raise."""
-    candidates = [build_namesake_details(person) for person in people]
+def _require_pick_among(candidates: Sequence[Namesake], lookup: _NameLookup) -> Person:
+    """Return the candidate whom the worker picked; if there is none yet, add the choice to the form and raise."""
     picked = disambiguation.find_chosen_person(lookup.answer, candidates)
     if picked is None:
         disambiguation.add_person_choice_field(lookup.form, lookup.question, candidates, other=lookup.none_of_them)

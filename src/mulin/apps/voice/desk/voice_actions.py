@@ -107,7 +107,7 @@ class VoiceActions:
 
     @cached_property
     def category_suggestions(self) -> Sequence[CategorySuggestion]:
-        """Return the categories suggested by the voice's words."""
+        """Return the categories suggested by the voice's words; an audio recording (`only_aloud`) has none."""
         if not self.offers_suggestions or self.voice.only_aloud:
             return []
         return categories.suggest_categories(self.voice.words.text)
@@ -170,7 +170,9 @@ class VoiceActions:
         # `spot` is where the problem is, if known, and `place_path` is where the speaker lives. The problem's location
         # decides which units are responsible.
         location_path = voice.spot.path if voice.spot else voice.place_path
-        if not location_path.startswith(voice.place_path):
+        # A path begins with the paths of the places around it. A problem inside the speaker's place adds no units.
+        is_problem_elsewhere = not location_path.startswith(voice.place_path)
+        if is_problem_elsewhere:
             units = list(dict.fromkeys([*list_units_for_place(location_path), *units]))
 
         classes = response_classes.list_response_class_choices(today)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
 
 from django.db.models import Q, QuerySet
@@ -174,23 +175,11 @@ def list_waiting_voices(request: Request) -> HttpResponse:
     """List the waiting voices, and serve the bulk actions on the ticked ones.
 
     A community's voices with identical text share one row, and the parameter `n` holds the numbers of the ticked rows.
-    The GET that opens a bulk form widens `n` to every voice of those rows. The POST acts only on the numbers that
-    the form sends back, so that a voice that has arrived in between is not handled unseen.
     """
     translate_legacy_query(request, OLD_SORTS)  # also makes `request.GET` a mutable copy
-    viewer = request.viewer
     now = timezone.now()
     action_name = get_requested_action(request)
-    # `ground_path` is the path of the problem's place, or else of the speaker's. It decides a voice's grid.
-    waiting = (
-        gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
-        .defer(None)  # load all columns, not only those that `list_unhandled_voices` picks
-        .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
-    )
-    is_post = request.method == "POST"
-    # `heaps` adds the voices whose text is identical to a ticked one's.
-    ticked = voices.list_ticked_voices(viewer, read_selected_reference_numbers(request), heaps=not is_post)
-    ticked = ticked.annotate(ground_path=voices.PROBLEM_PLACE_PATH)
+    ticked = _list_ticked_voices(request)
 
     if action_name in PAGES:
         batch = list(ticked[: voices.MAX_BATCH_SIZE])
@@ -199,22 +188,47 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         return PAGES[action_name](request, batch)
 
     has_ticked_rows = "n" in request.GET
-    if has_ticked_rows and not is_post:
-        # `serve_list` reads the selection from the request, so the widened selection is written back there.
+    if has_ticked_rows and request.method != "POST":
+        # `serve_list` reads the selection from `n`, which must therefore name every voice of the ticked rows.
         numbers = ticked.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE]
         request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
 
+    # A bulk action looks its voices up in the listing's rows, so each voice then needs a row of its own.
+    listing = _build_waiting_listing(request, now, ticked if has_ticked_rows else None, shares_rows=not action_name)
+    return serve_list(request, listing)
+
+
+def _list_ticked_voices(request: Request) -> QuerySet[Voice]:
+    """Return the voices that a bulk action applies to.
+
+    For the GET that opens a bulk form, these are all the voices that share a ticked row. The POST acts only on the
+    numbers that the form sends back, so that a voice that has arrived in between is not handled unseen.
+    """
+    adds_identical_voices = request.method != "POST"
+    numbers = read_selected_reference_numbers(request)
+    ticked = voices.list_ticked_voices(request.viewer, numbers, heaps=adds_identical_voices)
+    return ticked.annotate(ground_path=voices.PROBLEM_PLACE_PATH)
+
+
+def _build_waiting_listing(
+    request: Request, now: datetime, ticked: QuerySet[Voice] | None, *, shares_rows: bool
+) -> Listing:
+    """Build the table of waiting voices; its export has the `ticked` ones, or all if nothing was ticked."""
+    viewer = request.viewer
+    # `ground_path` is the path of the problem's place, or else of the speaker's. It decides a voice's grid.
+    waiting = (
+        gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
+        .defer(None)  # load all columns, not only those that `list_unhandled_voices` picks
+        .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
+    )
     late = Q(due_at__lte=now)
     in_turn_link = _build_in_turn_link(waiting, viewer)
     grids = GridListing(request, "voice.read", "ground_path")
-    # A bulk action looks its voices up in the listing's rows, which must then include every voice of a shared row.
-    rows = waiting if action_name else voices.collapse_identical_voices(waiting)
-    exported_voices = ticked if has_ticked_rows else waiting
 
-    listing = Listing(
+    return Listing(
         title=_("诉求受理"),
         subtitle=_("紧急和录音未听的诉求置顶，其余按受理时限排序"),
-        rows=rows,
+        rows=voices.collapse_identical_voices(waiting) if shares_rows else waiting,
         columns=[
             Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),
             Column(_("位置"), _build_place_cell, sort="place_path"),
@@ -243,8 +257,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         export=Export(
             lambda exported: build_speaker_disclosure(exported, gettext_noop("导出等处理的民声"), field="words"),
             iter_waiting_voice_rows,
-            exported_voices,
+            waiting if ticked is None else ticked,
         ),
         empty=_("暂无待受理诉求"),
     )
-    return serve_list(request, listing)

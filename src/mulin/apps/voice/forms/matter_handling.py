@@ -21,7 +21,9 @@ from mulin.engines.text.stock_phrases import STOCK_PHRASES
 
 
 def _describe_category_suggestion(suggestion: CategorySuggestion) -> str:
-    """Name a suggested category with the words that speak for it; single characters and grammar explain nothing."""
+    """Name a suggested category with the words that speak for it, leaving out single characters."""
+    # Besides phrases, `STOCK_PHRASES` holds single grammatical characters such as 的 and 了. `isdisjoint` goes through
+    # a word's characters, and so drops any word that contains one of those.
     words = [word for word in suggestion.words if len(word) > 1 and STOCK_PHRASES.isdisjoint(word)]
     if not words:
         return suggestion.name
@@ -34,6 +36,7 @@ def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> s
         return ""
     parts = [_describe_category_suggestion(suggestion) for suggestion in suggested]
     text = gettext("根据原话推荐：%(list)s。") % {"list": gettext("；").join(parts)}
+    # `propose_category` preselects the best suggestion if it leads clearly (`sure`) or if any words speak for it.
     best = suggested[0]
     if best.sure:
         return text + gettext("已自动选择第一项（可信度高），请核对。")
@@ -131,8 +134,9 @@ class OpenMatterForm(TokenForm):
         return list(dict.fromkeys(suggestion.explanation for suggestion in self.routes.values()))
 
     def clean(self) -> dict[str, Any]:
-        """Fill in the routed unit and its reason if routing was chosen."""
+        """Put the routed unit in `ask` if routing was chosen; `why` is the reason for that unit, or else None."""
         data = super().clean() or {}
+        # `UnitField` cleans both ROUTED and "" to None, so only the raw value tells them apart.
         is_routed = self.data.get("ask") == self.ROUTED
         suggested = self.routes.get(data.get("category", "")) if is_routed else None
         if suggested:

@@ -42,9 +42,6 @@ _LEGACY_HASH = re.compile(r"[0-9a-f]{24}")
 _ANYBODY = re.compile(r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏")
 _WHOLE_NUMBER = re.compile(r"(\d+|\d{1,3}(?:,\d{3})+)(?:\.0+)?")  # 2025110011, 2,025,110,011 or 2025110011.0
 MINUTE = timedelta(minutes=1)
-# Values that match no voice, for a message without a time or a ticket.
-LONG_AGO = datetime(1900, 1, 1, tzinfo=ZONE)
-NOTHING = "-"
 SHORTEST_TICKET = 6
 LONGEST_TICKET = 60
 
@@ -204,14 +201,17 @@ class KnownMessage(NamedTuple):
 
     @classmethod
     def from_voice(cls, voice: Voice) -> KnownMessage:
-        """Build a message for duplicate checks from a stored report; undated if made at its recording time."""
+        """Build a message for duplicate checks from a stored report."""
         ticket = voice.ticket
+        # A legacy key ends in the message's number or, if it had none, in a hash of its caller and text.
         if not ticket and voice.source_key.startswith(LEGACY_KEY_PREFIX):
             number_or_hash = voice.source_key.removeprefix(LEGACY_KEY_PREFIX)
             if not _LEGACY_HASH.fullmatch(number_or_hash):
                 ticket = normalize_ticket_number(number_or_hash)
 
-        heard = None if voice.heard_at == voice.recorded_at else voice.heard_at.replace(second=0, microsecond=0)
+        # A message without a date is stored as heard at the moment of its recording.
+        is_undated = voice.heard_at == voice.recorded_at
+        heard = None if is_undated else voice.heard_at.replace(second=0, microsecond=0)
         words = None if voice.words.shredded_at else normalize_for_comparison(voice.words.text)
 
         return cls(
@@ -226,33 +226,38 @@ class KnownMessage(NamedTuple):
         )
 
     def compare_message(self, message: ImportedMessage) -> MatchResult:
-        """Return whether an imported message is this one, this one with changed text, or a different one.
-
-        If both have a ticket number, that decides. Otherwise they are the same if their keys are equal. A voice
-        from an earlier release has a key of another form, so it is compared by its words and time instead.
-        """
-        # Erased words cannot be compared, and a confidential caller's are stored without name and phone.
-        has_same_words = self.words in {None, message.normalized_text, normalize_for_comparison(message.nameless_words)}
+        """Return whether an imported message is this one, this one with changed text, or a different one."""
         ticket = normalize_ticket_number(message.number)
-        is_undated = self.heard_at is None or message.minute is None
-
         if ticket and self.ticket:
-            heard_on = to_optional_local_date(self.heard_at)
-            may_be_same_day = is_undated or heard_on == to_optional_local_date(message.minute)
-            if self.ticket != ticket or not may_be_same_day:
+            if ticket != self.ticket or not self._may_be_of_same_day(message):
                 return MatchResult.OTHER
-            return MatchResult.SAME if has_same_words else MatchResult.CHANGED
+            return MatchResult.SAME if self._may_have_same_words(message) else MatchResult.CHANGED
 
-        if self.key == message.key:
-            return MatchResult.SAME
-
-        # The keys of earlier releases have no `nth`, so such a voice stands only for the first of identical rows.
-        is_first_of_identical_rows = message.nth == 1
-        matches_legacy_import = self.key.startswith(LEGACY_KEY_PREFIX) and is_first_of_identical_rows and has_same_words
-        may_be_same_minute = is_undated or self.heard_at == message.minute
-        if matches_legacy_import and may_be_same_minute:
+        if self.key == message.key or self._is_legacy_import_of(message):
             return MatchResult.SAME
         return MatchResult.OTHER
+
+    def _may_be_of_same_day(self, message: ImportedMessage) -> bool:
+        if self.heard_at is None or message.minute is None:
+            return True
+        return to_optional_local_date(self.heard_at) == to_optional_local_date(message.minute)
+
+    def _may_have_same_words(self, message: ImportedMessage) -> bool:
+        if self.words is None:  # erased, so they cannot be compared
+            return True
+        # A confidential caller's words are stored without name and phone.
+        return self.words in {message.normalized_text, normalize_for_comparison(message.nameless_words)}
+
+    def _is_legacy_import_of(self, message: ImportedMessage) -> bool:
+        """Return whether an earlier release imported this message, judging by words and time, as the keys differ."""
+        if not self.key.startswith(LEGACY_KEY_PREFIX):
+            return False
+        # `nth` numbers the identical rows of one file. Legacy keys have no such number, so they stand for the first.
+        if message.nth != 1:
+            return False
+
+        may_be_same_minute = self.heard_at is None or message.minute is None or self.heard_at == message.minute
+        return may_be_same_minute and self._may_have_same_words(message)
 
 
 def find_by_register_number(number: str) -> KnownMessage | None:
@@ -268,16 +273,15 @@ def find_by_register_number(number: str) -> KnownMessage | None:
 
 def find_duplicate_candidates(message: ImportedMessage) -> Iterable[KnownMessage]:
     """Return the stored reports that may be the same message, except those entered by mistake."""
-    # No voice has the ticket NOTHING, so a message without a ticket is found only by its keys.
-    ticket = normalize_ticket_number(message.number) or NOTHING
-    may_match = Q(source_key__in=[message.key, *message.old_keys]) | Q(ticket=ticket)
+    may_match = Q(source_key__in=[message.key, *message.old_keys])
+    if ticket := normalize_ticket_number(message.number):
+        may_match |= Q(ticket=ticket)
 
     # An earlier release may have keyed a voice by its row number, which differs from one export to the next. Such
-    # voices are therefore also looked up by the minute. For a message without a time, the range is empty.
-    since = message.minute or LONG_AGO
-    until = since + MINUTE if message.minute else since
-    may_match |= Q(
-        heard_at__gte=since, heard_at__lt=until, channel=Channel.IMPORT, source_key__startswith=LEGACY_KEY_PREFIX
-    )
+    # voices are therefore also looked up by the minute.
+    if message.minute:
+        in_same_minute = Q(heard_at__gte=message.minute, heard_at__lt=message.minute + MINUTE)
+        may_match |= in_same_minute & Q(channel=Channel.IMPORT, source_key__startswith=LEGACY_KEY_PREFIX)
+
     voices = Voice.objects.filter(may_match).select_related("thread", "words")
     return [KnownMessage.from_voice(voice) for voice in voices if voice.state != Voice.State.MISTAKE]
