@@ -1,8 +1,10 @@
 """The import of reports received elsewhere, such as a hotline's export; each row becomes a voice once.
 
 A message is recognised in a later import by its ticket number, or else by a key made from its time, caller and text.
+If it has no date, the key also includes its "id" cell, even where that is only a serial number such as 17.
+
 Two rows may be identical and still be two messages, as with two anonymous complaints on one day. `nth` numbers such
-rows 1, 2 and so on within the file, and is part of the key.
+rows 1, 2 and so on within the file, and is part of the key. It is 1 by default.
 """
 
 from __future__ import annotations
@@ -60,14 +62,17 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 COMPARED_FIELDS = ("words", "title", "user", "phone", "community", "where", "door")
 _SECONDS_OF_TIME = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")  # ":07" in "14:30:07"
 _SCIENTIFIC_NOTATION = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")  # "2.02511E+13"
-_TRAILING_DAY_PART = re.compile(rf"(?<!\s)\s*(?:{parsing.DAY_PART_PATTERN})(?<![ap]m)$")  # " 上午" in "11月3日 上午"
+# " 上午" in "11月3日 上午". A trailing "am" or "pm" does not match, because it belongs to the hour before it.
+_TRAILING_DAY_PART = re.compile(
+    rf"(?<!\s)\s*(?:{parsing.DAY_PART_PATTERN})(?<![ap]m)$"  # `(?<!\s)` starts the match at the first of the spaces
+)
 _24_HOUR_TIME = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-hour clock writes it
 # "是否保密", "来电人要求匿名"
 _SECRECY_HEADING = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
 _NO_SECRECY_ANSWERS = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *EMPTY_WORDS})
 _REPLY_HEADINGS = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
-# The row's field for the answer to `ask_about_confidential_callers`, and also the answer "record no caller at all".
-SECRET = "secret"  # noqa: S105 - the name of a field
+SECRET = "secret"  # noqa: S105 - the name of a row's field, which holds the answer to `ask_about_confidential_callers`
+_OMIT_CALLER = SECRET  # one of those answers, spelt like the field: store nothing about the caller
 REPLY = "reply"
 SPREADSHEET_PRECISION = 15  # of a number that a spreadsheet keeps
 
@@ -90,6 +95,8 @@ def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> dat
     - "2026-11-03" and "14:30" are combined.
     - "2026-11-03" and "2026-11-04 14:30" give the second, which has a date of its own.
     - "2026-11-03" and "上午" give only the date.
+    - "2026-11-03 下午" and "" give only the date, too.
+    - "" and "14:30" are refused, as neither cell has a date.
     """
     if day and _has_more_than_day_part(time):
         if not _is_time_of_day(time):  # the time cell gives a date of its own
@@ -155,7 +162,7 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
 
         draft.mark_columns_read(column)
         choices = (
-            (SECRET, _("导入，不保存姓名、电话和住址，位置对承办单位隐藏")),
+            (_OMIT_CALLER, _("导入，不保存姓名、电话和住址，位置对承办单位隐藏")),
             (KEEP, _("导入并标为保密，姓名和电话仅在回访拨打时显示")),
             (SKIP, _("不导入")),
         )
@@ -164,7 +171,7 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
             ImportQuestion(f"secret:{head}", text % {"column": head, "lines": format_line_numbers(lines)}, choices)
         )
 
-        if answer in {SECRET, KEEP}:
+        if answer in {_OMIT_CALLER, KEEP}:
             for line in lines:
                 draft.set_text(line, SECRET, answer)
         declined_lines = set(lines) if answer == SKIP else set()
@@ -183,6 +190,31 @@ def read_ticket_replies(draft: ImportDraft) -> None:
         if draft.get_row_text(line, ENDED) == Voice.State.ANSWERED:
             draft.mark_columns_read(column)
             draft.set_text(line.number, REPLY, line.cells[column].text[:LONGEST_CELL])
+
+
+def _get_ordinal_among_identical_rows(written_time: str, earlier_times: list[str]) -> int:
+    """Return a row's `nth`, given the times of the earlier rows that say the same in the same minute.
+
+    Rows that agree even in the second are one message listed twice: 14:30:07, 14:30:09, 14:30:07 are numbered 1, 2, 1.
+    Missing seconds prove nothing, and neither does ":00", which may be padding: 14:30:00 twice is numbered 1, 2.
+    """
+    seconds = _SECONDS_OF_TIME.search(written_time)
+    has_nonzero_seconds = seconds is not None and seconds.group().strip(":0.") != ""  # not ":00" or ":00.000"
+    if not has_nonzero_seconds:
+        return len(earlier_times) + 1
+
+    distinct_times = list(dict.fromkeys([*earlier_times, written_time]))
+    return distinct_times.index(written_time) + 1
+
+
+def _needs_nth(message: ImportedMessage) -> bool:
+    """Return whether only `nth` can keep a message apart from identical ones.
+
+    Without `nth`, identical rows share a key and are imported once. That is right if the same known caller says the
+    same in the same minute. An undated message with an "id" cell needs no `nth` either, as that cell is in its key.
+    """
+    is_undated_with_id = message.has_only_row_number
+    return not (message.has_caller_and_time or is_undated_with_id)
 
 
 class VoicesImport:
@@ -244,10 +276,10 @@ class VoicesImport:
 
     def _add_ticket_details(self, message: ImportedMessage, row: ImportRow) -> ImportedMessage:
         handed_at = parse_handover_time(self._handover_texts.get(row.line, ""))
-        # For a caller who asked for confidentiality, the worker has chosen either SECRET (store no caller at all) or
-        # KEEP (store the caller, but as confidential). For any other caller the field is empty.
+        # For a caller who asked for confidentiality, the worker has chosen either _OMIT_CALLER or KEEP (store the
+        # caller, but as confidential). For any other caller the field is empty.
         secrecy_answer = row.text(SECRET)
-        omits_caller = secrecy_answer == SECRET
+        omits_caller = secrecy_answer == _OMIT_CALLER
         is_confidential = bool(secrecy_answer)
 
         due = parse_ticket_deadline(row.text("due"), handed_at or message.heard_at)
@@ -260,22 +292,11 @@ class VoicesImport:
         intake.clean_voice_received_time(heard, self._now)
         return heard
 
-    def _get_ordinal_among_identical_rows(self, row: ImportRow) -> int:
-        """Remember a row and return its `nth` among the rows that say the same in the same minute; call it once a row.
-
-        Two such rows that agree even in the second, as with 14:30:07 twice, are one message listed twice and get the
-        same number. Seconds of ":00" prove nothing, because a program may only have padded the time.
-        """
+    def _count_row(self, row: ImportRow) -> int:
+        """Add a row to those seen so far and return its `nth`; call this once for a row."""
         written_time = row.text("time") or row.text("day")
         earlier_times = self._times_by_row_key[_build_duplicate_row_key(row.texts)]
-        seconds = _SECONDS_OF_TIME.search(written_time)
-        has_nonzero_seconds = seconds is not None and seconds.group().strip(":0.") != ""  # not ":00" or ":00.000"
-        if has_nonzero_seconds:
-            distinct_times = list(dict.fromkeys([*earlier_times, written_time]))
-            nth = distinct_times.index(written_time) + 1
-        else:
-            nth = len(earlier_times) + 1
-
+        nth = _get_ordinal_among_identical_rows(written_time, earlier_times)
         earlier_times.append(written_time)
         return nth
 
@@ -325,7 +346,7 @@ class VoicesImport:
             row.text("door"),
         )
         row.parse_field("phone", None, refuse_identity_number, row.text("phone"))
-        nth = self._get_ordinal_among_identical_rows(row)
+        nth = self._count_row(row)  # rows with errors count too
         if row.faults or location is None:
             return None
 
@@ -347,10 +368,7 @@ class VoicesImport:
             home=row.text("door"),
             category=match_hotline_category(row.text("category")),
         )
-        # A caller with a time of day tells messages apart, and so does the row's number, which is part of the key of
-        # an undated message. Any other message keeps its `nth`, or identical rows would be taken for duplicates.
-        is_told_apart = message.has_caller_and_time or message.has_only_row_number
-        if not is_told_apart:
+        if _needs_nth(message):
             message = replace(message, nth=nth)
 
         closed_state = row.text(ENDED)  # answered or withdrawn; empty if the ticket is still open
@@ -484,33 +502,27 @@ def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[i
     if column is None:
         return frozenset()
 
-    all_cells = ((line.number, line.cells[column]) for line in sheet.lines)
-    # A rounded number with "E+" has a fault already. The reader does not recognise the lower-case form.
-    suspect_cells = [
-        (line_number, cell)
-        for line_number, cell in all_cells
-        if cell.fault or len(cell.text) > SPREADSHEET_PRECISION or "e+" in cell.text
-    ]
+    surely_rounded = set()
+    unmarked_long_numbers = {}
+    for line in sheet.lines:
+        cell = line.cells[column]
+        is_long = len(cell.text) > SPREADSHEET_PRECISION
+        if is_long and cell.text.isdigit():
+            if cell.fault:
+                surely_rounded.add(line.number)
+            else:
+                unmarked_long_numbers[line.number] = cell.text
+            continue
 
-    surely_rounded = {
-        line_number
-        for line_number, cell in suspect_cells
-        if _SCIENTIFIC_NOTATION.fullmatch(cell.text) or (cell.fault and _exceeds_spreadsheet_precision(cell))
-    }
+        # The reader gives "2.02511E+13" a fault, but not the lower-case "2.02511e+13". A short "1E5" is left alone.
+        may_be_rounded = cell.fault or "e+" in cell.text or is_long
+        if may_be_rounded and _SCIENTIFIC_NOTATION.fullmatch(cell.text):
+            surely_rounded.add(line.number)
 
-    long_numbers = {
-        line_number: cell.text
-        for line_number, cell in suspect_cells
-        if _exceeds_spreadsheet_precision(cell) and line_number not in surely_rounded
-    }
-    all_end_in_zeros = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in long_numbers.values())
+    all_end_in_zeros = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in unmarked_long_numbers.values())
     if all_end_in_zeros:
-        return frozenset(surely_rounded.union(long_numbers))
+        return frozenset(surely_rounded.union(unmarked_long_numbers))
     return frozenset(surely_rounded)
-
-
-def _exceeds_spreadsheet_precision(cell: SheetCell) -> bool:
-    return cell.text.isdigit() and len(cell.text) > SPREADSHEET_PRECISION
 
 
 def _clear_rounded_ticket_numbers(sheet: Sheet, mapped: Mapped, lines: Collection[int]) -> Sheet:

@@ -82,9 +82,13 @@ def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
 def select_past_round_result(until: datetime) -> Combinable:
     """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges.
 
-    If a round had ended by `until` and its matter has changed since, the stored result may be newer, so it is read
-    from the last closing entry before `until`. A round that was merged afterwards was still running then. Any other
-    round keeps today's result, also one that ended later: results are counted only for rounds that had ended.
+    A round is one attempt at a matter, and stores only today's result. For `until` on 31 March:
+
+    - A round that ended on 20 March, of a matter that changed in April, may have been recounted since. Its result is
+      read from the matter's last closing entry up to March.
+    - A round that ended in April by being merged was still RUNNING in March.
+    - Any other round keeps today's result. That includes one that was closed in April, as a month's figures count only
+      the rounds that ended in it.
     """
     closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
     last_outcome = _select_first_payload_value(exclude_undone_verdicts(closures).order_by("-seq"), "outcome")
@@ -160,8 +164,9 @@ def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[date
 def rewind_overdue_matters_in_memory(rows: Iterable[Matter], until: datetime) -> list[Matter]:
     """Give overdue matters, in memory, their unit as of a past moment and a deadline that had passed by then.
 
-    A matter keeps its present deadline if that too had passed by `until`. If the deadline has since been moved beyond
-    `until` or cleared, it gets the one that it had then. The longest overdue at that moment come first.
+    The longest overdue at that moment come first. The deadline that is shown is not always the historical one: a
+    matter keeps its present deadline if that too lies at or before `until`. Only a deadline that has since been moved
+    beyond `until`, or cleared, is replaced by the one that the matter had then.
     """
     overdue = find_matters_overdue_at_time(until)
     due_times = {thread: due for thread, (due, _holder) in overdue.items()}

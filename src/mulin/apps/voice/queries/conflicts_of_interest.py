@@ -41,13 +41,18 @@ def _has_conflict_of_interest(
 ) -> bool:
     """Return whether these people or units are, or work for, a responsible unit, or wrote a unit's answer.
 
-    Without a `state`, the matter's is computed only if there is a unit to compare.
+    A caller that passes no `state` gets a cheaper and weaker check. Computing the state means reading the matter's
+    entries, which is done only if a unit is involved. So people who work for no unit then pass, even if they wrote an
+    answer. Only a resident's page relies on that; the action that records an evaluation passes the state.
     """
     if people:
         groups = groups | list_employing_units(people, since=to_local_date(matter.opened_at))
-    if groups and state is None:
-        state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
+
+    if state is None and not groups:
+        return False
     if state is None:
+        state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
+    if state is None:  # the matter has no entries
         return False
 
     responsible_units = {*state.involved_units, state.holder}

@@ -41,6 +41,7 @@ REGISTER_NUMBER_START = re.compile(r"[A-Za-z]{2,8}-\d")  # how a register number
 PAGE_RELATIONS = ("thread", "holder")  # what a matter's page needs beside it
 _MAX_PRINTED_LINES = 8
 _MAX_QUOTES = 5
+# The labels of the main states. `build_state_condition` accepts these names and several more.
 STATES = {
     "running": gettext_lazy("在办"),
     "late": gettext_lazy("已逾期"),
@@ -63,17 +64,18 @@ class MatterFilters:
 
 
 _LIVE = Q(phase__in=[*LIVE])
-_STATES = {
+_TIMELESS_STATE_CONDITIONS = {
     "running": _LIVE,
     "planned": Q(phase=Phase.PLANNED),
-    "judging": Q(phase__in=[*JUDGING]),
+    "judging": Q(phase__in=[*JUDGING]),  # its speakers are asked to evaluate the result
     "solved": Q(outcome=Outcome.SOLVED),
+    # Closed without being solved, or reopened (each reopening starts a new `round`) and being worked on again.
     "unsolved": Q(outcome__in=[Outcome.EXPLAINED, Outcome.UNJUDGED]) | Q(round__gt=1, phase__in=[*LIVE]),
-    "returned": Q(phase=Phase.RETURNED),
-    "climbed": _LIVE & Q(level__gt=0),
-    "proposals": _LIVE & Q(proposal__isnull=False),
-    "asked": Q(phase=Phase.ASKED),
-    "meeting": Q(phase=Phase.MEETING),
+    "returned": Q(phase=Phase.RETURNED),  # declined by the unit, so the sub-district office must reassign it
+    "climbed": _LIVE & Q(level__gt=0),  # escalated
+    "proposals": _LIVE & Q(proposal__isnull=False),  # a later deadline awaits approval
+    "asked": Q(phase=Phase.ASKED),  # assigned to a unit that has not yet accepted or declined it
+    "meeting": Q(phase=Phase.MEETING),  # a meeting has to take it up
 }
 
 
@@ -85,13 +87,13 @@ def compute_week_end(now: datetime) -> datetime:
 
 def build_state_condition(state: str, now: datetime, week_ends: datetime | None = None) -> Q:
     """Return the condition that a matter is in a named state; an unknown name matches everything."""
-    if state == "watched":
+    if state == "watched":  # placed under supervision (督办)
         return _LIVE & Q(thread__in=reminders.list_active_supervisions().values("thread"))
     if state == "late":
         return _LIVE & Q(due_at__lte=now)
     if state == "week":
         return _LIVE & Q(due_at__gt=now, due_at__lte=week_ends or compute_week_end(now))
-    return _STATES.get(state, Q())
+    return _TIMELESS_STATE_CONDITIONS.get(state, Q())
 
 
 def search_matters(rows: QuerySet[Matter], text: str) -> QuerySet[Matter]:
@@ -274,7 +276,11 @@ WORDS_COLUMNS = ("words__text", "words__shredded_at")
 
 
 def list_linked_voices(matter: Matter) -> list[Voice]:
-    """Return a matter's first fifty voices, each annotated with its link's `judges` and `same_as`."""
+    """Return a matter's first fifty voices, each annotated with two columns of its link to the matter.
+
+    `judges` says whether the voice's speaker may evaluate the result. `same_as` is the primary key of the same person's
+    first voice in this matter if this one repeats it, and otherwise None.
+    """
     voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True)
     voices = voices.annotate(judges=F("links__judges"), same_as=F("links__same_as"))
     related = ("thread", "words", "speaker", "speaker_group", "spoken_by", "place", "spot")

@@ -49,7 +49,9 @@ def _is_mere_guess(category: str, suggested: Sequence[CategorySuggestion]) -> bo
 
 def propose_title(voice: Voice, category: str, suggested: Sequence[CategorySuggestion]) -> str:
     """Return a public title from the place, listed words and the category, in Chinese; "" if nothing is known."""
-    if voice.only_aloud or voice.words.shredded_at or len(voice.words.text) > MAX_TITLED_REPORT:
+    # There is no text to take a title from if the voice is only an audio recording, or if its words were erased.
+    has_no_text = voice.only_aloud or voice.words.shredded_at
+    if has_no_text or len(voice.words.text) > MAX_TITLED_REPORT:
         return ""
 
     with translation.override("zh-hans"):

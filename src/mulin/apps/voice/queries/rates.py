@@ -27,13 +27,13 @@ GROUPINGS = ("community", "unit", "category", "month")
 
 @dataclass(frozen=True)
 class RateScope:
-    """The scope of the performance rates: months, and optionally a place, unit, category and cut-off time."""
+    """The scope of the performance rates: months, and optionally a place, unit and category."""
 
     months: tuple[int, ...]
     place: str = ""
     unit: str = ""
     category: str = ""
-    until: datetime | None = None  # as it stood then, for a report that is not to change
+    until: datetime | None = None  # the end of the scope's one month, to count as its report did; None counts as of now
 
 
 class RateSet(NamedTuple):
@@ -94,20 +94,22 @@ def _get_month_field_for_rate(kind: RateKind) -> str:
 def _build_answered_conditions(now: datetime, until: datetime | None) -> dict[str, Q]:
     """Return the conditions of the answered rate, in which "good" means answered before the deadline.
 
-    `until` is the end of the month in which the rounds were due. By then every deadline had come and every timely
-    answer had been given, so "all" and "good" cannot change afterwards; only "silent" can, through a late answer.
+    A round is answered in time, answered late, or `silent`: unanswered although it is due. "all" is those three
+    together. An unanswered round that is not due yet is left out.
+
+    With `until`, a round that was answered only after that month's end was still silent. The other parts need no such
+    cut-off: all the month's rounds were due by then, so a later answer leaves a round in "all" and in "rest".
     """
+    is_due = Q(answer_due__lte=until or now)
+    answered = Q(answered_at__isnull=False)
+    answered_in_time = Q(answered_at__lt=F("answer_due"))
+    answered_late = Q(answered_at__gte=F("answer_due"))
+
     unanswered = Q(answered_at__isnull=True)
     if until:
         unanswered |= Q(answered_at__gte=until)
-    is_due = Q(answer_due__lte=until or now)
     silent = unanswered & is_due
-    return {
-        "all": Q(answered_at__isnull=False) | is_due,
-        "good": Q(answered_at__lt=F("answer_due")),
-        "silent": silent,
-        "rest": Q(answered_at__gte=F("answer_due")) | silent,
-    }
+    return {"all": answered | is_due, "good": answered_in_time, "silent": silent, "rest": answered_late | silent}
 
 
 def _build_solved_conditions(result_field: str) -> dict[str, Q]:

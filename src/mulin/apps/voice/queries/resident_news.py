@@ -151,8 +151,8 @@ def _tell_in_timeline_words(entry: EntryData) -> ResidentNews:
     if entry.verb == VOICE_CORRECTED and "back" in entry.payload:  # an answer or referral was taken back
         return ResidentNews("此前处理有误，社区将重新办理")
     headline, text = describe_voice_entry(entry)
-    # A reworded report is told again as a step of its own, so the text of its correction would only repeat it. For a
-    # corrected urgency that text is the former class and deadline; the new ones are in the headline.
+    # MATTER_CORRECTED corrects either a unit's report or the matter's urgency, and residents need its `text` in neither
+    # case. A corrected report is sent to them again separately. For the urgency, `text` has only the former values.
     note = "" if entry.verb == MATTER_CORRECTED else text
     return ResidentNews(headline, short=headline.replace(" ", ""), note=note)
 
