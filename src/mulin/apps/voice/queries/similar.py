@@ -1,4 +1,11 @@
-"""Open matters and waiting voices that are similar to a text, as far as the viewer may see them."""
+"""Open matters and waiting voices that are similar to a text, as far as the viewer may see them.
+
+A voice is one resident's report, and a matter is a problem that voices are about. Each is identified by its thread.
+
+The search index returns hits, one for each matching text. `hit.thread` is the matter or waiting voice that would be
+offered. `hit.words_of` is the voice whose private words matched, or None if a matter's public text did. So a matter
+can have several hits, while a waiting voice has one, in which both are its own thread.
+"""
 
 from __future__ import annotations
 
@@ -108,11 +115,12 @@ def find_similar_items(
 
     public = public or not viewer.can_somewhere("voice.read")
     community_path = get_community_path(path)
-    hits = keeper.find_similar(text, now=now, most=_MAX_CANDIDATES, least=_MIN_TEXT_SIMILARITY, public=public)
-    hits = _keep_promising_hits(hits, community_path, viewer)
+    index_hits = keeper.find_similar(text, now=now, most=_MAX_CANDIDATES, least=_MIN_TEXT_SIMILARITY, public=public)
+    # A first scoring only limits how many rows are loaded.
+    hits = _keep_promising_hits(index_hits, community_path, viewer)
 
-    # The index only proposes candidates, and may lag behind an erasure: all rows are read through the gate.
-    # A hit's `words_of` is the thread of the voice whose private words matched, or None for a matter's public text.
+    # The index may be out of date, as after an erasure. The database therefore decides which words may be read, and
+    # the final scores come from those alone.
     voices = _load_readable_voices(viewer, {hit.words_of for hit in hits if hit.words_of})
     readable_hits = [hit for hit in hits if hit.words_of is None or _is_still_comparable(hit, voices)]
     scores = _score_items(readable_hits, community_path)
@@ -120,6 +128,7 @@ def find_similar_items(
 
     items = []
     for (kind, thread), score in scores.items():
+        # A scored voice was loaded above. A scored matter is missing if it is closed or hidden from the viewer.
         record = matters.get(thread) if kind == "matter" else voices[thread]
         if record is not None and record.thread.number != without:
             shown_text = record.title if isinstance(record, Matter) else record.words.text

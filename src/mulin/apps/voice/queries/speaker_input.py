@@ -7,7 +7,7 @@ A unit reads only what the speaker was told beforehand that it would read. Local
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cache
@@ -221,68 +221,87 @@ def _group_photos_by_voice_and_time(rows: list[_SupplementRow]) -> dict[tuple[in
     return photos
 
 
-def _build_lone_recording_supplements(
-    recordings: Iterable[_SupplementRow],
-    unclaimed_keys: Container[tuple[int, datetime]],
+class _UnclaimedFiles:
+    """The photos and recordings among the rows that are not shown with a text yet.
+
+    A file belongs to the text that the same voice sent at the same time, so both dicts are keyed by (voice id, time).
+    A text claims its files by removing them from these dicts.
+    """
+
+    def __init__(self, rows: list[_SupplementRow], recordings: Sequence[_SupplementRow]) -> None:
+        self.photos = _group_photos_by_voice_and_time(rows)
+        self.recordings = {(row.voice, row.at): row.uuid for row in recordings if not row.is_original_recording}
+
+
+def _build_text_supplements(
+    rows: list[_SupplementRow],
+    unclaimed: _UnclaimedFiles,
     voices: dict[int, Voice],
+    matter: Matter | None,
     *,
-    includes_report: bool,
+    staff: bool,
+) -> list[Supplement]:
+    """Return the evaluations and added texts that have words or photos to show; each claims its files."""
+    text_rows = [row for row in rows if row.kind not in {"photo", "aloud"}]
+    supplements = []
+    for row in text_rows:
+        may_read_text = staff or row.for_unit
+        text = row.text if may_read_text else ""
+        sent_together = (row.voice, row.at)
+        if text or sent_together in unclaimed.photos:
+            supplement = Supplement(
+                at=row.at,
+                what=_describe_supplement_kind(row),
+                text=text or "",
+                number=voices[row.voice].thread.number,
+                photos=unclaimed.photos.pop(sent_together, ()),
+                is_unsolved_reason=matter is not None and _supplement_explains_why_unsolved(row, matter),
+                recording=unclaimed.recordings.pop(sent_together, None),
+            )
+            supplements.append(supplement)
+    return supplements
+
+
+def _build_lone_recording_supplements(
+    recordings: Iterable[_SupplementRow], unclaimed: _UnclaimedFiles, voices: dict[int, Voice], *, includes_report: bool
 ) -> Iterator[Supplement]:
     """Yield the recordings that are shown without a text: the voice's own, and those that no shown text claimed.
 
     A recording stays unclaimed if it came with an evaluation that has no comment, or that is of another matter.
     """
     for row in recordings:
-        is_shown = includes_report if row.is_original_recording else (row.voice, row.at) in unclaimed_keys
+        is_shown = includes_report if row.is_original_recording else (row.voice, row.at) in unclaimed.recordings
         if is_shown:
             number = voices[row.voice].thread.number
             yield Supplement(at=row.at, what=_("录音"), text="", number=number, recording=row.uuid)
 
 
+def _build_lone_photo_supplements(unclaimed: _UnclaimedFiles, voices: dict[int, Voice]) -> Iterator[Supplement]:
+    """Yield the photos that no text claimed, such as those that came with the voice itself."""
+    for (voice_id, at), sent_photos in unclaimed.photos.items():
+        number = voices[voice_id].thread.number
+        yield Supplement(at=at, what=_("反映时提供的照片"), text="", number=number, photos=sent_photos)
+
+
 def _build_voice_supplements(
     voices: dict[int, Voice], matter: Matter | None, *, staff: bool, includes_report: bool = True
 ) -> Iterator[Supplement]:
-    """Yield supplements with their photos and, for staff, recordings; optionally also the request's own recording.
+    """Yield the texts with their files, then the files that belong to no text.
 
-    A file belongs to the text that the same voice sent at the same time. The files that no text claims follow as
-    supplements of their own.
+    `includes_report` adds the recording that came with the voice itself.
     """
     shown_ids = [voice_id for voice_id, voice in voices.items() if staff or not voice.confidential]
     if not shown_ids:
         return
 
     rows = _load_supplement_rows(shown_ids, matter.pk if matter else None)
-    text_rows = [row for row in rows if row.kind not in {"photo", "aloud"}]
     # A recording identifies its speaker, so a unit never gets it.
     recordings = [row for row in rows if row.kind == "aloud" and staff]
-    unclaimed_photos = _group_photos_by_voice_and_time(rows)
-    unclaimed_recordings = {(row.voice, row.at): row.uuid for row in recordings if not row.is_original_recording}
+    unclaimed = _UnclaimedFiles(rows, recordings)
 
-    for row in text_rows:
-        may_read_text = staff or row.for_unit
-        text = row.text if may_read_text else ""
-        sent_together = (row.voice, row.at)
-        if not text and sent_together not in unclaimed_photos:
-            continue
-
-        yield Supplement(
-            at=row.at,
-            what=_describe_supplement_kind(row),
-            text=text or "",
-            number=voices[row.voice].thread.number,
-            photos=unclaimed_photos.pop(sent_together, ()),
-            is_unsolved_reason=matter is not None and _supplement_explains_why_unsolved(row, matter),
-            recording=unclaimed_recordings.pop(sent_together, None),
-        )
-
-    yield from _build_lone_recording_supplements(
-        recordings, unclaimed_recordings, voices, includes_report=includes_report
-    )
-
-    # The voice's original words are not among the rows, so the photos that came with them are still unclaimed.
-    for (voice_id, at), sent_photos in unclaimed_photos.items():
-        number = voices[voice_id].thread.number
-        yield Supplement(at=at, what=_("反映时提供的照片"), text="", number=number, photos=sent_photos)
+    yield from _build_text_supplements(rows, unclaimed, voices, matter, staff=staff)
+    yield from _build_lone_recording_supplements(recordings, unclaimed, voices, includes_report=includes_report)
+    yield from _build_lone_photo_supplements(unclaimed, voices)
 
 
 def load_locations_and_supplements(

@@ -50,21 +50,22 @@ def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
 def _match_matters_of_own_unit(viewer: Viewer) -> Exists:
     """Return the condition that a unit of the viewer holds a matter, or assisted, committed or answered in it.
 
-    The matters must be annotated with `opened_on`.
+    A unit that the viewer has left still counts if they served in it on or after the day the matter was opened, so
+    the matters must be annotated with `opened_on`.
     """
-    # There are three levels of query: the matters, inside it the units, and inside that the tests below. From those
-    # tests, one `OuterRef` reaches the unit and two reach the matter.
+    # The queries nest as: matters > units > tests on one unit. A filter on the units reaches the matter with one
+    # `OuterRef`, and a test inside such a filter needs two.
+    holds = Q(pk=OuterRef("holder"))
+
     unit = OuterRef("pk")
     matter = OuterRef(OuterRef("pk"))
     assisted = Exists(Assistance.objects.filter(unit=unit, matter=matter))
     committed = Exists(Commitment.objects.filter(owner=unit, matter=matter))
     answered = Exists(Round.objects.filter(unit=unit, matter=matter).exclude(answered_at=None))
 
-    # `match_units_of_viewer` uses `since` inside subqueries of its own, so that is on the third level too.
-    matter_opened_on = OuterRef(OuterRef("opened_on"))
-    units = Group.objects.filter(match_units_of_viewer(viewer, since=matter_opened_on))
-    holds = Q(pk=OuterRef("holder"))  # tested directly on the units, so one `OuterRef` reaches the matter
-    return Exists(units.filter(holds | assisted | committed | answered))
+    matter_opened_on = OuterRef(OuterRef("opened_on"))  # used in the subqueries that test the viewer's memberships
+    own_units = Group.objects.filter(match_units_of_viewer(viewer, since=matter_opened_on))
+    return Exists(own_units.filter(holds | assisted | committed | answered))
 
 
 def match_voices_barred_to_caller(viewer: Viewer) -> Q:

@@ -6,7 +6,7 @@ words are sealed and shown only to those who may read the voice.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from typing import Any
@@ -448,6 +448,25 @@ def _load_actor_names(entries: Sequence[EntryData]) -> dict[str, str]:
     return get_public_actor_names(ref for ref in actor_refs if ref)
 
 
+def _iter_shown_steps(
+    rows: Sequence[Entry], entries: Sequence[EntryData], *, shows_private: bool
+) -> Iterator[tuple[int, EntryData]]:
+    """Yield each entry that the history shows, as it reads after any corrections, with a register `seq`.
+
+    The register is never edited: a correction is a later entry. A corrected entry gets the `seq` of its latest
+    correction, whose row holds the wording shown.
+    """
+    # A speaker can take back an evaluation, and with it the closure or reopening that it caused.
+    undone_evaluation_seqs = find_undone_entries(entries)
+
+    for position, entry in corrections.iter_standing_entries(entries):  # without those that a correction withdrew
+        seq = rows[position].seq
+        is_step = entry.verb in _DESCRIBERS and entry.verb not in _REGISTER_ONLY_EVENT_TYPES
+        is_hidden = entry.verb in PRIVATE and not shows_private
+        if is_step and not is_hidden and seq not in undone_evaluation_seqs:
+            yield seq, entry
+
+
 def build_thread_history(thread: Thread, *, private: bool = False, unabridged: bool = False) -> list[HistoryLine]:
     """Return a thread's history lines, oldest first, in four queries for any length.
 
@@ -459,21 +478,11 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     photos_by_hash = _load_public_photos(thread, entries)
     actor_names = _load_actor_names(entries)
 
-    shows_private = private or unabridged
-    # An entry can be taken back in two ways. `iter_standing_entries` applies corrections and leaves out the steps that
-    # they withdrew. A speaker who takes back an evaluation undoes it and its verdict, and those are found here.
-    undone_evaluation_seqs = find_undone_entries(entries)
+    # The entries that give a matter its title are not rewritten by corrections, so they can be compared by identity.
     last_wording = next((entry for entry in reversed(entries) if entry.verb in WORDING_EVENT_TYPES), None)
 
     history = []
-    for position, entry in corrections.iter_standing_entries(entries):
-        # For a corrected step, `position` is that of the latest correction, whose row holds the wording shown.
-        seq = rows[position].seq
-        is_step = entry.verb in _DESCRIBERS and entry.verb not in _REGISTER_ONLY_EVENT_TYPES
-        is_hidden = entry.verb in PRIVATE and not shows_private
-        if not is_step or is_hidden or seq in undone_evaluation_seqs:
-            continue
-
+    for seq, entry in _iter_shown_steps(rows, entries, shows_private=private or unabridged):
         headline, text = describe_voice_entry(entry)
         if entry.verb in WORDING_EVENT_TYPES and entry is not last_wording:
             text = ""  # a title is often changed because it should not have been public

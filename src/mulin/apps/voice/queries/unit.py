@@ -101,9 +101,15 @@ def list_unit_call_requests(*, units: tuple[int, ...]) -> QuerySet[CallRequest, 
 
 
 def find_finishing_unit(matter: Matter, viewer: Viewer) -> Group:
-    """Return the unit whose work the viewer reports as done: the viewer's if it has a part, else the holder."""
-    if str(matter.holder.uuid) in viewer.groups or viewer.can("matter.open", matter.place_path):
+    """Return the unit whose work the viewer reports as done.
+
+    The `holder` is the unit now responsible. Its members report for it, and so do the community's workers, whatever
+    other unit they belong to. Anybody else reports for their own unit if that has a part in the matter.
+    """
+    is_in_holder = str(matter.holder.uuid) in viewer.groups
+    if is_in_holder or viewer.can("matter.open", matter.place_path):  # the permission of a community's worker
         return matter.holder
 
+    # A round is one cycle of answer and evaluation; a reopened matter has several, perhaps with different units.
     has_part = Q(pk__in=matter.commitments.values("owner")) | Q(pk__in=matter.rounds.values("unit"))
     return Group.objects.filter(has_part, uuid__in=viewer.groups).order_by("pk").first() or matter.holder
