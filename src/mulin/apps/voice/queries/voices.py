@@ -395,25 +395,28 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
 def _match_speaker_already_evaluated(*, matter_field: str, first_voice_field: str) -> Exists:
     """Return the condition that a resident evaluated a matter's current round, through any of their reports.
 
-    The arguments name the outer query's fields that hold the matter and the speaker's first voice in it.
+    A resident may have several voices in one matter. The links of the later ones point to the first with `same_as`. For
+    example, if the links of voices 7 and 9 have `same_as=4`, the resident has evaluated if 4, 7 or 9 has an evaluation.
+
+    The arguments name the outer query's fields that hold the matter and that first voice.
     """
     evaluations = Evaluation.objects.filter(matter=OuterRef(matter_field), round=OuterRef(f"{matter_field}__round"))
     by_first_voice = Q(voice=OuterRef(first_voice_field))
 
-    # This subquery is inside `evaluations`: one OuterRef reaches the evaluation, two reach the outer query.
-    evaluators_links = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
-    by_repeat_voice = Exists(evaluators_links.filter(same_as=OuterRef(OuterRef(first_voice_field))))
+    # The links are queried inside `evaluations`, so one OuterRef reaches the evaluation and two reach the outer query.
+    link_of_evaluated_voice = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
+    first_voice = OuterRef(OuterRef(first_voice_field))
+    by_repeat_voice = Exists(link_of_evaluated_voice.filter(same_as=first_voice))
     return Exists(evaluations.filter(by_first_voice | by_repeat_voice))
 
 
-def _match_departed_speaker() -> Exists:
-    """Return the condition that a person with the voice's name and phone number has died or moved away.
-
-    The outer query must have the digits of the voice's phone number as `given_digits`.
-    """
+def _exclude_departed_speakers(voices: QuerySet[Voice]) -> QuerySet[Voice]:
+    """Leave out the voices whose name and phone number are those of a person who has died or moved away."""
+    voice_digits = Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE_NUMBER_DIGITS)
+    person_digits = Right(phone.build_phone_digits_expression("phone"), MOBILE_NUMBER_DIGITS)
     departed = Person.objects.filter(left_on__isnull=False, name_key=OuterRef("speaker_name")).exclude(phone="")
-    digits = Right(phone.build_phone_digits_expression("phone"), MOBILE_NUMBER_DIGITS)
-    return Exists(departed.alias(bare=digits).filter(bare=OuterRef("given_digits")))
+    departed_with_same_phone = departed.alias(bare=person_digits).filter(bare=OuterRef("given_digits"))
+    return voices.alias(given_digits=voice_digits).filter(~Exists(departed_with_same_phone))
 
 
 def list_voices_awaiting_evaluation(viewer: Viewer) -> QuerySet[Voice]:
@@ -426,17 +429,17 @@ def _get_unevaluated_voices_queryset() -> QuerySet[Voice]:
     """Return the voices whose speaker is still to be asked for an evaluation, the earliest end of a window first.
 
     A speaker is asked once, through their first voice in the matter, whose link has no `same_as`. A link without
-    `judges` belongs to a mere follower, who is not asked. Each `filter()` joins `links` anew, so all conditions on
-    the link are in one call.
+    `judges` belongs to a mere follower, who is not asked.
+
+    The staff's call list shows these voices. It searches `about`, the matter's title, and `open_name`, the speaker's
+    name. That is null for a confidential caller, who must not be found by name.
     """
     is_asked = Q(links__undone_at=None, links__matter__phase__in=[*JUDGING], links__same_as=None, links__judges=True)
     has_evaluated = _match_speaker_already_evaluated(matter_field="links__matter", first_voice_field="pk")
+    # A second `filter()` on `links` would join it anew. `annotate` and `order_by` below reuse this join.
+    voices = Voice.objects.filter(is_asked, ~has_evaluated, speaker__left_on=None).exclude(state__in=Voice.GONE)
     return (
-        Voice.objects.filter(is_asked, ~has_evaluated, speaker__left_on=None)
-        .exclude(state__in=Voice.GONE)
-        .alias(given_digits=Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE_NUMBER_DIGITS))
-        .filter(~_match_departed_speaker())
-        # The call list searches this name; a confidential caller must not be found by it.
+        _exclude_departed_speakers(voices)
         .alias(open_name=Case(When(confidential=False, then="speaker_name")))
         .annotate(about=F("links__matter__title"))
         .select_related("thread", "speaker", "place")

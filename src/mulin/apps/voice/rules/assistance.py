@@ -1,7 +1,14 @@
 """State transitions for the units that assist on a matter (协办).
 
 Assistance is no commitment: it neither answers for the responsible unit nor moves the deadline, and finishing it
-does not finish the matter. `state.involved_units` are the units whose staff may not evaluate it.
+does not finish the matter.
+
+Nobody may evaluate their own work, so a unit is barred from evaluating while it assists. Three fields record this:
+
+- `state.involved_units` are the units that are barred now.
+- `state.acceptance.involved_units` is a saved copy, which is restored if the acceptance of the matter is undone.
+- `AssistanceState.involved` says that an assisting unit stays barred even after it is taken off the matter. That is so
+  if it was barred before it was asked, or once it has reported on its part.
 """
 
 from __future__ import annotations
@@ -27,12 +34,10 @@ def apply_assistance_asked(state: MatterState, entry: EntryData) -> MatterState:
     require(unit != state.holder, _("该单位已是本事项的承办单位。"))
     require(earlier is None or earlier.done, _("该单位已在协办。"))
 
-    # `involved` means that the unit stays barred from evaluating when its assistance ends. That is so if it was
-    # barred before it was asked, and becomes so when it reports on its part.
     was_already_barred = unit in state.involved_units
     assistance = AssistanceState(involved=was_already_barred)
-    acceptance = state.acceptance  # undoing an acceptance restores its `involved_units`, so the unit goes there too
-    if acceptance is not None:
+    acceptance = state.acceptance
+    if acceptance is not None:  # the unit must stay barred if the acceptance is undone
         acceptance = replace(acceptance, involved_units=acceptance.involved_units | {unit})
     assistants = {**state.assistants, unit: assistance}
     return replace(state, assistants=assistants, involved_units=state.involved_units | {unit}, acceptance=acceptance)

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -29,6 +29,7 @@ from mulin.apps.voice.rules.state import (
     Outcome,
     Phase,
     ReportedResult,
+    RoundState,
     parse_entry_date,
     parse_entry_datetime,
 )
@@ -106,14 +107,18 @@ def iter_standing_entries(entries: Sequence[EntryData]) -> Iterator[tuple[int, E
 
 
 def list_current_reports(entries: Sequence[EntryData]) -> list[Step]:
-    """Return the results and progress notes of a matter's current round, newest first."""
+    """Return the results and progress notes of a matter's current round, newest first.
+
+    Speakers evaluate only after a result. So if an evaluation is undone in a round without any report, it is one of the
+    previous round that led to the reopening. Undoing it undoes the reopening, and that round is the current one again.
+    """
     reports: list[Step] = []
     previous_round: list[Step] = []
     for step in list_steps(entries):
         if step.entry.verb == "reopened":
             previous_round = reports
             reports = []
-        elif step.entry.verb == EVALUATION_UNDONE and not reports:  # the reopening was undone with it
+        elif step.entry.verb == EVALUATION_UNDONE and not reports:
             reports = previous_round
         elif step.entry.verb in REPORT_EVENT_TYPES:
             reports.append(step)
@@ -201,15 +206,12 @@ def _reopen_commitments(commitments: Sequence[CommitmentState], result: Reported
     return tuple(reopened)
 
 
-def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterState:
-    """Return a matter's state without one of this round's results.
+def _get_result_to_take_back(state: MatterState, entry: EntryData) -> ReportedResult:
+    """Return the result of this round that an entry names, refusing one that cannot be taken back.
 
     A result is "delivered" (a unit finished its part) or "explained" (the matter cannot be solved). Deliveries are
     independent of each other, so any of them can be taken back. An explanation ends the work on the whole matter, so
     it must be taken back before any earlier result.
-
-    For example, unit A delivers, then unit B delivers, which finishes the matter. Taking back A's result resumes the
-    matter as it ran just before B's, and reopens only A's commitment. B's stays delivered, and the deadline is A's.
     """
     target = (entry.payload["verb"], entry.payload["nth"])
     result = next((result for result in state.results if (result.verb, result.nth) == target), None)
@@ -217,20 +219,58 @@ def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterStat
         raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
 
     last_result = state.results[-1]
-    was_finished = state.phase in JUDGING | {Phase.CLOSED}
     require(result is last_result or last_result.verb == "delivered", _("请先撤回之后提交的“无法办理”。"))
-    # It was the last result that finished the matter, whichever one is taken back.
-    running = _resume_handling(state, last_result.before) if was_finished else state
+    return result
 
-    remaining_results = tuple(other for other in running.results if other is not result)
-    after = replace(running, commitments=_reopen_commitments(running.commitments, result), results=remaining_results)
 
-    # Make the phase and the deadline fit the commitments that are open now.
-    if not after.open_commitments:  # nothing is owed, so the phase cannot be PROMISED
-        return replace(after, phase=Phase.ACCEPTED) if after.phase is Phase.PROMISED else after
-    if was_finished and result is last_result:  # `_resume_handling` restored the phase and deadline before this result
-        return after
-    return replace(after, phase=Phase.PROMISED, due=after.nearest_due, milestone="")
+def _remove_result(state: MatterState, result: ReportedResult) -> MatterState:
+    """Drop a result, and reopen the commitments that it delivered."""
+    remaining_results = tuple(other for other in state.results if other is not result)
+    return replace(state, commitments=_reopen_commitments(state.commitments, result), results=remaining_results)
+
+
+def _fit_phase_to_commitments(state: MatterState) -> MatterState:
+    """Make a matter PROMISED, and due with its nearest commitment, if and only if it has open commitments."""
+    if state.open_commitments:
+        return replace(state, phase=Phase.PROMISED, due=state.nearest_due, milestone="")
+    if state.phase is Phase.PROMISED:
+        return replace(state, phase=Phase.ACCEPTED)
+    return state
+
+
+def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterState:
+    """Return a matter's state without one of this round's results."""
+    result = _get_result_to_take_back(state, entry)
+    is_finished = state.phase in JUDGING | {Phase.CLOSED}
+    if not is_finished:
+        return _fit_phase_to_commitments(_remove_result(state, result))
+
+    # The last result finished the matter, so it resumes as it ran just before that one, whichever is taken back.
+    last_result = state.results[-1]
+    resumed = _remove_result(_resume_handling(state, last_result.before), result)
+    if result is last_result and resumed.open_commitments:
+        return resumed  # the restored phase and deadline already belong to these commitments
+    return _fit_phase_to_commitments(resumed)
+
+
+def _shift_unpaused_due(state: MatterState, new_due: datetime) -> datetime | None:
+    """Move the deadline that a paused matter would have without its pause by as much as its deadline moves."""
+    shift = new_due - state.due if state.due else timedelta()
+    return state.unpaused_due + shift if state.unpaused_due else None
+
+
+def _set_round_deadline(current: RoundState, new_due: datetime, *, was_missed: bool) -> RoundState:
+    """Give an unanswered round a new `answer_due`, the deadline against which its first answer is measured.
+
+    A round that has already missed its deadline keeps that one, as `missed_due`, so that it stays late.
+    """
+    if current.answered_at is not None:
+        return current
+
+    missed_due = current.missed_due
+    if not missed_due and was_missed:
+        missed_due = current.answer_due
+    return replace(current, missed_due=missed_due, answer_due=missed_due or new_due)
 
 
 def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterState:
@@ -251,20 +291,8 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
     )
     own_due = parse_entry_datetime(payload["due"])
     capped_due = min(own_due, state.hotline_due) if state.hotline_due else own_due  # the deadline that will be in force
-
-    # During a pause, `unpaused_due` is the deadline as it would be without the pause, so it moves by as much as `due`.
-    shift = own_due - state.due if state.due else timedelta()
-    unpaused_due = state.unpaused_due + shift if state.unpaused_due else None
-
-    # A round's `answer_due` is the deadline against which its first answer is measured. An unanswered round gets the
-    # new deadline, unless it has already missed its old one: that is kept as `missed_due`, so the round stays late.
     *earlier, current = state.rounds
-    if current.answered_at is None:
-        missed_due = current.missed_due
-        if not missed_due and "missed" in payload:
-            missed_due = current.answer_due
-        current = replace(current, missed_due=missed_due, answer_due=missed_due or capped_due)
-
+    current = _set_round_deadline(current, capped_due, was_missed="missed" in payload)
     is_still_overdue = capped_due <= entry.at
 
     return replace(
@@ -274,7 +302,7 @@ def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterStat
         pause_limit=payload["pause_days"],
         commitments=commitments,
         due=own_due,
-        unpaused_due=unpaused_due,
+        unpaused_due=_shift_unpaused_due(state, own_due),
         escalation_steps=state.escalation_steps if is_still_overdue else 0,  # otherwise the escalation starts again
         rounds=(*earlier, current),
     )

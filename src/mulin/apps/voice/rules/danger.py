@@ -71,6 +71,40 @@ def _is_present(text: str) -> bool:
     return _has(text, words.PRESENT, words.ENGLISH_PRESENT)
 
 
+def _has_happened(clause_before: str, sign: str, after: str) -> bool:
+    """Return whether a sign is told as a fact (着火了) or as happening now; 着火了怎么逃生 only asks what to do."""
+    is_asked_how = _has(after, "^了?(?:[应]?该怎|怎么[报处急自逃])") or _has(clause_before, "教")
+    is_told_as_fact = "了" in sign + after[:1] and not is_asked_how
+    return is_told_as_fact or _is_present(clause_before[-4:] + sign + after)
+
+
+def _is_real_during_talk(clause_before: str, after: str) -> bool:
+    """Return whether a sign is real although its own clause names a talk.
+
+    A story is also told as a fact (电影里房子着火了), so it takes a word of surprise or a cry for help
+    (培训时突然着火了).
+    """
+    return _has(clause_before[-6:] + after, "突然|真的|快来|救命")
+
+
+def _is_real_beside_talk(before: str, clause: str, *, has_happened: bool) -> bool:
+    """Return whether a sign is real although another clause names a talk.
+
+    A sign that has happened is a separate event (刚听完讲座,楼道着火了); one that has not is the topic
+    (想办个讲座,说说煤气泄漏). After a drill or a story, it takes "really" or "suddenly" in the sign's own clause.
+    """
+    if _has(clause, "真的|突然"):
+        return True
+    follows_drill_or_story = _has(before, "演[练习]|模拟|电影|电视|新闻")  # 今天消防演练,楼道着火了
+    return has_happened and not follows_drill_or_story
+
+
+def _is_real_in_question(clause: str, *, has_happened: bool) -> bool:
+    """Return whether a general question also reports a danger, as 请问我家有煤气味应该找谁 does."""
+    is_first_hand = _has(clause, "我家|家里有|一股|很[重浓大]")
+    return has_happened or is_first_hand
+
+
 def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
     """Return whether a sign is the subject of a lecture, a film, a claim or a general question.
 
@@ -80,33 +114,16 @@ def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
     clause_before = _get_last_clause(before)
     clause_after, _comma, _later_clauses = after.partition(",")
     clause = clause_before + sign + clause_after
+    has_happened = _has_happened(clause_before, sign, after)
 
-    is_asked_how = _has(after, "^了?(?:[应]?该怎|怎么[报处急自逃])") or _has(clause_before, "教")  # 着火了怎么逃生
-    is_told_as_fact = "了" in sign + after[:1] and not is_asked_how  # 着火了
-    has_happened = is_told_as_fact or _is_present(clause_before[-4:] + sign + after)
-
-    # The talk is named in the sign's own clause. A story is also told as a fact (电影里房子着火了), so `has_happened`
-    # proves nothing here. Only a word of surprise or a cry for help makes the sign real (培训时突然着火了).
     if _has(clause, words.TALK, words.ENGLISH_TALK):
-        sounds_real = _has(clause_before[-6:] + after, "突然|真的|快来|救命")
-        return not sounds_real
-
-    # The talk is named in another clause, so it may be a separate event. A sign that has happened is then real
-    # (刚听完讲座,楼道着火了), and one that has not is the topic (想办个讲座,说说煤气泄漏). After a drill or a story
-    # (今天消防演练,楼道着火了), it is real only if its own clause says "really" or "suddenly".
+        return not _is_real_during_talk(clause_before, after)
     if _has(before + after, words.TALK, words.ENGLISH_TALK):
-        if _has(clause, "真的|突然"):
-            return False
-        is_drill_or_story = _has(before, "演[练习]|模拟|电影|电视|新闻")
-        return is_drill_or_story or not has_happened
+        return not _is_real_beside_talk(before, clause, has_happened=has_happened)
 
     # A general question opens like a question (请问) and asks who, how or where (应该找谁): 请问有人晕倒应该找谁.
-    # It still reports a danger that has happened, or that the writer meets first-hand: 请问我家有煤气味应该找谁.
     is_general_question = _has(before, words.QUESTION) and _has(before + after, words.GENERAL_QUESTION)
-    if not is_general_question or has_happened:
-        return False
-    is_first_hand = _has(clause, "我家|家里有|一股|很[重浓大]")
-    return not is_first_hand
+    return is_general_question and not _is_real_in_question(clause, has_happened=has_happened)
 
 
 def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
