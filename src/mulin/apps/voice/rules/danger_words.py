@@ -84,30 +84,38 @@ SPELLINGS = (
 )
 
 # Words that only contain a sign: names, idioms and everyday things. They are blanked before anything is matched.
-HARMLESS = _any("""
-    (?<![着起失])火[锅车腿龙炬箭] (?<![楼身山顶车])上火(?![苗光势好很]) 发火(?![灾情]) 恼火 窝火 红火 烟火气 火冒三丈
-    打火机 打不[着起燃]火 点不[着起燃]火 着火点 (?:心[里头中]|肚子|眼[睛里]).{0,2}[冒着起]火
-    (?<![煤燃])[气急忙渴累干][得到].{0,5}(?:冒烟|冒火|着火|跳楼|吐血|晕倒?|爆?炸)
-    (?:嗓子|喉咙|七窍|头顶|祖坟).{0,4}[冒生]青?烟 火烧眉毛 火烧火燎 火烧云 后院[起失着]火 救火队[员长] 驴肉火烧
-    水深火热 一起火 引起火 (?:群里?|消息|信息|电话|脑袋|脑子|头都|肺|心态|朋友圈).{0,4}爆?炸 炸[鸡串油酱锅开]
-    爆炸[式性头] [让叫令]人.{0,2}(?:吐血|窒息|晕倒) [叫喊][天地]{2}不[应灵] 打成一片 治病救人 打死.?[都也]不
-    杀人于无形 [震吵]得.{0,5}[塌炸] (?:衣服|被子|袜子).{0,2}掉下来
-    (?:虫子?|叶子?|果子?|[柳杨]絮|灰|水(?!泥)).{0,4}往下[掉落] 跳楼[价机甩大] 吐血[价推甩]
-    (?:人设|形象|三观|信任|信心|心态|房价|股票|精神).{0,4}[崩坍倒]?塌 (?<![今昨前雨])天[都要快]*塌 偶像塌 [笑美香乐]晕
-    [笑气急烦吵热冻累臭愁]死 砍[价树掉伐] 杀[虫毒菌价鸡鱼] 打人[情工] 捅[娄篓] 救命[钱稻恩药之] (?<!呼吸)困[难扰惑境]
-    压得.{0,6}喘不过气 千里.{0,2}堤 慢性自杀 抽风机 打[入击招字听压手架子鼓]{1}(?<!打架)(?<!打手) 道德绑架
-    [贫解扶犯]困 (?:信息|隐私|资料|号码|数据).{0,4}泄漏 人才?[员口]?流失
-    (?:煤气|燃气|液化气)(?:公司|费|卡|发票|账单|价格?|开户|过户|缴费|充值|营业厅|站路|路|巷)(?!.{0,20}(?:味|漏))
-    漏电(?:保护器?|开关|断路器) (?:轮胎|车胎|气球|皮球|篮球|足球|气垫|充气.{0,2}).{0,4}漏气 失踪人口 玩失踪 反家暴
-    危险品 紧急(?:联系人|通知|会议|出口|通道|按钮|呼叫)
-    (?:烧烤|油烟(?!机)|烟囱|排放|焚烧|工?厂|尾气|香炉|蚊香|抽烟|吸烟).{0,8}?(?:冒.?烟|浓烟|黑烟|烟雾|都是烟|全是烟)
-    (?:菜|饭|肉|鱼)烧[糊焦]
-    (?<!遛)[猫狗鸟](?:咪|狗|子|儿)?(?![咬追扑]).{0,5}?(?:走[丢失]|不见了|丢了|失踪|被?困|卡在|掉[进到]|打架|不动了|找不到)
-    (?:老板|开发商|物业|商家|包工头|中介|房东|经理|负责人|客服|保安|保洁|快递员?).{0,6}?(?:失联|失踪|不见了|联系不上|找不到)
-    (?:日期|时间|课程?|规定|政策|数据|颜色|说法|上下眼皮|眼皮).{0,4}打架 没有?反应过来 煤气灯效应
-    fire_(?:drill|safety|extinguishers?|exits?|doors?|lanes?|station|hydrants?|escape|department|code|hazard|inspection)
-    gas_(?:bill|station|fee|price|card|company)s? smoke_(?:detector|alarm)s? fired heart_of
-""")
+HARMLESS = _any(
+    # Words and idioms with "fire": 火锅 (hotpot), 发火 (to lose one's temper)
+    " (?<![着起失])火[锅车腿龙炬箭] (?<![楼身山顶车])上火(?![苗光势好很]) 发火(?![灾情]) 恼火 窝火 红火 烟火气 火冒三丈"
+    " 打火机 打不[着起燃]火 点不[着起燃]火 着火点 (?:心[里头中]|肚子|眼[睛里]).{0,2}[冒着起]火"
+    # Figures of speech with smoke, fire and explosions: 气得冒烟 (fuming with anger)
+    " (?<![煤燃])[气急忙渴累干][得到].{0,5}(?:冒烟|冒火|着火|跳楼|吐血|晕倒?|爆?炸)"
+    " (?:嗓子|喉咙|七窍|头顶|祖坟).{0,4}[冒生]青?烟 火烧眉毛 火烧火燎 火烧云 后院[起失着]火 救火队[员长] 驴肉火烧"
+    " 水深火热 一起火 引起火 (?:群里?|消息|信息|电话|脑袋|脑子|头都|肺|心态|朋友圈).{0,4}爆?炸 炸[鸡串油酱锅开]"
+    # Other exaggerations, and light things that fall: 跳楼价 (a rock-bottom price), 衣服掉下来 (laundry fell)
+    " 爆炸[式性头] [让叫令]人.{0,2}(?:吐血|窒息|晕倒) [叫喊][天地]{2}不[应灵] 打成一片 治病救人 打死.?[都也]不"
+    " 杀人于无形 [震吵]得.{0,5}[塌炸] (?:衣服|被子|袜子).{0,2}掉下来"
+    " (?:虫子?|叶子?|果子?|[柳杨]絮|灰|水(?!泥)).{0,4}往下[掉落] 跳楼[价机甩大] 吐血[价推甩]"
+    " (?:人设|形象|三观|信任|信心|心态|房价|股票|精神).{0,4}[崩坍倒]?塌 (?<![今昨前雨])天[都要快]*塌 偶像塌 [笑美香乐]晕"
+    # Everyday words with "die", "chop", "hit" or "trapped": 砍价 (to haggle), 打听 (to ask about), 困难 (difficulty)
+    " [笑气急烦吵热冻累臭愁]死 砍[价树掉伐] 杀[虫毒菌价鸡鱼] 打人[情工] 捅[娄篓] 救命[钱稻恩药之] (?<!呼吸)困[难扰惑境]"
+    " 压得.{0,6}喘不过气 千里.{0,2}堤 慢性自杀 抽风机 打[入击招字听压子鼓] 道德绑架"
+    " [贫解扶犯]困 (?:信息|隐私|资料|号码|数据).{0,4}泄漏 人才?[员口]?流失"
+    # Names of businesses, devices and the like: 燃气公司 (the gas company), 紧急联系人 (emergency contact)
+    " (?:煤气|燃气|液化气)(?:公司|费|卡|发票|账单|价格?|开户|过户|缴费|充值|营业厅|站路|路|巷)(?!.{0,20}(?:味|漏))"
+    " 漏电(?:保护器?|开关|断路器) (?:轮胎|车胎|气球|皮球|篮球|足球|气垫|充气.{0,2}).{0,4}漏气 失踪人口 玩失踪 反家暴"
+    " 危险品 紧急(?:联系人|通知|会议|出口|通道|按钮|呼叫)"
+    # Smoke or burning with an ordinary cause: 烧烤冒烟 (a barbecue smokes)
+    " (?:烧烤|油烟(?!机)|烟囱|排放|焚烧|工?厂|尾气|香炉|蚊香|抽烟|吸烟).{0,8}?(?:冒.?烟|浓烟|黑烟|烟雾|都是烟|全是烟)"
+    " (?:菜|饭|肉|鱼)烧[糊焦]"
+    # Pets that are lost or stuck, and businesses that cannot be reached: 猫不见了, 物业联系不上
+    " (?<!遛)[猫狗鸟](?:咪|狗|子|儿)?(?![咬追扑]).{0,5}?(?:走[丢失]|不见了|丢了|失踪|被?困|卡在|掉[进到]|打架|不动了|找不到)"
+    " (?:老板|开发商|物业|商家|包工头|中介|房东|经理|负责人|客服|保安|保洁|快递员?).{0,6}?(?:失联|失踪|不见了|联系不上|找不到)"
+    # Other figures of speech: 时间打架 (the times clash)
+    " (?:日期|时间|课程?|规定|政策|数据|颜色|说法|上下眼皮|眼皮).{0,4}打架 没有?反应过来 煤气灯效应"
+    " fire_(?:drill|safety|extinguishers?|exits?|doors?|lanes?|station|hydrants?|escape|department|code|hazard|inspection)"
+    " gas_(?:bill|station|fee|price|card|company)s? smoke_(?:detector|alarm)s? fired heart_of"
+)
 
 _PERSON = _any("""
     老[人头太伴公婆汉爷奶两] 大[爷妈娘叔伯姐哥] 阿[姨婆公伯叔爷嫲] 爷爷 奶奶 外[公婆] 姥[姥爷] 婆婆 公公 [爸妈爹娘]
@@ -160,6 +168,10 @@ _BADLY = _any("""
 # A text shows a sign of a danger if any one of its patterns matches. The patterns overlap, and their order is free.
 # The comment on a Chinese pattern gives an example of what it matches. Lookarounds keep out everyday words that
 # begin or end alike, such as the examples after "not". Whether a match counts is decided in `rules.danger`.
+#
+# A phrase that means danger by itself goes into any "Set phrases" list of its kind; "More set phrases" are no different.
+# A word that needs a subject goes into the `_then` or `_near` pattern for that subject, and a new subject into its
+# list above, such as `_GAS` or `_WIRE`. A harmless word that matches by accident goes into `HARMLESS`.
 SIGNS: dict[Danger, tuple[str, ...]] = {
     Danger.GAS: (
         # Gas and a smell: 楼道里煤气味很重
@@ -705,26 +717,38 @@ SIGNS: dict[Danger, tuple[str, ...]] = {
 
 # A subject and a state anywhere near each other. In a long letter they would meet by chance, so only short texts count.
 LOOSE_SIGNS: dict[Danger, tuple[str, ...]] = {
+    # A gas source and a vague sign: 灶那边好像在漏
     Danger.GAS: (_near(_any(f"{_GAS} 灶 罐子? 烧[炭煤] 煤炉"), _any("漏(?![水检抄]) 呛 晕 叫不 嘶 冒 怪味 异味"), 20),),
     Danger.FIRE: (
+        # A battery or heater that swells, heats or smells: 充电器很烫
         _near(_any("电池 电瓶 充电器 电热毯 电暖 取暖器"), _any("鼓[起包了] 烫 怪味 异味 焦 糊 烧[了着]"), 16),
+        # Smoke that is not from tobacco or cooking: 烟飘出来
         _near(_any("(?<![油香抽吸戒禁二手])烟(?![头蒂草酒花囱道感民味雾])"), _any("冒 飘出 呛 熏黑 红光"), 4),
     ),
+    # Wiring that makes a noise or hangs: 电线耷拉着
     Danger.ELECTRIC: (_near(_WIRE, _any("[在直][响叫] 怪[响声] 火(?![锅车]) 麻(?![烦将]) 垂 悬 耷拉"), 14),),
     Danger.ATTACK: (
+        # Distress and violence: 他在砸东西,我不敢出门
         _near(_any("求饶 救命 惨叫 流血 不敢出[门去]"), _any("打(?![电开扫印]) 砸 刀 棍 威胁 堵在"), 16),
+        # Breaking in, or rough handling: 有人撬门
         _any("撬[门锁窗] 翻窗 翻进 [拽揪抓扯]着?头发 被.{0,6}[拖拽掐踢踹扇]"),
     ),
     Danger.WATER: (
+        # Flooding where there are people: 地下室进水,还有人
         _near(_any("进水 淹 灌水 涨水"), _any("住着 还?有人 老人 孩子 出不"), 12),
+        # A person falls in, with the water named first: 孩子在河边滑下去
         _then(_PERSON, _then(_any(f"{_OPEN_WATER} 冰面"), _any("[掉滑栽]了?[下进]去"), 8), 6),
     ),
     Danger.TRAPPED: (
+        # A lift and a sign of somebody inside: 电梯那边有人拍门
         _then("电梯", _any("里[面头边]还?有[个位人] 人还?在里 拍门 [在直][喊哭叫] 按了?[警铃] [关困].?人"), 20),
+        # A person and a door or gap that holds them: 奶奶在屋里,门打不开
         _near(_SOMEBODY, _any("从里面?锁 门.{0,4}(?:打不开|撞不开) 卡住 夹住 压住 下不[来去]了"), 16),
+        # An open hole, or a fall into one: 窨井没盖
         _near(_any("[井窨]盖 窨井 [深大]坑"), _any("没有?盖 [栽掉摔跌][进下]"), 10),
     ),
     Danger.COLLAPSED: (
+        # A person and a milder symptom: 爷爷站不住
         _then(
             _SOMEBODY,
             _any("""
@@ -735,6 +759,7 @@ LOOSE_SIGNS: dict[Danger, tuple[str, ...]] = {
         ),
     ),
     Danger.MISSING: (
+        # A dependant is out of sight or out of reach: 奶奶手机关机
         _then(
             _DEPENDANT,
             _any("""
@@ -745,6 +770,7 @@ LOOSE_SIGNS: dict[Danger, tuple[str, ...]] = {
         ),
     ),
     Danger.FALLING: (
+        # Something overhead is damaged or moves: 招牌锈透了
         _then(
             _any(f"{_OVERHEAD} 瓦 石[头块] 山[体坡上] 后山 铁架 椽 檩 花盆 冰[锥凌柱溜] 老房 危房"),
             _any("""
@@ -756,12 +782,13 @@ LOOSE_SIGNS: dict[Danger, tuple[str, ...]] = {
     ),
 }
 
-# A sign directly after one of these, or with one inside it, is denied.
+# A sign directly after a denial is cancelled. That is a negation and any number of filler words: 没有发生火灾.
 DENIAL = (
     _any("没有? 未 不是 并非 不会 不再 无 不存在 别 不要 不用 不")
     + _any("闻到 发现 发生 看到 出现 造成 任何 什么 再 人 真的? 是 见 过 冒")
     + "*"
 )
+# These cancel a sign when they stand inside its matched words: 煤气没有泄漏.
 DENIAL_INSIDE = _any(
     "没有?(?:闻到|发现|异|味|漏|泄|问题|事|人被|冒|裂) 不(?:漏|会[掉倒塌]|是|带电|臭) 无[异味泄] 未[发见] 正常 完好"
 )
@@ -782,6 +809,7 @@ TOPIC_AFTER = "的?" + _any("""
     险 报警器(?!.{0,4}[响叫]) 检测 演 知识 常识 急救 自救 逃生 .{0,4}手环 .{0,4}(?:重建|什么时候) 求助 热线 者 后的
     以?后[,遗留] 原因 责任 赔 损失 问题的 过(?![去来])
 """)
+# These name a lecture, a drill, a story or a claim. A sign near one is usually only its subject: 煤气泄漏讲座.
 TALK = _any("""
     讲座 演[练习示] 培训 宣[传讲] 科普 知识 常识 课程? 教[育大一我] 讲[讲一解] 学[习一会] 海报 手册 标语 视频里
     电[影视]里? 新闻 小说 游戏 剧 征文 竞赛 模拟 主题 预案 案例 体验 节目 保险 理赔 赔偿 判决 法院 起诉 鉴定 锦旗 表扬
@@ -790,17 +818,21 @@ TALK = _any("""
 ENGLISH_TALK = _english(
     "lectures? drills? training class course workshop seminar talk film movie news insurance poster exercise"
 )
+# A word of QUESTION before a sign, together with one of GENERAL_QUESTION, asks what to do in general and reports
+# nothing: 请问有人晕倒应该找谁.
 QUESTION = _any("请问 咨询 想问 问一?下 想了解 想知道")
 GENERAL_QUESTION = _any(
     "应该?[怎如打找注] 该[怎如打找] 如何 怎[么样](?:[判预处防申辨]) 哪个?(?:电话|部门) 什么(?:电话|味) 多少 哪里 能不能[申报] 算不算 有没有"
 )
 
+# Before a sign, these date it in the past, which cancels it unless it goes on: 去年楼道着火了.
 PAST = _any("""
     [去前往]年 上个?(?:月|周|星期|礼拜) 上[次回] 那[次回年天] 以前 之前 从前 曾经? 当[时年初] 小时候 前[些几两][年月]
     前[阵段] 年[初前] [0-9一两三四五六七八九十几多半]+个?[年月]多?前 (?:19|20)[0-9]{2}[年.] [0-9]{2}年
     [0-9]+月(?:份|[0-9]+[日号])
 """)
 ENGLISH_PAST = _english("last_(?:year|month|week|time|winter|summer) ago used_to")
+# After a sign, these say that it was put right, which cancels it unless it is back: 着火了,已经扑灭了.
 SETTLED = _any("""
     (?<![没未有不能法])(?:修好|[扑熄浇]灭|(?<!灯)(?<!灯也)(?<!灯都)灭[了掉]|找[到回]来?了|[救放]了?出来了|救[出上]|出院|解决了|处理[好完了]|排除|换好|恢复[了正]|康复|抓[到住走]了|拆[掉除]了|加固[好了])
     没事了 虚惊 误报 脱险 已经?(?:回[来家]|出来|送医|好了|处理|解决|修|换|清理|调解|和好|找到) 自己回来了 多亏 幸亏

@@ -93,6 +93,23 @@ def _apply_matter_opened(_state: None, entry: EntryData) -> MatterState:
     )
 
 
+def _compute_deadline_after_linking(state: MatterState, entry: EntryData, new_start: datetime) -> datetime | None:
+    """Return a matter's deadline once a voice is linked and the clock runs from `new_start`."""
+    is_from_earlier_release = "due" not in entry.payload
+    if is_from_earlier_release:
+        # Such an entry stores no deadline. That of an unanswered matter comes forward by as much as the clock's start.
+        if state.due is not None and state.phase in UNANSWERED:
+            return state.due - (state.clock_start - new_start)
+        return state.due
+
+    if not entry.payload["due"]:  # the deadline is unaffected
+        return state.due
+
+    new_due = parse_entry_datetime(entry.payload["due"])
+    require(state.due is None or new_due <= state.due, _("合并诉求不能推迟办理时限。"))
+    return new_due
+
+
 def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
     voice = entry.payload["voice"]
     require(state.phase is not Phase.MERGED, _("该事项已合并，请关联到合并后的事项。"))
@@ -101,17 +118,9 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
     )
     require(voice not in state.voices, _("该诉求已在本事项中。"))
 
-    # The clock runs from the oldest voice, so linking an older one can bring the deadline forward. The entry's "due"
-    # is the new deadline, or "" if it is unaffected. Entries from earlier releases lack the key, and the deadline is
-    # computed here for them.
+    # The clock runs from the oldest voice, so linking an older one can bring the deadline forward.
     start = min(state.clock_start, parse_entry_datetime(entry.payload["recorded_at"]))
-    due = state.due
-    if entry.payload.get("due"):
-        due = parse_entry_datetime(entry.payload["due"])
-        require(state.due is None or due <= state.due, _("合并诉求不能推迟办理时限。"))
-    elif "due" not in entry.payload and due is not None and state.phase in UNANSWERED:
-        brought_forward_by = state.clock_start - start
-        due -= brought_forward_by
+    due = _compute_deadline_after_linking(state, entry, new_start=start)
 
     after = replace(state, voices=(*state.voices, voice), clock_start=start, due=due)
     after = tickets.set_hotline_deadline(after, voice, entry.payload.get("limit", ""))
@@ -141,7 +150,9 @@ def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
         start = parse_entry_datetime(entry.payload["clock_start"])
         if "due" in entry.payload:
             due = parse_entry_datetime(entry.payload["due"])
-        require(start >= state.clock_start and state.round == 1, _("移出诉求不能使办理时限提前。"))
+        # After a reopening the clock runs from that moment and not from any voice, so unlinking may not move it at all.
+        was_reopened = state.round != 1
+        require(start >= state.clock_start and not was_reopened, _("移出诉求不能使办理时限提前。"))
 
     remaining = tuple(other for other in state.voices if other != voice)
     return replace(state, voices=remaining, clock_start=start, due=due)
@@ -438,7 +449,11 @@ def _require_entry_in_order(state: MatterState | None, entry: EntryData) -> None
 
 
 def _drop_outdated_handover(before: MatterState | None, after: MatterState, entry: EntryData) -> MatterState:
-    """End a proposed handover once the matter leaves the phases that allow one, or goes to another unit."""
+    """End a proposed handover once the matter leaves the phases that allow one, or goes to another unit.
+
+    Undoing the acceptance of a handover also changes the holder. But it restores the proposal on purpose, so that
+    change does not count.
+    """
     holder_changed = before is not None and after.holder != before.holder and entry.verb != handovers.ACCEPTANCE_UNDONE
     if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
         return replace(after, handover="")

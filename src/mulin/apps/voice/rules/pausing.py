@@ -96,13 +96,11 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
 def _compute_deadline_after_early_resume(
     state: MatterState, entry: EntryData, paused_due: datetime, until: date
 ) -> datetime:
-    """Return the deadline that a "resumed" entry sets; `paused_due` is the one extended by the whole planned pause."""
+    """Return the deadline that an entry's "due" sets; `paused_due` is the one extended by the whole planned pause."""
     is_from_earlier_release = "due" not in entry.payload
     if is_from_earlier_release:
         return deadlines.shorten_legacy_deadline(paused_due, at=entry.at, until=until)
 
-    # An empty "due" means that there is nothing to shorten here. Either the commitments' dates decide the deadline,
-    # and the caller applies them, or a new deadline was set during the pause and stands.
     if not entry.payload["due"]:
         return paused_due
 
@@ -111,29 +109,41 @@ def _compute_deadline_after_early_resume(
     return due
 
 
+def _count_unused_pause_days(state: MatterState, until: date, resumed_at: datetime) -> int:
+    if state.paused_at is None:
+        return 0
+    planned_days = deadlines.count_pause_days(state.paused_at, until)
+    return planned_days - deadlines.count_elapsed_pause_days(state.paused_at, resumed_at)
+
+
 def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
     """Resume a matter's paused clock, giving back the unused days of the pause.
 
-    If the pause ends early, the payload has the shortened dates: "days" maps commitment ids to their new dates, or
-    else "due" is the matter's new deadline. "due" is "" whenever it sets nothing, as after a pause that ran in full.
+    Pausing extended the deadline by the whole planned pause. The payload says what becomes of it:
+
+    - "days" maps commitment ids to their shortened dates. The nearest of those dates becomes the deadline.
+    - Without "days", a date in "due" is the shortened deadline.
+    - Without "days" and with "due" as "", the deadline stays: the pause ran in full, or a new one was set during it.
+    - Entries from earlier releases have neither key, and their shortened deadline is computed here.
     """
     require(state.paused_until, _("该事项未挂起。"))
 
     until = state.paused_until or entry.at.date()  # the fallback is only for the type checker
-    due = state.due
-    paused_days = state.paused_days
     is_early = end_of_day(until) > entry.at
-    if due is not None and is_early:
-        due = _compute_deadline_after_early_resume(state, entry, due, until)
-        if state.paused_at is not None:
-            planned_days = deadlines.count_pause_days(state.paused_at, until)
-            used_days = deadlines.count_elapsed_pause_days(state.paused_at, entry.at)
-            paused_days -= planned_days - used_days
+    matter_due = state.due
+    unused_days = 0
+    if state.due is not None and is_early:
+        matter_due = _compute_deadline_after_early_resume(state, entry, state.due, until)
+        unused_days = _count_unused_pause_days(state, until, resumed_at=entry.at)
 
     shifted = _shift_commitment_dates(state, entry)
-    if "days" in entry.payload:  # the commitments have new dates, and the nearest is the deadline
-        due = shifted.nearest_due
-    return replace(shifted, paused_until=None, paused_at=None, unpaused_due=None, paused_days=paused_days, due=due)
+    has_commitment_dates = "days" in entry.payload
+    return replace(
+        shifted,
+        **NO_PAUSE,
+        paused_days=state.paused_days - unused_days,
+        due=shifted.nearest_due if has_commitment_dates else matter_due,
+    )
 
 
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:

@@ -83,6 +83,25 @@ def _add_answers_to_evaluation(state: MatterState, voice: str, answers: dict[str
     return replace(state, evaluations_by_voice={**state.evaluations_by_voice, voice: completed})
 
 
+def _add_satisfaction_to_round(state: MatterState, round_number: int, satisfied: int) -> MatterState:
+    rounds = list(state.rounds)
+    rounds[round_number - 1] = _count_satisfaction(rounds[round_number - 1], satisfied)
+    return replace(state, rounds=tuple(rounds))
+
+
+def _add_answers_to_state_before_verdict(
+    verdict: UndoableVerdict, voice: str, answers: dict[str, Any]
+) -> UndoableVerdict:
+    """Add the answers to `verdict.before`, the saved state that is restored if the verdict is undone.
+
+    Otherwise they would be lost when a neighbour takes back an evaluation. The saved round needs no update, because it
+    takes its counts from the evaluations at the next verdict.
+    """
+    if voice not in verdict.before.evaluations_by_voice:
+        return verdict
+    return replace(verdict, before=_add_answers_to_evaluation(verdict.before, voice, answers))
+
+
 def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterState:
     """Add the answers that an evaluation had left out, also to a round that it has ended.
 
@@ -92,23 +111,13 @@ def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterSt
     voice = payload["voice"]
     answers = {name: payload[name] for name in ("heard", "satisfied") if name in payload}
 
-    # `evaluations_by_voice` holds the current round only, whereas `rounds` has the counts of every round.
+    # The state holds the individual evaluations of the current round only. Of earlier rounds it holds just the counts.
     if payload["round"] == state.round and voice in state.evaluations_by_voice:
         state = _add_answers_to_evaluation(state, voice, answers)
-
     if "satisfied" in answers:
-        rounds = list(state.rounds)
-        position = payload["round"] - 1
-        rounds[position] = _count_satisfaction(rounds[position], answers["satisfied"])
-        state = replace(state, rounds=tuple(rounds))
-
+        state = _add_satisfaction_to_round(state, payload["round"], answers["satisfied"])
     if state.verdict:
-        # `before` is the state just before the verdict. It is restored if a neighbour takes back the evaluation that
-        # decided the matter, so it needs the answers too. Its round takes its counts from them at the next verdict.
-        before = state.verdict.before
-        if voice in before.evaluations_by_voice:
-            before = _add_answers_to_evaluation(before, voice, answers)
-        state = replace(state, verdict=replace(state.verdict, before=before))
+        state = replace(state, verdict=_add_answers_to_state_before_verdict(state.verdict, voice, answers))
     return state
 
 
