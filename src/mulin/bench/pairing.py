@@ -114,26 +114,27 @@ class _ScipyBaseline:
         first_slot = np.concatenate(([0], np.cumsum(problem.capacity)))  # each helper's first column, then the total
         slot_count = int(first_slot[-1])
 
-        # An edge becomes one entry for each slot of its helper. For example, two edges to helpers with 2 and 3 slots
-        # give `first_entry` [0, 2], `entry_edge` [0, 0, 1, 1, 1] and `entry_slot` [0, 1, 0, 1, 2].
-        entry_counts = problem.capacity[problem.cols]  # by edge
-        first_entry = np.cumsum(entry_counts) - entry_counts  # by edge
-        entry_edge = np.repeat(np.arange(len(problem.rows)), entry_counts)  # by entry, as are the following
-        entry_slot = np.arange(len(entry_edge)) - first_entry[entry_edge]
-        entry_helper = problem.cols[entry_edge]
-        entry_row = problem.rows[entry_edge]
-        entry_column = first_slot[entry_helper] + entry_slot
-        load_by_slot = np.array(problem.load_cost, np.int64)
-        entry_cost = problem.cost[entry_edge] + load_by_slot[entry_slot]
+        # The matrix's entries are listed in groups, one for each slot number. An edge gives one entry for each slot of
+        # its helper, at the edge's cost plus that slot's load cost.
+        rows: list[Ints] = []
+        columns: list[Ints] = []
+        costs: list[Ints] = []
+        for slot, load in enumerate(problem.load_cost):
+            edges_with_slot = np.flatnonzero(problem.capacity[problem.cols] > slot)
+            helpers = problem.cols[edges_with_slot]
+            rows.append(problem.rows[edges_with_slot])
+            columns.append(first_slot[helpers] + slot)
+            costs.append(problem.cost[edges_with_slot] + load)
 
-        unpaired_row = np.arange(households)
-        unpaired_column = slot_count + unpaired_row
-        unpaired_cost = problem.risk * problem.unmet
+        # The last group has one entry for each household, for staying unpaired.
+        rows.append(np.arange(households))
+        columns.append(slot_count + np.arange(households))
+        costs.append(problem.risk * problem.unmet)
 
-        row = np.concatenate((entry_row, unpaired_row))
-        column = np.concatenate((entry_column, unpaired_column))
+        row = np.concatenate(rows)
+        column = np.concatenate(columns)
         # SciPy takes a zero for a missing edge, so every weight is raised by 1; `__call__` takes that off again.
-        weight = np.concatenate((entry_cost, unpaired_cost)) + 1
+        weight = np.concatenate(costs) + 1
         shape = (households, slot_count + households)
         self.matrix = csr_array((weight.astype(np.float64), (row, column)), shape=shape)
         self.households = households

@@ -99,10 +99,10 @@ def _generate_grid_street_network(size: int) -> reach.Network:
 
 
 def _place_random_facilities(net: reach.Network, total: int) -> dict[str, reach.Snap]:
-    """Place about `total` facilities of ten kinds at random junctions: 40 to 300 of each kind per 1,700."""
+    """Place about `total` facilities of ten kinds at random junctions, some kinds more often than others."""
     rng = np.random.default_rng(1)
-    shares = np.linspace(40, 300, NEEDS)
-    counts = np.maximum(shares / shares.sum() * total, 2).astype(int)
+    weights = np.linspace(40, 300, NEEDS)  # from the rarest kind to the commonest
+    counts = np.maximum(weights / weights.sum() * total, 2).astype(int)
     facilities = {}
     for need, count in enumerate(counts):
         junctions = rng.choice(net.size, int(count), replace=False)
@@ -368,34 +368,51 @@ def _repeat_with_offsets(values: Ints, offsets: Ints) -> Ints:
     return rows.ravel()
 
 
-def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
-    """Build a larger network from copies of the given one, each joined to the next by one street."""
-    net = cost.net
-    raw = cost.net.raw
-    copies = max(1, target // net.size)
+def _lay_out_tiled_junctions(net: reach.Network, copies: int) -> tuple[Ints, Ints]:
+    """Return `lon7` and `lat7` of the junctions of all copies, laid side by side like tiles, row by row.
+
+    For example, of four copies the second lies east of the first, and the third and fourth lie north of those two.
+    """
+    raw = net.raw
     tiles_per_row = max(1, math.isqrt(copies))
-    tile_width = int(np.ptp(raw.lon7)) + 10_000
+    tile_width = int(np.ptp(raw.lon7)) + 10_000  # the network's extent, and a gap of 0.001 degrees
     tile_height = int(np.ptp(raw.lat7)) + 10_000
 
-    # Each array holds the values of the first copy, then those of the second, and so on.
-    tile = np.arange(copies)
-    lon7 = _repeat_with_offsets(raw.lon7[net.node_point], offsets=tile % tiles_per_row * tile_width)
-    lat7 = _repeat_with_offsets(raw.lat7[net.node_point], offsets=tile // tiles_per_row * tile_height)
-    first_junctions = tile * net.size
+    tile_rows, tile_columns = np.divmod(np.arange(copies), tiles_per_row)
+    lon7 = _repeat_with_offsets(raw.lon7[net.node_point], offsets=tile_columns * tile_width)
+    lat7 = _repeat_with_offsets(raw.lat7[net.node_point], offsets=tile_rows * tile_height)
+    return lon7, lat7
+
+
+def _list_tiled_edges(net: reach.Network, copies: int) -> tuple[Ints, Ints, Ints]:
+    """Return `u`, `v` and the length in millimetres of the edges of all copies and of the streets that join them.
+
+    The junctions are numbered copy after copy. For example, with 100 junctions the second copy has 100 to 199.
+    """
+    first_junctions = np.arange(copies) * net.size
     copied_u = _repeat_with_offsets(net.u, offsets=first_junctions)
     copied_v = _repeat_with_offsets(net.v, offsets=first_junctions)
 
     # A street of ten metres joins the first junction of each copy to that of the next.
     u = np.concatenate([copied_u, first_junctions[:-1]])
     v = np.concatenate([copied_v, first_junctions[1:]])
-    length = np.concatenate([np.tile(net.edge_mm, copies), np.full(copies - 1, 10_000)])
+    length_mm = np.concatenate([np.tile(net.edge_mm, copies), np.full(copies - 1, 10_000)])
+    return u, v, length_mm
+
+
+def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
+    """Build a network of about `target` junctions from copies of the given one, each joined to the next by a street."""
+    net = cost.net
+    copies = max(1, target // net.size)
+    lon7, lat7 = _lay_out_tiled_junctions(net, copies)
+    u, v, length_mm = _list_tiled_edges(net, copies)
 
     size = copies * net.size
     edges = len(u)
     # The tiled network is simplified: every point is a junction, every edge is one segment, and all segments belong to
     # one plain, level way.
     tiled_raw = replace(
-        raw,
+        net.raw,
         lon7=lon7,
         lat7=lat7,
         spot=np.zeros(size, np.int64),  # each point's flags: no gate, kerb or crossing
@@ -411,7 +428,7 @@ def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
         seg_a=u,
         seg_b=v,
         seg_way=np.zeros(edges, np.int64),  # each segment's way
-        length_mm=length,
+        length_mm=length_mm,
         component=np.zeros(size, np.int64),  # each junction's connected part; all count as the main one
     )
     return reach.costs(tiled_network, ONE_METRE_PER_SECOND)

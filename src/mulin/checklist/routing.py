@@ -128,16 +128,19 @@ class RoutingTable:
     def _choose_unrouted_handler(self, category: str) -> str:
         """Return the handler of a category that no route gives to a firm or a sub-district unit.
 
-        A save stores no route for a category that is left to the committee, so a missing route usually means
-        COMMITTEE. The category keeps its default handler where a missing route proves nothing: before the first save,
-        and for a FIRM category if no place had a firm, because choosing FIRM then stores no route either.
+        Saving the table stores no route for a category that is left to the committee. A category without a route is
+        therefore taken to be the committee's, unless there is reason to think that nobody chose that.
         """
         default_handler = DEFAULT_HANDLERS.get(category, COMMITTEE)
         if default_handler == OFFICE:
+            # Before the first save nobody has chosen, so the default holds. But a community that runs the installation
+            # by itself needs no sub-district office, so its committee handles these categories from the start.
             if self._has_been_saved or is_community_alone():
                 return COMMITTEE
             return next(iter(self.street_units))  # the office comes first
 
+        # Choosing FIRM stores no route either while no place has a firm. So the default holds until some saved route
+        # leads to a firm.
         has_saved_route_to_firm = any(route.unit.kind == GroupKind.PROPERTY for route in self._saved.values())
         return COMMITTEE if has_saved_route_to_firm else default_handler
 

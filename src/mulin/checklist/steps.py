@@ -96,6 +96,11 @@ def _build_communities_setup_step(homes: list[Place]) -> SetupStep:
 
 
 def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> SetupStep:
+    """Build the step of adding staff who can record reports.
+
+    Whoever records a report may not make its follow-up call, so the administrator needs a second person. The step is
+    done when a colleague (not an administrator) can sign in and record reports, or when any two logins can.
+    """
     roles = [code for code, role in ROLES.items() if "voice.record" in role.verbs]
     grants = RoleGrant.objects.current(today).filter(role__in=roles, login__is_active=True).select_related("login")
     staffed_place_ids = {grant.place_id for grant in grants}
@@ -106,13 +111,13 @@ def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> 
     passwordless_count = sum(not login.has_usable_password() for login in logins)
     has_colleague = any(login.has_usable_password() and login.pk not in administrator_ids for login in logins)
 
-    link = Link(_("填写工作人员"), reverse("checklist:staff"))
-    lacking = _describe_places_lacking_setup(
-        _("尚无工作人员：%(names)s"), (home for home in homes if home.pk not in staffed_place_ids)
-    )
     if passwordless_count and viewer.can_somewhere("access.manage"):
         link = Link(_("打印初始密码"), reverse("access:slips"))
-        lacking = _("尚未发放初始密码：%(n)s 人") % {"n": passwordless_count}
+        missing_note = _("尚未发放初始密码：%(n)s 人") % {"n": passwordless_count}
+    else:
+        link = Link(_("填写工作人员"), reverse("checklist:staff"))
+        unstaffed_homes = (home for home in homes if home.pk not in staffed_place_ids)
+        missing_note = _describe_places_lacking_setup(_("尚无工作人员：%(names)s"), unstaffed_homes)
 
     can_sign_in_count = len(logins) - passwordless_count
     return SetupStep(
@@ -120,10 +125,9 @@ def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> 
         _("工作人员"),
         _("每人一个账号。诉求的登记人不能回访该诉求，因此除您之外至少还需一人。"),
         link,
-        # A second account is required: whoever records a report may not make its follow-up call.
         done=has_colleague or can_sign_in_count > 1,
         progress_note=_("可登记诉求：%(n)s 人") % {"n": len(logins)} if logins else "",
-        missing_note=lacking if logins else "",
+        missing_note=missing_note if logins else "",
     )
 
 

@@ -47,6 +47,7 @@ class Question:
     options and the `money` in hundredths of its `unit` (none: yuan), and the `rule` that decides. A scale has the
     words of its two `ends`; without them it runs from very bad to very good. `most` limits the ticks (0: no limit).
     With `when`, the key of an earlier question, it is asked only if that was answered with one of the options `among`.
+    An AGREE question's options are statements, each answered with 1 (agree), 2 (disagree), 3 (unsure) or 0 (blank).
     """
 
     key: str
@@ -97,7 +98,9 @@ class Question:
         """Return the question as the dictionary that is stored."""
         unused_names = () if self.kind == BUDGET else ("costs", "money", "rule")
         values = {name: value for name, value in asdict(self).items() if name not in unused_names}
-        if not self.ends:  # the register holds the digest of questions that were stored without them
+        # A hash of a survey's stored questions is recorded permanently, and older questions were stored without the
+        # key `ends`. Writing an empty `ends` would change their hash, so the key is left out.
+        if not self.ends:
             del values["ends"]
         return {name: list(value) if isinstance(value, tuple) else value for name, value in values.items()}
 
@@ -257,30 +260,39 @@ def _refuse_ambiguous_range(text: str, top: int) -> None:
             raise Refusal(message % {"first": first, "last": last, "two": f"{first} {last}", "all": whole_range})
 
 
+def _join_option_answer(raw: str | Sequence[str]) -> str:
+    """Return a typed answer, or the values ticked on a screen, as one text with plain digits."""
+    parts = [raw] if isinstance(raw, str) else list(raw)
+    return unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
+
+
+def _split_at_separators(text: str) -> list[str]:
+    return [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
+
+
+def _split_one_digit_option_numbers(text: str) -> list[str]:
+    """Split an answer to a question with at most nine options, where "135" means the same as "1 3 5"."""
+    pieces = _split_at_separators(text)
+    is_one_run_of_digits = len(pieces) == 1 and pieces[0].isdecimal()
+    return list(pieces[0]) if is_one_run_of_digits else pieces
+
+
 def _split_into_option_numbers(question: Question, raw: str | Sequence[str]) -> list[str]:
     """Split an answer into one text for each option; `raw` is a typed text, or the values ticked on a screen."""
-    was_typed = isinstance(raw, str)
-    parts = [raw] if isinstance(raw, str) else list(raw)
-    text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
+    text = _join_option_answer(raw)
     takes_several = question.kind in {*MULTI_SELECT_KINDS, RANK}
     if takes_several:
         _refuse_ambiguous_range(parsing.normalize_input(text), question.top)
 
-    pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
+    if question.top <= 9:
+        return _split_one_digit_option_numbers(text)
 
-    # With at most nine options, every digit is an option number however the answer was given: "135" is 1, 3 and 5.
-    # If the question takes only one option, `parse_question_answer` then refuses the answer for having several.
-    is_one_run_of_digits = len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1
-    has_one_digit_options = question.top <= 9
-    if is_one_run_of_digits and has_one_digit_options:
-        return list(pieces[0])
-
-    # With ten or more options, "12" may be option 12 or options 1 and 2. It can only be option 12 if it was ticked on
-    # a screen or the question takes one option. A typist asks for option 12 by typing "12.", so this test reads
-    # `text`, which still has the dot, and not `pieces`.
+    # With ten or more options, a typed "12" may be option 12 or options 1 and 2, if the question takes several.
+    # A separator settles it: "12." is option 12, and "1 2" is options 1 and 2.
+    was_typed = isinstance(raw, str)
     if was_typed and takes_several and re.fullmatch(r"\d{2,}", text.strip()):
         return _split_unspaced_option_numbers(text.strip(), question.top)
-    return pieces
+    return _split_at_separators(text)
 
 
 def _parse_option_numbers(question: Question, raw: str | Sequence[str]) -> list[int]:

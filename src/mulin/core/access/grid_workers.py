@@ -78,15 +78,21 @@ def _list_grids_whose_worker_left(viewer: Viewer, now: datetime) -> QuerySet[Gri
     """Return the grids whose worker no longer holds a fitting role in the grid's community or above it."""
     today = to_local_date(now)
 
-    # Grids and grants are matched on `who`, a login's UUID without dashes; `home` is the path of the outer grid.
-    grants = _list_grid_worker_grants(today).alias(
-        who=_strip_dashes(Cast("login__uuid", TextField())), home=Cast(OuterRef("place_path"), TextField())
-    )
-    worker_grants = grants.filter(who=OuterRef("who"), home__startswith=Cast("place__path", TextField()))
-
+    # `Grid.worker` is a text, "login:<uuid>", and no foreign key. So a grid is matched to grants by that UUID.
     grids = Grid.objects.filter(viewer.build_scope_filter(MANAGE)).exclude(worker="")
     worker_uuid = _strip_dashes(Substr("worker", len(PREFIX) + 1))  # SQL counts characters from 1
-    return grids.annotate(who=worker_uuid, today=Value(today)).filter(~Exists(worker_grants))
+    grids = grids.annotate(worker_uuid=worker_uuid, today=Value(today))
+
+    # A grant covers a grid if the grid's path starts with the path of the grant's place. The left side of a lookup
+    # cannot be an `OuterRef`, so the grid's path gets an alias.
+    grants = _list_grid_worker_grants(today).alias(
+        login_uuid=_strip_dashes(Cast("login__uuid", TextField())),
+        grid_path=Cast(OuterRef("place_path"), TextField()),
+    )
+    worker_grants = grants.filter(
+        login_uuid=OuterRef("worker_uuid"), grid_path__startswith=Cast("place__path", TextField())
+    )
+    return grids.filter(~Exists(worker_grants))
 
 
 def register_tasks() -> None:
