@@ -1,4 +1,10 @@
-"""Benchmark of the most-votes and Equal Shares budget rules against pabutools and official results."""
+"""Benchmark of the most-votes and Equal Shares budget rules against pabutools and official results.
+
+Equal Shares gives every voter the same share of the money, and then raises the shares step by step while more options
+fit. The variant "add1" raises them by one unit of money at a time (`step=1`). Without `step`, a step is one percent.
+
+A `Figure` reaches its `target` if its value is at most the target or, with `at_most=False`, at least the target.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +41,11 @@ def run(options: Options) -> Iterator[Figure]:
     count_large_poll = partial(budget.equal_shares, large_poll.costs, large_poll.ballots, large_poll.money)
     timing = time_callables_in_alternation(ROUNDS, ours=count_large_poll)["ours"]
     yield Figure(
-        "survey3000.cpu_s", timing.cpu_s, "s", ROUNDS, note="made up: 20 options, steps of one percent, as in surveys"
+        "survey3000.cpu_s",
+        timing.cpu_s,
+        unit="s",
+        rounds=ROUNDS,
+        note="made up: 20 options, steps of one percent, as in surveys",
     )
 
 
@@ -96,8 +106,8 @@ def _compare_with_pabutools(rule: str, polls: list[Poll]) -> Iterator[Figure]:
     yield Figure(
         f"{rule}.cpu_s",
         sum(our_times),
-        "s",
-        ROUNDS,
+        unit="s",
+        rounds=ROUNDS,
         peer=PEER,
         peer_value=peer_total,
         target=peer_total,
@@ -112,5 +122,9 @@ def _compare_with_pabutools(rule: str, polls: list[Poll]) -> Iterator[Figure]:
             our_time / max(peer_time, 1e-6) for our_time, peer_time in zip(our_times, peer_times, strict=True)
         )
         yield Figure(
-            f"{rule}.worst_ratio", worst_ratio, "x", target=1, note="ours over the peer's, in the least favourable poll"
+            f"{rule}.worst_ratio",
+            worst_ratio,
+            unit="x",
+            target=1,
+            note="ours over the peer's, in the least favourable poll",
         )

@@ -11,9 +11,10 @@ import sys
 import tempfile
 import time
 import zlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from datetime import date
+from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 from urllib.parse import unquote
@@ -41,8 +42,7 @@ _WORKERS_BY_MODE = {
     "hot_orm": 4,  # the ORM code, with every transfer leaving the pool's account
     "hot": 1,  # the ledger in batches, with every transfer leaving the pool's account
 }
-# Three more modes also post through the ledger: "sqlite" (one transfer at a time) and "sqlite_batch" use a SQLite
-# file, and "crash" is "post" on a server that is crashed meanwhile.
+# Three more modes have their own numbers of processes: "sqlite", "sqlite_batch" and "crash".
 _CRASH_WRITERS = 8
 
 # The baselines that the ledger is compared with. The `peer_` tables serve the ORM code, which stores a transfer, two
@@ -221,9 +221,11 @@ def _build_ledger_transfer_command(key: str, src: int | None = None) -> ledger.C
 
     It is a gift between two people, or with `src` a grant from that account.
     """
-    quotient, remainder = divmod(zlib.crc32(key.encode()), ACCOUNTS - 1)
-    giver_index = quotient % ACCOUNTS
-    distance = remainder + 1  # from 1 to ACCOUNTS - 1, so the receiver is never the giver
+    # The key's checksum serves as a repeatable random number, from which two separate numbers are taken. One picks the
+    # giver. The other says how many accounts further on the receiver is, wrapping round after the last account.
+    checksum = zlib.crc32(key.encode())
+    giver_index = checksum // (ACCOUNTS - 1) % ACCOUNTS
+    distance = 1 + checksum % (ACCOUNTS - 1)  # from 1 to ACCOUNTS - 1, so the receiver is never the giver
     receiver_index = (giver_index + distance) % ACCOUNTS
 
     kind = "gift" if src is None else "grant"
@@ -423,21 +425,32 @@ def _make_sql_transfer_function(url: str) -> Any:
 
 
 def _make_transfer_function_for_mode(mode: str, database: str) -> Any:
-    """Return the function with which a writer process posts ledger transfers in the given benchmark mode."""
-    if mode in {"orm", "hot_orm"}:
-        return _make_orm_transfer_function(database, hot=mode == "hot_orm")
-    if mode == "function":
-        return _make_sql_transfer_function(database)
+    """Return the function with which a writer process posts transfers in the given benchmark mode."""
+    makers: dict[str, Callable[[str], Any]] = {
+        "orm": partial(_make_orm_transfer_function, hot=False),
+        "hot_orm": partial(_make_orm_transfer_function, hot=True),
+        "function": _make_sql_transfer_function,
+        "post": _make_ledger_transfer_function,
+        "crash": _make_ledger_transfer_function,  # as "post", but the parent crashes the server meanwhile
+        "batch": partial(_make_ledger_transfer_function, batch_size=BATCH),
+        "hot": partial(_make_ledger_transfer_function, batch_size=BATCH, src=POOL),
+        "sqlite": partial(_make_ledger_transfer_function, on_sqlite=True),
+        "sqlite_batch": partial(_make_ledger_transfer_function, on_sqlite=True, batch_size=BATCH),
+    }
+    return makers.get(mode, _make_ledger_transfer_function)(database)
 
-    src = POOL if mode == "hot" else None
-    batch_size = BATCH if mode in {"batch", "hot", "sqlite_batch"} else 1
+
+def _make_ledger_transfer_function(
+    database: str, *, on_sqlite: bool = False, batch_size: int = 1, src: int | None = None
+) -> Any:
+    """Return a function that posts `batch_size` transfers through the ledger; with `src`, all leave that account."""
     store: ledger.Store
-    if mode.startswith("sqlite"):
+    if on_sqlite:
         store = ledger.SqliteStore(_connect_sqlite(Path(database)), POLICIES)
         # SQLite admits one writer at a time but has no queue, so a writer can lose the race for seconds. The turnstile
         # is a file lock that makes the processes take turns.
         turnstile = ledger.Turnstile(Path(database))
-    else:  # "post", "batch", "hot" or "crash"
+    else:
         store = ledger.PostgresStore(_connect_django_to_bench_postgres(database).connection, POLICIES)
         turnstile = None
 

@@ -101,7 +101,9 @@ class SpeakerMark(NamedTuple):
 def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
     """Return the marks of the voices that only follow a matter or repeat another voice of their speaker."""
     flags = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.follower_voices}
-    # A "moved evaluator" is a voice that evaluated this round and has since been moved to another matter.
+    # The loop marks the repeats. No entry records a follower as a repeat of another voice.
+    # A "moved evaluator" is a voice that evaluated this round and has since been moved to another matter. Its
+    # evaluation still counts here for its speaker, so it stays in that speaker's group.
     for group in group_voices_by_speaker(state.voices_and_moved_evaluators, state.first_voice_by_repeat):
         # The speaker is asked through their first voice that is still in the matter and not withdrawn.
         remaining = [voice for voice in group if voice in state.voices and voice not in state.withdrawn_voices]
@@ -169,21 +171,28 @@ def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any])
 def build_evaluator_flags_payload(
     state: MatterState, known: Iterable[SpeakerIdentity], departed_numbers: Collection[str], judge: Collection[str] = ()
 ) -> dict[str, Any]:
-    """Return the entry payload that updates which of a matter's reports may evaluate; empty if nothing changed.
+    """Return the entry payload that updates which of a matter's voices may evaluate; empty if nothing changed.
 
-    `departed_numbers` are the withdrawn reports, and `judge` those that only followed and may evaluate from now on.
+    `known` identifies the speaker of each voice. The payload has a key for each kind of change:
+
+    - "same" is the whole new map from each repeat to its speaker's first voice.
+    - "gone" lists the newly withdrawn voices. `departed_numbers` are all that are withdrawn now.
+    - "judge" lists the followers that may evaluate from now on, which the caller names in `judge`.
     """
-    following = state.follower_voices - {*judge}
-    same = map_repeat_voices_to_first(speaker for speaker in known if speaker.voice not in following)
-    heard = [voice for voice in state.voices_and_moved_evaluators if voice not in following]
-    new_groups = {frozenset(group) for group in group_voices_by_speaker(heard, same)}
-    old_groups = {frozenset(group) for group in group_voices_by_speaker(heard, state.first_voice_by_repeat)}
+    # A follower's identity is not confirmed, so it is not counted as the same speaker as any other voice.
+    followers = state.follower_voices - {*judge}
+    first_voice_by_repeat = map_repeat_voices_to_first(speaker for speaker in known if speaker.voice not in followers)
+
+    # Two maps can name different first voices and yet group the voices alike. Only a change of the groups is recorded.
+    other_voices = [voice for voice in state.voices_and_moved_evaluators if voice not in followers]
+    new_groups = {frozenset(group) for group in group_voices_by_speaker(other_voices, first_voice_by_repeat)}
+    old_groups = {frozenset(group) for group in group_voices_by_speaker(other_voices, state.first_voice_by_repeat)}
 
     payload: dict[str, Any] = {}
     if new_groups != old_groups:
-        payload["same"] = same
-    if newly_gone := sorted({*departed_numbers} - state.withdrawn_voices):
-        payload["gone"] = newly_gone
+        payload["same"] = first_voice_by_repeat
+    if newly_withdrawn := sorted({*departed_numbers} - state.withdrawn_voices):
+        payload["gone"] = newly_withdrawn
     if new_evaluators := sorted({*judge} & state.follower_voices):
         payload["judge"] = new_evaluators
     return payload

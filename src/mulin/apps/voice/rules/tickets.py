@@ -79,9 +79,10 @@ def restore_matter_own_deadline(state: MatterState | None) -> MatterState | None
 
 
 def cap_with_hotline_deadline(before: MatterState | None, after: MatterState) -> MatterState:
-    """Cap a new state's deadline at the hotline's, keeping escalation steps so that nobody is notified twice.
+    """Cap a new state's deadline at the hotline's. While it is capped, `uncapped_due` holds the matter's own.
 
-    While a deadline is capped, `uncapped_due` holds the matter's own.
+    `before` is the state before the entry, with any cap in place. `after` is the result of the entry's transition,
+    which worked on the matter's own deadline.
     """
     own_due = after.due
     hotline_due = after.hotline_due
@@ -94,6 +95,9 @@ def cap_with_hotline_deadline(before: MatterState | None, after: MatterState) ->
     if not is_or_was_capped:
         return after
 
+    # `escalation_steps` counts the levels of superiors who have been told that the deadline was missed. The transition
+    # has kept or reset it according to the own deadline, but it must follow the deadline in force. For example, an
+    # extension does not move a hotline's deadline, so nobody is to be told a second time.
     is_not_postponed = after.due is not None and before.due is not None and after.due <= before.due
     steps_taken = before.escalation_steps if is_not_postponed else 0
     return replace(after, escalation_steps=steps_taken)

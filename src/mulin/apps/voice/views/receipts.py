@@ -2,13 +2,14 @@
 
 A browser has one of two levels of access to a report. With the receipt opened in this session, or the speaker signed
 in, `request.viewer` has the "own" permission and sees everything. Otherwise a long-lived cookie may still remember the
-report. Then only `build_phone_viewer(request)` has the permission: it may evaluate and add, but not read the words.
+report. `build_phone_viewer(request)` returns `request.viewer` with those remembered reports added. Only that viewer
+has the permission, and it is used to evaluate and to add to a report, but never to read the words.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from datetime import timedelta
+from collections.abc import Callable, Sequence
+from datetime import datetime, timedelta
 from typing import Any
 
 from django.contrib import messages
@@ -28,10 +29,10 @@ from mulin.apps.voice.matter_body import get_cached_matter_body, render_loaded_m
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.paper import render_receipts_pdf
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.matters import MatterPage, build_matter_page
+from mulin.apps.voice.queries.matters import build_matter_page
 from mulin.apps.voice.queries.own_reports import find_fresh_evaluation
 from mulin.apps.voice.queries.similar import find_similar_items
-from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.apps.voice.queries.voices import SpeakerPage, build_speaker_page
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.views.me_too import build_card_sign_in_url
 from mulin.apps.voice.views.own_reports import build_verdict_forms, render_own_report_list, render_report_progress
@@ -178,7 +179,10 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str | Non
 
 
 def _get_viewer_and_own_voice(request: Request, number: str) -> tuple[Viewer, Voice]:
-    """Return a report with the viewer who acts as its author, which a phone that only remembers it can do too."""
+    """Return a report with the viewer who acts as its author.
+
+    The phone viewer keeps all that `request.viewer` has, including a signed-in `person`, and adds the cookie's reports.
+    """
     has_opened_receipt = number in request.viewer.slips
     viewer = request.viewer if has_opened_receipt else build_phone_viewer(request)
     return viewer, voices.get_own_voice_or_404(viewer, number)
@@ -199,27 +203,39 @@ def _build_supplement_forms(submitted: dict[str, Any]) -> dict[str, Any]:
     return forms
 
 
+def _render_matter_body(speaker_page: SpeakerPage, now: datetime) -> tuple[str, Sequence[Any]]:
+    """Return the HTML of a report's matter, if it has one, and the matter page's `to_judge` for the evaluation form."""
+    if not speaker_page.matter:
+        return "", ()
+
+    if speaker_page.may_judge:
+        # `to_judge` is not cached, so the matter's data is loaded anyway and the HTML is rendered from it.
+        matter_page = build_matter_page(speaker_page.matter, now=now)
+        return render_loaded_matter_body(matter_page, now=now), matter_page.to_judge
+
+    # The cache needs the hash of the register's latest entry. `head` is that hash, so passing it on saves a query.
+    with pin_latest_register_hash(speaker_page.head):
+        return get_cached_matter_body(speaker_page.matter), ()
+
+
 def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, **submitted: Any) -> HttpResponse:
+    """Render a report's page, or only its progress if the browser merely remembers the report.
+
+    `submitted` holds a form to show again, as `judge_form`, `more_form`, `again_form` or `after_form`.
+    """
     forms = _build_supplement_forms(submitted)
     if hasattr(voice, "petition"):
         for name in ("text", "photos"):
             forms["more_form"].fields[name].help_text = _("不公开，被反映单位也看不到。")
     if not gate.has_permission(request.viewer, "own", voice):
         return render_report_progress(request, voice, status=status, **forms)
+    return render(request, "voice/slip.html", _build_receipt_page_context(request, voice, forms), status=status)
 
+
+def _build_receipt_page_context(request: Request, voice: Voice, forms: dict[str, Any]) -> dict[str, Any]:
     now = timezone.now()
     speaker_page = build_speaker_page(voice, now=now)
-    matter_page: MatterPage | None = None
-    matter_html = ""
-    if speaker_page.matter and speaker_page.may_judge:
-        # The evaluation form needs the page's `to_judge`, so the data is loaded anyway and the body is made from it.
-        matter_page = build_matter_page(speaker_page.matter, now=now)
-        matter_html = render_loaded_matter_body(matter_page, now=now)
-    elif speaker_page.matter:
-        # The cache looks up the hash of the register's latest entry to tell whether its copy is current. That hash
-        # was loaded with the page as `head`, so pinning it saves a query.
-        with pin_latest_register_hash(speaker_page.head):
-            matter_html = get_cached_matter_body(speaker_page.matter)
+    matter_html, to_judge = _render_matter_body(speaker_page, now)
 
     fresh_evaluation = None
     if speaker_page.matter and speaker_page.is_active:
@@ -235,18 +251,18 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
     if speaker_page.matter:
         report_and_matter_numbers.add(speaker_page.matter.thread.number)
 
-    context: dict[str, Any] = {
+    forms["judge_form"].add_explained_help_text(speaker_page.matter)
+    submitted_after_form = forms.get("after_form")  # present only if an addition to an evaluation was not accepted
+    return {
         "own": speaker_page,
-        "to_judge": matter_page.to_judge if matter_page else (),
+        "to_judge": to_judge,
         "by_card": card_sign_in_url,
         "body": matter_html,
         "announced": upcoming.list_announced_meetings(report_and_matter_numbers, today=to_local_date(now)),
-        "verdict": build_verdict_forms(voice.thread.number, fresh_evaluation, forms.get("after_form")),
+        "verdict": build_verdict_forms(voice.thread.number, fresh_evaluation, submitted_after_form),
         "window_days": WINDOW_DAYS,
         **forms,
     }
-    context["judge_form"].add_explained_help_text(speaker_page.matter)
-    return render(request, "voice/slip.html", context, status=status)
 
 
 @declare_page_access(everybody=True)

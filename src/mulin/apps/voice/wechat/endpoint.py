@@ -66,14 +66,20 @@ def _describe_danger(kind: str, path: str) -> str:
 def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome: MessageOutcome, subject: str) -> str:
     """Return the reply to a message; `subject` is the path of the community chosen, or else the report's number."""
     if outcome is MessageOutcome.COMMUNITY:
-        return _("好的，您接下来反映的事将交给%(place)s，请直接发送。") % {
-            "place": Place.objects.get(path=subject).title
-        }
+        community = Place.objects.get(path=subject)
+        return _("好的，您接下来反映的事将交给%(place)s，请直接发送。") % {"place": community.title}
 
-    voice = Voice.objects.get(thread__number=subject)
+    lines = _list_acknowledgement_lines(message, outcome, number=subject)
+    lines += _list_report_access_lines(request, message, outcome, number=subject)
+    return "\n".join(lines)
+
+
+def _list_acknowledgement_lines(message: IncomingMessage, outcome: MessageOutcome, number: str) -> list[str]:
+    """Return the lines that confirm a new report or a supplement, with any advice about a danger first."""
+    voice = Voice.objects.get(thread__number=number)
     place = find_community_of_path(voice.place_path)
     place_title = place.title if place else None
-    params = {"number": subject, "place": place_title}
+    params = {"number": number, "place": place_title}
     if outcome is MessageOutcome.ADDED:
         lines = [_("已补充到 %(number)s，由%(place)s办理。如要反映其他问题，请以“另外”开头。") % params]
     else:
@@ -82,7 +88,9 @@ def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome
             _("5 分钟内继续发送的文字、照片和语音，都会作为这条反映的补充。"),
         ]
 
-    if place and place.kind == Kind.STREET:
+    # A report whose sender's community is unknown is filed under the whole sub-district (STREET).
+    is_community_unknown = place is not None and place.kind == Kind.STREET
+    if is_community_unknown:
         lines.append(_("请再发一条消息，告诉我们您所在社区的名称。"))
     if message.media_type == "image":
         lines.append(_("照片不公开，承办单位可以看到。"))
@@ -90,13 +98,21 @@ def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome
         lines.insert(0, _describe_danger(voice.danger, voice.place_path))
     elif message.media_type == "voice":
         lines.append(_("语音需等社工收听。如有危险，请直接拨打 110、119 或 120。"))
+    return lines
 
-    address = reverse("voice:wechat_in", query={"next": reverse("voice:slip", args=[subject])})
-    if find_sign_in_account() is None:  # without sign-in, the report opens as with a paper receipt
-        address = reverse("voice:slip_door", query={"number": subject})
+
+def _list_report_access_lines(
+    request: Request, message: IncomingMessage, outcome: MessageOutcome, number: str
+) -> list[str]:
+    """Return the link to a report; without WeChat sign-in, it opens with a secret, as a paper receipt does."""
+    lines = []
+    if find_sign_in_account() is not None:
+        address = reverse("voice:wechat_in", query={"next": reverse("voice:slip", args=[number])})
+    else:
+        address = reverse("voice:slip_door", query={"number": number})
         if outcome is MessageOutcome.RECORDED:
-            lines.append(_("查询码 %(secret)s，请勿告诉他人。") % {"secret": derive_message_secret(message, subject)})
-    return "\n".join([*lines, _("查询进度、评价：%(url)s") % {"url": request.build_absolute_uri(address)}])
+            lines.append(_("查询码 %(secret)s，请勿告诉他人。") % {"secret": derive_message_secret(message, number)})
+    return [*lines, _("查询进度、评价：%(url)s") % {"url": request.build_absolute_uri(address)}]
 
 
 def _process_wechat_message(request: Request, fields: Mapping[str, str], now: datetime) -> str:

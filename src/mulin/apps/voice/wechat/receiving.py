@@ -147,33 +147,39 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
     text = message.text
     card = links.find_linked_card(sender)
     person = card.person if card else None
+    # A card holder writes as a resident. `powers=False` leaves out any staff roles and units of their login.
     by = build_login_viewer(person.login, today=to_local_date(now), powers=False) if person else ANONYMOUS
 
-    exact_community: Place | None = None
-    named_community: Place | None = None
+    # A card holder's community is known. For anybody else it is looked for in the text.
+    exact_community: Place | None = None  # if the whole message is a community's name
+    named_community: Place | None = None  # that one, or else one that the message mentions
     if not person:
         exact_community = communities.find_exact_community(text)
         named_community = exact_community or communities.find_mentioned_community(text)
 
-    community_path = named_community.path if named_community else ""
     current_mac, *_macs_under_old_keys = sender
-    stored_message = WeChatMessage(sender_mac=current_mac, community_path=community_path, at=now)
+    community_path = named_community.path if named_community else ""
 
     voice = None if text.startswith(NEW_SUBJECT) else _find_sender_recent_waiting_voice(sender, person, now)
     if voice:
         outcome = MessageOutcome.ADDED
         _add_message_to_voice(message, voice, named_community, by, now)
     elif exact_community:
-        stored_message.save()
+        # This row has no voice. It only remembers the community for the sender's next messages.
+        WeChatMessage.objects.create(sender_mac=current_mac, community_path=community_path, at=now)
         return MessageOutcome.COMMUNITY, exact_community.path
     else:
         outcome = MessageOutcome.RECORDED
         voice = _record_message_as_voice(message, sender, person, named_community, by=by, now=now)
 
-    stored_message.voice = voice
-    stored_message.media_type = message.media_type
-    stored_message.media_key = message.media_id
-    stored_message.save()
+    stored_message = WeChatMessage.objects.create(
+        sender_mac=current_mac,
+        community_path=community_path,
+        at=now,
+        voice=voice,
+        media_type=message.media_type,
+        media_key=message.media_id,
+    )
     if message.media_type:
         jobs.enqueue_job(media.JOB, by=SYSTEM, now=now, facts={"message": stored_message.pk})
     return outcome, voice.thread.number
