@@ -70,7 +70,11 @@ def _find_namesakes(typed: str, viewer: Viewer) -> tuple[list[Person], bool]:
 
 
 def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -> tuple[list[Person], bool]:
-    """Return the people a typed text may mean (one more than are shown), and whether the match is certain."""
+    """Return the people a typed text may mean, and whether the match is certain.
+
+    It tries a neighbour card, then an exact name, then the general search, which gives one more person than is shown.
+    `within` is a place path that limits the last two. A card's holder is found wherever the viewer may search.
+    """
     card = find_scanned_or_typed_card(typed)
     if card is not None:
         visible_people = gate.filter_visible(Person.objects.filter(pk=card.person_id), viewer, "search")
@@ -87,8 +91,10 @@ def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -
     if not people:
         return people, False
 
-    is_card_or_phone = bool(search.find_card_holder(typed) or phone.parse_phone_search(typed))
-    return people, is_card_or_phone
+    # Other apps have numbered documents of their own, such as the time bank's cards, which `find_card_holder` knows.
+    # Such a number or a telephone number is a certain match, whereas initials or part of a name are not.
+    is_exact_number = bool(search.find_card_holder(typed) or phone.parse_phone_search(typed))
+    return people, is_exact_number
 
 
 def find_people_by_card_or_initials(typed: str, viewer: Viewer, *, home: Place) -> tuple[list[Person], bool]:
@@ -118,6 +124,7 @@ def get_person_by_typed_text(typed: str, viewer: Viewer) -> Person:
     people, is_certain = find_people_by_typed_text(typed, viewer)
     if is_certain and len(people) == 1:
         return people[0]
+    # Nobody or several people fit. This lookup is called for its refusal, which says which of the two it is.
     return queries.get_person_by_typed_name(typed, viewer)
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Container, Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from enum import Enum, auto
 from functools import cache
@@ -237,41 +237,38 @@ class _Roster:
         return candidates_to_ask
 
     def build_assignee(self, candidate: _Candidate, claim: _Claim | None, *, had_owner: bool) -> Assignee:
-        """Describe a task's chosen candidate, with the flags that the table in `Assignee` gives for her ground.
+        """Describe a task's chosen candidate, with the flags that follow from her ground.
 
-        `had_owner` means that the task has a candidate on a ground other than HEAD. If a head was chosen all the
-        same, that colleague is away or may not do the task, and it has been passed on.
+        `had_owner` means that the task has a candidate on a ground other than HEAD.
         """
-        ground = candidate.ground
-        chosen_is_viewer = candidate.ref == self.viewer.ref
-        passed_on = ground is _Ground.HEAD and had_owner
-        is_responsible_by_default = ground in {_Ground.GRID, _Ground.HEAD}
-        # A task that merely falls to a head is shown as unclaimed, so it is not in her name. Having done the last
-        # step is reported by a flag of its own, `worked`.
-        is_in_own_name = passed_on or ground in {_Ground.CLAIM, _Ground.GRID}
-
-        assigned_by = ""
-        is_unacknowledged = False
-        if claim and claim.assigned_by and ground is _Ground.CLAIM:
-            assigned_by = claim.assigned_by
-            is_unacknowledged = not claim.acknowledged
-
         chosen = self.staff.viewers[candidate.ref]
-        absent_name = self.staff.viewers[candidate.absent_ref].name if candidate.absent_ref else ""
-        return Assignee(
+        is_viewer = candidate.ref == self.viewer.ref
+        assignee = Assignee(
             name=chosen.name,
-            taken=ground is _Ground.CLAIM,
-            is_viewer=chosen_is_viewer and is_in_own_name,
-            head=is_responsible_by_default,
-            worked=chosen_is_viewer and ground is _Ground.LAST_STEP,
-            grid=ground is _Ground.GRID,
-            passed_on=passed_on,
-            stands_in_for=absent_name,
-            assigned_by=assigned_by,
-            is_news=chosen_is_viewer and is_unacknowledged and not candidate.absent_ref,
+            stands_in_for=self.staff.viewers[candidate.absent_ref].name if candidate.absent_ref else "",
             supervised=_supervises(self.viewer, chosen),
             ref=candidate.ref,
         )
+
+        if candidate.ground is _Ground.CLAIM:
+            assigned_by = claim.assigned_by if claim else ""  # "" if she took the task herself
+            is_unacknowledged = bool(claim and assigned_by and not claim.acknowledged)
+            is_news = is_viewer and is_unacknowledged and not candidate.absent_ref
+            return replace(assignee, taken=True, is_viewer=is_viewer, assigned_by=assigned_by, is_news=is_news)
+
+        if candidate.ground is _Ground.LAST_STEP:
+            return replace(assignee, worked=is_viewer)
+
+        # The flag `head` means "responsible by default", which a grid's worker is too.
+        if candidate.ground is _Ground.GRID:
+            return replace(assignee, head=True, grid=True, is_viewer=is_viewer)
+
+        # A head was chosen although the task has another candidate, so that colleague is away or may not do it.
+        if had_owner:
+            return replace(assignee, head=True, passed_on=True, is_viewer=is_viewer)
+
+        # A task that merely falls to a head is shown as unclaimed, so it is not in her name.
+        return replace(assignee, head=True)
 
 
 def _list_preferred_candidates(task: Task, claim: _Claim | None, last_author: str, grids: GridMap) -> list[_Candidate]:
@@ -292,6 +289,32 @@ def _list_preferred_candidates(task: Task, claim: _Claim | None, last_author: st
     if task.kind.grid_first:
         return [claim_candidate, *grid_workers, *last_workers]
     return [claim_candidate, *last_workers, *grid_workers]
+
+
+def _choose_assignees_of_shared_tasks(tasks: Sequence[Task], roster: _Roster) -> dict[str, Assignee]:
+    """Return the assignee of each task that somebody may do, by task hash.
+
+    A task's preferred candidates come first, and the heads of its place follow them. The first who has the task in her
+    own list is chosen. Somebody who is away is replaced by her stand-in, and is herself tried only last.
+    """
+    claims = _load_claims(tasks)
+    authors = _find_last_staff_authors(tasks, roster.staff.viewers)
+    grids = GridMap()
+    preferred_by_task = []
+    for task in tasks:
+        last_author = authors.get(_get_task_thread_number(task), "")
+        candidates = _list_preferred_candidates(task, claims.get(compute_task_hash(task)), last_author, grids)
+        # This drops the empty references, and anybody who is not on today's staff.
+        preferred = [candidate for candidate in candidates if candidate.ref in roster.staff.viewers]
+        preferred_by_task.append((task, preferred))
+
+    chosen_by_hash = roster.choose_candidates(preferred_by_task)
+    assignees = {}
+    for task, preferred in preferred_by_task:
+        task_hash = compute_task_hash(task)
+        if chosen := chosen_by_hash.get(task_hash):
+            assignees[task_hash] = roster.build_assignee(chosen, claims.get(task_hash), had_owner=bool(preferred))
+    return assignees
 
 
 def find_task_assignees(
@@ -315,24 +338,7 @@ def find_task_assignees(
         return assignees
 
     roster = _Roster(viewer, today, now or timezone.now())
-    claims = _load_claims(shared_tasks)
-    authors = _find_last_staff_authors(shared_tasks, roster.staff.viewers)
-    grids = GridMap()
-    preferred_by_task = []
-    for task in shared_tasks:
-        last_author = authors.get(_get_task_thread_number(task), "")
-        candidates = _list_preferred_candidates(task, claims.get(compute_task_hash(task)), last_author, grids)
-        staff_candidates = [candidate for candidate in candidates if candidate.ref in roster.staff.viewers]
-        preferred_by_task.append((task, staff_candidates))
-
-    chosen_by_hash = roster.choose_candidates(preferred_by_task)
-    for task, candidates in preferred_by_task:
-        task_hash = compute_task_hash(task)
-        if task_hash in chosen_by_hash:
-            assignees[task_hash] = roster.build_assignee(
-                chosen_by_hash[task_hash], claims.get(task_hash), had_owner=bool(candidates)
-            )
-    return assignees
+    return assignees | _choose_assignees_of_shared_tasks(shared_tasks, roster)
 
 
 def may_assign_task(viewer: Viewer, task: Task) -> bool:

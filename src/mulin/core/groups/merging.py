@@ -34,8 +34,10 @@ def _resolve_duplicate_memberships(work: MergeContext) -> None:
 def _end_duplicate_term_of_office(work: MergeContext) -> None:
     """End the shorter term if both records of a person hold the same office.
 
-    A term that began yesterday or today cannot be ended before today, so the person would still hold the office twice.
-    The ended term therefore goes to `work.other`, the record that is merged away, whose offices never count as held.
+    `ends_on` is the last day in office, so the term normally ends yesterday. But a database constraint requires an
+    office to end later than it starts, unlike a membership. A term that began yesterday thus lasts through today, and
+    the person would still hold the office twice. The ended term therefore goes to `work.other`, the record that is
+    merged away, whose offices never count as held.
     """
     today = to_local_date(work.now)
     offices = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
@@ -47,7 +49,7 @@ def _end_duplicate_term_of_office(work: MergeContext) -> None:
         if longest_term is None:
             longest_terms[office.group_id, office.title] = office
         elif longest_term.person_id != office.person_id:  # two terms of one record are not the merge's doing
-            earliest_end = office.starts_on + timedelta(days=1)  # a term must end after the day it starts
+            earliest_end = office.starts_on + timedelta(days=1)
             last_day = max(earliest_end, today - timedelta(days=1))
             work.exclude_from_move(office)
             work.update_rows(Office.objects.filter(pk=office.pk), ends_on=last_day, person=work.other)

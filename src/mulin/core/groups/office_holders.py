@@ -32,6 +32,7 @@ class ServingMember:
         if self.person and person:
             return self.person.pk == person
 
+        # A name may end in a note in full-width brackets, as in 王芳（3幢）. `build_name_key` makes them ASCII.
         own_name, own_bracket, own_note = build_name_key(self.name).partition("(")
         other_name, other_bracket, other_note = build_name_key(name).partition("(")
         if own_bracket and other_bracket:
@@ -45,7 +46,8 @@ def list_serving_members(kind: str, path: str, day: date, until: date | None = N
     is_serving &= Q(ends_on=None) | Q(ends_on__gte=day)
     offices = Office.objects.filter(is_serving).select_related("person").order_by("pk")
 
-    # An office holder's name may have a note in brackets, which tells namesakes apart; use it for the member too.
+    # An office holder's name may have a note that tells namesakes apart, as in 王芳（3幢）; use it for the member too.
+    # This is the name as stored, so its brackets are still full-width.
     names_with_note = {office.person_id: office.holder_name for office in offices if "（" in office.holder_name}
     candidates = [
         ServingMember(membership.person, names_with_note.get(membership.person_id, membership.person.name))

@@ -157,10 +157,15 @@ class PlaceIndex:
         return self._find_door(houses[0], parsed_address, field)
 
     def plan_home(self, community: Place, estate: str, name: str, parsed_address: address.Address) -> ResolvedHome:
-        """Resolve a home in the named estate and building, planning any missing place as an unsaved object."""
+        """Resolve a home in the named estate and building, planning any missing place as an unsaved object.
+
+        `name` is the building's name, such as 3幢. In a village, a group of houses (3组) or a lane takes the place of
+        a building. An estate that holds those is a hamlet, and one that holds blocks of flats is a compound.
+        """
         parent = community
         if estate:
-            is_hamlet = not address.has_numbered_entrances(name) and community.kind == Kind.VILLAGE
+            is_block_of_flats = address.has_numbered_entrances(name)
+            is_hamlet = not is_block_of_flats and community.kind == Kind.VILLAGE
             estate_kind = Kind.HAMLET if is_hamlet else Kind.COMPOUND
             parent = self._get_or_plan_unsaved_place(community, estate_kind, estate, code="")
 
@@ -208,6 +213,19 @@ class PlaceIndex:
         houses, _parsed_address = self._match_address(community, text)
         return houses
 
+    def _list_doors_ignoring_entrance(self, house: Place, parsed_address: address.Address) -> list[Place]:
+        """Return the registered doors that an address may mean because only one of the two names an entrance."""
+        if not address.has_numbered_entrances(house.name):
+            return []
+
+        doors = self._doors_by_number.get((house.path, parsed_address.door), [])
+        if not parsed_address.unit:  # "301" may mean 1-301 or 2-301
+            return doors
+
+        # "2-301" may mean a door stored as plain 301, but not if the imported list also has 1-301, as they cannot both
+        # be that door. `note_entrance` has collected the list's entrances in `_entrances` beforehand.
+        return [door for door in doors if door.code == parsed_address.door and len(self._entrances[door.path]) < 2]
+
     def _find_door(self, house: Place, parsed_address: address.Address, field: str) -> ResolvedHome:
         """Resolve an address within a building: to the building, a registered door, or a door to be created.
 
@@ -221,14 +239,7 @@ class PlaceIndex:
         if exact_door:
             return ResolvedHome(exact_door)
 
-        same_number_doors: list[Place] = []
-        if address.has_numbered_entrances(house.name):
-            same_number_doors = self._doors_by_number.get((house.path, parsed_address.door), [])
-        if parsed_address.unit:
-            # The address names an entrance, so only a door stored under its bare number can still fit. It does not fit
-            # if the list has that number in several entrances: 1-301 and 2-301 cannot both be the stored door 301.
-            doors_without_entrance = [door for door in same_number_doors if door.code == parsed_address.door]
-            same_number_doors = [door for door in doors_without_entrance if len(self._entrances[door.path]) < 2]
+        same_number_doors = self._list_doors_ignoring_entrance(house, parsed_address)
         if len(same_number_doors) > 1:
             raise Wrong(
                 field, _("%(house)s有多个 %(n)s，请注明单元。") % {"house": house.name, "n": parsed_address.door}
@@ -264,9 +275,14 @@ class PlaceIndex:
         if not compound:
             return houses
 
+        # `compound` is all the text before the building's number. The first filter is lenient: it accepts the name of
+        # any place above the building, even a shortened one.
         houses = [
             house for house in houses if address.matches_ancestor_names(compound, self._list_ancestor_names(house))
         ]
+
+        # Several buildings may pass that. For example, 桂花新村3幢 fits building 3 of every compound in the community
+        # 桂花新村社区. If one of the compounds is itself named 桂花新村, its building is the one meant.
         houses_in_compound = []
         for house in houses:
             parent = self.by_path[self.get_parent_path(house.path)]

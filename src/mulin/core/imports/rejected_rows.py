@@ -173,6 +173,29 @@ def _group_reasons_by_line(
     return reasons_by_line
 
 
+def _undo_joining_of_surplus_cells(sheet: Sheet, choices: Mapping[str, str]) -> Sheet:
+    """Give back its own content to a cell into which the reader has joined a row's surplus cells.
+
+    A CSV row with an unquoted comma has more cells than there are headings. The reader joins the surplus into the cell
+    under `sheet.overflow_head`, and keeps that cell's own content in `sheet.overflow`, by line number. The joined text
+    stays if the user answered that it belongs together.
+    """
+    has_overflow = sheet.overflow_head in sheet.head and sheet.overflow
+    if has_overflow and choices.get(commas.KEY) != commas.JOIN:
+        return commas.split_overflow_cells(sheet)
+    return sheet
+
+
+def _needs_choices_line(choices: Mapping[str, str], *, has_added_headings: bool) -> bool:
+    """Return whether the file must carry the user's choices in a line above its headings."""
+    if any(choices.values()):
+        return True
+
+    # Any choices left are "", which means that a field was given no column. These are remembered anyway for the next
+    # upload with the same headings, so the line is needed only if the headings have changed.
+    return bool(choices) and has_added_headings
+
+
 def build_rejected_rows_file(
     data: bytes,
     sheet: Sheet,
@@ -190,13 +213,7 @@ def build_rejected_rows_file(
     reasons_by_line = _group_reasons_by_line(sheet, problems, quantities)
 
     choices = choices or {}
-
-    # A CSV row with an unquoted comma has more cells than there are headings. The reader joins the surplus into the
-    # cell under `sheet.overflow_head`, and keeps that cell's own content in `sheet.overflow`, by line number. The cell
-    # gets its own content back, unless the user answered that the joined text belongs together.
-    has_overflow = sheet.overflow_head in sheet.head and sheet.overflow
-    if has_overflow and choices.get(commas.KEY) != commas.JOIN:
-        sheet = commas.split_overflow_cells(sheet)
+    sheet = _undo_joining_of_surplus_cells(sheet, choices)
 
     added_headings = [name for name in more if name not in sheet.head]
     head = [*sheet.head, *added_headings, _("哪里不对")]
@@ -207,11 +224,7 @@ def build_rejected_rows_file(
         if line.number in reasons_by_line
     ]
 
-    # A choice of "" only says that a field was given no column. The user's column choices are also remembered for
-    # their next upload with the same headings, so such choices alone are not worth a line. With added headings that
-    # memory no longer applies, and the line has to carry them.
-    has_non_empty_choice = any(choices.values())
-    needs_choices_line = choices and (added_headings or has_non_empty_choice)
+    needs_choices_line = _needs_choices_line(choices, has_added_headings=bool(added_headings))
     choices_line = format_import_choices_line(choices) if needs_choices_line else ""
     title_lines = [text[:MAX_CELL_LENGTH] for text in (sheet.title, choices_line) if text]
     return _build_file_like_upload(data, title_lines, head, rows)

@@ -28,18 +28,23 @@ class StagedUpload:
     """The metadata of an uploaded list that awaits confirmation."""
 
     uuid: str
-    kind: str
-    owner: str
-    name: str
-    at: str
-    sheet: str = ""
-    coordinates: str = ""
-    answers: dict[str, str] = field(default_factory=dict)
-    # The columns and answers that its file of rejected rows carries.
+    kind: str  # the code of the import type
+    owner: str  # the uploader's actor reference
+    name: str  # the file's name
+    at: str  # the time of the upload, in ISO format
+    sheet: str = ""  # the name of the chosen worksheet
+    coordinates: str = ""  # the coordinate system of the list's latitudes and longitudes, such as "gcj02"
+    answers: dict[str, str] = field(default_factory=dict)  # to the questions that the preview asked, by their keys
+
+    # Rejected rows can be downloaded, corrected and uploaded again. These two are kept for building that file.
+    # `choices` are the user's answers and column choices, such as {"map:phone": "联系电话"}, which are written into it.
     choices: dict[str, str] = field(default_factory=dict)
-    quantities: list[int] = field(default_factory=list)  # the columns that hold quantities
-    waiting: list[str] = field(default_factory=list)  # its sheets that are still to be imported
-    digest: str = ""  # of a workbook whose sheets are all imported
+    quantities: list[int] = field(default_factory=list)  # the indexes of the columns that hold quantities
+
+    # These three are set when the user chooses to import all sheets of a workbook. Each sheet is then staged as an
+    # upload of its own, which finds the workbook's upload again by `digest`, the hash of the file.
+    waiting: list[str] = field(default_factory=list)  # the names of the sheets that are still to be staged
+    digest: str = ""
     by_community: bool = False  # some of its sheets are named after communities
 
     @property

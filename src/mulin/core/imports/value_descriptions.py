@@ -112,48 +112,65 @@ def _find_first_filled_code(row: ImportRow, codes: tuple[str, ...], default: str
     return default
 
 
-def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> dict[str, Any]:
-    """Key a row's parsed values by the column that displays them, since one value may span several cells."""
-    values = dict(row.values)
-
-    # A whole address is parsed under "community", and is shown beside the most precise cell that was filled.
+def _move_place_to_most_precise_column(row: ImportRow, values: dict[str, Any]) -> None:
+    """Move the place that was parsed under "community" to the most precise of the cells that gave it."""
     place = values.get("community")
+
+    # An import of residents resolves the cells for community, compound, building and door to one `ResolvedHome`.
     if isinstance(place, ResolvedHome):
         place_code = _find_first_filled_code(row, ("door", "building", "compound"), default="community")
         values[place_code] = values.pop("community")
-    elif isinstance(place, tuple):  # a message's place, and the words for it
+
+    # An import of residents' reports resolves its cells to a pair: a `Place`, and a text that describes the spot.
+    elif isinstance(place, tuple):
         place_code = _find_first_filled_code(row, ("where", "door"), default="community")
-        message_place, *_words = values.pop("community")
-        values[place_code] = message_place
+        report_place, *_description = values.pop("community")
+        values[place_code] = report_place
 
-    # Both coordinates are parsed under "lat".
+
+def _spread_point_over_columns(values: dict[str, Any], *, has_lon_column: bool) -> None:
+    """Replace the point under "lat" by texts. It is parsed from both coordinates, as (longitude, latitude)."""
     point = values.get("lat")
-    if isinstance(point, tuple):
-        lon, lat = map(geometry.format_degrees, point)
-        if "lon" in columns:
-            values |= {"lat": lat, "lon": lon}
-        else:  # both stand in one cell
-            values["lat"] = f"{lat}, {lon}"
+    if not isinstance(point, tuple):
+        return
 
-    values.pop("words", None)  # kept word for word
+    lon, lat = map(geometry.format_degrees, point)
+    if has_lon_column:
+        values |= {"lat": lat, "lon": lon}
+    else:  # both stand in one cell
+        values["lat"] = f"{lat}, {lon}"
+
+
+def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> dict[str, Any]:
+    """Key a row's parsed values by the column that displays them.
+
+    `row.values` is keyed by field code, but a value that is parsed from several cells is stored under only one code.
+    """
+    values = dict(row.values)
+    _move_place_to_most_precise_column(row, values)
+    _spread_point_over_columns(values, has_lon_column="lon" in columns)
+    values.pop("words", None)  # a report's text, which is kept word for word
     return values
 
 
 def _format_parsed_cell_value(row: ImportRow, code: str, cell_text: str, formatted_value: str | None) -> str:
     """Return what the preview shows beside a cell, or "" if the cell is imported just as it is written.
 
-    `cell_text` is the cell as it stands in the file. `formatted_value` is its parsed value as text: None if the field
-    has no parsed value that can be displayed, and "" if parsing left nothing to import.
+    A cell passes through three stages. For example, the file says "3栋201" (`cell_text`), the import's steps may
+    rewrite or empty that text (`row.text`), and parsing gives a door, whose name is `formatted_value`. The last stage
+    is shown.
     """
     if code in row.faults:
         return UNREAD
 
-    text_to_import = row.text(code)  # the import's steps may have rewritten or emptied the cell's text
-    if not text_to_import or formatted_value == "":
-        return _("不予导入") if cell_text else ""
+    rewritten_text = row.text(code)
+    # `formatted_value` is None if the field has no parsed value, or none that can be displayed.
+    imported_text = rewritten_text if formatted_value is None else formatted_value
 
-    imported_value = text_to_import if formatted_value is None else formatted_value
-    return "" if imported_value == cell_text else imported_value
+    is_dropped = not rewritten_text or not imported_text
+    if is_dropped:
+        return _("不予导入") if cell_text else ""
+    return "" if imported_text == cell_text else imported_text
 
 
 def _build_parsed_cell_previews(
