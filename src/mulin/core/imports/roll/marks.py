@@ -258,46 +258,57 @@ def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
     ]
 
 
+def _claim_contact_columns(finder: FactColumnFinder, fact: Fact) -> list[int]:
+    """Claim the emergency contact's columns, and any 关系 (relation) column beside them, to give "王芳 女儿"."""
+    columns = finder.claim_columns_named(fact.headings)
+    relation_columns = []
+    for column in columns:
+        relation_columns += finder.claim_column_beside(column, CONTACT_RELATIONS)
+    return [*columns, *relation_columns]
+
+
+def _claim_contact_phone_column(finder: FactColumnFinder, fact: Fact, contact_columns: Sequence[int]) -> list[int]:
+    """Claim the column named for the contact's telephone or, failing that, a plain 电话 beside the contact's name."""
+    columns = finder.claim_columns_named(fact.headings)
+    if not columns and contact_columns:
+        columns = finder.claim_column_beside(contact_columns[0], vocabulary.PHONE)
+    return columns[:1]
+
+
 def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: Sequence[int]) -> list[int]:
     """Find the sheet's columns for a fact, and claim them so that no other fact reads them.
 
-    `contact_columns` are those already claimed for the emergency contact. If a mark has several columns, a row's values
-    are later joined with spaces.
+    `claim_columns_named` goes by exact headings. `claim_fact_columns` also judges whom a column is about, and takes
+    only those about the row's own person. If a mark has several columns, a row's values are later joined with spaces.
     """
     if fact.key == CONTACT:
-        # A 关系 column beside the contact's name becomes part of the contact, as in "王芳 女儿".
-        columns = finder.claim_columns_named(fact.headings)
-        relation_columns = []
-        for column in columns:
-            relation_columns += finder.claim_column_beside(column, CONTACT_RELATIONS)
-        return [*columns, *relation_columns]
-
+        return _claim_contact_columns(finder, fact)
     if fact.key == CONTACT_PHONE:
-        # Failing a column of its own name, a plain telephone column beside the contact's name is the contact's.
-        columns = finder.claim_columns_named(fact.headings)
-        if not columns and contact_columns:
-            columns = finder.claim_column_beside(contact_columns[0], vocabulary.PHONE)
-        return columns[:1]
+        return _claim_contact_phone_column(finder, fact, contact_columns)
 
-    # `claim_fact_columns` takes only columns that are about the row's own person. That test does not suit a fact about
-    # a relative or carer, or a remark, which may be about anybody. These go by their exact headings instead.
-    is_about_somebody_else = re.search(RELATIVES, fact.headings[0])
-    if fact.key == REMARK or is_about_somebody_else:
+    mark_name = fact.headings[0]
+    is_about_relative_or_carer = re.search(RELATIVES, mark_name)  # such as a community's own column 监护人 (guardian)
+    if fact.key == REMARK or is_about_relative_or_carer:
         return finder.claim_columns_named(fact.headings)
 
-    # Among marks, only telephone numbers have a `read` function. Two joined numbers would not be a valid number, so a
-    # telephone gets a single column.
-    is_phone = fact.read is not None
-    return finder.claim_fact_columns(fact, several=not is_phone)
+    is_phone = fact.read is not None  # among marks, only telephone numbers have a parser of their own
+    return finder.claim_fact_columns(fact, several=not is_phone)  # two joined numbers would be no valid number
+
+
+def _parse_optional_yes_no(flag: Fact, text: str) -> ImportedMark | None:
+    with suppress(Refusal):
+        return _parse_resident_mark_yes_no(flag, text)
+    return None
 
 
 def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
-    """Parse a cell that details a resident's status tag, such as a disability grade, or holds a plain yes."""
-    with suppress(Refusal):
-        mark = _parse_resident_mark_yes_no(flag, text) if text != "1" else None  # 1 is a grade here
-        if mark:
-            return mark
-    return _parse_resident_mark_details(_get_resident_mark_name(flag), text)
+    """Parse a cell of the column that holds a flag's detail, such as the grade of a disability.
+
+    A cell that a yes/no column would accept, such as 是, 否 or 已取消, means the same here. The exception is "1",
+    which is a grade and not a yes. Any other text means that the flag applies, and is parsed as its details.
+    """
+    yes_no_mark = None if text == "1" else _parse_optional_yes_no(flag, text)
+    return yes_no_mark or _parse_resident_mark_details(_get_resident_mark_name(flag), text)
 
 
 def _describe_resident_marks_in_cell(labels: dict[str, str], marks_by_text: _MarksByText, text: str) -> str:

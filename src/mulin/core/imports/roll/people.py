@@ -247,17 +247,18 @@ class PeopleImport:
     def _settle_match(self, match: MatchResult, name: str, residents: ResidentIndex) -> RegisteredPerson | None:
         """Return the matched resident, or None for a new one; refuse a repeated row or a doubtful match.
 
-        A certain match is in `match.person`. A doubtful one has its candidates in `match.ask` and the reason in `why`.
+        `match` has either a certain `person`, or candidates to `ask` the user about and the reason `why`, or neither.
         """
-        # `UNASKED` means that the row says "not the same person" (不是), yet fits a resident whom the user was not
-        # asked about. If an earlier row has taken that resident, the answer stands and this row is a new namesake.
+        # The user has answered that this row is "not the same person" (不是), but it also fits another resident, about
+        # whom they were not asked. If that resident already has a row, there is nothing left to ask: this one is new.
         if match.why is MatchDoubt.UNASKED and match.ask[0].pk in self._taken:
             return None
 
-        # Any other row that matches the person of an earlier row repeats it. New people have negative keys.
         resident = match.person
-        matches_only_earlier_rows = match.why is MatchDoubt.SEVERAL and all(candidate.pk < 0 for candidate in match.ask)
-        if (resident and resident.pk in self._taken) or matches_only_earlier_rows:
+        is_resident_listed_already = resident is not None and resident.pk in self._taken
+        # The people whom earlier rows of this list will add are in the index too, with negative keys.
+        fits_only_added_people = match.why is MatchDoubt.SEVERAL and all(candidate.pk < 0 for candidate in match.ask)
+        if is_resident_listed_already or fits_only_added_people:
             raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一位”列填“不是”。"))
         if match.ask:
             raise Wrong("name", residents.format_match_question(match, name, self._reader))
@@ -266,6 +267,7 @@ class PeopleImport:
     def _plan_resident_row_import(
         self, residents: ResidentIndex, stored_details: StoredDetails, row: ImportRow, imported_person: ImportedPerson
     ) -> str:
+        """Find out whom a row is about, and plan it as a new resident or as a registered one."""
         listed_person = imported_person.said
         self._require_told_from_namesakes(listed_person, imported_person.name)
         departure = self._read_move_out_or_death(row)
@@ -273,39 +275,68 @@ class PeopleImport:
         match = match_resident_by_identity_number(
             residents, stored_details, row, listed_person, has_left=departure is not None
         )
-        resident = self._settle_match(match, imported_person.name, residents)
+        entry = self._settle_match(match, imported_person.name, residents)
+        if entry is None:
+            self._check_listed_home(residents, row, imported_person, None, departure)
+            return self._plan_new_resident(residents, stored_details, row, imported_person, departure)
 
-        # A row that matched by a former door or name is out of date, so it is compared with the present record. If that
-        # has since gone to another community, the row is skipped with a note, and is no error as it would be below.
-        # The entry of a merged duplicate is kept, because `_plan_resident_update` compares the row with both.
-        if resident and resident.is_former_entry:
-            resident = residents.get_surviving_record(resident)
-            if not self._reader.may_edit_at(resident.path):
-                self._corrections.note_handed_over(imported_person.name)
-                return "same"
+        if not entry.is_former_entry:
+            return self._plan_registered_resident(
+                residents, stored_details, row, imported_person, entry, departure=departure
+            )
 
+        # The row gives a former name or door, so the list is just out of date. If the resident has since gone to a
+        # community that the user may not edit, that is no mistake in the row, and it is skipped with a note.
+        present_record = residents.get_surviving_record(entry)
+        if not self._reader.may_edit_at(present_record.path):
+            self._corrections.note_handed_over(imported_person.name)
+            return "same"
+        return self._plan_registered_resident(
+            residents, stored_details, row, imported_person, present_record, departure=departure
+        )
+
+    def _check_listed_home(
+        self,
+        residents: ResidentIndex,
+        row: ImportRow,
+        imported_person: ImportedPerson,
+        resident: RegisteredPerson | None,
+        departure: _Departure | None,
+    ) -> None:
+        """Check the entrance and the grid of the home that a row lists, even if the resident has since moved on."""
         _require_unambiguous_entrance(imported_person.home, residents)
         home_path = _choose_more_exact_path(imported_person.home, resident)
         self._grids.check(row, imported_person.name, home_path, gone=bool(departure))
 
-        if resident is None:
-            return self._plan_new_resident(residents, stored_details, row, imported_person, departure)
-        if not self._reader.may_edit_at(resident.path):
+    def _plan_registered_resident(
+        self,
+        residents: ResidentIndex,
+        stored_details: StoredDetails,
+        row: ImportRow,
+        imported_person: ImportedPerson,
+        matched: RegisteredPerson,
+        *,
+        departure: _Departure | None,
+    ) -> str:
+        """Plan a departure or an update; `matched` is the resident's present record or a duplicate merged into it."""
+        self._check_listed_home(residents, row, imported_person, matched, departure)
+        if not self._reader.may_edit_at(matched.path):
             message = _(
                 "该居民已登记在其他社区，您无权修改。如已迁入，请联系该社区转移档案；如两处均有居住，"
                 "请先填“不是”完成登记，再请街道办合并档案。"
             )
             raise Wrong("community", message)
 
-        self._taken.add(resident.pk)
+        self._taken.add(matched.pk)
         if departure:
-            return self._plan_move_out_or_death(
-                row, residents.get_surviving_record(resident), imported_person.name, departure
-            )
+            present_record = residents.get_surviving_record(matched)
+            return self._plan_move_out_or_death(row, present_record, imported_person.name, departure)
 
-        imported_person = self._keep_newer_values(row, imported_person, resident, residents)
-        outcome = self._plan_resident_update(residents, stored_details, row, imported_person, resident)
-        changes_household = self._households.accept_row(row, imported_person.name, imported_person.home.path, resident)
+        up_to_date_person = self._keep_newer_values(row, imported_person, matched, residents)
+        outcome = self._plan_resident_update(residents, stored_details, row, up_to_date_person, matched)
+        changes_household = self._households.accept_row(
+            row, up_to_date_person.name, up_to_date_person.home.path, matched
+        )
         return "changed" if changes_household else outcome
 
     def _plan_new_resident(
@@ -340,9 +371,10 @@ class PeopleImport:
     def _keep_newer_values(
         self, row: ImportRow, imported_person: ImportedPerson, resident: RegisteredPerson, residents: ResidentIndex
     ) -> ImportedPerson:
-        """Return a row's person without the name, door, telephone or year that the record has replaced since.
+        """Return a row's person without the values that have been corrected in the record since the list was made.
 
-        If the row's door is out of date, so are its household cells, and they are removed from `row.texts`.
+        An outdated telephone or year is emptied, which means "leave as it is". A person must have a name and a home,
+        so those are replaced by the stored ones.
         """
         listed_person = imported_person.said
         keeps_stored = partial(self._corrections.keeps_stored_value, resident.pk, subject=imported_person.name)
@@ -359,11 +391,11 @@ class PeopleImport:
         if is_other_year and keeps_stored(former_values.YEAR, listed_person.year, label=_("出生年份")):
             imported_person = replace(imported_person, birth_year=None)
 
+        # A resident who has left has no present home to keep, and comes back at the door that the row gives.
         is_other_home = not resident.path.startswith(listed_person.path) and not resident.left
         if is_other_home and keeps_stored(former_values.HOME, listed_person.path, label=_("门牌")):
             imported_person = replace(imported_person, home=self._get_stored_home(resident))
-            for code in ("relation", household_columns.NUMBER, household_columns.HEAD):
-                row.texts.pop(code, None)
+            _drop_household_cells(row)
         return imported_person
 
     def _get_stored_home(self, resident: RegisteredPerson) -> ResolvedHome:
@@ -412,17 +444,13 @@ class PeopleImport:
         """Queue what a row changes in a registered resident's record.
 
         Changes always go to the present `record`. Usually that is also the entry which the row `matched`, but the row
-        may have matched a duplicate that was merged into it. A list that still shows the duplicate's door or telephone
-        brings no news, and must not write those over the record's.
+        may have matched a duplicate that was merged into it.
         """
-        listed_person = imported_person.said
-        listed_home = imported_person.home
         record = residents.get_surviving_record(matched)
-        matched_a_duplicate = matched != record
 
         # The resident does not move if the row gives the matched door, or only its building or community.
-        stays_at_home = matched.path.startswith(listed_home.path)
-        future_home = self._get_stored_home(record) if stays_at_home else listed_home
+        stays_at_home = matched.path.startswith(imported_person.home.path)
+        future_home = self._get_stored_home(record) if stays_at_home else imported_person.home
 
         detail_changes = stored_details.compute_detail_changes(
             row, record.pk, imported_person.name, future_home.path, self._corrections
@@ -431,9 +459,8 @@ class PeopleImport:
         if branch:
             row.note_change(imported_person.name, _("党支部"), "", branch.title)
 
-        repeats_record = _is_resident_unchanged(listed_person, future_home, record)
-        repeats_duplicate = matched_a_duplicate and _is_resident_unchanged(listed_person, listed_home, matched)
-        repeats_known_values = repeats_record or repeats_duplicate
+        repeats_record = _is_resident_unchanged(imported_person.said, future_home, record)
+        repeats_known_values = repeats_record or _repeats_merged_duplicate(imported_person, matched, record)
         if repeats_known_values and not detail_changes and not branch:
             return "same"
 
@@ -545,6 +572,21 @@ class PeopleImport:
         doors = bulk_create_doors(wanted=new_doors, by=self._by, now=self._now)
         journal.track_created(doors.values())
         return doors
+
+
+def _drop_household_cells(row: ImportRow) -> None:
+    """Remove what a row says about the household at its outdated door, so that the household step ignores it."""
+    for code in ("relation", household_columns.NUMBER, household_columns.HEAD):
+        row.texts.pop(code, None)
+
+
+def _repeats_merged_duplicate(person: ImportedPerson, matched: RegisteredPerson, record: RegisteredPerson) -> bool:
+    """Return whether a row, as it is written, only repeats the values of a duplicate that was merged into `record`.
+
+    A list that still shows the duplicate's door or telephone brings no news, and must not overwrite the record's.
+    """
+    is_duplicate = matched != record
+    return is_duplicate and _is_resident_unchanged(person.said, person.home, matched)
 
 
 def _choose_more_exact_path(home: ResolvedHome, resident: RegisteredPerson | None) -> str:

@@ -45,7 +45,7 @@ _MOBILE = re.compile(r"1[3-9]\d{9}")
 _IDENTITY_NUMBER = re.compile(r"\d{6}(?P<year>\d{4})\d{7}[\dXx]|\d{6}(?P<short_year>\d{2})\d{7}")
 _DATE = re.compile(r"(?:19|20)\d\d[-/](?P<month>\d\d?)[-/](?P<day>\d\d?)")  # 2026-03-05
 _BARE_DOOR = re.compile(r"(?P<digits>\d+)[号室]?")  # 201 or 201室
-_BUILDING_COLUMN_HEADING = re.compile(r".{0,3}[组队幢栋楼][号名别数]?")
+_BUILDING_COLUMN_HEADING = re.compile(r".{0,3}[组队幢栋楼][号名别数]?")  # 楼号, 所在楼栋 or 村民小组
 _SEVERAL_NAMES = re.compile(r"[\u4e00-\u9fff]{2,4}(?:\s*[、，,;；/&+\n]\s*[\u4e00-\u9fff]{2,4})+")
 _SURNAMES = "王李张刘陈杨赵黄周吴徐孙胡朱高林何郭马罗梁宋郑谢韩唐冯于董萧程曹袁邓许傅沈曾彭吕"
 _TWO_NAMES = re.compile(rf"[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}(?:\s+|[和与及])[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}")
@@ -93,8 +93,8 @@ class PersonRowParser:
         self._verb = verb
         self.atlas = PlaceIndex()
         self._homes: dict[tuple[str, ...], ResolvedHome] = {}  # by the cells that name them: a household shares one
-        self._by_building = False  # the list has buildings in a column of their own, or as headings
-        self._by_floor = False  # the list has floors in a column of their own
+        self._has_separate_buildings = False
+        self._has_separate_floors = False
         # The list's names, by community path and row number (编号). The residents' import compares them with the stored
         # names to tell whether these numbers are those of another list.
         self.numbered: dict[str, dict[str, str]] = defaultdict(dict)
@@ -126,14 +126,16 @@ class PersonRowParser:
         return list_index
 
     def _note_address_columns(self, sheet: Sheet, mapped: Mapped) -> None:
+        """Note whether the list gives buildings or floors apart from the doors.
+
+        If it does, a door cell alone is only part of an address: 201 may be in any building, and 01 on any floor. A row
+        that lacks the other part is then refused. A column counts even if the import does not read it.
+        """
         has_building_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
         unread_headings = [normalize_heading(head) for head in list_unmapped_headings(sheet, mapped)]
-        self._by_building = (
-            has_building_column
-            or sheet.has_section_titles
-            or any(map(_BUILDING_COLUMN_HEADING.fullmatch, unread_headings))
-        )
-        self._by_floor = bool({"楼层", "层", "层数"} & set(unread_headings))
+        has_unread_building_column = any(map(_BUILDING_COLUMN_HEADING.fullmatch, unread_headings))
+        self._has_separate_buildings = has_building_column or sheet.has_section_titles or has_unread_building_column
+        self._has_separate_floors = bool({"楼层", "层", "层数"} & set(unread_headings))
 
     def _collect_names_and_numbers(self, sheet: Sheet, mapped: Mapped) -> list[str]:
         """Return each line's name behind its community's path, and note its number (编号) in `numbered`."""
@@ -215,11 +217,11 @@ class PersonRowParser:
 
     def _resolve_row_home(self, row: ImportRow) -> ResolvedHome:
         door = join_address_cells(row)
-        if self._by_building and not row.text("building") and _BARE_DOOR.fullmatch(door):
+        if self._has_separate_buildings and not row.text("building") and _BARE_DOOR.fullmatch(door):
             message = _("只有房号“%(door)s”，缺少楼栋。如楼栋只写在首行或小标题中，请在每行补全。")
             raise Wrong("building", message % {"door": door[:_MAX_QUOTED_LENGTH]})
 
-        bare_door = _BARE_DOOR.fullmatch(row.text("door")) if self._by_floor else None
+        bare_door = _BARE_DOOR.fullmatch(row.text("door")) if self._has_separate_floors else None
         if bare_door and len(bare_door["digits"]) < 3:  # a number with its floor, such as 201, has three
             message = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
             raise Wrong("door", message % {"door": bare_door.group()})
@@ -319,8 +321,11 @@ def _parse_same_person_flag(text: str) -> bool | None:
 
 
 def join_address_cells(row: ImportRow) -> str:
-    """Join a row's estate, building, entrance and door cells into one address."""
-    parts_before_door = [row.text(code) for code in ("compound", "building", "unit") if row.text(code)]
+    """Join a row's estate, building, entrance and door cells into one address.
+
+    The door cell may repeat the building. With building "3幢" and entrance "2", the door "3-201" gives 3-2-201, and so
+    does the door "3-2-201".
+    """
     door = row.text("door")
     date_match = _DATE.fullmatch(door)
     if date_match:
@@ -332,19 +337,29 @@ def join_address_cells(row: ImportRow) -> str:
     if row.text("unit") and not row.text("building"):
         return _join_entrance_without_building(row)
 
-    # The door cell may repeat the building, as in building "3幢" and door "3-2-201". It is then taken as the whole
-    # address within the estate, and only an entrance that it lacks is added.
-    parsed_address = address.parse_address(door) if row.text("building") else None
-    if parsed_address and parsed_address.door:
-        building_digits = re.sub(r"\D", "", row.text("building"))
-        building_number = address.normalize_address_number(building_digits or "0")  # a name such as 东楼 counts as 0
-        if parsed_address.building == building_number:
-            if row.text("unit") and not parsed_address.unit:
-                return _insert_entrance(row, parsed_address)
-            parts_before_door = [row.text("compound")] if row.text("compound") else []
+    full_door = _parse_door_repeating_building(row)
+    if full_door is None:
+        return _join_address_parts(row.text("compound"), row.text("building"), row.text("unit"), door)
+    if row.text("unit") and not full_door.unit:
+        return _insert_entrance(row, full_door)
+    return _join_address_parts(row.text("compound"), door)
 
+
+def _parse_door_repeating_building(row: ImportRow) -> address.Address | None:
+    """Return the address in a row's door cell if it names the same building as the building cell, or else None."""
+    in_door_cell = address.parse_address(row.text("door")) if row.text("building") else None
+    if in_door_cell is None or not in_door_cell.door:
+        return None
+
+    # A building without digits, such as 东楼, gets the number 0, which no ordinary door cell repeats.
+    building_digits = re.sub(r"\D", "", row.text("building")) or "0"
+    is_same_building = in_door_cell.building == address.normalize_address_number(building_digits)
+    return in_door_cell if is_same_building else None
+
+
+def _join_address_parts(*parts: str) -> str:
     text = ""
-    for part in (*parts_before_door, door):
+    for part in parts:
         joint = text[-1:] + part[:1]
         needs_dash = len(joint) == 2 and joint.isascii() and joint.isalnum()  # 3 and 201 must not become 3201
         text += f"-{part}" if needs_dash else part
@@ -365,7 +380,8 @@ def _join_entrance_without_building(row: ImportRow) -> str:
     if in_door_cell.unit:  # the door cell has its own entrance, so at most the estate is missing
         return door_cell if in_door_cell.compound else row.text("compound") + door_cell
 
-    # With entrance "2", the door "2-701" may mean building 2, or may only repeat the entrance.
+    # With entrance "2", the door "2-701" may mean building 2, or may only repeat the entrance. Without the dash, as in
+    # "2幢701", the number is taken for the building's.
     if in_door_cell.building == _read_entrance(row) and "-" in door_cell:
         raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
 
