@@ -164,23 +164,23 @@ class StoredDetails:
         *,
         may_see_sensitive: bool,
     ) -> Iterator[tuple[str, str | date]]:
-        """Yield the name and value of each detail that the row changes, itself or through its identity number.
-
-        An identity number encodes a birth date and a sex. If the row has a number, any conflict with the row's other
-        cells was put to the user when the list was read. If only the record has one, nobody was asked, so a row that
-        contradicts it is rejected here. The error is shown on "birth_year", the import field that also holds dates.
-        """
+        """Yield the name and value of each detail that the row changes, itself or through its identity number."""
         listed_values = self._read_listed_values(row, may_see_sensitive=may_see_sensitive)
 
+        # An identity number encodes a birth date and a sex.
         listed_number = row.text(NUMBER)
         stored_number = self._numbers.get(person.pk, "") if person else ""
         number_values = _extract_details_from_number(listed_number or stored_number)
 
-        # A new number supplies the details that the row leaves out. A stored one does not: the record may deliberately
-        # hold another birth date than the number, and an import must not overwrite that.
-        incoming_values = listed_values if stored_number else number_values | listed_values
+        # A person's first number supplies the details that the row leaves out. Once a number is stored, the record may
+        # deliberately hold another birth date than the number, and an import must not overwrite that.
+        values_from_new_number = {} if stored_number else number_values
 
-        for name, value in incoming_values.items():
+        # A row without a number must not contradict the stored one. A row with a number needs no such check: the user
+        # was asked about any conflict between its cells when the list was read.
+        required_values = {} if listed_number else number_values
+
+        for name, value in (values_from_new_number | listed_values).items():
             old_value = getattr(person, name, None) or None
             if value == old_value:
                 continue
@@ -188,8 +188,8 @@ class StoredDetails:
             field = former_values.BIRTH if name == "birth_date" else name
             if person and corrections.keeps_stored_value(person.pk, field, value, person_name, self._facts[name].label):
                 continue
-            contradicts_number = name in number_values and value != number_values[name]
-            if contradicts_number and not listed_number:
+            if name in required_values and value != required_values[name]:
+                # The error is shown on "birth_year", the import field that also holds whole dates.
                 raise Wrong("birth_year", _("出生日期或性别与已登记的身份证号不一致，请核对。"))
             if name == "birth_date" and isinstance(value, date):
                 self._check_birth_date(row, value)

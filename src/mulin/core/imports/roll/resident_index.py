@@ -83,9 +83,10 @@ class ResidentIndex:
         return self._match_present_row(row, candidates)
 
     def _match_departed_row(self, row: PersonInRow, candidates: Iterable[RegisteredPerson]) -> MatchResult:
-        """Match against copies of the candidates that have not left, and return the match as it is stored.
+        """Match a row that says that its person has left, and return the match as it is stored.
 
-        Otherwise, a candidate who is registered as gone would only be asked about.
+        `match_row_to_person` does not match a row to somebody who has left, but asks the user. Here such a person is
+        the expected match, so every candidate is passed as a copy with `left=False`.
         """
         originals_by_copy = {person._replace(left=False): person for person in candidates}
         match = match_row_to_person(row, originals_by_copy.keys(), self._listed)
@@ -114,13 +115,14 @@ class ResidentIndex:
             stored_names = self._find_stored_names(listed_names)
 
             agreement = compare_names_by_number(listed_names, stored_names)
+            has_single_comparison = agreement.same == 1 and agreement.different == 0
             if agreement.is_another_list:
                 # At least half of the compared names differ, so none of this community's row numbers is used.
-                foreign_numbers.update(listed_names)
-            elif agreement.same == 1:
-                # Only one number could be compared, and its name may agree by chance, so it is not trusted. Numbers
-                # that no resident has yet cannot cause a wrong match, and are kept.
-                foreign_numbers.update(stored_names)
+                foreign_numbers.update(listed_names.keys())
+            elif has_single_comparison:
+                # One name may agree by chance, so that number is not trusted. The other numbers belong to no resident
+                # yet and cannot cause a wrong match, so they are kept.
+                foreign_numbers.update(stored_names.keys())
 
         return foreign_numbers
 

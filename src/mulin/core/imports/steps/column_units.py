@@ -1,7 +1,10 @@
 """The import step that asks for the unit of each money or area column.
 
 A unit is preselected only from clear evidence: the column's head, a line above the list, a note below it, a column of
-units, or the cells' number format. Evidence that conflicts, or only hints, leaves the question open.
+units, or the cells' number format. Evidence that conflicts leaves the question open.
+
+A hint is something that may or may not be a unit. It is quoted in an open question, but never preselects an answer or
+overrules clear evidence.
 """
 
 from __future__ import annotations
@@ -93,10 +96,19 @@ def _stands_alone(text: str, match: re.Match[str], origin: str) -> bool:
     return starts_apart and ends_apart
 
 
+def _is_rent_rate(text: str, match: re.Match[str], code: str, origin: str) -> bool:
+    """Return whether a unit is part of a rate such as 元/亩 or 元/月, and so not the unit of the yearly rent column."""
+    return code == "yearly" and origin != "head" and _PER_AREA_OR_PERIOD.match(text, match.end()) is not None
+
+
 def _collect_measurement_units_from_text(
     text: str, code: str, measure: Measure, origin: str, evidence: UnitEvidence
 ) -> None:
-    """Record the units of measurement named in a heading, title, sheet name or note, and where each stood."""
+    """Record the units of measurement that a text names, as statements about a column or as hints.
+
+    `code` is the column's import field. `origin` says where the text stood: in the column's "head", the list's "title",
+    the sheet's "name" or a "note".
+    """
     templates = {
         "head": _("列名为“%(text)s”。"),
         "title": _("表头注明“%(text)s”。"),
@@ -110,14 +122,17 @@ def _collect_measurement_units_from_text(
         word = match.group()
         unit = _normalize_measurement_unit(word, measure)
         sentence = templates[origin] % {"text": _quote_match_in_context(text, match)}
-
         stands_alone = _stands_alone(text, match, origin)
-        # 元/亩 or 元/月 outside the heading is a rate, and not the unit of the yearly rent.
-        is_rate = code == "yearly" and origin != "head" and _PER_AREA_OR_PERIOD.match(text, match.end())
-        is_prominent_multiple = origin in {"head", "title"} and word in {"万元", "千元"}
-        if stands_alone and unit and not is_rate:
+
+        # A supported unit on its own, as in 单位：万元, is a statement.
+        if stands_alone and unit and not _is_rent_rate(text, match, code, origin):
             sentences_by_unit.setdefault(unit, sentence)
-        elif measure is MONEY and (stands_alone or is_prominent_multiple):
+            continue
+
+        # Money is assumed to be in yuan if the file gives no clue, so weaker signs of another unit are kept as hints:
+        # a rate, an unsupported unit (单位：美元), or a multiple within a heading or title (50万元以上项目).
+        is_prominent_multiple = origin in {"head", "title"} and word in {"万元", "千元"}
+        if measure is MONEY and (stands_alone or is_prominent_multiple):
             evidence.hints.append(sentence)
 
     if len(sentences_by_unit) == 1:
@@ -153,8 +168,13 @@ def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
     else:
         return ""
 
-    # A displayed 1 is a stored `divisor`. In the example both are 10000 (`shown_yuan` and `divisor`), which gives 元.
-    return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan * divisor == shown_yuan), "")
+    # The format shows a stored `divisor` as 1, so the stored unit is the one of which `divisor` make `shown_yuan`:
+    #   0.00"万元"   shows a stored 1 as 1万元, so the stored unit is 万元 (1 * 10000 yuan)
+    #   0!.0,"万"    shows a stored 10000 as 1万元, so the stored unit is 元 (10000 * 1 yuan)
+    for unit, yuan_per_unit in parsing.MONEY_UNITS.items():
+        if divisor * yuan_per_unit == shown_yuan:
+            return unit
+    return ""
 
 
 def _count_hidden_digits(number_format: str) -> int:
@@ -235,17 +255,21 @@ def _collect_measurement_unit_remarks(
             evidence.hints.append(_describe_cell(head, remark))
 
 
-def _collect_conflicting_measurement_units(
-    texts: Sequence[str], bare_texts: Sequence[str], measure: Measure, evidence: UnitEvidence
-) -> None:
-    """Record cells whose stated unit of measurement casts doubt on the column's figures that state none."""
-    if measure is AREA:
-        units = {parsing.find_area_unit(text) for text in texts} - {""}
-        other_units = units - evidence.column_statements.keys()
-        if evidence.column_statements and not evidence.units_by_line and other_units:
-            evidence.is_contradicted = True
-            evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": min(other_units)})
-    elif any("万" in text for text in texts):
+def _collect_conflicting_area_units(texts: Sequence[str], evidence: UnitEvidence) -> None:
+    """Record that cells contradict the unit stated for their column, as 120㎡ does under the heading 面积（亩）.
+
+    This is not checked if single rows have units stated for them, by a unit column or a number format.
+    """
+    cell_units = {parsing.find_area_unit(text) for text in texts} - {""}
+    other_units = cell_units - evidence.column_statements.keys()
+    if evidence.column_statements and not evidence.units_by_line and other_units:
+        evidence.is_contradicted = True
+        evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": min(other_units)})
+
+
+def _collect_hint_from_small_amounts(texts: Sequence[str], bare_texts: Sequence[str], evidence: UnitEvidence) -> None:
+    """Record a hint if small bare figures stand among amounts in 万: beside 3万, a bare 5 may well mean 5万."""
+    if any("万" in text for text in texts):
         figures = (float(text) for text in bare_texts if re.fullmatch(r"\d{1,9}(\.\d+)?", text))
         if any(0 < figure < SMALL for figure in figures):
             evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": "万元"})
@@ -287,7 +311,10 @@ def _gather_measurement_unit_clues(
 
     texts = [line.cells[column].text for line in draft.all_lines]
     bare_texts = [line.cells[column].text for line in bare_lines]
-    _collect_conflicting_measurement_units(texts, bare_texts, measure, evidence)
+    if measure is AREA:
+        _collect_conflicting_area_units(texts, evidence)
+    else:
+        _collect_hint_from_small_amounts(texts, bare_texts, evidence)
     return evidence
 
 
@@ -305,11 +332,17 @@ def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, row_co
     if len(all_units) == 1 and (covers_all_rows or row_units == {YUAN}):
         return all_units.pop()
 
-    # One line above a list of land and buildings cannot name the unit of both.
-    column_unit_may_not_apply = measure is AREA and not evidence.is_in_heading
-    if row_units and (not column_units or column_unit_may_not_apply):
+    if not row_units:
+        return ""
+
+    # Only rows state units: either different ones, or not every row does.
+    if not column_units:
         return BY_ROW
-    return ""
+
+    # Rows differ from the unit stated for the column. That is a conflict, except for an area whose unit is stated
+    # outside its heading: one line above a list of land and buildings cannot name the unit of both.
+    column_unit_may_not_apply = measure is AREA and not evidence.is_in_heading
+    return BY_ROW if column_unit_may_not_apply else ""
 
 
 def _list_measurement_unit_choices(

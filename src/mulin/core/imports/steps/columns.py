@@ -149,43 +149,55 @@ def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, column
 
 
 def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> bool:
-    """Ask when the only address is a household number or a former address.
+    """Ask about the door if the list has no real address column, and return whether that is the case.
 
-    Return whether that settles the field; False if the list has a real address column.
+    If it has one, this returns False, and the caller treats the door like any other field.
     """
     chosen_column = draft.mapped.get(field.code)
-    head = draft.sheet.head
+    # Columns such as 户籍地址 (registered address). Both questions below offer them as a substitute.
     former_home_columns = _filter_available_columns(
         draft, field, [column for column, key in enumerate(heads.keys) if _FORMER_HOME.fullmatch(key)]
     )
-    no_door_choices = ((NONE, _("不导入门牌，新增居民只登记到社区（村）")),)
+
     if chosen_column is None:
-        # The residents' import lists the headings of former addresses in `field.others`, so that they are not guessed
-        # as the door. Only it offers them here; the door fields of other imports have no `others`.
-        skips_former_homes = bool(field.others)
-        if former_home_columns and skips_former_homes:
-            text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {
-                "column": head[former_home_columns[0]]
-            }
-            question = ImportQuestion(key="", text=text, choices=no_door_choices, default=NONE)
-            ask_to_choose_column(draft, field, former_home_columns, question)
+        # `field.others` lists headings that are not to be guessed. Only the residents' import has any for the door.
+        is_residents_import = bool(field.others)
+        if former_home_columns and is_residents_import:
+            _ask_whether_to_use_former_home(draft, field, former_home_columns)
         return True
 
-    # 户号 is a door number if the list also names the building, in a column or in section titles such as 第三组.
-    # On its own it may be just the household's serial number.
+    if _holds_household_numbers(draft, heads, field, chosen_column):
+        heading = draft.sheet.head[chosen_column]
+        text = _("“%(column)s”只有一个数字，疑似户编号而非门牌。请选择门牌所在的列。") % {"column": heading}
+        question = ImportQuestion(key="", text=text, choices=_list_no_door_choices())
+        ask_to_choose_column(draft, field, [*former_home_columns, chosen_column], question)
+        return True
+
+    return False
+
+
+def _list_no_door_choices() -> tuple[tuple[str, str], ...]:
+    return ((NONE, _("不导入门牌，新增居民只登记到社区（村）")),)
+
+
+def _ask_whether_to_use_former_home(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
+    text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {"column": draft.sheet.head[columns[0]]}
+    question = ImportQuestion(key="", text=text, choices=_list_no_door_choices(), default=NONE)
+    ask_to_choose_column(draft, field, columns, question)
+
+
+def _holds_household_numbers(draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int) -> bool:
+    """Return whether the column guessed as the door seems to hold only the households' serial numbers.
+
+    户号 is a door number if the list also names the building, in a column or in section titles such as 第三组. Without
+    that, a 户号 that is only digits is probably no address.
+    """
     names_building = "building" in draft.mapped or draft.sheet.has_section_titles
-    is_household_number = heads.keys[chosen_column] == "户号" and not names_building
-    if not is_household_number:
+    if heads.keys[column] != "户号" or names_building:
         return False
 
-    texts = {field.normalize_cell(line.cells[chosen_column]).text for line in draft.sheet.lines} - {""}
-    if not texts or not all(map(str.isdecimal, texts)):
-        return False
-
-    text = _("“%(column)s”只有一个数字，疑似户编号而非门牌。请选择门牌所在的列。") % {"column": head[chosen_column]}
-    question = ImportQuestion(key="", text=text, choices=no_door_choices)
-    ask_to_choose_column(draft, field, [*former_home_columns, chosen_column], question)
-    return True
+    texts = {field.normalize_cell(line.cells[column]).text for line in draft.sheet.lines} - {""}
+    return bool(texts) and all(map(str.isdecimal, texts))
 
 
 def _list_rivals_before_name(
@@ -202,7 +214,11 @@ def _list_rivals_before_name(
 
 
 def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
-    """Map a personal field to the column about the row's person, asking if it may be somebody else's."""
+    """Map a personal field to the column about the row's person, asking if it may be somebody else's.
+
+    For example, under the headings 姓名, 电话, 配偶姓名, 配偶电话 both telephone columns fit the field, but only
+    the first is the row's person's own.
+    """
     name_column = draft.mapped["name"]
     owners = heads.find_column_owners(field, name_column)  # whom each possible column describes, best column first
     taken_columns = {column for code, column in draft.mapped.items() if code != field.code}
@@ -213,15 +229,16 @@ def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: 
         _ask_about_doubtful_columns(draft, heads, field, owners)
         return
 
-    # The first guess leaves a field unmapped if several columns tie for the best, and that is not decided here either.
+    # An unmapped field is given a column only if exactly one fits it best.
     if field.code not in draft.mapped:
-        has_clear_best_column = len(heads.find_personal_columns(field, name_column)) == 1
-        if not has_clear_best_column:
+        best_columns = heads.find_personal_columns(field, name_column)  # more than one if they are tied
+        if len(best_columns) != 1:
             return
 
     if draft.mapped.get(field.code) not in own_columns:
         draft.mapped[field.code] = own_columns[0]
 
+    # The user is asked if the other own columns, or like-named columns before the name, hold different values.
     rival_columns = _list_rivals_before_name(heads, field, draft.mapped[field.code], name_column)
     candidate_columns = list(dict.fromkeys([*own_columns, *rival_columns]))
     _ask_which_column_holds_field(draft, field, candidate_columns)

@@ -14,7 +14,7 @@ KEY = "commas"
 JOIN = "join"
 APART = "apart"
 EXAMPLE_LENGTH = 60
-FREE_TEXT = {"words", "title", "where"}  # a comma may as well stand in these, and shift the columns behind them
+FREE_TEXT = {"words", "title", "where"}  # the codes of the import fields whose text may well contain commas
 
 
 def ask_about_extra_commas(draft: ImportDraft) -> None:
@@ -76,6 +76,10 @@ def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], 
         (BACK, _("逗号在前面的列中，退回这些行")),
     )
     text = _("%(lines)s的单元格多于列名，可能是“%(column)s”中含逗号且未加引号。多出的内容如何处理？") % placeholders
+
+    # `default` is the answer that the command-line import assumes; with "" it needs one from the user.
+    # If the stray comma was really in an earlier column, every cell after it is shifted. That is likely only in free
+    # text. So joining is assumed if no free text is imported, and the joined column is not imported either.
     reads_free_text = any(code in FREE_TEXT for code in draft.mapped)
     is_harmless = column not in draft.mapped.values() and not reads_free_text
     default = JOIN if is_harmless else ""

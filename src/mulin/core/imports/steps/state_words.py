@@ -18,12 +18,17 @@ PRESENT = (
     "新增|新生儿?|出生|人户[一分][致离]|[人户]在[人户]不?在|空挂户?|外出(?:务工|打工|就学|上学|经商)?|独居|空巢|孤寡|"
     "同住|出租|租户|业主|住院|[在离退]休|在职|在校|在读|[已未]?(?:登记|核实|审核|采集)|(?:户籍|常住|流动)人口"
 )
-# Unless told otherwise, the command-line import rejects (`BACK`) a row with these words, whichever column has them.
+# The import asks what to do with a row that has these words. The command-line import assumes the answer `default` if
+# they stand in a status column, and `default_elsewhere` if they stand in any other. `BACK` rejects the row.
 GONE = EndedStatus(
     code=ENDED, words=f"{DEAD}|{MOVED}", label=_("导入，并登记为已迁出或去世"), default=BACK, default_elsewhere=BACK
 )
+# These words suggest less surely that a resident is gone. Import types ask about them too, but with other defaults.
+# The person is missing, or has left a tenancy or a care home:
 MISSING = "失踪|失联|下落不明|查无此人|退租|[退离]院"
+# The person has settled elsewhere or entered a care home, or the house was sold or demolished:
 ELSEWHERE = "定居|[住入去送在].{0,6}(?:养老|敬老|福利|护理)院|房[屋子]?已经?(?:[卖售拆]|出售)|卖房"
+# Everyday words that may mean a death, a move or only an absence, such as 走了 (gone) and 回老家 (went back home):
 PERHAPS_GONE = "[走没]了|已[走没]$|(?:人已?)?不在了?$|不[在住][此这本]|不住了|离开|回老家|出国|移[居民]|[外远]嫁"
 
 
