@@ -57,22 +57,22 @@ _EMPTY_CELL = _Cell(good=0, total=0, value=None)
 def _aggregate_indicator_observations(observations: CountedObservations, shape: Aggregation) -> dict[str, int | None]:
     """Return the columns of `Measured` for one place's observations.
 
-    An observation is one item that the indicator counts, such as a household. Its `good` is 1 or 0 for yes or no,
-    except with the shape MEDIAN, where it is the measured amount. If `good` is None, the item is not counted in `n`.
-
-    `silent` marks an item whose outcome is unknown, such as a household that did not answer; these are counted whether
-    or not they are in `n`. `noted` answers were given through somebody else, and `rushed` ones came in a burst.
-    A survey has the shape ASKED.
+    An observation is one item that the indicator counts, such as a household. Its `good` is 1 or 0 for yes or no, or
+    None if the item does not count. With the shape MEDIAN it is a measured amount. A survey has the shape ASKED.
     """
     counted_observations = [(observation, times) for observation, times in observations if observation.good is not None]
     noted_observations = [(observation, times) for observation, times in counted_observations if observation.noted]
     good_count = sum(times for observation, times in counted_observations if observation.good)
     columns: dict[str, int | None] = {
+        # Of the `n` items that count, `good` are a yes. A median has no yes or no, and gets a `value` below.
         "n": sum(times for _observation, times in counted_observations),
         "good": 0 if shape is Aggregation.MEDIAN else good_count,
+        # The items whose outcome is unknown, such as matters that nobody evaluated, whether or not they are in `n`.
         "silent": sum(times for observation, times in observations if observation.silent),
+        # The part of `n` that a worker wrote down for somebody else, and how many of those said yes.
         "noted": sum(times for _observation, times in noted_observations),
         "noted_good": sum(times for observation, times in noted_observations if observation.good),
+        # The part of `n` that arrived in a burst of survey answers.
         "rushed": sum(times for observation, times in counted_observations if observation.rushed),
     }
 
@@ -101,23 +101,33 @@ def _compute_survey_columns(answers: Sequence[Observation]) -> dict[str, int | N
     return columns
 
 
+def _group_observations_by_compound(
+    observations: Iterable[Observation],
+) -> dict[tuple[str, tuple[str, ...]], CountedObservations]:
+    """Group observations by their compound's path and their respondent groups, counting equal ones together.
+
+    A path runs "sub-district/community/compound/building/door/", so "s/c/k/3/201/" belongs to "s/c/k/". A shorter
+    path, such as a community's "s/c/", stays as it is. If `observations` is a `Counter`, its counts are kept.
+    """
+    by_compound_and_groups: dict[tuple[str, tuple[str, ...]], CountedObservations] = defaultdict(list)
+    for observation, times in Counter(observations).items():
+        codes_down_to_compound = observation.path.split("/", 3)[:3]
+        compound = "/".join(codes_down_to_compound).rstrip("/") + "/"
+        by_compound_and_groups[compound, observation.groups].append((observation, times))
+    return by_compound_and_groups
+
+
 def _group_observations_by_place(
     observations: Iterable[Observation], street_path: str, estates: dict[str, str]
 ) -> dict[str, CountedObservations]:
     """Group an indicator's observations by sub-district, community, kind of estate and population group.
 
     The keys are the values of `Measured.place`, which holds three sorts of string: the path of the sub-district or
-    of a community, a kind of estate such as "old", or a group of survey respondents such as "newcomers". One
-    observation is listed under every key that applies to it. `estates` gives the kind of estate by path.
-
-    `observations` either yields each item singly or is a `Counter` of alike items, whose counts are kept.
+    of a community, a kind of estate, or a group of survey respondents. One observation is listed under every key that
+    applies to it, for example under "s/", "s/c/", "old" and "newcomers". `estates` gives the kind of estate by path.
     """
-    # Collect them by compound first, so that the places are looked up once for many observations.
-    by_compound_and_groups: dict[tuple[str, tuple[str, ...]], CountedObservations] = defaultdict(list)
-    for observation, times in Counter(observations).items():
-        codes_down_to_compound = observation.path.split("/", 3)[:3]  # sub-district, community, compound
-        compound = "/".join(codes_down_to_compound).rstrip("/") + "/"
-        by_compound_and_groups[compound, observation.groups].append((observation, times))
+    # Grouping by compound first means that the places are looked up once for many observations.
+    by_compound_and_groups = _group_observations_by_compound(observations)
 
     by_place: dict[str, CountedObservations] = defaultdict(list)
     by_place[street_path] = []  # the sub-district has a row even if nothing was observed
@@ -148,7 +158,8 @@ def _compute_indicator_rows(
         first_day = span.first
         last_day = span.last
 
-    estates_to_group_by = {} if indicator.shape is Aggregation.ASKED else estates
+    is_survey = indicator.shape is Aggregation.ASKED  # a survey's figures are not broken down by kind of estate
+    estates_to_group_by = {} if is_survey else estates
     observations_by_place = _group_observations_by_place(indicator.count(span), street_path, estates_to_group_by)
     return [
         Measured(
@@ -229,7 +240,11 @@ def find_latest_indicator_month(today: date) -> date | None:
 
 
 def _index_displayed_indicator_values(rows: Iterable[Measured]) -> dict[str, dict[str, _Cell]]:
-    """Return the displayed indicator values by indicator and place, taking the latest recount of each."""
+    """Return the values that a recount can be compared with, by indicator and place, from each one's latest turn.
+
+    An indicator that is not `recounted` is left out. Its records keep no past states, so counting a month again would
+    give another figure although nothing was corrected. The number of residents is left out too.
+    """
     values_by_key = {}
     sorted_rows = sorted(rows, key=lambda row: (row.key, row.turn))
     for (key, _turn), turn_rows in groupby(sorted_rows, lambda row: (row.key, row.turn)):
@@ -331,7 +346,11 @@ def _verify_indicator_digests() -> Iterator[int | Finding]:
 
 
 def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
-    """Yield last month's stored indicators that a recount changes; corrected records make this normal."""
+    """Yield how the latest month's indicators, counted now, differ from the figures that were first stored (turn 0).
+
+    The verification of the installation prints these as notes, not as errors, since corrected records make differences
+    normal. They include those that the nightly recount has already stored as a later turn.
+    """
     street = find_subdistrict()
     month = find_latest_indicator_month(to_local_date(now))
     if street is None or month is None:

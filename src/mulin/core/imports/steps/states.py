@@ -15,7 +15,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum
 from functools import cache, cached_property, partial
@@ -106,8 +106,8 @@ class EndedStatus:
     label
         What is stored for that answer. Without it the rows can only be brought in or left out.
     default, default_elsewhere
-        What the command assumes for these words in a state column, and in other columns. Only for words with which
-        version 0.2.0 did the right thing.
+        The answer that the command-line import assumes if it is given none: `default` for these words in a state
+        column, and `default_elsewhere` in any other column. "" means that it assumes none. The web page always asks.
     """
 
     code: str
@@ -169,12 +169,19 @@ class StatusVocabulary:
         return self._get_matched_status(match) if match else None
 
     def search_remark(self, remark: str) -> tuple[str, EndedStatus] | None:
-        """Return the first word in a remark that says the row's own record has ended, with its status."""
+        """Return the word under which a remark is asked about, with its status; None if it needs no question.
+
+        In a list of people, every remark with a status word is asked about, under a summary such as 老伴去世. In other
+        lists, only a word that says that the row's own record has ended is asked about.
+        """
         if not self._words.search(remark):
             return None
         if self.about_people:
             return self._summarize_remark(remark)
+        return self._find_own_ending(remark)
 
+    def _find_own_ending(self, remark: str) -> tuple[str, EndedStatus] | None:
+        """Return the first status word that is not about something else, denied or only planned, with its status."""
         subject = ""  # a short clause may be the subject of the next one: 老伴，2020年去世
         for clause in _split_into_clauses(remark):
             match = self._words.search(clause)
@@ -316,19 +323,28 @@ def _is_heading_about_something_else(key: str, vocabulary: StatusVocabulary) -> 
 
 def _parse_status_heading(index: int, key: str, vocabulary: StatusVocabulary) -> StatusColumn | None:
     """Recognise a column whose heading itself contains the status word, such as 是否注销 or 注销日期."""
+    return _parse_yes_no_heading(index, key, vocabulary) or _parse_date_or_detail_heading(index, key, vocabulary)
+
+
+def _parse_yes_no_heading(index: int, key: str, vocabulary: StatusVocabulary) -> StatusColumn | None:
+    """Recognise a column in which "yes" ends a row (是否注销), or one in which "no" does (是否在世)."""
     # Leaves 注销 of 是否已注销 and of 注销标志.
     status_word = re.sub(r"^.{0,4}?是否(?:已经?|仍然?|还)?|标[志记识]$", "", key)
     ending = vocabulary.match_status_word(status_word)
     if ending:
         return StatusColumn(index, StatusColumnType.FLAG, ending)
 
-    # In a column such as 是否在世 it is "no" that ends a row. The heading names no ending, so the usual one is assumed.
-    # Most import types share one `exists` pattern; `is_active_status` narrows it to the words that apply to this type.
+    # Most import types share one `exists` pattern, with words for people (在世) as well as for shops (营业). A word
+    # applies to this type only if it would also be a harmless status in one of its cells.
     is_yes_no_heading = status_word != key
     if is_yes_no_heading and re.fullmatch(vocabulary.exists, status_word) and vocabulary.is_active_status(status_word):
-        usual_ending = vocabulary.endings[0]
+        usual_ending = vocabulary.endings[0]  # the heading names none
         return StatusColumn(index, StatusColumnType.NEGATED_FLAG, usual_ending)
+    return None
 
+
+def _parse_date_or_detail_heading(index: int, key: str, vocabulary: StatusVocabulary) -> StatusColumn | None:
+    """Recognise a column for the date of an ending (注销日期), or for its reason, manner or place (注销原因)."""
     # 注销日期 has the subject 注销 and the date word 日期; 注销原因 has no date word.
     match = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
     # The heading of an ordinary import field is no sign of an ending: a running contract has its 终止日期 too.
@@ -357,24 +373,30 @@ def _read_status_word(
         return vocabulary.search_remark(text)
     if column.sort is StatusColumnType.STATE:
         return _read_status_column_cell(vocabulary, text)
+    if column.sort is StatusColumnType.NEGATED_FLAG:
+        return _read_negated_flag_cell(vocabulary, column, text)
     return _read_flag_column_cell(vocabulary, column, text)
+
+
+def _read_negated_flag_cell(
+    vocabulary: StatusVocabulary, column: StatusColumn, text: str
+) -> tuple[str, EndedStatus | None] | None:
+    """Read a cell of a column such as 是否在世 (still alive?), in which "no" ends the row."""
+    key = build_name_key(text)
+    if key in YES or vocabulary.is_active_status(key):
+        return None  # harmless
+    if key in NO:
+        return "否", column.ending  # one word for every way of saying no, so that they share one question
+    return key, None  # an unknown word
 
 
 def _read_flag_column_cell(
     vocabulary: StatusVocabulary, column: StatusColumn, text: str
 ) -> tuple[str, EndedStatus | None] | None:
-    """Read a cell of a column whose heading names the status, such as 是否在世 or 注销日期.
-
-    All cells that confirm the heading's ending get the same word, 是 or 否, so that they share one question.
-    """
+    """Read a cell of a column whose heading names an ending, such as 是否注销 or 注销日期."""
     key = build_name_key(text)
-    if column.sort is StatusColumnType.NEGATED_FLAG:
-        if key in YES or vocabulary.is_active_status(key):
-            return None
-        return ("否", column.ending) if key in NO else (key, None)
-
     if key in NO or vocabulary.is_active_status(key):
-        return None
+        return None  # harmless
 
     # A date or a reason confirms the ending by being there; a yes/no column has to say so, or give a year.
     confirms_ending = (
@@ -383,7 +405,9 @@ def _read_flag_column_cell(
         or vocabulary.search_remark(text)
         or re.match(r"是|(?:19|20)\d\d", key)
     )
-    return ("是", column.ending) if confirms_ending else (key, None)
+    if confirms_ending:
+        return "是", column.ending  # one word for every confirmation, so that they share one question
+    return key, None  # an unknown word
 
 
 def _read_status_column_cell(vocabulary: StatusVocabulary, text: str) -> tuple[str, EndedStatus | None] | None:
@@ -428,31 +452,29 @@ def _group_rows_by_status(
         for group in known_groups:
             ended_lines.update(group.cells)
 
-        yield from _merge_rare_status_words(known_groups, are_remarks_on_people=vocabulary.about_people)
-        yield from _merge_rare_status_words(unknown_groups)
+        yield from _limit_questions_about_endings(known_groups, column, vocabulary)
+        yield from _merge_rare_status_words(unknown_groups, limit=MOST_UNKNOWN)
+
+
+def _limit_questions_about_endings(
+    groups: list[StatusGroup], column: StatusColumn, vocabulary: StatusVocabulary
+) -> Iterable[StatusGroup]:
+    """Return a column's groups with a known ending, merging the rare ones where there can be very many."""
+    if vocabulary.about_people:
+        # 已故 (has died) and 老伴去世 (the spouse has died) name the same ending, but only one ends the row. A merged
+        # group may hold both, so it must not be imported as ended, and more groups keep a question of their own.
+        return _merge_rare_status_words(groups, limit=MOST_REMARKS, may_import_as_ended=False)
+    if column.sort is StatusColumnType.STATE:  # each spelling, such as 已注销 and 注销中, is a group
+        return _merge_rare_status_words(groups, limit=MOST_UNKNOWN)
+    return groups  # these are named by the words of the vocabulary, which are few
 
 
 def _merge_rare_status_words(
-    groups: list[StatusGroup], *, are_remarks_on_people: bool = False
+    groups: list[StatusGroup], *, limit: int, may_import_as_ended: bool = True
 ) -> Iterator[StatusGroup]:
-    """Keep a column's largest groups and merge the others by ending, because each group becomes a question.
-
-    The groups are of one column, and either all or none of them have an ending. `are_remarks_on_people` means that
-    their words are summaries such as 已故 and 老伴去世. These name the same ending but need different answers, so
-    more of them keep a question of their own, and the merged rows cannot be imported as ended.
-    """
-    limit = MOST_REMARKS if are_remarks_on_people else MOST_UNKNOWN
+    """Keep the `limit` largest groups, and merge the others into one for each ending; each group becomes a question."""
     has_few_words = len(groups) <= limit + 1  # merging a single word would save no question
     if has_few_words:
-        yield from groups
-        return
-
-    # Only words that are taken from the cells can be arbitrarily many: unknown words, the cells of a state column and
-    # summaries of remarks on people. Any other group is named by a word of the vocabulary and keeps its question.
-    is_state_column = groups[0].column.sort is StatusColumnType.STATE
-    are_unknown_words = groups[0].ending is None
-    are_words_from_cells = are_unknown_words or is_state_column or are_remarks_on_people
-    if not are_words_from_cells:
         yield from groups
         return
 
@@ -466,17 +488,17 @@ def _merge_rare_status_words(
         if len(rare_groups) == 1:
             yield rare_groups[0]
         else:
-            yield _combine_status_groups(rare_groups, ending, are_remarks_on_people=are_remarks_on_people)
+            yield _combine_status_groups(rare_groups, ending, may_import_as_ended=may_import_as_ended)
 
 
 def _combine_status_groups(
-    groups: list[StatusGroup], ending: EndedStatus | None, *, are_remarks_on_people: bool
+    groups: list[StatusGroup], ending: EndedStatus | None, *, may_import_as_ended: bool
 ) -> StatusGroup:
     # Named by all its words, so that the answer is not remembered for other ones.
     all_words = "\0".join(sorted(group.word for group in groups))
     digest = hashlib.sha256(all_words.encode()).hexdigest()[:_DIGEST_LENGTH]
     cells = dict(sorted(cell for group in groups for cell in group.cells.items()))
-    if ending and are_remarks_on_people:
+    if ending and not may_import_as_ended:
         # Without a label, importing the rows as ended is not offered.
         ending = replace(ending, label="", default=BACK, default_elsewhere=BACK)
     return StatusGroup(column=groups[0].column, word=digest, ending=ending, cells=cells)
@@ -513,6 +535,7 @@ def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, gro
         quotes += "…"
     placeholders = {"column": head, "words": quotes, "lines": format_line_numbers(list(group.cells))}
 
+    # `default` is the answer that the command-line import assumes if it is given none.
     if ending is None:
         text = _("“%(column)s”的内容为%(words)s（%(lines)s），无法识别其含义。这些行如何处理？")
         is_state_field = draft.mapped.get(vocabulary.state_field) == group.column.position

@@ -162,7 +162,11 @@ class LoginsImport:
         return accounts
 
     def _plan_account_row(self, row: ImportRow) -> str:
-        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults."""
+        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults.
+
+        One account may have several rows, for example for roles at two communities. An account that an earlier row has
+        planned is found like a stored one, but has no `login` yet.
+        """
         # The second argument of `parse_field` is its result if the cell is refused.
         name = row.parse_field("name", "", clean_place_name, row.text("name"), _MAX_NAME_LENGTH)
         roles: list[str] = row.parse_field("role", [], _parse_roles, row.text("role"))
@@ -177,19 +181,13 @@ class LoginsImport:
         if row.text(ENDED):
             return self._plan_account_disabling(row, account)
 
-        outcome = "changed" if account and account.login else "new"
         path = _get_place_path(workplace)
         current_roles = account.roles if account else set()
         new_roles = [role for role in roles if role != UNIT and (role, path) not in current_roles]
-        if account is not None and not new_roles:
-            return "same"
-
         if account is None:
-            account = _Account(name=name, username=username or _derive_username(name), home=workplace, roles=set())
-        # Claim the username, so that later rows find this account.
-        username_holder = self._accounts_by_username.setdefault(account.username, account)
-        if username_holder is not account:
-            raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
+            account = self._add_new_account(name, username, workplace)
+        elif not new_roles:  # always so for a unit's account, which has no roles
+            return "same"
 
         account.roles |= {(role, path) for role in new_roles}
         self._planned_accounts.append((account, new_roles, workplace))
@@ -198,7 +196,15 @@ class LoginsImport:
         row.note_change(
             name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": role_labels, "place": workplace.title}
         )
-        return outcome
+        return "changed" if account.login else "new"
+
+    def _add_new_account(self, name: str, username: str, workplace: Place | Group) -> _Account:
+        """Return a new account and reserve its username, so that later rows find it."""
+        account = _Account(name=name, username=username or _derive_username(name), home=workplace, roles=set())
+        if account.username in self._accounts_by_username:
+            raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
+        self._accounts_by_username[account.username] = account
+        return account
 
     def _require_manage_permission(self, workplace: Place | Group, account: _Account | None) -> None:
         """Require the permission both at the new workplace and at the account's current one."""
@@ -293,8 +299,8 @@ class LoginsImport:
             return place
         if len(body_places) == 1:
             return body_places.pop()
-        # The search above also fails if a community has the same name as the sub-district. This one looks only at
-        # communities, and rejects the row if it finds none.
+        # `find_place_by_name` also returns None if several places match, such as a community that has the name of its
+        # sub-district. `get_community` looks only at communities, and rejects the row unless exactly one matches.
         return self._atlas.get_community(text, field="community")
 
     def _choose_default_workplace(self, roles: list[str], only_street: Place | None) -> Place:

@@ -154,8 +154,8 @@ class UnitsImport:
         self._seen_keys.add(key)
         return key
 
-    def _plan_unit_row_import(self, row: ImportRow) -> str:
-        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults."""
+    def _read_unit_row(self, row: ImportRow) -> _PendingUnit | None:
+        """Return the unit that a row describes, or None if it has faults. An empty cell keeps what is stored."""
         # The second argument of `parse_field` is its result if the cell is refused.
         kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
@@ -165,7 +165,7 @@ class UnitsImport:
         typed_key = row.parse_field("key", "", _parse_unit_key, row.text("key"))
         answers = row.parse_field("answers", None, _parse_handles_matters_flag, row.text("answers"))
         if row.faults or kind is None or place is None:
-            return ""
+            return None
         if typed_key in self._row_numbers and not self._should_use_row_number_as_key(typed_key, name, phone, place):
             typed_key = ""
 
@@ -176,36 +176,35 @@ class UnitsImport:
 
         hours = collapse_whitespace(row.text("hours"))[:_MAX_HOURS_LENGTH]
         name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH]
-        if stored_unit:  # an empty cell keeps what is stored
+        if stored_unit:
             hours = hours or stored_unit.hours
             name_en = name_en or stored_unit.name_en
             phone = phone or stored_unit.phone
+        return _PendingUnit(key, kind, name, name_en, place, phone, hours, answers, stored_unit)
+
+    def _plan_unit_row_import(self, row: ImportRow) -> str:
+        """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults."""
+        pending = self._read_unit_row(row)
+        if pending is None:
+            return ""
 
         # `ENDED` is not a column of the list. An earlier step fills it if the row has a word such as 注销 or 解散 and
         # the user chose to import such rows as dissolved.
         is_dissolved = bool(row.text(ENDED))
-        pending = _PendingUnit(key, kind, name, name_en, place, phone, hours, answers, stored_unit)
-        if stored_unit is None:
-            self._require_edit_permission(place)
-            self._pending_units.append(replace(pending, ended=is_dissolved))
+        if pending.stored_unit is None:
+            self._queue_unit(replace(pending, ended=is_dissolved))
             return "new"
-
         if is_dissolved:
-            return self._plan_unit_dissolution(row, stored_unit, place)
-
-        stored_values = (
-            stored_unit.name,
-            stored_unit.name_en,
-            stored_unit.phone,
-            stored_unit.hours,
-            stored_unit.answers,
-        )
-        if stored_values == (pending.name, pending.name_en, pending.phone, pending.hours, pending.answers):
+            return self._plan_unit_dissolution(row, pending.stored_unit, pending.place)
+        if _get_editable_values(pending) == _get_editable_values(pending.stored_unit):
             return "same"
 
-        self._require_edit_permission(place)
-        self._pending_units.append(pending)
+        self._queue_unit(pending)
         return "changed"
+
+    def _queue_unit(self, pending: _PendingUnit) -> None:
+        self._require_edit_permission(pending.place)
+        self._pending_units.append(pending)
 
     def _plan_unit_dissolution(self, row: ImportRow, unit: Group, place: Place) -> str:
         """Queue a unit's dissolution; refuse one with members or officers, since that could not be undone."""
@@ -235,18 +234,13 @@ class UnitsImport:
         if stored_unit is None:  # the number is free, so a new unit can have it
             return True
 
-        were_rows_renumbered = stored_unit.name_key in self._listed_names  # the number's unit is elsewhere in the list
+        # `_listed_names` has the name of the first row with each key, and not those of rows that repeat a key.
+        were_rows_renumbered = stored_unit.name_key in self._listed_names  # the list has the number's unit elsewhere
         if were_rows_renumbered:
             return False
 
-        # The same name gets this far if the row repeats an earlier row's key, as `_listed_names` leaves such rows out.
-        has_same_name = stored_unit.name_key == name_key
-        has_same_phone = bool(phone) and phone == stored_unit.phone  # the same unit under a new name
-        if has_same_name or has_same_phone:
-            return True
-
-        message = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位与组织”中修改；如为另一单位，请将代号留空。")
-        raise Wrong("key", message % {"key": key, "name": stored_unit.title})
+        _require_same_unit(stored_unit, name_key, phone)
+        return True
 
     def _find_existing_unit(self, key: str, name: str, kind: GroupKind, place: Place) -> Group | None:
         unit = (
@@ -295,6 +289,18 @@ class UnitsImport:
                     if pending.ended:
                         new_unit = dissolve_group(group=new_unit, by=self._by, now=self._now)
                     journal.track_created([new_unit])
+
+
+def _get_editable_values(unit: _PendingUnit | Group) -> tuple[str, str, str, str, bool]:
+    return unit.name, unit.name_en, unit.phone, unit.hours, unit.answers
+
+
+def _require_same_unit(stored_unit: Group, name_key: str, phone: str) -> None:
+    """Refuse a row that has a stored unit's key but neither its name nor, as after a renaming, its phone number."""
+    has_same_phone = bool(phone) and phone == stored_unit.phone
+    if stored_unit.name_key != name_key and not has_same_phone:
+        message = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位与组织”中修改；如为另一单位，请将代号留空。")
+        raise Wrong("key", message % {"key": stored_unit.key, "name": stored_unit.title})
 
 
 def _parse_unit_kind(text: str) -> GroupKind | None:
