@@ -113,37 +113,36 @@ def _preview_or_import_worksheet(
 
     The `draft` is the list with the chosen columns and answers applied. The `plan` says what its rows would change.
     """
+    # The columns and answers that were chosen for the last list with these headings. A corrected file of rejected
+    # rows carries the columns that were chosen for its original list, and those win.
     last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, request.viewer)
-    # A corrected file of rejected rows carries the columns that were chosen for its original list, and those win.
     last_choices = last_choices.with_returned_columns(sheet)
     form = _build_mapping_form(request, upload, kind, sheet, last_choices)
+    show_preview = partial(_render_preview, request, upload, kind, sheet, form=form, last_choices=last_choices)
     if not form.is_valid():
-        return _render_preview(
-            request, upload, kind, sheet, form=form, last_choices=last_choices, draft=None, plan=None
-        )
+        return show_preview(draft=None, plan=None)
 
     draft = _apply_posted_answers(request, upload, sheet, form, last_choices)
     is_posted = request.method == "POST"
     if is_posted and _needs_preview_again(request, draft):
         return redirect(f"{request.path}?{urlencode(form.as_query())}")
+    if not is_posted or draft.open_questions:
+        return show_preview(draft=draft, plan=_build_preview_plan(kind, draft))
 
-    plan = None
-    if is_posted and not draft.open_questions:
-        _save_choices_with_upload(upload, sheet, draft)
-        # An import type that is `partly` skips invalid rows, and is written by a job however short the list is.
-        if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
-            return _queue_import_job(request, upload, form, draft)
+    _save_choices_with_upload(upload, sheet, draft)
+    # An import type that is `partly` skips invalid rows, and is written by a job however short the list is.
+    if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
+        return _queue_import_job(request, upload, form, draft)
 
-        # These are offered again for the next list with the same headings. A job works them out by itself.
-        choices_to_remember = last_choices.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
-        plan, source = _store_valid_rows(request, upload, kind, draft, choices_to_remember)
-        if source is not None:
-            return redirect("imports:one", source.uuid)
+    choices_for_next_list = last_choices.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
+    plan, stored_import = _store_valid_rows(request, upload, kind, draft, choices_for_next_list)
+    if stored_import is not None:
+        return redirect("imports:one", stored_import.uuid)
 
-    # Nothing was stored. If that was tried and no row was valid, its plan says why.
+    # Nothing was stored. Either no row was valid, and the plan says why, or the import was refused without a plan.
     if plan is None:
         plan = _build_preview_plan(kind, draft)
-    return _render_preview(request, upload, kind, sheet, form=form, last_choices=last_choices, draft=draft, plan=plan)
+    return show_preview(draft=draft, plan=plan)
 
 
 def _render_preview(
@@ -158,31 +157,44 @@ def _render_preview(
     plan: ImportPlan | None,
 ) -> HttpResponse:
     """Render the preview; `draft` and `plan` are None while the form's choice of columns is invalid."""
-    context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
     shown_sheet = draft.sheet if draft else sheet
     mapped = draft.mapped if draft else {}
-    context |= _build_preview_context(request, upload, kind, shown_sheet, mapped)
-    if draft and plan:
-        checked_row_count = plan.rows  # of a long list, only the first rows may have been checked
-        context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": checked_row_count}
-        context["column_offers"] = _list_column_offers(request, kind, draft)
-        context["readings"] = build_parsed_preview(kind.code, draft, plan)  # how the cells were understood
-
+    sheet_context = _build_preview_context(request, upload, kind, shown_sheet, mapped)
     has_reviewed_columns = form.chosen
     ambiguous_fields = [] if has_reviewed_columns else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
-    context["doubts"] = ambiguous_fields
-    context["remembered"] = not has_reviewed_columns and bool(last_choices.columns)
-
-    if draft and plan and not ambiguous_fields:
-        # `_build_preview_context` fills "maps" if the list has a point, with a link for each coordinate system.
-        awaits_coordinate_system = context.get("maps") and not upload.coordinates
-        valid_row_count = plan.good
-        context["asks"] = bool(draft.asked_questions)  # whether the page shows questions, answered or not
-        context["can_store"] = valid_row_count and not (draft.open_questions or awaits_coordinate_system)
-
     problems = plan.problems if plan else staging.load_upload_problems(upload.uuid)
-    context |= _paginate_problems(request, problems)
+    context = {
+        "upload": upload,
+        "kind": kind,
+        "form": form,
+        "plan": plan,
+        "draft": draft,
+        "doubts": ambiguous_fields,
+        "remembered": not has_reviewed_columns and bool(last_choices.columns),
+        **sheet_context,
+        **_paginate_problems(request, problems),
+    }
+
+    if draft and plan:
+        context |= _build_plan_context(request, kind, draft, plan)
+        if not ambiguous_fields:
+            list_has_coordinates = bool(sheet_context["maps"])
+            awaits_coordinate_system = list_has_coordinates and not upload.coordinates
+            valid_row_count = plan.good
+            context["asks"] = bool(draft.asked_questions)  # whether the page shows questions, answered or not
+            context["can_store"] = valid_row_count and not (draft.open_questions or awaits_coordinate_system)
     return render(request, "imports/staged.html", context, status=get_form_status_code(request))
+
+
+def _build_plan_context(request: Request, kind: ImportType, draft: ImportDraft, plan: ImportPlan) -> dict[str, Any]:
+    """Return the part of the preview that can be shown only once the columns are chosen."""
+    return {
+        "questions": QuestionsForm(draft),
+        "unused": draft.unread_columns,
+        "checked": plan.rows,  # of a long list, only the first rows may have been checked
+        "column_offers": _list_column_offers(request, kind, draft),
+        "readings": build_parsed_preview(kind.code, draft, plan),  # how the cells were understood
+    }
 
 
 def _list_column_offers(request: Request, kind: ImportType, draft: ImportDraft) -> list[tuple[str, str]]:

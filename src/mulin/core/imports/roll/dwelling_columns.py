@@ -162,6 +162,7 @@ def read_rows_of_empty_flats(draft: ImportDraft) -> None:
     for line in draft.sheet.lines:
         use = _find_use_of_empty_flat(draft, line)
         if use and draft.get_row_text(line, "door") and not _has_personal_data(draft, line):
+            # A row with an empty name would be refused, so the use, such as 空置, stands in for the name.
             draft.set_text(line.number, "name", DOOR_USE.describe(use))
             draft.set_text(line.number, USE, use)
             draft.set_text(line.number, NO_RESIDENT, "1")

@@ -41,13 +41,18 @@ class FactColumnFinder:
     def __init__(self, draft: ImportDraft) -> None:
         self._draft = draft
         self._heads = analyze_headings(draft.sheet.head)
-        # The door's column stays free, as it may be the 户籍地址 too.
+        # An import field's column is taken, except the door's. A list's only address may be headed 户籍地址 (registered
+        # address), and `claim_fact_columns` can then read that column a second time, as the fact of that name.
         self._taken = {column for code, column in draft.mapped.items() if code != "door"}
+
+    def _list_used_columns(self) -> set[int]:
+        """Return the columns that are read for anything so far: those in `_taken`, and the door's."""
+        return {*self._taken, *self._draft.mapped.values()}
 
     def has_more(self) -> bool:
         """Return whether any column is not yet assigned to an import field or a resident attribute."""
-        taken_columns = {*self._taken, *self._draft.mapped.values()}
-        return any(name and column not in taken_columns for column, name in enumerate(self._draft.sheet.head))
+        used_columns = self._list_used_columns()
+        return any(name and column not in used_columns for column, name in enumerate(self._draft.sheet.head))
 
     def _find_column_owners(self, fact: Fact) -> dict[int, ColumnOwner]:
         """Return whom each free, non-empty column with one of a fact's headings is about."""
@@ -98,20 +103,22 @@ class FactColumnFinder:
         )
 
     def _claim_free_columns(self, columns: Iterable[int]) -> list[int]:
-        taken_columns = {*self._taken, *self._draft.mapped.values()}
+        used_columns = self._list_used_columns()
         lines = self._draft.sheet.lines
         claimed_columns = [
             column
             for column in columns
-            if column not in taken_columns and any(line.cells[column].text for line in lines)
+            if column not in used_columns and any(line.cells[column].text for line in lines)
         ]
         self._taken.update(claimed_columns)
         return claimed_columns
 
     def _may_describe_emergency_contact(self, fact: Fact, column: int) -> bool:
         """Return whether a sex or relation column closely follows an emergency contact and may be about them."""
+        # A heading such as 与户主关系 asks for the relation to the household's head, not to a contact.
         if fact.key not in {"sex", "relation"} or "户主" in self._heads.keys[column]:
             return False
+        # For each column of names, `roles` has the word in its heading that says whose they are, such as 配偶 (spouse).
         column_after_name = self._draft.mapped["name"] + 1
         preceding_columns = range(max(column_after_name, column - _COLUMNS_AFTER_CONTACT), column)
         return any(

@@ -123,7 +123,8 @@ class GridAssignments:
     def accept_row_grid(self, row: ImportRow, outcome: str) -> str:
         """Record an accepted row's management grid; a new grid makes an otherwise unchanged row a changed one.
 
-        `outcome` is "new", "changed" or "same", or "" for a row that was refused.
+        Only a row that `check` has just left in `_pending` is recorded. `outcome` is "new", "changed" or "same", or ""
+        for a refused row.
         """
         pending = self._pending
         self._pending = None
@@ -138,7 +139,9 @@ class GridAssignments:
             return outcome
 
         self._changed_communities.add(get_community_path(path))
-        if grid or outcome != "new":
+        # The preview lists changes to what is stored. The first grid of a newly added row replaces nothing.
+        is_first_grid_of_new_row = not grid and outcome == "new"
+        if not is_first_grid_of_new_row:
             old_title = get_grid_title(grid) if grid else None
             row.note_change(who, _("网格"), old_title, name)
 

@@ -6,9 +6,11 @@ may be a typo, so its rows are rejected unless the user decides otherwise.
 A `ParsedHome` holds the parts of an address. 桂花园3幢2单元201 has the `estate` 桂花园, the building's `number` 3 and
 `word` 幢, the `unit` 2 and the `door` 201. In a village, a group of houses (`GROUP`, 组) takes the building's place.
 A road or a named house has `house` in place of `number`: 人民路12号 has the `house` 人民路 and the `door` 12.
+The import's columns and `address.parse_address` call an estate a `compound`.
 
-A question's `preselected` answer is accepted unless the user changes it. Its `default` is what the import command
-assumes, while the page still has the user confirm it. With neither, nothing is imported until it is answered.
+The steps run again from the start after each answer. `ask_question` never waits: it records the question for the page
+and returns the answer that is known so far. Until the user answers, that is the question's `preselected` answer or its
+`default`; the page has the user confirm a default. With neither it returns "", and nothing is imported yet.
 """
 
 from __future__ import annotations
@@ -101,12 +103,15 @@ def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) 
     ):
         return
 
-    # With a building column, the door cell holds only the room, so no row is taken to name an estate.
+    # The "door" cell holds a whole address, such as 桂花园3幢201. With a building column it holds only the room, so
+    # no row is then taken to name an estate.
     has_building_column = "building" in draft.mapped
-    doors = {line.number: address.parse_address(draft.get_row_text(line, "door")) for line in draft.sheet.lines}
-    lines_without_estate = [
-        line_number for line_number, door in doors.items() if has_building_column or (door and not door.compound)
-    ]
+    lines_without_estate = []
+    for line in draft.sheet.lines:
+        parsed_address = address.parse_address(draft.get_row_text(line, "door"))
+        is_address_without_estate = parsed_address and not parsed_address.compound
+        if has_building_column or is_address_without_estate:
+            lines_without_estate.append(line.number)
     if not lines_without_estate:
         return
 
@@ -170,42 +175,59 @@ def _parse_unregistered_address(
 
     street = place_index.by_path[place_index.get_parent_path(community.path)]
     home = parse_home_address(text, [street.name, community.name])
-    if home is None:
+    if home is None or _is_too_long(home) or _lacks_building(draft, community, home):
         return None, None
 
-    is_too_long = len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE
     is_ambiguous = len(registered_matches) > 1 and not (home.estate or home.house)  # validation asks for the estate
-    if is_too_long or is_ambiguous:
+    if is_ambiguous:
         return None, None
-
-    # `parse_home_address` reads a bare door number, such as 12号, as a door in a `house` named after the community.
-    # That is a whole address only in a village without groups. A building column, or section titles such as 第三组
-    # between the rows, show that there are groups or buildings, so the number alone is incomplete.
-    is_bare_number = home.house == community.name
-    allows_bare_numbers = (
-        community.kind == Kind.VILLAGE and "building" not in draft.mapped and not draft.sheet.has_section_titles
-    )
-    if is_bare_number and not allows_bare_numbers:
-        return None, None
-
     return community, home
 
 
-def _is_certain_building_match(place_index: PlaceIndex, house: Place, text: str) -> bool:
-    """Return whether a single matching building is certain: 3组 is not 3幢, and 桂花园 need not be 桂花园二期."""
+def _is_too_long(home: ParsedHome) -> bool:
+    # A door's code joins unit and door with a hyphen, as in 2-201, so one character is kept free for that.
+    return len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) + 1 > LONGEST_CODE
+
+
+def _lacks_building(draft: ImportDraft, community: Place, home: ParsedHome) -> bool:
+    """Return whether an address is only a door number, such as 12号, where a building or group is needed too."""
+    # `parse_home_address` reads a bare number as a door in a `house` named after the community.
+    is_bare_number = home.house == community.name
+    # That is a whole address only in a village without groups. A building column, or section titles such as 第三组
+    # between the rows, show that there are groups or buildings.
+    allows_bare_numbers = (
+        community.kind == Kind.VILLAGE and "building" not in draft.mapped and not draft.sheet.has_section_titles
+    )
+    return is_bare_number and not allows_bare_numbers
+
+
+def _is_certain_building_match(place_index: PlaceIndex, building: Place, text: str) -> bool:
+    """Return whether the one registered building that matches an address is certainly meant; 3组 is not 3幢."""
+    return address.matches_building_type(text, building.name) and not _leaves_out_phase(place_index, building, text)
+
+
+def _leaves_out_phase(place_index: PlaceIndex, building: Place, text: str) -> bool:
+    """Return whether an address names the building's estate without its phase or zone.
+
+    For example, 桂花园3幢 need not mean the 3幢 of 桂花园二期, as it could be in another phase.
+    """
+    parent = place_index.by_path[place_index.get_parent_path(building.path)]
+    if parent.kind in COMMUNITIES:  # the building is in no estate
+        return False
+
+    phase_match = _PHASE_OR_ZONE_SUFFIX.search(parent.name_key)
     parsed_address = address.parse_address(text)
-    parent = place_index.by_path[place_index.get_parent_path(house.path)]
-    phase = _PHASE_OR_ZONE_SUFFIX.search(parent.name_key) if parent.kind not in COMMUNITIES else None
     named_estate = parsed_address.compound if parsed_address else ""
-    leaves_out_phase = bool(phase and named_estate and phase[0] not in named_estate)
-    return address.matches_building_type(text, house.name) and not leaves_out_phase
+    if not phase_match or not named_estate:
+        return False
+    return phase_match.group() not in named_estate
 
 
 class _CommunityPlanner:
-    """A planner of one community's new places; its question keys stay stable once part of the list is stored.
+    """A planner of one community's new places.
 
     `_estates` and `_buildings` are the registered ones. The steps correct the estates in `_homes`, and remove the
-    lines that the user sends back. A home's `word` is the 幢 or 组 after its building's number.
+    lines that the user sends back.
     """
 
     def __init__(self, draft: ImportDraft, place_index: PlaceIndex, community: Place, homes: Homes) -> None:
@@ -272,6 +294,7 @@ class _CommunityPlanner:
 
     def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **options: str) -> str:
         question_text = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
+        # An answer is saved under its question's key. The key must stay the same once part of the list is stored.
         key = f"{name}:{self._community.code}"
         question = ImportQuestion(key, question_text, tuple(choices), **options)  # type: ignore[arg-type]
         return self._draft.ask_question(question)
@@ -286,21 +309,27 @@ class _CommunityPlanner:
         for name in (*registered_names, *listed_names):
             names_by_key.setdefault(build_estate_key(name), name)
 
-        # Of two similar names the user may merge the later, if it is new, into the earlier. A merge gives the later
-        # key the earlier name, so two keys may already have the same name when their pair comes up.
-        listed_keys = set(map(build_estate_key, listed_names))
-        for first_key, second_key in combinations(list(names_by_key)[:MOST_COMPARED], 2):
-            first_name = names_by_key[first_key]
-            second_name = names_by_key[second_key]
-            is_second_new = second_key in listed_keys and second_name not in registered_names
-            are_merged = first_name == second_name
-            may_be_same = is_second_new and not are_merged and is_similar_estate_name(first_key, second_key)
-            if may_be_same and self._ask_if_same_estate(first_key, second_key, names_by_key):
-                names_by_key[second_key] = first_name
+        self._merge_similar_estates(names_by_key, listed_names)
 
         for line, home in self._homes.items():
             if home.estate and home.estate not in registered_names:
                 self._homes[line] = home._replace(estate=names_by_key[build_estate_key(home.estate)])
+
+    def _merge_similar_estates(self, names_by_key: dict[str, str], listed_names: list[str]) -> None:
+        """Ask about each pair of similar names, and give the later key the earlier name if they are one estate.
+
+        Only a name that the list brings in can be replaced, never a registered one.
+        """
+        listed_keys = set(map(build_estate_key, listed_names))
+        for first_key, second_key in combinations(list(names_by_key)[:MOST_COMPARED], 2):
+            first_name = names_by_key[first_key]
+            second_name = names_by_key[second_key]
+            is_second_new = second_key in listed_keys and second_name not in self._estates.values()
+            are_merged_already = first_name == second_name
+            if not is_second_new or are_merged_already or not is_similar_estate_name(first_key, second_key):
+                continue
+            if self._ask_if_same_estate(first_key, second_key, names_by_key):
+                names_by_key[second_key] = first_name
 
     def _ask_if_same_estate(self, first_key: str, second_key: str, names: dict[str, str]) -> bool:
         text = _("“%(one)s”和“%(other)s”是否为同一地点？") % {"one": names[first_key], "other": names[second_key]}

@@ -58,7 +58,7 @@ class HouseholdAssignments:
         return stored
 
     def accept_row(self, row: ImportRow, subject: str, path: str, known: RegisteredPerson | None) -> bool:
-        """Take a valid row's household, and return whether that is news about a registered resident.
+        """Note a valid row's household for `write`, and return whether it changes a registered resident's household.
 
         `subject` is the person's name, `path` the door, and `known` the registered resident whom the row matched.
         """
@@ -68,6 +68,8 @@ class HouseholdAssignments:
 
         is_changed = known is not None and self._differs_from_record(key, known)
         if known and is_changed:
+            # A list can be older than the record. The record wins if its household was last changed by hand, or if
+            # the list gives one that the resident had before, unless the user chose to take the list as it is.
             if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, subject, _("所属户")):
                 return False
             _household_id, old_number = self._stored.get(known.pk, (None, ""))
@@ -82,13 +84,18 @@ class HouseholdAssignments:
         return is_changed
 
     def _differs_from_record(self, key: _HouseholdKey, resident: RegisteredPerson) -> bool:
+        """Return whether a row puts a resident who already has a household into another one.
+
+        A key with a 户号 is compared with the stored 户号. A key without one has nothing stored to compare with, so
+        rows are compared with each other: the first such row of a stored household is remembered and counts as
+        unchanged, and a later member who is listed under another key has changed.
+        """
         household_id, number = self._stored.get(resident.pk, (None, None))
         if household_id is None:
             return False
         if key.number:
             return key.number != number
 
-        # Without a 户号, a change shows only where one stored household is listed under a second key.
         first_key = self._first_key_by_household.setdefault(household_id, key)
         return first_key != key
 
@@ -134,9 +141,10 @@ class _Door:
         self.assigned.append(household)
 
     def _find_household(self, key: _HouseholdKey, members: Sequence[Person]) -> Household | None:
-        """Return the household with the key's 户号, else the head's present one; None if a new one is needed.
+        """Return the household at this door that a key of the list means, or None if a new one is needed.
 
-        If the key names no head who lives at this door, the first of `members` stands in for the head.
+        That is the one with the key's 户号, or else the head's present one unless it belongs to another family. If the
+        key names no head who lives at this door, the first of `members` stands in for the head.
         """
         if key.number:
             for household in self.households:
@@ -144,26 +152,36 @@ class _Door:
                     return household
 
         head = next((person for person in self.household_of if person.name_key == key.head), members[0])
-        current_household = self.household_of[head]
-        other_members = [
-            person
-            for person, household in self.household_of.items()
-            if household is current_household and person not in (head, *members)
-        ]
-        if current_household is None or not other_members:
-            return current_household
-
-        # Others live in the head's present household too, so it may be theirs. A household has only one head (户主):
-        # if `head` and one of the others are both recorded as heads, they belong to different households.
-        if head.relation == Relation.HEAD and any(person.relation == Relation.HEAD for person in other_members):
+        present_household = self.household_of[head]
+        if present_household is None or self._belongs_to_other_family(present_household, key, head, members):
             return None
+        return present_household
+
+    def _belongs_to_other_family(
+        self, household: Household, key: _HouseholdKey, head: Person, members: Sequence[Person]
+    ) -> bool:
+        """Return whether the head's present household must be left to people whom the list does not put under `key`.
+
+        For example, parents and their son are stored as one household, and the list gives the son one of his own.
+        """
+        others = [
+            person
+            for person, their_household in self.household_of.items()
+            if their_household is household and person not in (head, *members)
+        ]
+        if not others:
+            return False
+
+        # A household has only one head (户主), so two people who are recorded as heads cannot share one.
+        if head.relation == Relation.HEAD and any(person.relation == Relation.HEAD for person in others):
+            return True
 
         if key.number:
-            # No household has the key's 户号, or the first loop would have returned it. Any 户号 is therefore another.
-            return None if current_household.number else current_household
+            # The caller has found no household with the key's 户号, so any 户号 of this one is another family's.
+            return bool(household.number)
 
         # Without a 户号 to go by, the first household of the list that claims a stored one keeps it.
-        return None if current_household in self.assigned else current_household
+        return household in self.assigned
 
 
 def _load_doors(paths: Sequence[str]) -> dict[str, _Door]:
