@@ -89,6 +89,8 @@ def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _Contact
 
     preferences: dict[int, _ContactPreference] = {}
     preference_rows = _get_preferences_queryset().filter(pk__in=person_ids)
+    # A person has one row for each consent, and the rows differ only in `purpose` and `withdrawn_at`. The first row is
+    # kept, unless a later one shows a refusal.
     for person_id, phone, way, pace, set_at, purpose, withdrawn_at in preference_rows:
         is_withdrawn = purpose == Purpose.CONTACT and withdrawn_at is not None
         # A preference set after the withdrawal counts as a new wish to be contacted.
@@ -308,25 +310,25 @@ def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer,
     the messages on the worker's page, from `encode_shown_message_ids`. With it, only those messages are marked, and
     one that came meanwhile stays pending. Return the number of messages that changed.
     """
+    shown_ids = said
     manual_notifications = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
 
     # Find the people behind `numbers`. A message that the worker saw counts even if it has expired since.
-    candidates = manual_notifications if said else manual_notifications.filter(done_at=None)
+    candidates = manual_notifications if shown_ids else manual_notifications.filter(done_at=None)
     person_ids = set(candidates.filter(number__in=numbers).values_list("person", flat=True)) - {None}
     # The same call or visit also covers these people's messages under other numbers.
     covered = manual_notifications.filter(Q(number__in=numbers) | Q(person__in=person_ids))
 
     with transaction.atomic():
-        if not reached:
-            changed_count = covered.filter(done_at=None).update(tries=F("tries") + 1)
-        elif said:
-            changed_count = _mark_shown_messages_delivered(covered, said, Notification.Outcome.TOLD, by, now)
+        if reached and shown_ids:
+            changed_count = _mark_shown_messages_delivered(covered, shown_ids, Notification.Outcome.TOLD, by, now)
         else:
-            # This update supplies the count. The extra try has no effect, as none of these messages stays pending.
+            # The attempt is counted on every pending message. If it succeeded, all of them are then delivered.
             changed_count = covered.filter(done_at=None).update(tries=F("tries") + 1)
-            delivery_records.mark_pending_as_delivered(
-                covered, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now
-            )
+            if reached:
+                delivery_records.mark_pending_as_delivered(
+                    covered, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now
+                )
 
     if not changed_count:
         raise Http404

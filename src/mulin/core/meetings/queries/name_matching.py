@@ -107,9 +107,13 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
     doubts = []
     for pasted_line in text.splitlines():
         without_phone, phone = split_name_and_phone(pasted_line)
-        # `extract_name_and_door` drops a telephone number itself, but only one written in one piece. On a line marked
-        # as unregistered, the text before the mark becomes a guest's name, so even "138 0000 1234" must go.
-        line = extract_name_and_door(without_phone if UNREGISTERED in without_phone else pasted_line)
+        if UNREGISTERED in without_phone:
+            # The text before the mark becomes a guest's name, so the number must go even if it is spaced out, as in
+            # "138 0000 1234". `extract_name_and_door` alone would leave that in.
+            line = extract_name_and_door(without_phone)
+        else:
+            # Any other line is parsed as it was pasted. `extract_name_and_door` drops a number written in one piece.
+            line = extract_name_and_door(pasted_line)
         is_heading = "姓名" in line.split()
         if not line or is_heading:
             continue

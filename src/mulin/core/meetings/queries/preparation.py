@@ -78,13 +78,14 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
     """
     entitled = rules.count_entitled_voters(state)
     procedure = state.procedure or rules.NO_PROCEDURE
-    # A meeting keeps the rules that it was called with, and this check is part of the rules only from their first
-    # numbered `edition` on. The edition is 0 for a meeting called before that, and for one without a procedure.
+    # A meeting without a procedure, or one called under the rules from before editions were numbered, has `edition` 0.
+    # This check does not apply to it.
     if state.starts_at is None or not entitled or not procedure.edition:
         return ""
 
     day = to_local_date(state.starts_at)
     if procedure.eligible == "delegates":
+        # Committee members vote at this meeting too, so `entitled` includes them. Only representatives are compared.
         registered_count = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
         listed_count = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
     elif procedure.eligible in ("residents", "households"):
@@ -123,9 +124,13 @@ def _get_next_preparation_step(state: rules.MeetingState) -> str:
         return ""  # its minutes were written when it ended
     if state.phase in _NEXT_STEP_BY_PHASE:
         return _NEXT_STEP_BY_PHASE[state.phase]
+
+    # The remaining phase is NOTICED: the meeting is scheduled but has not begun.
     if not state.items:
         return "agenda"
 
+    # A procedure that restricts who votes always shows the step "roll" (`is_voter_roll_needed`). The step holds up the
+    # meeting only if some rule depends on the roll, such as a quorum or a minimum number of representatives.
     procedure = state.procedure or rules.NO_PROCEDURE
     needs_voters = procedure.quorum or procedure.representatives_least
     lacks_voters = needs_voters and not rules.count_entitled_voters(state)

@@ -23,7 +23,8 @@ def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> Mee
     """Change an agenda item; while it differs from the posted notice it may be discussed but not voted on.
 
     A version of an item is what the notice says about it: its title, the register number of the record that it is
-    `about`, and its purpose. A correction changes `subject`, the item's category, only along with the first two.
+    `about`, and its purpose. `subject`, the item's category, is not part of a version. The action that writes the entry
+    works it out, and it is stored here as given.
     """
     payload = entry.payload
     item = _get_undecided_agenda_item(state, payload["order"])

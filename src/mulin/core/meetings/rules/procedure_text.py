@@ -288,25 +288,36 @@ def _build_uncited_figure(
 ) -> ProcedureFigure:
     """Return a rule for display whose own source cites no law: it is local, unverified, or named in words.
 
-    `name` is the rule's field of `Procedure`, such as "notice_days". If Mulin ships that rule with a binding law,
-    and the source has since been replaced by one named in words, the law still applies and is shown after it.
+    `name` is the rule's field of `Procedure`, such as "notice_days". Only a source that is named in words is shown. A
+    local or unverified rule gets no source text, and is never marked as bound by a law.
     """
     source = procedure.source(name)
-    is_checked = not source.startswith(UNVERIFIED)
-    has_named_source = is_checked and source != LOCAL
-    source_label = _(source) if has_named_source else ""
+    since = _find_rule_value_start_date(procedure, name, earlier)
+    if source.startswith(UNVERIFIED):
+        return ProcedureFigure(name, title, words, source="", checked=False, since=since)
+    if source == LOCAL:
+        return ProcedureFigure(name, title, words, source="", checked=True, since=since)
+
+    # A named source may have replaced the citation of a binding law. That law still applies, and is shown after it.
+    source_label = _(source)
+    binding_law = _describe_shipped_binding_law(procedure, name)
+    if source_label and binding_law:
+        return ProcedureFigure(
+            name, title, words, source=f"{source_label} · {binding_law}", checked=True, binds=True, since=since
+        )
+    return ProcedureFigure(name, title, words, source=source_label, checked=True, since=since)
+
+
+def _describe_shipped_binding_law(procedure: Procedure, name: str) -> str:
+    """Return the binding law that Mulin's built-in version of a procedure cites for a rule, or "" if there is none."""
+    # A version with `edition` 0 was stored before the built-in procedures were corrected to the laws that they now
+    # cite, so it is not shown as bound by those laws.
+    if not procedure.edition:
+        return ""
 
     shipped_procedure = SHIPPED.get(procedure.code, procedure)
     law = parse_citation(shipped_procedure.source(name))
-    # `edition` is the edition of the shipped procedures that a version derives from. A version with 0 was stored
-    # before they were corrected to the laws that they now cite, so it is not shown as bound by those laws.
-    follows_shipped_laws = bool(procedure.edition)
-    binds = bool(source_label and follows_shipped_laws and law and law.binds)
-    if binds:
-        source_label = f"{source_label} · {law}"
-
-    since = _find_rule_value_start_date(procedure, name, earlier)
-    return ProcedureFigure(name, title, words, source_label, checked=is_checked, binds=binds, since=since)
+    return str(law) if law and law.binds else ""
 
 
 def list_procedure_rules_for_display(

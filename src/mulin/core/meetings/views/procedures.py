@@ -1,4 +1,9 @@
-"""Public pages of the rules of procedure (议事规程) with their sources, and the forms that change them."""
+"""Public pages of the rules of procedure (议事规程) with their sources, and the forms that change them.
+
+Apps register versioned rules of their own, which these pages show too. A `RuleKind` stands for either the meeting
+procedures or one app's rules. Its `verb` is the permission to set one community's own figures, whereas `VERB`
+("rules.set") is the permission to change the rules of the whole sub-district.
+"""
 
 from __future__ import annotations
 
@@ -114,6 +119,20 @@ def _pair_versions_with_last_days(versions: list[Any]) -> list[tuple[Any, date |
     return pairs
 
 
+def _find_version_in_force(versions: list[Any], today: date) -> Any:
+    """Return the newest version that has started, or the oldest if none has; `versions` come newest first."""
+    return next((version for version in versions if version.starts_on <= today), versions[-1])
+
+
+def _get_rules_to_show(version: Any, meeting: Meeting | None) -> Any:
+    """Return a version's rules or, for a meeting, the copy of them that it recorded when it was called.
+
+    The version may have been corrected since, so a meeting's page takes only the sources from it.
+    """
+    meeting_rules = queries.load_meeting_state(meeting).procedure if meeting else None
+    return _add_sources_to_meeting_rules(meeting_rules, version) if meeting_rules else version
+
+
 @declare_page_access(everybody=True)
 def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     """Show one meeting procedure with each rule, its legal or other basis, and the earlier versions.
@@ -137,18 +156,12 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         place = _find_requested_community(request)
 
     versions = _list_rule_versions_or_404(code, place)  # newest first
-    original_version = versions[-1]
-    current_version = next((version for version in versions if version.starts_on <= today), original_version)
+    current_version = _find_version_in_force(versions, today)
     chosen_version = next(
         (version for version in versions if version.starts_on.isoformat() == version_day), current_version
     )
-
-    shown_rules = chosen_version
-    meeting_rules = queries.load_meeting_state(meeting).procedure if meeting else None
-    if meeting_rules:
-        # A meeting keeps a copy of the figures that applied when it was called, and the version may have been
-        # corrected since. So the page shows that copy, and takes only the sources from the version.
-        shown_rules = _add_sources_to_meeting_rules(meeting_rules, chosen_version)
+    is_oldest_version = chosen_version == versions[-1]
+    shown_rules = _get_rules_to_show(chosen_version, meeting)
 
     earlier_versions = [version for version in versions if version.starts_on < chosen_version.starts_on]
     # `held_in` limits a procedure to communities or to villages; it is empty if the procedure is for both.
@@ -161,7 +174,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         "differing": _list_communities_with_overrides(code, today),
         "current": current_version,
         "versions": _pair_versions_with_last_days(versions),
-        "since": chosen_version.starts_on if chosen_version != original_version else None,
+        "since": None if is_oldest_version else chosen_version.starts_on,
         "kind": kind,
         "may_call": kind is rule_kinds.MEETING_RULE_KIND and viewer.can_somewhere("meeting.call"),
         "may_change": viewer.can_somewhere(VERB),

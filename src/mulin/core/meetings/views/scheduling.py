@@ -83,18 +83,22 @@ def add_meeting(request: Request) -> HttpResponse:
 def _require_statutory_notice_period(cleaned_data: dict[str, Any], state: rules.MeetingState, now: datetime) -> None:
     """Refuse a meeting date that leaves less than the legal notice period, since the date is published at once.
 
-    Meetings in the past are entered from paper and are not checked.
+    Meetings in the past are entered from paper and are not checked. `state` is the meeting as it is stored. The form's
+    `clean` has turned its field "way" into "procedure", and gathered the optional fields into "particulars".
     """
     starts_at = cleaned_data["starts_at"]
     procedure = find_applicable_procedure(state, cleaned_data["procedure"], starts_at) or rules.NO_PROCEDURE
     if starts_at <= now or not is_notice_period_statutory(procedure):
         return
 
-    # An urgent (临时) meeting needs no notice period. The date of any other was accepted when saved, so it is checked
-    # again only if the date or the procedure changes, or if it was saved as urgent and no longer is.
-    was_already_accepted = starts_at == state.starts_at and procedure == state.procedure and not state.urgent
-    is_urgent = cleaned_data["particulars"].urgent  # the form gathers the fields that only some procedures have there
-    if was_already_accepted or is_urgent:
+    will_be_urgent = cleaned_data["particulars"].urgent
+    if will_be_urgent:  # an urgent (临时) meeting needs no notice period
+        return
+
+    # The stored date was accepted when it was saved, unless the meeting was urgent then and so was never checked.
+    was_urgent = state.urgent
+    is_unchanged = starts_at == state.starts_at and procedure == state.procedure
+    if is_unchanged and not was_urgent:
         return
 
     refusal_text = describe_short_notice_period(procedure, starts_at, now)
@@ -117,13 +121,17 @@ def _build_schedule_form(
         "room": meeting.room,
         "hours": meeting.hours,
         "convenor": convenor,
-        "entitled": state.entitled or None,
+        "entitled": state.entitled or None,  # the number of people entitled to vote, for a meeting without a roll
         "notice": meeting.notice,
-        # Fields that only some procedures ask for; `part` is the sub-area that the meeting is for.
-        **{name: getattr(state, name) or None for name in ("urgent", "part", "women", "area")},
+        # Only some procedures ask for these four.
+        "urgent": state.urgent or None,  # the reason for calling the meeting at short notice
+        "part": state.part or None,  # the path of the group, compound or building that meets
+        "women": state.women or None,  # the number of women among the representatives
+        "area": state.area or None,  # the total floor area of all owners
         "based_on": compute_meeting_version(meeting),
     }
     parts = Place.objects.filter(path__startswith=meeting.place_path).exclude(kind=Kind.DOOR).order_by("path")
+    # Without a path, these have the sub-district's figures. A community's own figures are applied on saving.
     procedures = queries.list_procedures_in_force(to_local_date(now))
     form = CallMeetingForm(
         *form_args, groups=list_groups_in_meeting_area(meeting), parts=parts, procedures=procedures, initial=initial
@@ -140,45 +148,69 @@ def _build_schedule_form(
     return form
 
 
+def _check_notice_period_before_saving(
+    cleaned_data: dict[str, Any], meeting: Meeting, state: rules.MeetingState, now: datetime
+) -> None:
+    """Refuse too short a notice period, unless the form is outdated; `call_meeting` then gives its own refusal."""
+    is_outdated = cleaned_data["based_on"] not in ("", compute_meeting_version(meeting))
+    if not is_outdated:
+        _require_statutory_notice_period(cleaned_data, state, now)
+
+
+def _describe_late_notice(meeting: Meeting, chosen_procedure: rules.Procedure, now: datetime) -> str:
+    """Return a warning if it is too late to post the notice of a meeting that has just been saved, or "".
+
+    `chosen_procedure` is the form's choice, with today's figures for the whole sub-district. It decides whether there
+    is a notice period that cannot be waived. The days are counted by the procedure saved with the meeting, which may
+    differ: that is the version in force on the meeting's day, with the community's own figures.
+    """
+    saved_state = queries.load_meeting_state(meeting)
+    is_posting_recorded = bool(saved_state.notices)
+    has_binding_notice_period = chosen_procedure.notice_days and chosen_procedure.is_binding
+    if is_posting_recorded or not has_binding_notice_period:
+        return ""
+    return describe_late_meeting_notice(saved_state.procedure or rules.NO_PROCEDURE, saved_state, now)
+
+
+def _save_schedule(
+    request: Request, meeting: Meeting, old_state: rules.MeetingState, now: datetime, form: CallMeetingForm
+) -> None:
+    """Save the schedule form and add the messages about it; `meeting` and `old_state` are from before the change."""
+    number = meeting.thread.number
+    cleaned_data = form.cleaned_data
+    is_first_scheduling = meeting.starts_at is None
+    # When the time changes, `call_meeting` clears the answers of those who had accepted. Counting before and after
+    # shows whether it did.
+    accepted_invitations = meeting.invitations.filter(answer__in=ACCEPTING_ANSWERS)
+    accepted_count_before = accepted_invitations.count()
+
+    # By ticking "posted", the user states that the paper notice went up in time and the meeting is only entered late.
+    # That skips the check, but is not stored, and does not record a posting.
+    was_posted_in_time = cleaned_data.pop("posted", False)
+    if not was_posted_in_time:
+        _check_notice_period_before_saving(cleaned_data, meeting, old_state, now)
+
+    actions.call_meeting(number=number, by=request.viewer, now=now, **cleaned_data)
+    if is_first_scheduling:
+        enlist_branch_members(number=number, by=request.viewer, now=now)
+
+    success_text = _("已保存。通知可以打印张贴。")
+    if late_warning := _describe_late_notice(meeting, form.chosen, now):
+        success_text = _("已保存。如通知尚未张贴，需要改期。")
+        messages.warning(request, late_warning)
+
+    # The tag tells the browser to delete its draft of the form.
+    messages.success(request, success_text, extra_tags=f"draft-meeting-{number}")
+    if accepted_invitations.count() < accepted_count_before:
+        messages.warning(request, _("时间已变更，答复参加的人员需要在“邀请参会”里重新确认。"))
+
+
 @declare_page_access(verb="meeting.call", post=True)
 def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
     """Edit a meeting's time, room and notice; a colleague's concurrent edit is shown beside the input."""
     meeting = get_managed_meeting_or_404(request, number)
     now = timezone.now()
     state = queries.load_meeting_state(meeting)
-
-    def save_schedule(form: CallMeetingForm) -> None:
-        cleaned_data = form.cleaned_data
-        # When the time changes, `call_meeting` clears the answers of those who had accepted. Counting before and
-        # after shows whether it did.
-        accepted_invitations = meeting.invitations.filter(answer__in=ACCEPTING_ANSWERS)
-        accepted_count_before = accepted_invitations.count()
-
-        # An outdated form is refused by the action, and that refusal comes first.
-        is_outdated = cleaned_data["based_on"] not in ("", compute_meeting_version(meeting))
-        was_posted_in_time = cleaned_data.pop("posted", False)  # the action does not take this field
-        if not was_posted_in_time and not is_outdated:
-            _require_statutory_notice_period(cleaned_data, state, now)
-
-        actions.call_meeting(number=number, by=request.viewer, now=now, **cleaned_data)
-        is_first_scheduling = meeting.starts_at is None  # `meeting` was loaded before the change
-        if is_first_scheduling:
-            enlist_branch_members(number=number, by=request.viewer, now=now)
-
-        new_state = queries.load_meeting_state(meeting)
-        success_text = _("已保存。通知可以打印张贴。")
-        saved_procedure = new_state.procedure or rules.NO_PROCEDURE
-        is_notice_posted = bool(new_state.notices)
-        late_warning = "" if is_notice_posted else describe_late_meeting_notice(saved_procedure, new_state, now)
-        # `form.chosen` is the procedure selected in the form. A late notice matters only if that sets a notice
-        # period which cannot be waived.
-        if late_warning and form.chosen.notice_days and form.chosen.is_binding:
-            success_text = _("已保存。如通知尚未张贴，需要改期。")
-            messages.warning(request, late_warning)
-
-        messages.success(request, success_text, extra_tags=f"draft-meeting-{number}")
-        if accepted_invitations.count() < accepted_count_before:
-            messages.warning(request, _("时间已变更，答复参加的人员需要在“邀请参会”里重新确认。"))
 
     subject = build_meeting_subject(
         meeting,
@@ -189,7 +221,7 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
     )
     action = Action(
         _("修改时间地点") if meeting.starts_at else _("安排会议"),
-        save_schedule,
+        lambda form: _save_schedule(request, meeting, state, now, form),
         lambda *form_args: _build_schedule_form(meeting, state, now, *form_args),
         note=_("时间、地点和通知内容会立即公开，并通知相关居民。"),
         success="",
