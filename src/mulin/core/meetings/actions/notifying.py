@@ -278,19 +278,28 @@ def _withdraw_meeting_notices(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Withdraw the notices announcing a meeting that has begun, was cancelled or lacked a quorum."""
-    number = meeting.thread.number
-    title = shorten_title(after.title)
     old_slot = _get_meeting_time_slot(before)
-    is_newly_cancelled = after.phase is MeetingPhase.CANCELLED and before.phase is MeetingPhase.NOTICED
-    if is_newly_cancelled and old_slot and old_slot.starts > now:
+    was_announced = before.phase is MeetingPhase.NOTICED
+
+    # People expect to attend an announced meeting that is still ahead, so cancelling it is a change to no date at all.
+    if after.phase is MeetingPhase.CANCELLED and was_announced and old_slot and old_slot.starts > now:
         change = DateChange(key="sitting", before=old_slot, after=None, why=format_for_quoting(after.summary))
         recipients = audience.list_meeting_date_recipients(meeting, after)
         _announce_schedule_change(meeting, after.title, recipients, change, now)
         return
 
-    if before.phase is MeetingPhase.NOTICED:
-        appointments.cancel_pending_date_messages([number], now=now)
+    if was_announced:
+        appointments.cancel_pending_date_messages([meeting.thread.number], now=now)
+    _notify_meeting_not_held(meeting, after, now)
 
+
+def _notify_meeting_not_held(meeting: Meeting, after: rules.MeetingState, now: datetime) -> None:
+    """Send a plain message that a meeting was cancelled or lacked a quorum, where there is no date to withdraw.
+
+    For example, the meeting was cancelled before it was given a date, or after its starting time.
+    """
+    number = meeting.thread.number
+    title = shorten_title(after.title)
     if after.phase is MeetingPhase.CANCELLED:
         reason = format_for_quoting(after.summary)
         text = f"已取消：{reason}。"

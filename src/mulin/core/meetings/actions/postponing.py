@@ -51,25 +51,33 @@ def _is_statutory_meeting(locked: MeetingTransaction) -> bool:
     return bool(procedure and (procedure.demand_share or procedure.demand_representatives))
 
 
+def _list_postponed_orders(locked: MeetingTransaction) -> list[int]:
+    """List the agenda items that this meeting postponed, or that an earlier one postponed and this one left open.
+
+    The latter count only if this meeting had a date. Cancelling a meeting that has no date yet is thus the way to
+    stop them from being carried over again.
+    """
+    has_date = locked.state.starts_at is not None
+    orders = []
+    for order, item in locked.state.items.items():
+        # `earlier` lists the meetings that left the item over; `disposition` is its result.
+        is_still_carried_over = item.earlier and not item.disposition
+        if item.postponed or (has_date and is_still_carried_over):
+            orders.append(order)
+    return orders
+
+
 def request_follow_up_meetings(locked: MeetingTransaction) -> None:
     """Request further meetings, in the same transaction, for the items an ended meeting left undecided.
 
-    Items carried over from an earlier meeting also survive the cancellation of a dated meeting. To drop
-    them, with a public reason, cancel a meeting that has no date yet.
-
-    An item can qualify in more than one of the three steps below. Each step skips an item whose thread (`about`) is
-    on the agenda of another pending meeting, including one that an earlier step has just created.
+    An item may be about a thread (`about`), such as a matter. Such an item can qualify in several steps below, but it
+    gets only one meeting: `carry_agenda_items_to_new_meeting` and `request_meeting` skip a thread that is already on
+    the agenda of another pending meeting.
     """
     items = locked.state.items
-    was_called = locked.state.starts_at is not None
+
     # 1. Postponed items continue at a meeting of the same kind.
-    postponed_orders = []
-    for order, item in items.items():
-        # `earlier` lists the meetings that left the item over; `disposition` is its result.
-        is_still_carried_over = item.earlier and not item.disposition
-        if item.postponed or (was_called and is_still_carried_over):
-            postponed_orders.append(order)
-    carry_agenda_items_to_new_meeting(locked, postponed_orders)
+    carry_agenda_items_to_new_meeting(locked, _list_postponed_orders(locked))
 
     # 2. So do the undecided items of a statutory meeting.
     undecided_orders = [order for order, item in items.items() if item.about and not item.disposition]

@@ -129,12 +129,18 @@ def create_procedure_version(
     return new_rules
 
 
+def _is_quorum_set_by_law(rules: Procedure) -> bool:
+    """Return whether a binding law sets a procedure's quorum, which is so exactly if having none would be too lax."""
+    return is_laxer_than_law(SHIPPED.get(rules.code, rules), "quorum", None)
+
+
 def _require_valid_local_override(street_rules: Procedure, place: Place, figures: Mapping[str, Any]) -> None:
+    """Refuse a procedure that does not suit the place, and more proxies where the quorum counts those present."""
     require_valid_place_and_convenor(street_rules, convenor=None, place=place)
 
-    shipped_rules = SHIPPED.get(street_rules.code, street_rules)
-    law_sets_quorum = is_laxer_than_law(shipped_rules, "quorum", None)  # having none would be laxer
-    counts_in_person = law_sets_quorum and not street_rules.by_area
+    # A quorum set by law counts the people who come in person, so a community may not allow more proxies than the
+    # sub-district does. Owners' meetings, whose votes are also counted by floor area (`by_area`), are exempt.
+    counts_in_person = _is_quorum_set_by_law(street_rules) and not street_rules.by_area
     if counts_in_person and figures.get("proxies", 0) > street_rules.proxies:
         raise Refusal(_("此类会议按到场人数计算法定人数，社区不能自行增设委托参会。"))
 
@@ -157,13 +163,35 @@ def _collect_differing_figures(community_rules: Any, street_rules: Any, names: I
     return {name: community_figures[name] for name in names if community_figures[name] != street_figures[name]}
 
 
+def _build_override_columns(
+    last_override: LocalFigures | None,
+    *,
+    local_rules: Any,
+    street_rules: Any,
+    changed_figures: Mapping[str, Any],
+    source: str,
+) -> dict[str, str]:
+    """Return the `figures` and `sources` columns of a community's new override.
+
+    Only one override applies at a time. So the new one has the figures of the last one that still hold as well as
+    those changed now, except any that equal the sub-district's.
+    """
+    sources = _read_override_sources_in_force(last_override, local_rules) | dict.fromkeys(changed_figures, source)
+    new_rules = replace(local_rules, **changed_figures)
+    figures = _collect_differing_figures(new_rules, street_rules, names=sources)
+    return {
+        "figures": canon.to_canonical_json(figures),
+        "sources": canon.to_canonical_json({name: sources[name] for name in figures}),
+    }
+
+
 def override_procedure_locally(
     *, code: str, place: Place, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
 ) -> Any:
     """Give one community its own values for a meeting procedure's rules, from a given day on.
 
-    A figure set back to the sub-district's value follows the sub-district again. `figures` are compared with
-    `get_latest_local_rules`. The community's rows from that day on are replaced; meetings keep their stored rules.
+    A figure set back to the sub-district's value follows the sub-district again. The community's rows from that day
+    on are replaced; meetings keep their stored rules.
     """
     kind = rule_kinds.get_rule_kind(code)
     require_permission_at(by, kind.verb, place.path)
@@ -174,6 +202,7 @@ def override_procedure_locally(
         get_street_rules = get_procedure_in_force if is_meeting_procedure else get_rules_in_force
         street_rules = get_street_rules(code, starts_on)
 
+        # A change builds on the community's latest rules, even if those are only planned for a later day.
         local_rules = get_latest_local_rules(code, place.path, to_local_date(now))
         changed_figures = {name: value for name, value in figures.items() if getattr(local_rules, name) != value}
         if is_meeting_procedure:
@@ -184,23 +213,16 @@ def override_procedure_locally(
         _refuse_rules_laxer_than_law(street_rules, changed_figures)
 
         overrides = LocalFigures.objects.filter(place=place, code=code)
-        last_override = overrides.order_by("starts_on").last()
-        # The new row replaces the last one, so it must have every figure that the community has set for itself: those
-        # of the last row that still hold, and those changed now. `own_sources` maps each of them to its source.
-        own_sources = _read_override_sources_in_force(last_override, local_rules)
-        own_sources |= dict.fromkeys(changed_figures, source)
-        new_rules = replace(local_rules, **changed_figures)
-        stored_figures = _collect_differing_figures(new_rules, street_rules, names=own_sources)
-
+        columns = _build_override_columns(
+            overrides.order_by("starts_on").last(),
+            local_rules=local_rules,
+            street_rules=street_rules,
+            changed_figures=changed_figures,
+            source=source,
+        )
         overrides.filter(starts_on__gte=starts_on).delete()
         override = LocalFigures.objects.create(
-            place=place,
-            code=code,
-            starts_on=starts_on,
-            figures=canon.to_canonical_json(stored_figures),
-            sources=canon.to_canonical_json({name: own_sources[name] for name in stored_figures}),
-            set_by=by.ref,
-            set_at=now,
+            place=place, code=code, starts_on=starts_on, set_by=by.ref, set_at=now, **columns
         )
 
     return apply_community_rule_overrides(street_rules, override)

@@ -47,6 +47,8 @@ def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting)
     """Write the entry that records a past meeting, and publish the events that follow from it."""
     before = locked.state  # immutable, so `apply_entry` does not change it
     meeting = locked.meeting
+    # An attendee whose personal data was erased keeps an attendance row, but cannot be named in `attendees`. That row
+    # already counts towards the headcount, so it must not be counted again among the unnamed.
     erased_count = meeting.attendance.filter(name=ERASED_NAME).count()
     unnamed_count = max(past_meeting.headcount - len(past_meeting.attendees) - erased_count, 0)
     # A public meeting was requested or announced in Mulin, and keeps the kind under which it was published.
@@ -129,6 +131,8 @@ def record_past_meeting(*, past: PastMeeting, by: Viewer, now: datetime, number:
             )
             number = new_locked.meeting.thread.number
 
+        # Each removed sign-in and the sheet of new ones is an action with a `meeting_transaction` of its own. The batch
+        # lets an action reuse the meeting's state from the one before, provided that one has ended.
         with batch_meeting_actions(number, by=by, now=now):
             with meeting_transaction(number, by=by, now=now) as locked:
                 _apply_recorded_facts(locked, past)

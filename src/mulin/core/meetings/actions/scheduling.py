@@ -231,6 +231,21 @@ def compute_meeting_version(meeting: Meeting) -> str:
     return compute_row_fingerprint(meeting, *VERSIONED_FIELDS)
 
 
+def _book_room(meeting: Meeting, room: str, starts_at: datetime, *, hours: int | None, now: datetime) -> bool:
+    """Set a meeting's `facility` and `hours` without saving them, and return whether either changed."""
+    old_booking = meeting.facility_id, meeting.hours
+    rooms.book_meeting_room(meeting, room, starts_at, hours=hours, now=now)
+    return (meeting.facility_id, meeting.hours) != old_booking
+
+
+def _save_convenor_and_booking(meeting: Meeting, convenor: Group | None, *, is_booking_changed: bool) -> None:
+    """Save the convenor and the room booking if they changed; `meeting_transaction` saves only the other columns."""
+    old_convenor_id = meeting.convenor_id
+    meeting.convenor = convenor
+    if is_booking_changed or meeting.convenor_id != old_convenor_id:
+        meeting.save(update_fields=["convenor", "facility", "hours"])
+
+
 def call_meeting(
     *,
     number: str,
@@ -251,14 +266,16 @@ def call_meeting(
 ) -> Meeting:
     """Set a meeting's time, room, convenor and notice text; these can be changed until somebody signs in.
 
-    The entry stores the procedure in force on the day of the meeting; `procedure` chooses another one, or
-    none when it is empty. `entitled` is the number of voters where nobody is listed by name. After a change
-    of day or hour the notice must be posted again, and invitees who had accepted are asked again. After a
-    sitting without a quorum this calls the next sitting. A meeting entered from paper may lie in the past.
-    If `room` is the name of a facility, the meeting books it for `hours`.
+    After a change of day or hour the notice must be posted again, and invitees who had accepted are asked again. After
+    a sitting without a quorum this calls the next sitting. A meeting entered from paper may lie in the past.
 
-    `particulars` are the details that only some procedures ask for, such as the reason for a short notice; None keeps
-    those of the last call. `based_on` is the `compute_meeting_version` that the user's form was filled from.
+    `convenor`, `kind`, `title`, `procedure`, `entitled`, `hours` and `particulars` keep their last value if omitted.
+
+    - `procedure` is the code of the rules of procedure, or "" for none. The version in force on the day is stored.
+    - `entitled` is the number of voters where nobody is listed by name.
+    - `hours` is how long the room is booked, if `room` is the name of a facility.
+    - `particulars` are the details that only some procedures ask for, such as the reason for a short notice.
+    - `based_on` is the `compute_meeting_version` that the user's form was filled from.
     """
     with meeting_transaction(number, by=by, now=now, key=key) as locked:
         meeting = locked.meeting
@@ -300,11 +317,7 @@ def call_meeting(
             payload["ask_again"] = reopened_invitation_uuids
 
         locked.apply_entry("called", payload)
-
-        # The transaction saves the columns that follow from the meeting's entries. The convenor and the room booking
-        # are not among them: `book_meeting_room` only sets `facility` and `hours`, so all three are saved below.
-        stored_convenor_and_booking = meeting.convenor_id, meeting.facility_id, meeting.hours
-        rooms.book_meeting_room(meeting, payload["room"], starts_at, hours=hours, now=now)
+        is_booking_changed = _book_room(meeting, payload["room"], starts_at, hours=hours, now=now)
 
         # Bring the roll and the invitations into line with the new call.
         eligibility.sync_ex_officio_roll(locked)
@@ -312,9 +325,7 @@ def call_meeting(
         if reopened_invitation_uuids:
             Invitation.objects.filter(meeting=meeting, uuid__in=reopened_invitation_uuids).update(answer="")
 
-        meeting.convenor = new_convenor
-        if (meeting.convenor_id, meeting.facility_id, meeting.hours) != stored_convenor_and_booking:
-            meeting.save(update_fields=["convenor", "facility", "hours"])
+        _save_convenor_and_booking(meeting, new_convenor, is_booking_changed=is_booking_changed)
 
         thread_numbers = tuple(item.about for item in locked.state.items.values() if item.about)
         publish_event(MeetingCalled(number, meeting.place_path, starts_at, thread_numbers, now))

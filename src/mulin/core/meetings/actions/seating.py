@@ -68,7 +68,11 @@ def require_attendance_row(seat: Attendance | None) -> Attendance:
 class SignInBatch:
     """A batch of meeting sign-ins, with the voter roll lines and attendance rows that could match them.
 
-    A "seat" is an attendance row. `seats` holds the stored ones that may match, then the new ones, which `save` stores.
+    A "seat" is one attendee's sign-in. `self.seats` holds the `Attendance` rows that may match an arrival, then the new
+    ones, which `save` stores. `self.roll` holds the `Listed` rows that may match. Only these rows have names.
+
+    `locked.state.seats` and `locked.state.roll` cover the whole meeting, keyed by the rows' uuids, and come from its
+    register entries. A seat there says at which `sitting` it was taken, and on which line of the roll (`listed`).
     """
 
     def __init__(self, locked: MeetingTransaction, comers: Sequence[SignInLine]) -> None:
@@ -76,21 +80,22 @@ class SignInBatch:
         self.by_household = locked.state.procedure is not None and locked.state.procedure.eligible == "households"
 
         offices = [arrival.office for arrival in comers if arrival.office]
-        people = {arrival.person for arrival in comers if arrival.person}
-        people |= {office.person for office in offices if office.person}
-        names = {arrival.name.strip() for arrival in comers} | {person.name for person in people}
-        names |= {office.holder_name for office in offices}
-
-        self.roll: list[Listed] = []
-        if locked.state.roll:
-            line_uuids = [arrival.listed for arrival in comers if arrival.listed]
-            matches_arrival = Q(uuid__in=line_uuids) | Q(person__in=people) | Q(name__in=names)
-            self.roll = list(locked.meeting.roll.filter(matches_arrival).select_related("person").order_by("pk"))
+        people, names = _collect_arrival_people_and_names(comers, offices)
+        self.roll: list[Listed] = self._load_matching_roll_lines(comers, people, names) if locked.state.roll else []
 
         # An arrival may have signed in before under the record or the name of their roll line.
-        people |= {line.person for line in self.roll if line.person}
-        names |= {person.name for person in people} | {line.name for line in self.roll}
-        self.seats = self._load_matching_attendance_rows(people, offices, names) if locked.state.seats else []
+        roll_people = {line.person for line in self.roll if line.person}
+        roll_names = {person.name for person in roll_people} | {line.name for line in self.roll}
+        self.seats: list[Attendance] = []
+        if locked.state.seats:
+            self.seats = self._load_matching_attendance_rows(people | roll_people, offices, names | roll_names)
+
+    def _load_matching_roll_lines(
+        self, comers: Sequence[SignInLine], people: set[Person], names: set[str]
+    ) -> list[Listed]:
+        line_uuids = [arrival.listed for arrival in comers if arrival.listed]
+        matches_arrival = Q(uuid__in=line_uuids) | Q(person__in=people) | Q(name__in=names)
+        return list(self.locked.meeting.roll.filter(matches_arrival).select_related("person").order_by("pk"))
 
     def _load_matching_attendance_rows(
         self, people: set[Person], offices: list[Office], names: set[str]
@@ -126,17 +131,17 @@ class SignInBatch:
         unit = arrival.unit
         came_at = arrival.at or self.locked.writer.now
 
-        roll_line = self._find_roll_line(arrival)
-        person = _get_arrival_person(arrival, roll_line)
-        display_name = clean_place_name(_get_arrival_name(arrival, person, roll_line), _LONGEST_NAME)
-        capacity = _get_arrival_capacity(arrival, roll_line)
+        personal_line = self._find_roll_line(arrival)
+        person = _get_arrival_person(arrival, personal_line)
+        display_name = clean_place_name(_get_arrival_name(arrival, person, personal_line), _LONGEST_NAME)
+        capacity = _get_arrival_capacity(arrival, personal_line)
         _require_valid_capacity(capacity, office, display_name, came_at)
 
-        # At a meeting made up of office holders, somebody who signs in by office is on the roll too. That line is
-        # looked up only now, so that the name and the capacity above come from the office and not from the roll.
-        roll_line = roll_line or eligibility.find_office_holder_roll_line(locked, office, self.roll)
+        # At a meeting made up of office holders, somebody without a `personal_line` may be on the roll by their office.
+        roll_line = personal_line or eligibility.find_office_holder_roll_line(locked, office, self.roll)
         earlier_seat = self._find_earlier_sign_in(arrival, person, roll_line, display_name)
         if again:
+            # `earlier_seat` is of the current sitting only, but a device may resend a sign-in from an earlier sitting.
             return earlier_seat or require_attendance_row(self._find_last_seat_with_name(display_name))
         if earlier_seat is not None:
             return self._readmit_attendee(earlier_seat, display_name, came_at)
@@ -205,17 +210,16 @@ class SignInBatch:
             return None
 
         line = matching_lines[0]
-        # The caller has already looked for a line with this resident's record, so this line belongs to a namesake.
-        if person and line.person_id:
+        if person is None:
+            return line  # the name is all there is to go by, even if somebody has signed in on this line already
+
+        # The caller found no line with this resident's record, so a line with another record is a namesake's.
+        if line.person_id:
             return None
 
-        # Somebody may have signed in on this line already. An arrival known only by that name is taken to be the same
-        # attendee and gets the line, which leads to the earlier seat. A resident's record does not show that the
-        # earlier attendee was this resident, so the line is withheld and `assign_seat` checks for a namesake.
+        # Whoever has signed in on this line may be the resident or a namesake, so a taken line is not given out again.
         is_taken = any(seat.listed == str(line.uuid) for seat in self.locked.state.sitting_seats.values())
-        if is_taken and person:
-            return None
-        return line
+        return None if is_taken else line
 
     def _refuse_same_name_sign_in(self, person: Person | None, line: Listed | None, name: str) -> None:
         """Refuse a sign-in that may duplicate another of the same name, one as a resident and one not."""
@@ -278,6 +282,19 @@ class SignInBatch:
             if is_same_flat and self._is_in_current_sitting(seat):
                 return str(seat.uuid)
         return ""
+
+
+def _collect_arrival_people_and_names(
+    comers: Sequence[SignInLine], offices: list[Office]
+) -> tuple[set[Person], set[str]]:
+    """Return the resident records and the names under which the arrivals may be on the roll or signed in."""
+    residents = {arrival.person for arrival in comers if arrival.person}
+    office_holders = {office.person for office in offices if office.person}
+    people = residents | office_holders
+
+    typed_names = {arrival.name.strip() for arrival in comers}
+    holder_names = {office.holder_name for office in offices}
+    return people, typed_names | holder_names | {person.name for person in people}
 
 
 def _get_arrival_person(arrival: SignInLine, line: Listed | None) -> Person | None:

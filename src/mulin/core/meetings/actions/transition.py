@@ -65,33 +65,33 @@ class MeetingTransaction(FoldedTransaction[rules.MeetingState]):
 
 @dataclass
 class _MeetingBatch:
-    """The state that one action inside `batch_meeting_actions` leaves for the next.
+    """A cache of the meeting's state for the actions inside `batch_meeting_actions`.
 
-    Each action normally locks the meeting and replays all of its entries. In a batch, the next action starts from the
-    transaction of the previous one instead. New entries wait in `writer.pending` until the outermost action ends.
+    Each action normally locks the meeting and replays all of its entries. In a batch, an action that ends leaves its
+    transaction in `last`, and the next action starts from that instead.
     """
 
     number: str  # the meeting's register number
-    saved_entry_count: int  # how many of the meeting's entries are in the database; the later ones are pending
-    # The transaction that the next action may start from. An action takes it away and puts its own here when it ends,
-    # so it is None while an action runs, and an action nested in that one has to replay the entries.
-    last: MeetingTransaction | None = None
+    saved_entry_count: int  # how many of the meeting's entries were in the database when the batch began
+    last: MeetingTransaction | None = None  # None while an action is running
 
     def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
         """Return a transaction with the state that the previous action left, or None if that state cannot be used."""
-        last_transaction = self.last
+        previous = self.last
+        # The action that starts now will change the state, so an action nested in it must not start from `previous`.
         self.last = None
-        if last_transaction is None:
+        if previous is None or self._has_missed_entries(previous, writer):
             return None
+        return MeetingTransaction(writer, previous.state, previous.meeting, lines=previous.lines)
 
-        # A nested action, such as an event handler's, may have queued entries for this meeting that `last_transaction`
-        # never saw. Its state is then out of date.
-        known_unsaved_entries = last_transaction.lines[self.saved_entry_count :]
-        if known_unsaved_entries != _list_unsaved_meeting_entries(writer, last_transaction.meeting):
-            return None
-        return MeetingTransaction(
-            writer, last_transaction.state, last_transaction.meeting, lines=last_transaction.lines
-        )
+    def _has_missed_entries(self, previous: MeetingTransaction, writer: RegisterWriter) -> bool:
+        """Return whether the meeting has entries that `previous` never saw, such as those of an event handler.
+
+        New entries wait in `writer.pending` until the outermost action ends. So if `previous` is up to date, its
+        `lines` are the saved entries followed by exactly the meeting's pending ones.
+        """
+        seen_unsaved_entries = previous.lines[self.saved_entry_count :]
+        return seen_unsaved_entries != _list_unsaved_meeting_entries(writer, previous.meeting)
 
 
 _current_batch: ContextVar[_MeetingBatch | None] = ContextVar("mulin_kept_meeting", default=None)
