@@ -83,7 +83,13 @@ class IndicatorCell(NamedTuple):
 
 @dataclass
 class IndicatorCount:
-    """One indicator's values at all places for one or more months; `again` is a later recount that differed."""
+    """One indicator's values at all places for one or more months.
+
+    `first` and `last` are the first and last day that were measured, and `at` is when they were counted. `number` is
+    the register number of a survey, or "". `version` is that of the indicator's definition.
+
+    `again` is a later recount that differed. On a recount, `erased` says that somebody's data was erased in between.
+    """
 
     month: date
     version: int
@@ -99,18 +105,17 @@ class IndicatorCount:
         return self.cells.get(place) or IndicatorCell()
 
 
+def _add_up_cells(cells: Sequence[IndicatorCell]) -> IndicatorCell:
+    return IndicatorCell(**{column: sum(getattr(cell, column) for cell in cells) for column in ADDITIVE_COLUMNS})
+
+
 def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
+    """Add up the counts of several months, given oldest first. `at` and `erased` describe the most recent counting."""
     cells_by_place: dict[str, list[IndicatorCell]] = defaultdict(list)
     for count in counts:
         for place, cell in count.cells.items():
             cells_by_place[place].append(cell)
-
-    cells = {}
-    for place, place_cells in cells_by_place.items():
-        columns = list(zip(*place_cells, strict=True))  # for each field of a cell, its values in all months
-        additive_columns = columns[: len(ADDITIVE_COLUMNS)]  # they come first in a cell
-        column_sums = [sum(column) for column in additive_columns]
-        cells[place] = IndicatorCell(*column_sums)
+    cells = {place: _add_up_cells(place_cells) for place, place_cells in cells_by_place.items()}
 
     last_month = counts[-1]
     last_counted = max(counts, key=lambda count: count.at)
@@ -119,32 +124,28 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
         version=last_month.version,
         first=counts[0].first,
         last=last_month.last,
-        number="",
+        number="",  # surveys are never added up
         at=last_counted.at,
         erased=last_counted.erased,
         cells=cells,
     )
 
 
-def _find_extra_places_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[str]:
-    """Return the parts of a published total that must be hidden, so that subtraction reveals no small or hidden one.
+def _choose_parts_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[str]:
+    """Return the parts of a published total to hide, so that subtraction reveals no small or `hidden` one.
 
-    `sizes` gives the number of people in each part. `cover_list` flags the parts of 1 to 9 people and, if there are
-    any, adds the next smallest until at least two parts with at least ten people together are flagged. For example, of
-    60, 25, 11 and 4 it flags 4 and 11, so the total less the shown parts gives only their sum, 15.
+    `sizes` gives the number of people in each part. The total less the shown parts is the sum of the others, so there
+    must be at least two others, with at least ten people together. For example, of 60, 25, 11 and 4, both 4 and 11 are
+    hidden, and subtraction gives only 15. The result may include `_REST` and parts that are in `hidden` already.
     """
-    # The rest is never published, so a subtraction gives only its sum with the hidden parts, which is large enough.
+    # The rest is never shown. If it has ten people, then it is itself the second part that covers any hidden one.
     if sizes.get(_REST, 0) >= MIN_SAMPLE_SIZE:
         return set()
 
-    counts = []
-    for place, size in sizes.items():
-        if place in hidden:
-            # `cover_list` goes by size alone, so a large part that is already hidden is passed as a small one.
-            counts.append(min(size, MIN_SAMPLE_SIZE - 1))
-        else:
-            counts.append(size)
-
+    # `cover_list` flags the sizes from 1 to 9, and then the next smallest until the rule above holds. A large part that
+    # is hidden already needs the same cover, so it is passed with the largest size that is still flagged.
+    largest_small_size = MIN_SAMPLE_SIZE - 1
+    counts = [min(size, largest_small_size) if place in hidden else size for place, size in sizes.items()]
     must_hide = cover_list(counts, MIN_SAMPLE_SIZE)
     return {place for place, hide in zip(sizes, must_hide, strict=True) if hide}
 
@@ -306,44 +307,64 @@ class IndicatorHistory:
     def compute_suppressed_places(self, indicator: IndicatorDefinition, count: IndicatorCount) -> set[str]:
         """Return the places whose values are hidden: those under ten people, and others that would reveal them.
 
-        Each step prevents one subtraction, and builds on the places that the steps before it have hidden.
+        The sub-district's total is published with several breakdowns: by community, by kind of estate, and for each
+        survey group. They are protected in turn, and each builds on the places that the earlier ones have hidden.
         """
-        hidden_places = self._find_small_places(indicator, count)
-        if self.top.path in hidden_places:
+        hidden = self._find_small_places(indicator, count)
+        if self.top.path in hidden:
             return set(count.cells)
 
-        def find_more_to_hide(parts: Iterable[str], hidden: set[str], beside: Iterable[str] = ()) -> set[str]:
-            """Return the `parts` to hide, so that the sub-district less `beside` and the shown parts reveals none."""
-            sizes = self._count_smallest_group_per_place(indicator, count, parts, beside)
-            return _find_extra_places_to_hide(sizes, hidden) - {_REST}
-
-        community_paths = list(self._estate_kinds_by_community)
         has_total_of_villages = VILLAGE in count.cells
         if has_total_of_villages:
-            villages = [place for place, kinds in self._estate_kinds_by_community.items() if VILLAGE in kinds]
-            urban_communities = [place for place in community_paths if place not in villages]
-            # The villages' total less the shown villages would reveal a hidden village. Surveys are not broken down by
-            # kind of estate and never get here, so a village's smallest group is simply its `n`.
-            village_sizes = {place: count[place].n for place in villages}
-            hidden_places |= _find_extra_places_to_hide(village_sizes, hidden_places)
-            # The sub-district less the villages' total and the shown urban communities would reveal a hidden one.
-            hidden_places |= find_more_to_hide(urban_communities, hidden_places, beside=villages)
+            hidden |= self._cover_villages_and_urban_communities(indicator, count, hidden)
 
-        # The sub-district less all shown communities would reveal a hidden community.
-        hidden_places |= find_more_to_hide(community_paths, hidden_places)
+        # All communities together add up to the sub-district, whether or not the villages have a total of their own.
+        hidden |= self._cover_breakdown(indicator, count, list(self._estate_kinds_by_community), hidden)
 
-        # The difference between a kind of estate and the communities that have it could be a few people.
-        for estate in Estate.values:
-            if self._leaves_small_remainder(estate, count, hidden_places):
-                hidden_places.add(estate)
-
-        # The sub-district less the shown kinds of estate would reveal a hidden kind, or the few who live in none.
-        hidden_places |= find_more_to_hide(ESTATES, hidden_places)
+        hidden |= self._cover_estates(indicator, count, hidden)
 
         # The sub-district less a survey group would reveal the few respondents outside that group.
-        hidden_places |= find_more_to_hide([NEWCOMERS], hidden_places)
-        hidden_places |= find_more_to_hide([LANDLESS], hidden_places)
-        return hidden_places
+        for survey_group in (NEWCOMERS, LANDLESS):
+            hidden |= self._cover_breakdown(indicator, count, [survey_group], hidden)
+        return hidden
+
+    def _cover_breakdown(
+        self,
+        indicator: IndicatorDefinition,
+        count: IndicatorCount,
+        parts: Iterable[str],
+        hidden: set[str],
+        *,
+        subtracted_first: Iterable[str] = (),
+    ) -> set[str]:
+        """Return the `parts` to hide, so that the sub-district's total less the shown ones reveals nobody.
+
+        `subtracted_first` are places whose sum is published, so that a reader can take them out of that total.
+        """
+        sizes = self._count_smallest_group_per_place(indicator, count, parts, subtracted_first)
+        return _choose_parts_to_hide(sizes, hidden) - {_REST}
+
+    def _cover_villages_and_urban_communities(
+        self, indicator: IndicatorDefinition, count: IndicatorCount, hidden: set[str]
+    ) -> set[str]:
+        """Return the communities to hide because the total of all villages is published.
+
+        That total splits the sub-district into two halves, and a reader can subtract within each of them.
+        """
+        villages = [place for place, kinds in self._estate_kinds_by_community.items() if VILLAGE in kinds]
+        urban_communities = [place for place in self._estate_kinds_by_community if place not in villages]
+
+        # The villages add up to their own total. Surveys have no such total, so a village's size is simply its `n`.
+        hidden_villages = _choose_parts_to_hide({place: count[place].n for place in villages}, hidden)
+        # The urban communities add up to the sub-district less the villages.
+        hidden_urban = self._cover_breakdown(indicator, count, urban_communities, hidden, subtracted_first=villages)
+        return hidden_villages | hidden_urban
+
+    def _cover_estates(self, indicator: IndicatorDefinition, count: IndicatorCount, hidden: set[str]) -> set[str]:
+        """Return the kinds of estate to hide, given the communities that are `hidden`."""
+        revealing_estates = {estate for estate in Estate.values if self._leaves_small_remainder(estate, count, hidden)}
+        # The sub-district less the shown kinds of estate would reveal a hidden kind, or the few who live in none.
+        return revealing_estates | self._cover_breakdown(indicator, count, ESTATES, hidden | revealing_estates)
 
     def _find_small_places(self, indicator: IndicatorDefinition, count: IndicatorCount) -> set[str]:
         """Return the places where too few people were counted, or too few live."""
@@ -359,13 +380,17 @@ class IndicatorHistory:
         return small_places
 
     def _count_smallest_group_per_place(
-        self, indicator: IndicatorDefinition, count: IndicatorCount, places: Iterable[str], beside: Iterable[str]
+        self,
+        indicator: IndicatorDefinition,
+        count: IndicatorCount,
+        places: Iterable[str],
+        subtracted_first: Iterable[str],
     ) -> dict[str, int]:
-        """Return the size of each place's smallest group, and that of the total less `places` and `beside`."""
+        """Return the size of each place's smallest group, and as `_REST` that of the sub-district less both lists."""
         cells = {place: count[place] for place in places}
         sizes = {place: _count_smallest_group(indicator, cell.good, cell.n) for place, cell in cells.items()}
 
-        named_cells = [*cells.values(), *(count[place] for place in beside)]
+        named_cells = [*cells.values(), *(count[place] for place in subtracted_first)]
         street_cell = count[self.top.path]
         rest_good = street_cell.good - sum(cell.good for cell in named_cells)
         rest_total = street_cell.n - sum(cell.n for cell in named_cells)
@@ -373,23 +398,23 @@ class IndicatorHistory:
         return sizes
 
     def _leaves_small_remainder(self, estate: str, count: IndicatorCount, hidden_places: set[str]) -> bool:
-        """Return whether a kind of estate differs by only a few people from the communities that have it.
-
-        Subtracting one from the other would then reveal those few, and this works in both directions. For example, if
-        old estates have 54 people and the communities with only old estates have 50, the other 4 live in old estates
-        elsewhere. If all communities with an old estate have 57, then 3 of their people live outside the old estates.
-        """
+        """Return whether a kind of estate differs by only a few people from the communities that have it."""
         kinds_by_community = self._estate_kinds_by_community
-        # A pure community has no other kind of estate.
+        estate_size = count[estate].n
+
+        # A reader can subtract the shown communities that have only this kind. If old estates have 54 people and those
+        # communities 50, the other 4 are revealed.
         shown_pure_communities = [
             place for place, kinds in kinds_by_community.items() if kinds == {estate} and place not in hidden_places
         ]
+        in_other_communities = estate_size - sum(count[place].n for place in shown_pure_communities)
+
+        # The estate can also be subtracted from all communities that have it; hidden ones are included in this check.
+        # If they have 57 people, the 3 outside the old estates are revealed.
         communities_with_estate = [place for place, kinds in kinds_by_community.items() if estate in kinds]
-        for communities in (shown_pure_communities, communities_with_estate):
-            remainder = abs(count[estate].n - sum(count[place].n for place in communities))
-            if 0 < remainder < MIN_SAMPLE_SIZE:
-                return True
-        return False
+        outside_estate = sum(count[place].n for place in communities_with_estate) - estate_size
+
+        return any(0 < abs(remainder) < MIN_SAMPLE_SIZE for remainder in (in_other_communities, outside_estate))
 
     def list_monthly_counts(self, indicator: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
         """Return an indicator's stored months at one place, latest first, each with whether it may be shown."""
@@ -408,6 +433,6 @@ class IndicatorHistory:
             previous_year_counts = counts[YEAR:]
             for year_counts in (latest_year_counts, previous_year_counts):
                 sizes = {str(count.month): count[place].n for count in year_counts}
-                hidden_months |= _find_extra_places_to_hide(sizes, hidden_months)
+                hidden_months |= _choose_parts_to_hide(sizes, hidden_months)
 
         return [(count, str(count.month) not in hidden_months) for count in counts]

@@ -86,8 +86,9 @@ def retry_failed_job(job: Job, *, by: Viewer, now: datetime) -> None:
 def reset_far_future_jobs(*, now: datetime) -> int:
     """Reschedule jobs that a clock running far ahead has postponed, and return how many.
 
-    Once the clock is right they would wait for the day it showed: those it made due, and those whose worker
-    was killed under a lease of that day. A live worker writes a new lease with its next step.
+    If the server's clock was wrong, say a year ahead, the times written meanwhile lie a year ahead too. A waiting job
+    would then not start for a year, so it is made due now. A running job's lease, during which no other worker may take
+    it, would last as long, so it is cut to `GRACE`. A worker that is still alive renews its lease with its next step.
     """
     horizon = now + MAX_LEAD_TIME
     if not Job.objects.filter(Q(due_at__gt=horizon) | Q(lease_until__gt=horizon)).exists():

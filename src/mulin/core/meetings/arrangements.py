@@ -29,23 +29,22 @@ def _list_room_change_recipients(meeting: Meeting) -> list[audience.Recipient]:
 
 
 def _list_people_affected_by_room_change(meeting: Meeting) -> list[Person]:
-    return [recipient.draft.person for recipient in _list_room_change_recipients(meeting) if recipient.draft.person]
+    addressees = [recipient.draft for recipient in _list_room_change_recipients(meeting)]
+    return [addressee.person for addressee in addressees if addressee.person]
 
 
 def _list_non_resident_addressees(meeting: Meeting) -> list[tuple[str, Addressee]]:
-    return [
-        (recipient.app, recipient.draft)
-        for recipient in _list_room_change_recipients(meeting)
-        if recipient.draft.person is None
-    ]
+    """Return the addressees who have no `Person`, such as invited units, each with the app that can reach them."""
+    apps_and_addressees = [(recipient.app, recipient.draft) for recipient in _list_room_change_recipients(meeting)]
+    return [(app, addressee) for app, addressee in apps_and_addressees if addressee.person is None]
 
 
 def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each upcoming meeting that has a booked room, with any obstacle to using the room.
 
-    `arrangement_checks` warns the `people` and `others` of a meeting that has an `obstacle`. When the obstacle is gone,
-    it sends them `all_clear`, unless the dict `all_clear_after` has a message for that obstacle's cause. Here
-    `all_clear` follows a closure of the room, and `all_clear_after` holds the message that follows a change of hours.
+    `arrangement_checks` warns the `people` and `others` of a meeting that has an `obstacle`, and tells them again when
+    the obstacle is gone. `rests_on` names the rows that the meeting depends on, as (model, pk), so that a worker who
+    changes the room is shown the meeting.
     """
     booked_meetings = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__gt=now, facility__isnull=False)
     meetings = list(booked_meetings.select_related("facility", "thread").order_by("starts_at", "pk"))
@@ -66,6 +65,13 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
         elif history.is_now_outside_hours(room, starts_at, ends_at, arranged_at=meeting.thread.opened_at):
             obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
 
+        # The message for a lifted obstacle is looked up by its cause in `all_clear_after`, and defaults to `all_clear`.
+        reopened_message = MessageWording(
+            f"{room.name}已恢复使用，“{title}”在原地点照常召开。",
+            ShortMessage(f"{room.name}已恢复，照常开会", title=title),
+        )
+        messages_by_cause = arrangement_checks.build_opening_hours_all_clear(title, room.name)
+
         yield Arrangement(
             key=f"{meeting.thread.number}/{room.uuid}",
             title=meeting.title,
@@ -77,11 +83,8 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
             obstacle=obstacle,
             people=partial(_list_people_affected_by_room_change, meeting),
             others=partial(_list_non_resident_addressees, meeting),
-            all_clear=MessageWording(
-                f"{room.name}已恢复使用，“{title}”在原地点照常召开。",
-                ShortMessage(f"{room.name}已恢复，照常开会", title=title),
-            ),
-            all_clear_after=arrangement_checks.build_opening_hours_all_clear(title, room.name),
+            all_clear=reopened_message,
+            all_clear_after=messages_by_cause,
         )
 
 

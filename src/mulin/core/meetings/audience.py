@@ -35,7 +35,10 @@ class AgendaTopics:
 
 @dataclass(frozen=True)
 class Recipient:
-    """A person or unit to notify of a meeting; `follows_matter` means they already get the matter's updates.
+    """A person or unit to notify of a meeting.
+
+    `follows_matter` means that they already get the updates of the matter on the agenda. A caller whose news those
+    updates carry too, such as a decision, leaves such recipients out so that they do not hear it twice.
 
     `draft` is the addressee of the notification that is still to be queued. Its `number` identifies the addressee and
     need not be a register number: for somebody who is only a name on a list, it is a code that begins with `BY_NAME`.
@@ -132,7 +135,9 @@ def _list_agenda_recipients(
 
     followers = []
     followed_numbers = [meeting.thread.number, *topics.numbers]
-    for follow in following.list_thread_subscriptions(followed_numbers, gone_too=True):  # departed people too
+    # `gone_too` includes subscribers who are recorded as having moved away or died. Delivery skips them, so their
+    # notification goes out only if that record is reverted.
+    for follow in following.list_thread_subscriptions(followed_numbers, gone_too=True):
         addressee = direct_recipients.build_person_addressee(follow.person)
         followers.append(Recipient(addressee, follows_matter=follow.thread.kind == "matter"))
 

@@ -127,6 +127,11 @@ def _list_people_in_meeting_records() -> QuerySet[Any, Any]:
 
 
 def register_personal_data() -> None:
+    """Register the meetings' part in the copy and the erasure of a person's data.
+
+    `lines` lists the data for the person's copy, and `fates` says which rows an erasure would delete or keep. Sections
+    with a higher `rank` come first. The `busy` people are not erased merely because a retention period has passed.
+    """
     personal_data.register(
         "meetings",
         gettext_lazy("参加的会议"),

@@ -1,7 +1,12 @@
-"""Upgrading stored procedures to the shipped edition. Meetings keep the rules they were called with."""
+"""Upgrading stored procedures to the shipped edition. Meetings keep the rules they were called with.
+
+A procedure's figures are its rule values, such as the quorum, and `FACTS` lists their names. A procedure is stored as a
+series of dated versions. A version has `set_by` if a user saved it; the figures that users changed are the local ones.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
@@ -47,22 +52,26 @@ def _keep_local_figures(shipped: Procedure, stored: Procedure, local_names: set[
     return replace(shipped, starts_on=starts_on, sources={**shipped.sources, **kept_sources}, **kept_figures)
 
 
-def _upgrade_procedure_versions(versions: list[ProcedureVersion], shipped: Procedure, today: date, using: str) -> None:
-    """Upgrade a procedure's current and future versions, keeping local figures that the law allows."""
-    all_versions = ProcedureVersion.objects.using(using)
+def _trace_local_figures(versions: list[ProcedureVersion]) -> Iterator[tuple[ProcedureVersion, Procedure, set[str]]]:
+    """Yield each version with its rules, and the names of the figures that users changed in it or before it."""
     previous_rules = parse_procedure_row(versions[0])
-    local_figure_names: set[str] = set()  # the figures that somebody has changed, in this or an earlier version
-
+    local_names: set[str] = set()
     for version in versions:
         rules = parse_procedure_row(version)
         if version.set_by:
-            local_figure_names |= _list_changed_figures(rules, previous_rules)
-
+            local_names = local_names | _list_changed_figures(rules, previous_rules)
+        yield version, rules, local_names
         previous_rules = rules
+
+
+def _upgrade_procedure_versions(versions: list[ProcedureVersion], shipped: Procedure, today: date, using: str) -> None:
+    """Upgrade a procedure's current and future versions, keeping local figures that the law allows."""
+    all_versions = ProcedureVersion.objects.using(using)
+    for version, stored_rules, local_names in _trace_local_figures(versions):
         if version.ends_on is not None and version.ends_on < today:
             continue
 
-        upgraded_rules = _keep_local_figures(shipped, rules, local_figure_names, max(today, version.starts_on))
+        upgraded_rules = _keep_local_figures(shipped, stored_rules, local_names, max(today, version.starts_on))
         columns = build_procedure_columns(upgraded_rules)
 
         # A version already in force is split at today, so that past days keep their old figures.

@@ -26,8 +26,10 @@ LONGEST_REASON = 200
 
 
 def _get_editable_agenda_item(locked: MeetingTransaction, order: int, *, dropping: bool) -> AgendaItemState:
-    """Return an agenda item unless its discussion has begun; refuse to drop one that must come before a meeting."""
+    """Return an agenda item, refusing once its discussion has begun, or if `dropping` it and it is mandatory."""
     item = get_agenda_item(locked.state, order)
+    # Speeches, motions and votes are entries that the deliberation app writes to the meeting's thread. Apps reserve
+    # ("claim") their entry types, so an entry of such a type about this item shows that it is being discussed.
     discussion_verbs = app_event_types.get_claimed_event_types()
     is_taken_up = any(entry.verb in discussion_verbs and entry.payload.get("item") == order for entry in locked.lines)
     require(not is_taken_up, _("该议题已开始审议，不能修改。请在议题结果中说明。"))
@@ -66,12 +68,13 @@ def correct_agenda_item(
         changes_number = about != get_agenda_item(locked.state, order).about
         item = _get_editable_agenda_item(locked, order, dropping=changes_number)
 
-        # Keep the stored subject, which may have been set by hand, unless the correction implies another.
-        new_category = infer_agenda_item_category(title, about, locked.state.kind)
-        old_category = infer_agenda_item_category(item.title, item.about, locked.state.kind)
-        subject = item.subject if new_category == old_category else new_category
+        # An item's category is stored as its `subject`. It is inferred from the title and `about`, but may have been
+        # set by hand. So the stored one is replaced only if the correction changes what would be inferred.
+        inferred_after = infer_agenda_item_category(title, about, locked.state.kind)
+        inferred_before = infer_agenda_item_category(item.title, item.about, locked.state.kind)
+        category = item.subject if inferred_after == inferred_before else inferred_after
 
-        payload = {"order": order, "was": item.title, "title": title, "about": about, "subject": subject}
+        payload = {"order": order, "was": item.title, "title": title, "about": about, "subject": category}
         locked.apply_entry("item_corrected", {**payload, "purpose": purpose or item.purpose})
 
 

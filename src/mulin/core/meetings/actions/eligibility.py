@@ -170,15 +170,22 @@ def require_proxy_from_household(
         return
 
     seat = Attendance.objects.filter(meeting=locked.meeting, uuid=proxy, capacity=Capacity.STAKEHOLDER).first()
-    if seat and locked.state.convenor:
-        absent_member = ServingMember(absent, name)
-        proxy_member = ServingMember(seat.person, seat.name)
-        for share_household in _households.values():
-            if share_household(locked.state.convenor, _get_meeting_day(locked), absent_member, proxy_member):
-                return
+    # Either record of households is enough: the collective's own list of members, or the register of residents.
+    is_allowed = seat is not None and (
+        _share_household_in_member_list(locked, ServingMember(absent, name), seat)
+        or _share_door_and_household(absent, seat.person)
+    )
+    require(is_allowed, _("只能由同一户的成年成员代为参加。"))
 
-    proxy_person = seat.person if seat else None
-    require(_share_door_and_household(absent, proxy_person), _("只能由同一户的成年成员代为参加。"))
+
+def _share_household_in_member_list(locked: MeetingTransaction, absent: ServingMember, proxy_seat: Attendance) -> bool:
+    """Ask the apps' household matchers whether the convenor counts two of its members as one household."""
+    convenor = locked.state.convenor
+    if not convenor:
+        return False
+
+    proxy = ServingMember(proxy_seat.person, proxy_seat.name)
+    return any(matcher(convenor, _get_meeting_day(locked), absent, proxy) for matcher in _households.values())
 
 
 def _share_door_and_household(person: Person | None, other: Person | None) -> bool:

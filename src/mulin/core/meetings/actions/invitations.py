@@ -7,11 +7,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
+from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.gate import Viewer
+from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.groups.queries import filter_memberships_on
 from mulin.core.meetings.actions import eligibility, notifying
@@ -23,7 +24,6 @@ from mulin.core.people.guests import get_or_create_guest
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
-from mulin.core.places.permission import require_permission_at
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.refusals import Refusal
 
@@ -36,8 +36,10 @@ _LONGEST_NAME = 120
 class NewRollLine:
     """A person to add to a meeting's roll: a registered resident, or just a name.
 
-    `affected`: the agenda affects the person. `named`: the person agreed to be named publicly. A name
-    marked as unregistered becomes a guest with that `phone`, so that the person can be notified.
+    `affected`: the agenda affects the person. `named`: the person agreed to be named publicly.
+
+    A worker may type 不在册 (not registered) after a name, as in 王芳（不在册）, to say that this is not the resident
+    of that name. Such a person becomes a guest with the given `phone`, so that they can be notified.
     """
 
     capacity: str
@@ -50,7 +52,7 @@ class NewRollLine:
 
 
 def _get_roll_display_name(typed_name: str, person: Person | None) -> str:
-    """Return the name for a roll line; a guest keeps the "not registered" mark, to differ from a namesake."""
+    """Return the name for a roll line. A guest keeps the typed one, with its 不在册, to differ from a namesake."""
     if person is None:
         return typed_name
     if person.guest and typed_name:
@@ -59,7 +61,7 @@ def _get_roll_display_name(typed_name: str, person: Person | None) -> str:
 
 
 def _get_or_create_roll_guest(line: NewRollLine, meeting: Meeting, now: datetime) -> Person | None:
-    name = parse_unregistered_name(line.name)
+    name = parse_unregistered_name(line.name)  # None unless the name is followed by 不在册 or "not registered"
     if not name:
         return None
     return get_or_create_guest(name=name, phone=line.phone, place_path=meeting.place_path, now=now)
@@ -218,9 +220,11 @@ def answer_invitation(
     with meeting_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         invitations = Invitation.objects.filter(meeting=locked.meeting, uuid=invited)
         path = locked.meeting.place_path
-        # An invited unit may answer for itself without the permission.
-        if not by.can("meeting.call", path) and not gate.filter_visible(invitations, by, "answer").exists():
-            require_permission_at(by, "meeting.call", path)
+        may_answer_for_anybody = by.can("meeting.call", path)
+        # An invited unit may answer for itself without the permission, and the system may always act.
+        may_answer = may_answer_for_anybody or gate.filter_visible(invitations, by, "answer").exists()
+        if not may_answer and by.ref != SYSTEM.ref:
+            raise Http404
 
         if locked.is_replay:
             return invitations.get()
@@ -232,9 +236,11 @@ def answer_invitation(
             is_over = ends_at <= now
 
         # Whoever manages the meeting may still write down an answer that was given earlier.
-        if is_over and not by.can("meeting.call", path):
+        if is_over and not may_answer_for_anybody:
             raise Refusal(_("会议时间已过，无需答复。"))
 
+        # Personal words must stay erasable, so they are stored in a row of their own (`sealed_text`). The register
+        # entry holds only the `seal`: that row's uuid and a checksum of the words.
         sealed_text, seal = store_sealed_text(clean_words) if clean_words else (None, None)
         locked.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": seal})
 
@@ -244,6 +250,7 @@ def answer_invitation(
         invitation.words = sealed_text
         invitation.save(update_fields=["answer", "words"])
 
+        # The new answer replaces an earlier one. Its words are erased, and a "redacted" entry records the erasure.
         if earlier_words is not None:
             locked.apply_entry("redacted", {"sealed": [str(earlier_words.uuid)]})
             erase_sealed_text(earlier_words, now=now)
