@@ -59,7 +59,7 @@ class DateChange:
 class DateChangeNotice:
     """A change of date and one person whom it concerns."""
 
-    draft: Addressee
+    draft: Addressee  # whom to notify
     subject: AppointmentSubject
     change: DateChange
     app: str = direct_recipients.APP
@@ -179,20 +179,49 @@ class _RecipientDates:
     def absorb_message(self, message: Notification) -> None:
         """Add the dates in one stored message to what the recipient knows; call it for the oldest message first."""
         if message.outcome in DELIVERED_OUTCOMES:
-            self.delivered_slots |= {
-                key: belief.current_slot for key, belief in _load_dates_known_to_recipient(message).items()
-            }
+            self._absorb_delivered_message(message)
         elif message.done_at is None:
-            self.pending_messages.append(message)
-            # A gateway that gave no answer may have sent it, and a link may have been opened.
-            may_have_arrived = message.announced_at is not None
-            for key, stored_belief in _load_dates_known_to_recipient(message).items():
-                # After two person records are merged, two pending messages can cover the same date.
-                earlier_slots = self.dates[key].believed_slots if key in self.dates else ()
-                belief = _add_slots_known_to_recipient(stored_belief, earlier_slots)
-                if may_have_arrived:
-                    belief = _add_slots_known_to_recipient(belief, [belief.current_slot])
-                self.dates[key] = belief
+            self._absorb_pending_message(message)
+
+    def _absorb_delivered_message(self, message: Notification) -> None:
+        """Note the times that a delivered message gave. They matter only if one of those dates changes again."""
+        for key, belief in _load_dates_known_to_recipient(message).items():
+            self.delivered_slots[key] = belief.current_slot
+
+    def _absorb_pending_message(self, message: Notification) -> None:
+        """Take over the dates of a pending message, because the message that replaces it must still tell them.
+
+        For example, a pending message says "moved from Monday to Tuesday", so Monday is believed. If it may have
+        arrived after all, the recipient may believe Tuesday as well.
+        """
+        self.pending_messages.append(message)
+        # A gateway that gave no answer may have sent it, and a link may have been opened.
+        may_have_arrived = message.announced_at is not None
+        for key, belief in _load_dates_known_to_recipient(message).items():
+            # After two person records are merged, two pending messages can cover the same date.
+            further_slots = list(self.dates[key].believed_slots) if key in self.dates else []
+            if may_have_arrived:
+                further_slots.append(belief.current_slot)
+            self.dates[key] = _add_slots_known_to_recipient(belief, further_slots)
+
+    def _list_further_believed_slots(
+        self, previous: DateBelief, change: DateChange, now: datetime
+    ) -> list[Slot | None]:
+        """Return what else the recipient may believe about a date, besides `previous.believed_slots`."""
+        slots = []
+
+        # Say that a visit is arranged for Monday, and is cancelled while the message that announces it is still
+        # pending. By the messages alone, the recipient expects nothing and need not be told. But in an `agreed` style
+        # they may know of Monday (`previous.current_slot`) without any message.
+        expects_upcoming_slot = any(slot and slot.over_at > now for slot in previous.believed_slots)
+        if self.subject.style.agreed and not expects_upcoming_slot:
+            slots.append(previous.current_slot)
+
+        if change.key in self.delivered_slots:  # they may still rely on the last message that reached them
+            slots.append(self.delivered_slots[change.key])
+        if change.in_doubt:  # after a warning, they may think that it does not take place
+            slots.append(None)
+        return slots
 
     def apply_date_change(self, change: DateChange, now: datetime) -> None:
         """Apply a date change, remembering every earlier time that the recipient may still think is valid.
@@ -200,23 +229,12 @@ class _RecipientDates:
         The message is later worded by comparing these `believed_slots` with the new `current_slot`. A believed slot
         of None means that the recipient may think that nothing takes place.
         """
-        # Start from what a pending message covers. Without one, the recipient believes the time before this change.
-        belief = self.dates.get(change.key) or DateBelief(believed_slots=(change.before,), current_slot=change.before)
+        # The state before this change is that of a pending message. Without one, the recipient believes `before`.
+        previous = self.dates.get(change.key) or DateBelief(believed_slots=(change.before,), current_slot=change.before)
+        belief = _add_slots_known_to_recipient(previous, self._list_further_believed_slots(previous, change, now))
 
-        # In an `agreed` style, the date is arranged with the recipient, who may know it before any message arrives.
-        # If they believe no upcoming time, a cancellation would find nothing to correct, so the slot is added.
-        knows_upcoming_slot = any(slot and slot.over_at > now for slot in belief.believed_slots)
-        if self.subject.style.agreed and not knows_upcoming_slot:
-            belief = _add_slots_known_to_recipient(belief, [belief.current_slot])
-
-        was_told = change.key in self.delivered_slots
-        if was_told:  # the recipient may still rely on the last message that reached them
-            belief = _add_slots_known_to_recipient(belief, [self.delivered_slots[change.key]])
-        if change.in_doubt:  # after a warning, the recipient may think that it does not take place
-            belief = _add_slots_known_to_recipient(belief, [None])
-
-        # This chooses the style's sentence `kept` (the date stands after all) over `new`, which announces a date.
-        was_heard_before = belief.was_heard_before or change.in_doubt or was_told
+        # If the recipient has heard of the date, the message says that it stands after all, instead of announcing it.
+        was_heard_before = previous.was_heard_before or change.in_doubt or change.key in self.delivered_slots
         self.dates[change.key] = replace(
             belief, current_slot=change.after, why=change.why, was_heard_before=was_heard_before
         )
@@ -296,6 +314,29 @@ def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime
     return actions.save_deliverable_notifications(new_messages, now)
 
 
+def _apply_changes_to_accounts(
+    accounts: dict[tuple[str, object], _RecipientDates],
+    notices: Sequence[DateChangeNotice],
+    bystanders: Sequence[tuple[AppointmentSubject, DateChange]],
+    now: datetime,
+) -> None:
+    """Apply each notice to its addressee, and each change without one to all who have that date pending."""
+    applied_changes = set()  # a change is applied to an account only once
+    for notice in notices:
+        if (notice.account, notice.change) not in applied_changes:
+            applied_changes.add((notice.account, notice.change))
+            accounts[notice.account].apply_date_change(notice.change, now)
+
+    for subject, change in bystanders:
+        for account_key, account in accounts.items():
+            about, _recipient = account_key
+            is_concerned = about == subject.about and change.key in account.dates
+            if is_concerned and (account_key, change) not in applied_changes:
+                # An account without a notice took its subject from a stored message, whose title may be out of date.
+                account.subject = subject
+                account.apply_date_change(change, now)
+
+
 def announce_date_changes(
     notices: Sequence[DateChangeNotice],
     *,
@@ -315,24 +356,13 @@ def announce_date_changes(
         return []
 
     accounts = _load_recipient_dates(notices, references)
-    applied_changes = set()  # a change is applied to an account only once
-    for notice in notices:
-        if (notice.account, notice.change) not in applied_changes:
-            applied_changes.add((notice.account, notice.change))
-            accounts[notice.account].apply_date_change(notice.change, now)
+    _apply_changes_to_accounts(accounts, notices, bystanders, now)
 
-    for subject, change in bystanders:
-        for account_key, account in accounts.items():
-            about, _recipient = account_key
-            is_concerned = about == subject.about and change.key in account.dates
-            if is_concerned and (account_key, change) not in applied_changes:
-                # An account without a notice took its subject from a stored message, whose title may be out of date.
-                account.subject = subject
-                account.apply_date_change(change, now)
-
+    # Whoever made the change knows it already. It was applied to their account all the same, so that any pending
+    # message with the old time is replaced. The date is now taken out, so that the replacement does not mention it.
     for notice in notices:
-        # Whoever made the change knows it already.
-        if notice.draft.person and str(notice.draft.person.uuid) == by.person:
+        is_to_actor = notice.draft.person and str(notice.draft.person.uuid) == by.person
+        if is_to_actor:
             accounts[notice.account].dates.pop(notice.change.key, None)
 
     return _replace_pending_messages(accounts.values(), now)

@@ -63,6 +63,7 @@ class Arrangement:
     `title` and `detail` are shown to whoever changes what it `rests_on`, so they name no resident. `url` is
     the staff page on which it is fixed. `people` is called only when there is or was an obstacle. Those who
     got a warning get the `all_clear` when it holds again, or the one in `all_clear_after` for its cause.
+    `link` is the path of the page to which the residents' messages link, such as the activity's.
     `others` are warned like `people`: addressees without a person's record, each with the app that knows them.
     """
 
@@ -289,7 +290,11 @@ def _get_recipient_key(message: Notification) -> int | str:
 
 
 def _list_people_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
-    """Return the people who were sent an event's date after a warning about it, and may think it is lifted."""
+    """Return the people who were sent an event's date after a warning about it, and may think it is lifted.
+
+    Warnings and date messages are stored under different references (`about`). What they share is `link`, the path of
+    the page to which they point, so that is how the date messages are found.
+    """
     warned_at = {_get_recipient_key(message): message.done_at for message in warnings if message.done_at}
     person_ids = {warning.person_id for warning in warnings}
     numbers = {warning.number for warning in warnings}
@@ -376,36 +381,49 @@ def _build_owed_messages(
     return owed_messages
 
 
+def _match_pending_messages(
+    pending_messages: list[Notification], owed_messages: dict[int | str, tuple[Addressee, Notification]], text: str
+) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
+    """Return the ids of the pending messages to withdraw, and the owed messages that still have to be queued.
+
+    A pending message is kept if its recipient is owed `text` and it says just that. Then no new one is needed.
+    """
+    missing_messages = dict(owed_messages)
+    outdated_ids = []
+    for message in pending_messages:
+        key = _get_recipient_key(message)
+        if key in missing_messages and message.text == text:
+            del missing_messages[key]
+        else:
+            outdated_ids.append(message.pk)
+    return outdated_ids, list(missing_messages.values())
+
+
 def _diff_setback_messages(
     setback: Setback, arrangement: Arrangement
 ) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
-    """Return a blocked appointment's pending messages that are no longer true, and the missing ones, unsaved."""
-    warning = arrangement.obstacle.warning if arrangement.obstacle else None
-    all_clear = arrangement.all_clear_after.get(setback.cause, arrangement.all_clear)
-    wording = warning or all_clear  # the all-clear also applies while an obstacle without a warning remains
+    """Return the ids of an arrangement's pending messages that are no longer true, and the missing messages, unsaved.
 
+    While there is a warning, everybody concerned is owed it. Otherwise those who were warned are owed the all-clear.
+    If the arrangement has no all-clear, nothing is owed and every pending message is withdrawn.
+    """
     messages = list(Notification.objects.filter(about=format_setback_reference(arrangement.key)).order_by("pk"))
+    pending_messages = [message for message in messages if message.done_at is None]
+
+    warning = arrangement.obstacle.warning if arrangement.obstacle else None
     if warning:
         # An arrangement can be blocked more than once, and each time people are warned anew. Finished messages from
-        # before this setback began are therefore ignored. An all-clear considers them all, as it answers any warning.
-        messages = [message for message in messages if message.done_at is None or message.at >= setback.since]
-    elif not messages:
+        # before this setback began are therefore ignored.
+        recent_messages = [message for message in messages if message.done_at is None or message.at >= setback.since]
+        owed_warnings = _build_owed_messages(arrangement, warning, recent_messages, is_warning=True)
+        return _match_pending_messages(pending_messages, owed_warnings, warning.text)
+
+    if not messages:  # nobody was ever warned
         return [], []
 
-    missing_messages = _build_owed_messages(arrangement, wording, messages, is_warning=bool(warning))
-
-    # A pending message that already says what is owed stands in for the new one; any other is outdated.
-    text = wording.text if wording else ""
-    outdated_ids = []
-    for message in messages:
-        if message.done_at is None:
-            key = _get_recipient_key(message)
-            if key in missing_messages and message.text == text:
-                del missing_messages[key]
-            else:
-                outdated_ids.append(message.pk)
-
-    return outdated_ids, list(missing_messages.values())
+    all_clear = arrangement.all_clear_after.get(setback.cause, arrangement.all_clear)
+    owed_all_clears = _build_owed_messages(arrangement, all_clear, messages, is_warning=False)
+    return _match_pending_messages(pending_messages, owed_all_clears, all_clear.text if all_clear else "")
 
 
 def _sync_setback_messages(setback: Setback, arrangement: Arrangement, now: datetime) -> None:

@@ -1,4 +1,9 @@
-"""Staff pages that show which arrangements depend on a record, and those that can no longer be kept."""
+"""Staff pages that show which arrangements depend on a record, and those that can no longer be kept.
+
+An arrangement is an appointment or service that residents were promised, such as a booked room. Each app lists its
+arrangements through a `watch`, whose `verb` is the permission needed to deal with them. An arrangement that cannot be
+kept has an `obstacle`, which is computed. A `Setback` is the row that stores this as a task for staff.
+"""
 
 from __future__ import annotations
 

@@ -190,7 +190,9 @@ def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, no
     if other_places:
         return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, was=other_places, when=[current_slot])
 
-    if belief.believed_slots == (current_slot,):  # the recipient believes just what holds
+    # A belief exists only for a date that was changed. If the recipient believes just what holds, it was typically
+    # moved and moved back before they heard. That needs no message, unless moving it has made their answer lapse.
+    if belief.believed_slots == (current_slot,):
         if not style.asks_again:
             return None
         return _Sentence(style.moved, TemplateKind.MOVED, was=known_slots, when=[current_slot])
@@ -225,41 +227,43 @@ def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Senten
     return list(sentences_by_key.values())
 
 
-def _fill_sentence_templates(sentence: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
-    """Return a sentence's long and short text.
-
-    A new time (`when`) is given with its end if the style asks for that. A former time (`was`) is given by its start
-    alone, unless the new time has the same start: "9:00 is moved to 9:00-11:00" would not show what changed. The short
-    text has no room for that exception.
-    """
-    is_start_unchanged = bool(sentence.when) and all(slot.starts == sentence.when[0].starts for slot in sentence.was)
-    format_long_was = partial(
-        format_time_slot_as_spoken, digits=style.digits, end=style.names_end and is_start_unchanged
-    )
-    format_long_when = partial(format_time_slot_as_spoken, digits=style.digits, end=style.names_end)
-    format_short_was = partial(_format_time_slot_briefly, end=False)
-    format_short_when = partial(_format_time_slot_briefly, end=style.names_end)
-
+def _fill_template(
+    template: str,
+    sentence: _Sentence,
+    title: str,
+    format_was: Callable[[Slot], str],
+    format_when: Callable[[Slot], str],
+) -> str:
     # If the sentence is about a single date, several former times are alternatives that the recipient may believe.
     is_single_date = sentence.count == 1
-    placeholders = {
-        "title": title,
-        "n": "一" if is_single_date else sentence.count,  # 新增一场 (one more session), but 新增3场
-        "place": sentence.when[0].place if sentence.when else "",
-        "old_place": _join_unique_texts("、", (slot.place for slot in sentence.was)),
-    }
+    return template.format(
+        was=_format_time_slot_list(sentence.was, format_was, are_alternatives=is_single_date),
+        when=_format_time_slot_list(sentence.when, format_when, are_alternatives=False),
+        title=title,
+        n="一" if is_single_date else sentence.count,  # 新增一场 (one more session), but 新增3场
+        place=sentence.when[0].place if sentence.when else "",
+        old_place=_join_unique_texts("、", (slot.place for slot in sentence.was)),
+    )
 
-    long_text = sentence.phrase.long.format(
-        was=_format_time_slot_list(sentence.was, format_long_was, are_alternatives=is_single_date),
-        when=_format_time_slot_list(sentence.when, format_long_when, are_alternatives=False),
-        **placeholders,
-    )
-    short_text = sentence.phrase.short.format(
-        was=_format_time_slot_list(sentence.was, format_short_was, are_alternatives=is_single_date),
-        when=_format_time_slot_list(sentence.when, format_short_when, are_alternatives=False),
-        **placeholders,
-    )
-    long_text = re.sub(r" +([，。、])", r"\1", long_text).strip()  # a time in digits brings spaces around it
+
+def _build_long_text(sentence: _Sentence, title: str, style: DateWordingStyle) -> str:
+    # A former time is normally given by its start alone: "9:00 is moved to 14:00-16:00". If the start stays the same,
+    # that would hide the change, so its end is given too: "9:00-10:00 is moved to 9:00-11:00".
+    is_start_unchanged = bool(sentence.when) and all(slot.starts == sentence.when[0].starts for slot in sentence.was)
+    format_was = partial(format_time_slot_as_spoken, digits=style.digits, end=style.names_end and is_start_unchanged)
+    format_when = partial(format_time_slot_as_spoken, digits=style.digits, end=style.names_end)
+
+    text = _fill_template(sentence.phrase.long, sentence, title, format_was, format_when)
+    return re.sub(r" +([，。、])", r"\1", text).strip()  # a time in digits brings spaces around it
+
+
+def _fill_sentence_templates(sentence: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
+    """Return a sentence's long and short text; the short one always gives a former time by its start alone."""
+    long_text = _build_long_text(sentence, title, style)
+
+    format_was = partial(_format_time_slot_briefly, end=False)
+    format_when = partial(_format_time_slot_briefly, end=style.names_end)
+    short_text = _fill_template(sentence.phrase.short, sentence, title, format_was, format_when)
     return long_text, short_text
 
 

@@ -56,7 +56,8 @@ def compute_response_deadline(
         # The time of day of the notification, rounded up to a full hour.
         time_of_day = math.ceil((told_at - start_of_day(told_on)) / HOUR) * HOUR
         if rung:
-            # The deadline that a worker reads out from the call list must still hold when the call is ticked off.
+            # The deadline is computed once for the text that the worker reads out, and again when the call is ticked
+            # off, perhaps hours later. Using the office's closing time gives the same result all through the day.
             time_of_day = max(time_of_day, OFFICE_CLOSES)
         end = start_of_day(day) + time_of_day
 

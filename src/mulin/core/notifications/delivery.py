@@ -53,7 +53,11 @@ def _get_recipient_address(notification: Notification) -> str:
 
 
 def _group_rows_into_messages(notifications: list[Notification]) -> list[list[Notification]]:
-    """Group notifications sent together: by person, and by subject too if templated or confidential."""
+    """Group the notifications that are sent as one message: normally all of one person on one channel.
+
+    A gateway's template has fields for only one subject, and an SMS about a confidential subject is concealed as a
+    whole. In these two cases, each subject gets a group of its own.
+    """
     templated_channels = {way for way in GATEWAY_SETTINGS if isinstance(find_channel_backend(way), TemplateBackend)}
     confidential_numbers = confidential.find_confidential_numbers(
         {notification.about for notification in notifications if notification.way == Channel.SMS}
@@ -62,21 +66,29 @@ def _group_rows_into_messages(notifications: list[Notification]) -> list[list[No
     groups: dict[object, list[Notification]] = {}
     for notification in notifications:
         is_sent_apart = notification.way in templated_channels or notification.about in confidential_numbers
-        subject = None
-        if is_sent_apart:
-            subject = notification.about or notification.pk
+        subject: str | int | None
+        if not is_sent_apart:
+            subject = None  # shared by all such notifications
+        elif notification.about:
+            subject = notification.about
+        else:
+            subject = notification.pk  # one without a subject forms a group by itself
         groups.setdefault((notification.person_id, notification.way, subject), []).append(notification)
     return list(groups.values())
 
 
 def deliver_notifications(work: JobRun) -> None:
-    """Send the ready notifications, one per job step; after a crash the gateway gets the same key again."""
+    """Send the ready notifications, one group at a time.
+
+    A group is first claimed in a transaction and then sent. After a crash between the two, it is sent at its next try.
+    Each message carries a key made from its notifications' uuids, by which a gateway can drop a repeat.
+    """
     ready_notifications = _list_pending_gateway_messages().filter(ready_at__lte=work.now())
     batch = list(ready_notifications.select_related("person").order_by("person", "way", "pk")[:BATCH_SIZE])
     groups = _group_rows_into_messages(batch)
 
     for done_count, group in enumerate(groups, start=1):
-        with work.step(done=done_count, size=len(groups)):
+        with work.step(done=done_count, size=len(groups)):  # a transaction that also saves the job's progress
             now = work.now()
             claimed_notifications = _claim_notifications_for_sending(group, now)
         if claimed_notifications:  # outside the transaction: a slow provider must not hold SQLite's one write lock
@@ -88,7 +100,8 @@ def _select_due_notifications(
 ) -> list[Notification]:
     """Return the group's notifications that are ready, from a list in order of primary key.
 
-    Earlier news of the same subject goes along, so that it cannot arrive after what has overtaken it.
+    Earlier news of the same subject goes along, so that it cannot arrive after what has overtaken it. Here the
+    notifications with an empty `about` count as one subject.
     """
     # A subject's notifications are due up to the newest one that is in the group and ready.
     newest_ready_ids: dict[str, int] = {}
@@ -115,6 +128,19 @@ def _lock_due_notifications(group: list[Notification], now: datetime) -> list[No
     return _select_due_notifications(locked_notifications, group_ids, now)
 
 
+def _mark_as_possibly_seen(notifications: list[Notification], now: datetime) -> None:
+    """Set `announced_at`, which says that the recipient may have seen a message, so a later change needs a correction.
+
+    It is set before sending, in case of a crash. The objects are left unchanged, so that the mark can be undone.
+    """
+    Notification.objects.filter(pk__in=[notification.pk for notification in notifications]).update(announced_at=now)
+
+
+def _undo_mark_as_possibly_seen(notifications: list[Notification]) -> None:
+    """Store again the `announced_at` that the objects were loaded with."""
+    Notification.objects.bulk_update(notifications, ["announced_at"])
+
+
 def _claim_notifications_for_sending(group: list[Notification], now: datetime) -> list[Notification]:
     """Count a send attempt and schedule the next, so that no other process takes the rows and a crash loses none."""
     is_quiet_hour = rules.skip_quiet_hours(now) != now
@@ -130,11 +156,7 @@ def _claim_notifications_for_sending(group: list[Notification], now: datetime) -
         notification.ready_at = rules.compute_retry_time(now, notification.tries)
 
     Notification.objects.bulk_update(claimed_notifications, ["tries", "ready_at"])
-    claimed_ids = [notification.pk for notification in claimed_notifications]
-    # `announced_at` says that the recipient may have seen the message, so that a later change needs a correction. It
-    # is set before sending, in case of a crash, and in the database only. The objects keep the earlier value, which
-    # `_handle_send_failure` saves again if the gateway refuses the message.
-    Notification.objects.filter(pk__in=claimed_ids).update(announced_at=now)
+    _mark_as_possibly_seen(claimed_notifications, now)
     return claimed_notifications
 
 
@@ -192,7 +214,7 @@ def _send_message_group(group: list[Notification], now: datetime) -> None:
 def _handle_send_failure(unsent_notifications: list[Notification], fault: Exception, now: datetime) -> None:
     """Leave unsent notifications for their next try, or pass them to a worker if there should be none."""
     if isinstance(fault, RefusedError | ConnectionRefusedError):  # so the message certainly did not go out
-        Notification.objects.bulk_update(unsent_notifications, ["announced_at"])  # as it was before this try
+        _undo_mark_as_possibly_seen(unsent_notifications)
 
     is_final = isinstance(fault, UndeliverableError)
     has_given_up = any(
