@@ -42,6 +42,7 @@ TONES = {
     "none": gettext_lazy("无走访记录"),
     "empty": gettext_lazy("无人登记"),
 }
+_RECENTLY_VISITED_TONES = ("brand", "gold")  # a visit within `STALE` days
 
 
 @dataclass(frozen=True)
@@ -194,11 +195,12 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     building = get_visible_place(viewer, uuid, Kind.BUILDING)
     residents_by_door = group_residents_by_door(building, viewer)
-    cells = _build_door_cells(building, residents_by_door, viewer, now)
+    cells_by_last_visit = _build_door_cells(building, residents_by_door, viewer, now)
 
-    tone_counts = Counter(cell.tone for cell in cells)
-    occupied = [cell for cell in cells if cell.people]
-    visited = tone_counts["brand"] + tone_counts["gold"]  # within `STALE` days
+    # The legend and the share of visited flats are always about visits, even when the chart is coloured by mark.
+    tone_counts = Counter(cell.tone for cell in cells_by_last_visit)
+    occupied = [cell for cell in cells_by_last_visit if cell.people]
+    visited = sum(tone_counts[tone] for tone in _RECENTLY_VISITED_TONES)
     visited_percent = 100 * visited // len(occupied) if occupied else 0
     households = {(cell.door.pk, person.household_id) for cell in occupied for person in cell.people}
 
@@ -207,7 +209,7 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     people = list(people_by_pk.values())
     badges = list_resident_badges(people, viewer, now)
     by_marks = request.GET.get("by") == "marks"
-    cells = _add_resident_badges_to_door_cells(cells, badges, coloured=by_marks)
+    cells = _add_resident_badges_to_door_cells(cells_by_last_visit, badges, coloured=by_marks)
 
     registered_here = [person for person in people if person.place_path.startswith(building.path)]
     grid = GridMap().find_grid(building.path)

@@ -107,8 +107,8 @@ def _continue_with_known_resident(request: Request, person: Person, place: Place
 def _save_new_resident(request: Request, form: NewPersonForm) -> str:
     """Register the typed person, or go on with their record, or ask who is meant; return the next page's URL.
 
-    If the typed person resembles somebody on record, the form comes back with those candidates as the choices of its
-    `person` field. The second submission then holds either a candidate or "none of them" in that field.
+    `find_or_add_person` has three outcomes: it adds the person, finds their record for certain, or returns candidates
+    who resemble them and adds nobody. With candidates, the form comes back and asks in its `person` field who is meant.
     """
     viewer = request.viewer
     now = timezone.now()
@@ -141,6 +141,7 @@ def _save_new_resident(request: Request, form: NewPersonForm) -> str:
         report_open_reviews(request, [result.person.household_id])
         return reverse("people:person", args=[result.person.uuid])
 
+    # If the worker has answered with a candidate, the same search has just returned the same candidates again.
     person = result.person or disambiguation.find_chosen_person(data["person"], result.candidates)
     if person:
         return _continue_with_known_resident(request, person, place, data["phone"])

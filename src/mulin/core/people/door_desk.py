@@ -178,9 +178,10 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
     )
 
     actions = _build_door_actions(request, dwelling, residents)
+    may_edit = bool(actions)  # a viewer without the permission gets no actions at all
     # The household that the query names may no longer be here, and then its actions are missing.
     missing_household_actions = {"move", "edit"} - actions.keys()
-    if actions and get_requested_action(request) in missing_household_actions:
+    if may_edit and get_requested_action(request) in missing_household_actions:
         messages.warning(request, _("该户成员已有变动，请刷新页面。"))
         return redirect(request.path)
     next_step, links = list_place_action_links(door, viewer)

@@ -124,11 +124,11 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         if is_door_field_unchanged and is_same_community:
             return home
 
-        # `resolve_typed_address` finds or creates the door of `cleaned_data` in the chosen community, and refuses any
-        # door where the worker may not edit. The prefilled door is cleared to avoid that; it then gives the community.
+        # Only a community's own staff may give a door there, and `resolve_typed_address` refuses one from anybody else.
+        # A worker who just chose another community has not typed a door, so the prefilled one is ignored.
         if is_door_field_unchanged and not viewer.can("people.edit", community.path):
             data["door"] = ""
-        return resolve_typed_address(form, viewer)
+        return resolve_typed_address(form, viewer)  # reads `cleaned_data`; without a door it returns the community
 
     def move_members(form: MoveForm) -> str:
         """Move the ticked members; return the URL of their new door, or "" to go back to this one."""
@@ -136,6 +136,8 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
         people = [person for person in members if str(person.uuid) in data["people"]]
         place = resolve_new_place(form)
 
+        # If it needs to know which household they join or who its head is, this adds fields to the form and raises
+        # `Question`. Nothing is saved then: the page shows the form again, and its next POST brings the answers here.
         destination = ask_about_destination(form, people, place)
         is_whole_household = people == list(members) and bool(people[0].household_id)
         is_unchanged = place == home and is_whole_household and not destination.household_to_join

@@ -193,7 +193,12 @@ class DepartureUndoContext:
     replaced: set[str] = field(default_factory=set)
 
     def exclude_from_restore(self, rows: QuerySet[Any]) -> None:
-        """Exclude rows from being restored when the departure is undone."""
+        """Exclude rows from being restored when the departure is undone, by removing their keys from `steps`.
+
+        A step records the update of one field, with the primary keys of the rows grouped by their old value. For
+        example, (label, "state", "ended", [("active", [3, 7]), ("paused", [9])]) says that three rows were set to
+        "ended", of which 3 and 7 were "active" before. Excluding row 7 leaves ("active", [3]).
+        """
         for model_label, _field, _new_value, keys_by_old_value in self.steps:
             if model_label == get_stored_label(rows.model):
                 for _old_value, keys in keys_by_old_value:

@@ -43,8 +43,8 @@ class ResidentRow:
     person: Person
     community: str
     visit: Cell
-    badges: list[Badge]
-    marks: dict[str, str]
+    badges: list[Badge]  # the coloured tags that share the one column named "marks"
+    marks: dict[str, str]  # by the code of each kind of mark, the value for its own column "mark.<code>"
     dwelling: Dwelling | None
 
 
@@ -105,7 +105,8 @@ class ResidentColumns:
         has_communities = list_permitted_communities(self.viewer, "people.read").count() > 1
         states_of_departure = set(self.parameters.getlist("state")) - {"", "here"}
         shows_departures = bool(states_of_departure)
-        # Marks are logged as seen, so the first page of everybody, which is opened before each search, has none.
+        # Showing a resident's badges is logged as an access to their data. Workers open the unfiltered list before
+        # each search, so by default the badges appear only once there is a filter or a search text.
         shows_badges = bool(selection.conditions or self.parameters.get("q"))
         shows_grid = self.is_lookup or "grid" in self.parameters
         grid_column = self.query.grids.build_column(lambda row: row.person.place_path)

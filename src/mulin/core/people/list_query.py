@@ -24,6 +24,7 @@ from mulin.core.people.facts.selection import (
     DAY,
     STATE,
     UNCOUNTED,
+    CheckedCondition,
     validate_resident_filter_condition,
 )
 from mulin.core.people.models import Person
@@ -63,8 +64,15 @@ class ResidentQuery:
     """The filters of one request to the residents' list; an invalid query has a `refusal` and no people.
 
     `selection` holds the conditions of the query string and `result` what they select. `reading` is the context in
-    which residents' attributes are loaded. With `selection.uncounted`, the list shows instead those who lack the data
-    that a condition needs.
+    which residents' attributes are loaded.
+
+    The list is narrowed in two stages. First `rows` applies the selection. Then `filters` apply the search text and
+    the ticked grids (a grid is one worker's area). The grids come last because their menu counts the rows of every
+    grid, ticked or not.
+
+    A resident may lack the data that a condition needs, such as the birth year for an age. With the flag
+    `selection.uncounted`, the list shows these people instead. Who they are depends on all conditions together, so in
+    this mode `rows` applies the grids too.
     """
 
     def __init__(self, request: Request, now: datetime) -> None:
@@ -83,27 +91,27 @@ class ResidentQuery:
 
     @cached_property
     def rows(self) -> QuerySet[Person]:
-        """The list's rows before the grid filter, which needs them to count the rows of every grid.
-
-        A grid is one worker's area. The grid menu shows a count beside unticked grids too, so the condition that comes
-        from the ticked grids is left out here, and the grid filter applies it afterwards.
-        """
+        """The people whom the selection gives, before `filters` narrow them."""
         if self.result is None:
             return Person.objects.none()
-        if self.selection.uncounted:
-            # In this mode `result.people` holds those who lack data, and `result.uncounted` is empty. Who lacks data is
-            # worked out from all conditions together, so the grid condition cannot be applied separately.
-            return self.result.people
+        if self._shows_people_lacking_data:
+            return self.result.people  # in this mode, those who lack data
 
-        ticked_grids = set(self.request.GET.getlist(GRID))
-        other_conditions = []
-        for condition in self.result.conditions:
-            # A second grid condition can come from the parameter `ALSO`, as in "?grid=A&also=grid:B". The grid filter
-            # knows only the ticked grids, so a condition that names more, fewer or other grids stays here.
-            is_left_to_grid_filter = condition.fact.key == GRID and set(condition.values) == ticked_grids
-            if not is_left_to_grid_filter:
-                other_conditions.append(condition)
-        return replace(self.result, conditions=other_conditions).people
+        conditions = [condition for condition in self.result.conditions if not self._is_left_to_grid_filter(condition)]
+        result_without_grids = replace(self.result, conditions=conditions)
+        return result_without_grids.people  # a queryset that is built from the conditions on first access
+
+    @property
+    def _shows_people_lacking_data(self) -> bool:
+        return self.selection.uncounted
+
+    def _is_left_to_grid_filter(self, condition: CheckedCondition) -> bool:
+        """Return whether a condition names exactly the ticked grids.
+
+        The parameter `ALSO` can add a second grid condition, as in "?grid=A&also=grid:B". The grid filter knows only
+        the ticked grid A, so the condition for B is not left to it.
+        """
+        return condition.fact.key == GRID and set(condition.values) == set(self.request.GET.getlist(GRID))
 
     def _filter_by_search_text(self, rows: QuerySet[Person], text: str) -> QuerySet[Person]:
         filters_by_state = any(condition.key == STATE for condition in self.selection.conditions)
@@ -132,14 +140,16 @@ class ResidentQuery:
     def _describe_filter_condition(self, condition: Condition) -> tuple[Text, str]:
         """Return a filter condition's label and the labels of its values as one text, such as ("性别", "男、女").
 
-        The text is empty if the condition is invalid, has no values, or is not permitted to the viewer.
+        The text is empty if the condition is invalid, has no values, or is not permitted to the viewer. Callers rely
+        on that to leave such a condition out of a menu.
         """
         fact = self._facts.get(condition.key)
         try:
             checked = validate_resident_filter_condition(condition, fact, self.reading)
         except Refusal:
             return self._get_unchecked_label(condition.key), ""
-        return checked.fact.label, checked.setting
+        value_labels = checked.setting
+        return checked.fact.label, value_labels
 
     def _get_unchecked_label(self, key: str) -> Text:
         """Return the label of a filter key without checking that the viewer may use it."""
@@ -226,43 +236,50 @@ class ResidentQuery:
             parts.append(_("截至 %(day)s") % {"day": values[DAY]})
         return _("、").join(parts)
 
-    @cached_property
-    def filters(self) -> list[Filter]:
-        """The list's filters, plus one for each other resident attribute in the URL (as in a count's link).
-
-        Only the search and the grid filter narrow `rows`. All the others merely draw their menus, because `selection`
-        has already read their parameters from the query string and applied them.
-        """
+    def _build_grid_filter(self) -> Filter:
         grid_filter = self.grids.build_filter()
-        if self.selection.uncounted:
-            # In this mode `rows` is already limited to the ticked grids, so the grid filter too only draws its menu.
-            grid_filter = replace(grid_filter, apply=_leave_rows_unfiltered, count=None)
+        if self._shows_people_lacking_data:  # `rows` has applied the grids already
+            return replace(grid_filter, apply=_leave_rows_unfiltered, count=None)
+        return grid_filter
 
-        after_day_filters = []
+    def _build_compound_filters(self) -> list[Filter]:
+        compound_filters = build_compound_filters(self.viewer, READ)
+        return [replace(list_filter, apply=_leave_rows_unfiltered) for list_filter in compound_filters]
+
+    def _build_attribute_filters(self) -> list[Filter]:
+        """Build the filters for the residents' attributes that the list always offers, such as age and sex."""
+        filters: list[Filter] = [self._build_filter_with_default_choices(key) for key in BEFORE_DAY]
+        filters.append(FieldsFilter(_("指定年龄和日期"), _build_age_filter_fields, self._describe_age_filter))
         for key in AFTER_DAY:
-            after_day_filters.append(self._build_filter_with_default_choices(key))
+            filters.append(self._build_filter_with_default_choices(key))
             if key == MARK:
-                after_day_filters.append(self._build_and_also_filter())
+                filters.append(self._build_and_also_filter())
+        return filters
 
+    def _build_filters_for_other_parameters(self, usual_filters: list[Filter]) -> list[Filter]:
+        """Build a filter for each condition in the URL that has no usual one, as when a count's link was followed."""
+        field_names = {name for list_filter in usual_filters for name in list_filter.build_fields()}
         filters: list[Filter] = [
-            SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
-            *(
-                replace(list_filter, apply=_leave_rows_unfiltered)
-                for list_filter in build_compound_filters(self.viewer, READ)
-            ),
-            grid_filter,
-            self._build_building_filter(),
-            *map(self._build_filter_with_default_choices, BEFORE_DAY),
-            FieldsFilter(_("指定年龄和日期"), _build_age_filter_fields, self._describe_age_filter),
-            *after_day_filters,
-        ]
-
-        field_names = {name for list_filter in filters for name in list_filter.build_fields()}
-        filters += [
             self._build_choice_filter(key) for key in self.request.GET if key in self._facts and key not in field_names
         ]
-        if self.selection.uncounted:
+        if self._shows_people_lacking_data:
             filters.append(
                 ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("资料不全的居民"))], apply=_leave_rows_unfiltered)
             )
         return filters
+
+    @cached_property
+    def filters(self) -> list[Filter]:
+        """The list's filters, in the order in which they are shown.
+
+        Only the search and the grid filter narrow `rows`. All the others merely draw their menus, because `selection`
+        has already read their parameters from the query string and applied them.
+        """
+        usual_filters: list[Filter] = [
+            SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
+            *self._build_compound_filters(),
+            self._build_grid_filter(),
+            self._build_building_filter(),
+            *self._build_attribute_filters(),
+        ]
+        return [*usual_filters, *self._build_filters_for_other_parameters(usual_filters)]

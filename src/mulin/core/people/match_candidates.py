@@ -27,7 +27,8 @@ class CandidateIndex:
         self._by_key: dict[str, tuple[RegisteredPerson, ...]] = {}  # tuples take half the memory of lists
         self._by_door: dict[str, list[RegisteredPerson]] = {}
         # The people who are absent from the imported list: by door and similarity key, their positions in `_by_door`.
-        # Built for a door when a row first names it, so that a short list does not index the whole sub-district.
+        # For example, {door: {"1944/ 王": [2]}} says that `_by_door[door][2]` has that key. A door's entry is built
+        # when a row first names it, so that a short list does not index the whole sub-district.
         self._absent_positions: dict[str, dict[str, list[int]]] = {}
 
     def add(self, person: RegisteredPerson) -> None:
@@ -60,7 +61,10 @@ class CandidateIndex:
         return list(dict.fromkeys(candidates))  # each once, in this order
 
     def _list_similar_housemates(self, row: PersonInRow) -> list[RegisteredPerson]:
-        """Return the people at a row's door who are absent from the list and share a similarity key with the row."""
+        """Return the people at a row's door whom the row may mean under another name, such as a misspelt one.
+
+        Somebody whose own name is on the imported list has a row of their own, so only the others are considered.
+        """
         door = row.path
         housemates = self.list_at_door(door)
         if housemates and door not in self._absent_positions:  # the first row that names this door
@@ -89,7 +93,8 @@ def _list_person_similarity_keys(person: PersonInRow | RegisteredPerson) -> Iter
     """Yield a person's index keys for finding the same person under another name at one door.
 
     The keys are the list number; the birth year with the telephone; and the year or the telephone with the name.
-    The name is given whole, and also with each of its characters left out in turn.
+    The name is given whole, and also with each of its characters left out in turn. Two names that differ in one
+    character, such as 王芳 and 王方, therefore share a key.
 
     >>> list(_list_person_similarity_keys(PersonInRow("王芳", "BG/GH/3/201/", 1944)))
     ['1944/ 王芳', '1944/ 芳', '1944/ 王']
