@@ -1,12 +1,18 @@
-"""Staff pages (通知居民): the residents to notify by telephone or at the door, and their preferences."""
+"""Staff pages (通知居民): the residents to notify by telephone or at the door, and their preferences.
+
+Each message names its recipient by a `number`, such as that of their report, and one person may have several. The
+first of them identifies the recipient in URLs. It may be only an internal key, so staff see `shown_number` instead.
+"""
 
 from __future__ import annotations
 
 import textwrap
 from functools import partial
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
+from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
@@ -197,6 +203,8 @@ def _get_return_url(request: Request) -> str:
 @declare_page_access(verb="people.edit", get=False, post=True)
 def record_contact_outcome(request: Request, number: str) -> HttpResponse:
     """Record that a resident was notified, or that nobody answered."""
+    # The list's buttons send these values in the URL, and the form on the telephone page sends them in its body.
+    # "said" holds the ids of the messages that the worker saw. Without it, all pending messages are marked.
     reached = (request.POST.get("outcome") or request.GET.get("outcome")) == "told"
     shown_ids = request.POST.get("said") or request.GET.get("said", "")
     actions.record_contact_attempt(
@@ -216,8 +224,8 @@ def record_contact_outcome(request: Request, number: str) -> HttpResponse:
 def reveal_recipient_phone(request: Request, number: str) -> HttpResponse:
     """Show a recipient's telephone number with the message to pass on, and log the access."""
     viewer = request.viewer
-    lookup = {"first": number}  # an annotation: the number by which a recipient's row is known
-    pending_row = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL).filter(**lookup).first()
+    recipients_to_call: QuerySet[Any, Any] = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL)
+    pending_row = recipients_to_call.filter(first=number).first()  # the annotation `first` is the first number
     pending_rows = [pending_row] if pending_row else []
     recipients = queries.build_recipient_rows(pending_rows, viewer, timezone.now())
     if not recipients:

@@ -63,10 +63,10 @@ def _follow_thread(request: Request, thread: Thread, person: Person, *, going_on
 
 
 def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> FollowButtonState:
-    """Process the form to follow or unfollow a thread and return the button's state; following needs it open.
+    """Process the form to follow or unfollow a thread, and return the button's state.
 
-    The page of a finished thread is already query-heavy, so it offers to unfollow only with `?followed`, to
-    residents who come from their own list.
+    `going_on` says whether the thread can still be followed: the matter is not closed, or the meeting has neither
+    begun nor been cancelled.
     """
     viewer = request.viewer
     is_meeting = thread.kind == "meeting"
@@ -86,6 +86,8 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
                 _follow_thread(request, thread, person, going_on=going_on)
             return FollowButtonState(form, is_meeting, going_on, done=True)
 
+    # Offering to unfollow costs a query, and the page of a finished thread runs many already. There it is offered only
+    # to residents who come from their list of followed threads, whose links carry `?followed`.
     offers_unfollow = going_on or "followed" in request.GET
     if is_worker or not viewer.person or not offers_unfollow:
         return FollowButtonState(form, is_meeting, going_on)

@@ -27,6 +27,9 @@ class Messenger:
 
 
 life_events.register_messenger("notifications", Messenger())
+# Every foreign key to a person declares what becomes of its rows when the person moves away or dies. With a dormant
+# link the rows are kept but ignored, so they apply again if the departure was recorded by mistake and is undone.
+# When two records of one person are merged, the rows move to the surviving one. `OnMerge.ONE` leaves no duplicates.
 life_events.register_person_links(
     "notifications",
     build_dormant_link("notifications.Wish.person", "nothing is sent to her", OnMerge.ONE),

@@ -96,8 +96,8 @@ def _format_text_with_reference(notification: Notification) -> str:
 def compose_gateway_message(notifications: Sequence[Notification], to: str) -> Message:
     """Compose one gateway message from several notifications; `news` and `note` cover them all.
 
-    A notification's `about` is the register number of its subject, which templates show as "number". Its own `number`
-    identifies the recipient: for the author of a report, it is the number printed on that report's receipt.
+    A notification has two numbers. `about` is the register number of its subject, and `number` identifies its
+    recipient. For the author of a report, `number` is the one printed on their receipt for that report.
     """
     latest_notification = notifications[-1]
     community = find_community_of_path(latest_notification.place_path) or find_subdistrict()
@@ -106,7 +106,7 @@ def compose_gateway_message(notifications: Sequence[Notification], to: str) -> M
         "community": community.name if community else "",
         "phone": get_duty_phone(community),
         "count": str(len(notifications)),
-        "number": latest_notification.about,
+        "number": latest_notification.about,  # the subject's number, not the recipient's
         "time": _format_time_to_minute(latest_notification.at),
     }
 
@@ -114,6 +114,9 @@ def compose_gateway_message(notifications: Sequence[Notification], to: str) -> M
     # The key covers exactly these rows: a gateway drops a key that it has seen, so added news needs a new key.
     uuid_bytes = b"".join(notification.uuid.bytes for notification in notifications)
     key = hashlib.sha256(uuid_bytes).hexdigest()[:_KEY_LENGTH]
+
+    # If the two numbers are equal, the subject is the recipient's own report, which they know by that number.
+    is_about_own_report = all(notification.about == notification.number for notification in notifications)
 
     return Message(
         to,
@@ -123,7 +126,7 @@ def compose_gateway_message(notifications: Sequence[Notification], to: str) -> M
         retry=latest_notification.tries > 1,
         form=short_version.get("form", TemplateKind.NEWS),
         link=links.build_message_url(latest_notification),
-        own_number=all(notification.about == notification.number for notification in notifications),
+        own_number=is_about_own_report,
     )
 
 

@@ -117,9 +117,13 @@ def build_recipient_rows(
 
 
 def _list_pending_messages_for_rows(rows: list[dict[str, Any]], viewer: Viewer | None) -> list[Notification]:
+    """Return the pending messages to the recipients in rows of `list_recipients_to_call_or_visit`."""
     numbers = [row["first"] for row in rows]
-    # `who` is a person's key, or for somebody without a record the register number.
-    person_ids = [row["who"] for row in rows if row["who"] != row["first"]]
+
+    # A row's `who` is the id of its registered person. A recipient who is not registered has no id, and `who` then
+    # repeats the row's register number, `first`.
+    registered_rows = [row for row in rows if row["who"] != row["first"]]
+    person_ids = [row["who"] for row in registered_rows]
     is_to_recipients = Q(number__in=numbers) | Q(person__in=person_ids)
     if viewer is not None:  # a sub-district's unit can have pending messages in several communities
         is_to_recipients &= build_worker_scope_filter(viewer)

@@ -23,15 +23,22 @@ _LIST_NUMBER = re.compile(
 )
 _TWO_NUMERALS = re.compile(r"\s*(?:\d+、\d|[一二三四五六七八九十]+、[一二三四五六七八九十])")  # 三、四号楼
 _NAME_COST_SEPARATORS = " \t\u3000，,：:（(=—-"
-# Two groups, a name and a cost: "雨棚1.2万". A cost in Chinese numerals must follow a separator: "长凳两张，四千六百".
+# Two groups, a name and a cost.
 _NAME_THEN_COST = re.compile(
-    rf"(.+?)([¥￥]?\s*\d[\d,.．]*\s*[千万]?|(?<=[{_NAME_COST_SEPARATORS}])[{_CHINESE_NUMERALS}]+)"
+    r"(.+?)"
+    r"([¥￥]?\s*\d[\d,.．]*\s*[千万]?"  # a cost in digits: 雨棚1.2万
+    rf"|(?<=[{_NAME_COST_SEPARATORS}])[{_CHINESE_NUMERALS}]+)"  # or in numerals, after a separator: 长凳两张，四千六百
 )
-# A name after which the cost may not be the total. It ends in a number or the start of a range ("长凳 2" of
-# "长凳 2 4600", "长凳 3000到"), or leads to a price apiece ("长凳 2 ×", "长凳每张"), or holds an amount ("长凳 300元").
+# A name after which the cost may not be the total.
 _UNCLEAR_NAME = re.compile(
-    r"(?:\d[百千万]?|[一二两三四五六七八九][十百千万])\s*[x~～到至+＋]?$|(?:[×*]|\sx|单价)$"
-    r"|每(?:[个张盏只把台米套件棵户人份条层根块处幢栋平㎡]|平方?米|平方)$|\d\s*[元块](?:[\s,，]|$)"
+    # It ends in a number or the start of a range: "长凳 2" of "长凳 2 4600", "长凳 3000到" of "长凳 3000到4000".
+    r"(?:\d[百千万]?|[一二两三四五六七八九][十百千万])\s*[x~～到至+＋]?$"
+    # It ends in a multiplication sign or in 单价 (unit price): "长凳 2 ×".
+    r"|(?:[×*]|\sx|单价)$"
+    # It ends in 每 (per) and a measure word: "长凳每张".
+    r"|每(?:[个张盏只把台米套件棵户人份条层根块处幢栋平㎡]|平方?米|平方)$"
+    # It holds an amount already: "长凳 300元".
+    r"|\d\s*[元块](?:[\s,，]|$)"
 )
 
 

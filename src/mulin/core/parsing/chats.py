@@ -169,20 +169,21 @@ def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> se
             stamps[index] = match
 
     # If a name stands above every time, the whole paste has this layout.
-    starts_with_stamp = 0 in stamps
+    is_first_line_a_time = 0 in stamps
     lines_above_stamps = (normalize_input(lines[index - 1]) for index in stamps)
-    if not starts_with_stamp and all(re.fullmatch(f"{_NAME}:?", line) for line in lines_above_stamps):
+    if not is_first_line_a_time and all(re.fullmatch(f"{_NAME}:?", line) for line in lines_above_stamps):
         return set(stamps)
 
-    # Otherwise each time is judged by itself. A program must have written it, and the line above must be where a name
-    # can stand. That is the start of a paragraph, or any line if the paste opens with a name and a time.
-    starts_with_name_and_stamp = 1 in stamps
+    # That test can fail if one nickname has punctuation (加油!) or one message quotes a time, even in a paste of
+    # this layout. So each time is now judged by itself: a program must have written it, and the line above must be
+    # where a name can stand. That is the start of a paragraph, or anywhere if the paste opens in this layout.
+    is_second_line_a_time = 1 in stamps
     positions = set()
     for index, stamp in stamps.items():
         name_index = index - 1
         if index == 0 or name_index in stamps:  # there is no name above it
             continue
-        can_be_name_line = follows_blank[name_index] or starts_with_name_and_stamp
+        can_be_name_line = follows_blank[name_index] or is_second_line_a_time
         if _is_machine_timestamp(stamp) and can_be_name_line:
             positions.add(index)
     return positions
@@ -227,6 +228,34 @@ def _get_date_layout(match: re.Match[str]) -> str:
     return re.sub(r"\d+", "0", date_text)
 
 
+def _has_same_date_layout(match: re.Match[str], header: re.Match[str]) -> bool:
+    """Return whether both give a month and a day, and write them alike, as 12-18 and 12-19 do."""
+    return bool(match["month"] and header["month"]) and _get_date_layout(match) == _get_date_layout(header)
+
+
+def _is_dated_unlike_header(match: re.Match[str], header: re.Match[str]) -> bool:
+    """Return whether a line's date shows that the program which wrote a header did not write the line."""
+    if match["month"] and header["month"]:
+        return not _has_same_date_layout(match, header)  # 停水是从 12月16日 08:00 after 小李 12-18 09:11
+
+    # One of them has no month and day. That proves nothing, as after 小李 12-18 09:11 the line 王阿姨 09:12 may be
+    # today's message. It does if the header gives even the year: 我们等到 10:30 after 小李 2026-12-18 09:11.
+    return bool(header["year"])
+
+
+def _is_typed_time_a_header(
+    match: re.Match[str], last_header: re.Match[str], *, is_below_last_header: bool, starts_paragraph: bool
+) -> bool:
+    """Return whether a line is a header although a person could have typed its time, as in 我们等到 10:30."""
+    # A header without words on its own line needs the next line as its text.
+    is_first_line_of_message = is_below_last_header and not last_header.groupdict().get("words")
+    if is_first_line_of_message:
+        return False
+    if starts_paragraph:  # a blank line above it is taken to part two messages
+        return True
+    return not _is_dated_unlike_header(match, last_header)
+
+
 def _is_header_rather_than_text(
     match: re.Match[str],
     last_header: re.Match[str] | None,
@@ -237,32 +266,25 @@ def _is_header_rather_than_text(
 ) -> bool:
     """Return whether a line that reads like a header is one, and not a line of text that ends in a time.
 
-    For example, after the header 小李 12-18 09:11, the line 王阿姨 12-18 09:12 is the next header, but
-    停水是从 12月16日 08:00 is text. `last_header` is the nearest header above the line, if there is one.
+    `last_header` is the nearest header above the line, if there is one.
     """
-    # A chat program writes all its dates in one layout. A line that has it is a header even if no text follows,
-    # which happens when the message was a picture.
-    both_have_dates = bool(last_header and last_header["month"] and match["month"])
-    if last_header and both_have_dates and _get_date_layout(match) == _get_date_layout(last_header):
+    # A chat program writes all its dates alike, so 王阿姨 12-18 09:12 after 小李 12-18 09:11 is a header. This holds
+    # even if no text follows, which happens when the message was a picture.
+    if last_header and _has_same_date_layout(match, last_header):
         return True
 
+    # Any other header must have a text, on its own line or below.
     has_text = bool(match.groupdict().get("words")) or not is_last_line
     if not has_text:
         return False
+
+    # The first header is always accepted, and so is one whose time a program wrote, such as 王阿姨 09:12:30.
     if last_header is None or _is_machine_timestamp(match):
         return True
 
-    # What is left is a time that a person may have typed, somewhere below a header.
-    is_first_line_of_message = is_below_last_header and not last_header.groupdict().get("words")
-    if is_first_line_of_message:
-        return False
-    if starts_paragraph:  # a blank line above it is taken to part two messages
-        return True
-
-    # Within a paragraph, a line is text if it is dated unlike the last header: in another layout (the same layout has
-    # returned above), or without month and day where that header gives even the year.
-    is_dated_unlike_header = both_have_dates or bool(last_header["year"])
-    return not is_dated_unlike_header
+    return _is_typed_time_a_header(
+        match, last_header, is_below_last_header=is_below_last_header, starts_paragraph=starts_paragraph
+    )
 
 
 def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[int, re.Match[str]]:
@@ -271,6 +293,8 @@ def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[
     last_header: re.Match[str] | None = None
     for index, line in enumerate(lines):
         starts_paragraph = index in paragraph_starts
+        # A nickname may have punctuation (加油!), but so may a sentence that ends in a time. Such a name is accepted
+        # only where a header is likely: after a blank line, or when the last header's time was written by a program.
         any_name = starts_paragraph or bool(last_header and _is_machine_timestamp(last_header))
         match = _match_message_header(normalize_input(line), any_name=any_name)
         if match is None:
@@ -354,14 +378,26 @@ def _are_names_inline(lines: list[str], lone_name_positions: list[int]) -> bool:
     return len(opening_lines) > 1 and any(_parse_speaker_line(line, inline=True) for line in opening_lines)
 
 
+def _find_names_within_text(lines: list[str], name_positions: list[int], paragraph_starts: set[int]) -> set[int]:
+    """Return the positions of the lone names that are only text, such as 物业回复： in the middle of a message.
+
+    They can be told apart only if blank lines part the messages. Every real name but the first then follows a blank
+    line or a time.
+    """
+    later_positions = name_positions[1:]
+    is_spaced = any(index in paragraph_starts for index in later_positions)
+    if not is_spaced:
+        return set()
+    return {
+        index for index in later_positions if index not in paragraph_starts and not is_timestamp_line(lines[index - 1])
+    }
+
+
 def _parse_untimed_messages(lines: list[str], paragraph_starts: set[int], now: datetime) -> list[ChatMessage]:
     """Parse messages headed by a name alone; a line with a time applies to the messages below it."""
     name_positions = [index for index, line in enumerate(lines) if _parse_speaker_line(line, inline=False)]
     inline = _are_names_inline(lines, name_positions)
-
-    # If blank lines part the messages, a name starts a message only if it is the first name, or follows a blank line or
-    # a time. Anywhere else it is text, such as 物业回复： in the middle of a message.
-    is_spaced = not inline and any(index in paragraph_starts for index in name_positions[1:])
+    names_within_text = set() if inline else _find_names_within_text(lines, name_positions, paragraph_starts)
 
     messages: list[ChatMessage] = []
     current_time = None
@@ -376,8 +412,7 @@ def _parse_untimed_messages(lines: list[str], paragraph_starts: set[int], now: d
             continue
 
         new_message = _parse_speaker_line(line, inline=inline)
-        may_start_message = not is_spaced or index == name_positions[0] or index in paragraph_starts
-        if new_message and (may_start_message or is_timestamp_line(lines[index - 1])):
+        if new_message and index not in names_within_text:
             new_message.at = current_time
             messages.append(new_message)
         else:

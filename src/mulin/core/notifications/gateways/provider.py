@@ -7,6 +7,7 @@ import logging
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
+from datetime import datetime
 from http.client import HTTPException
 from typing import Any
 from urllib.error import HTTPError
@@ -131,6 +132,20 @@ class FittingGateway(TemplateGateway):
         template = self.account.templates.get(message.form) or self.account.templates[TemplateKind.NEWS]
         return template.code, template_filling.fill_template_variables(message, template, self.accepts)
 
+    def _build_alarm_message(self, to: str, text: str, key: str, now: datetime) -> Message:
+        """Fit an alarm's text into the variable `news`, or into `title` if only there it fits whole.
+
+        The operator chooses a template's variables, so it may have a `title` but no `news`, or more room in `title`.
+        """
+        as_news = self.fit(build_text_message(to, text, key, now))
+
+        title = text.removesuffix("。")  # fitting drops a final full stop from `news`, but not from `title`
+        title_only = ShortMessage(news="", form=TemplateKind.ALARM, title=title)
+        as_title = self.fit(build_text_message(to, text, key, now, short=title_only))
+        if as_title.whole and not as_news.whole:
+            return as_title
+        return as_news
+
     def send(self, *, to: str, text: str, key: str) -> None:
         """Send free text in full, split over as many messages as needed.
 
@@ -140,23 +155,17 @@ class FittingGateway(TemplateGateway):
         """
         now = timezone.now()
 
-        def build_message(piece: str, suffix: str = "") -> Message:
-            """Put a piece of the alarm into the variable `news`, or into `title` if only there it fits whole."""
-            as_news = self.fit(build_text_message(to, piece, key + suffix, now))
-            title_only = ShortMessage(news="", form=TemplateKind.ALARM, title=piece.removesuffix("。"))
-            as_title = self.fit(build_text_message(to, piece, key + suffix, now, short=title_only))
-            if as_title.whole and not as_news.whole:
-                return as_title
-            return as_news
+        def fits(piece: str) -> bool:
+            return self._build_alarm_message(to, piece, key, now).whole
 
         text = UNSENDABLE.sub("（略）", text)
         pieces = [text]
-        if build_message("无").whole:  # splitting is no use if not even one character fits
-            pieces = template_filling.split_text_to_fit(text, lambda piece: build_message(piece).whole)
+        if fits("无"):  # splitting is no use if not even one character fits
+            pieces = template_filling.split_text_to_fit(text, fits)
 
         for index, piece in enumerate(pieces):
-            key_suffix = f"-{index}" if index else ""  # a gateway sends each key only once
-            self.send_template(build_message(piece, key_suffix))
+            piece_key = f"{key}-{index}" if index else key  # a gateway sends each key only once
+            self.send_template(self._build_alarm_message(to, piece, piece_key, now))
 
 
 def request_provider_json(

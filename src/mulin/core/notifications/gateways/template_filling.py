@@ -6,6 +6,8 @@ A template is a fixed text with named gaps, and each gap is filled from one of M
 - A message about a date also gives its news in parts: `event` is a label of up to five characters (时间变更), `when`
   and `place` are the time and place, and `was` is the former time. These seven variables are the `CONTENT`.
 - The others include `number`, the reference number of the subject, and `time`, when the notification was written.
+
+A message's `form` is its `TemplateKind`, such as a cancellation. Each kind may have a template of its own.
 """
 
 from __future__ import annotations
@@ -53,17 +55,17 @@ def _join_sentences(*parts: str) -> str:
 
 
 def _list_ways_to_split_text(text: str, template: Template, note_start: int) -> Iterator[dict[str, str]]:
-    """Yield the ways to split a text over the variables `news` and `note`: between sentences, or at a comma.
+    """Yield the ways to split a text over the variables `news` and `note`, with as much as possible in `news` first.
 
-    A comma will do only within the note, which begins at `note_start`.
+    A cut is made between sentences. A comma will do only within the note, which begins at `note_start`.
     """
     text_variables = [name for name in ("news", "note") if template.uses_variables(name)]
     text = text.removesuffix("。")
     if not text:
-        yield {}
+        yield {}  # one way, which needs neither variable
         return
     if not text_variables:
-        return
+        return  # no way: the template has no place for the text
 
     yield {text_variables[0]: text}
     if len(text_variables) == 1:
@@ -79,26 +81,34 @@ def _list_ways_to_split_text(text: str, template: Template, note_start: int) -> 
 def _list_message_bodies(message: Message, template: Template, values: Mapping[str, str]) -> list[str]:
     """List the texts that could fill `news`, best first, leaving out what the template's other parts already say.
 
-    The whole `news`, such as 9:00改在10:00，活动室, will always do, and comes last. If the template has variables for
-    `when` and `place`, the text only has to add the `event` label and the former time, and may even be empty.
+    For example, a message has the news 9:00改在10:00，活动室, and gives the same in parts: event=时间变更, was=9:00,
+    when=10:00 and place=活动室. If the template has variables for `when` and `place`, the text 时间变更。原定9:00 is
+    enough. The whole news will always do, and comes last.
     """
     whole_news = values["news"]
     filled_names = [name for name in ("when", "place") if values[name]]
-    if not values["event"] or not template.uses_variables(*filled_names):
+    can_use_parts = values["event"] and template.uses_variables(*filled_names)
+    if not can_use_parts:
         return [whole_news]
 
     must_say_former_time = values["was"] and not template.uses_variables("was")
-    without_event = f"原定{values['was']}" if must_say_former_time else ""
-    with_event = _join_sentences(values["event"], without_event)
+    former_time = f"原定{values['was']}" if must_say_former_time else ""
+    short_bodies = _list_short_bodies(message, template, event=values["event"], former_time=former_time)
+    return [*short_bodies, whole_news]
 
+
+def _list_short_bodies(message: Message, template: Template, *, event: str, former_time: str) -> list[str]:
+    """List the texts made of the former time, which may be "", and of the `event` label if the template needs it."""
     if template.uses_variables("event"):
-        return [without_event, whole_news]
-    if not template.is_event_specific:
-        return [with_event, whole_news]
+        return [former_time]
+
+    event_and_former_time = _join_sentences(event, former_time)
+    if not template.is_event_specific:  # the general template's fixed text does not say what happened
+        return [event_and_former_time]
     if message.form == TemplateKind.CANCELLED:  # the fixed text says "cancelled", and the label would only repeat that
-        return [without_event, whole_news]
+        return [former_time]
     # The fixed text names only the kind of event, such as a change. The label is more exact, so it is kept if it fits.
-    return [with_event, without_event, whole_news]
+    return [event_and_former_time, former_time]
 
 
 def _list_ways_to_name_subject(message: Message, template: Template, title: str) -> list[tuple[str, str]]:
