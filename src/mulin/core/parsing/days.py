@@ -20,10 +20,11 @@ from mulin.core.refusals import Refusal
 YEARS = range(1850, 2150)  # any other year is a typing mistake
 
 _WEEKDAY = re.compile(r"[( ]*(?:星期|礼拜|周)([一二三四五六日天])[) ]*")
-# With these words around it, a date still means that day.
+# With these words around it, a date still means that day: 截至11月3日, 11.3起, 11月3日之前.
 _FROM_OR_UNTIL_WORDS = re.compile(r"^(?:自|从|截至|截止到?)|(?<=[日号\d]) ?(?:起|止|为止)$|(?<=[日号])[之以]?前$")
 _LETTER_O_AS_ZERO = re.compile("(?<=[一二九])o|o(?=[一二三四五六七八九年])")  # the letter, where 〇 is hard to type
-_ROUGH_DAY = re.compile("[年月][一二两三四五六七八九]{2}")  # 一二月 is not December
+# Two Chinese digits in a row are an estimate. 一二月 means "January or February", and must not become month 12.
+_ROUGH_DAY = re.compile("[年月][一二两三四五六七八九]{2}")
 _DAY_ENDS = r"(?:(?!\d)|(?<=\d\d)(?=\d\d:))"  # some exports leave no blank before the time
 _DATE_FORMS = (
     re.compile(r"(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)"),  # 20261103
@@ -79,7 +80,7 @@ def _normalize_english_date(text: str) -> str:
 
 
 def _rewrite_date_in_digits(normalized_text: str) -> str:
-    """Return a date without its weekday and words such as 截至, in digits; "" for a rough one."""
+    """Return a date in digits, without its weekday and words such as 截至; "" if it is only an estimate."""
     bare_text = _WEEKDAY.sub(" ", normalized_text).strip()
     bare_text = _LETTER_O_AS_ZERO.sub("〇", bare_text)
     bare_text = _FROM_OR_UNTIL_WORDS.sub("", bare_text).replace("年元月", "年1月")

@@ -93,31 +93,33 @@ def _is_valid_numeral_multiplier(multiplier_text: str, sign: str, *, alone: bool
 
 
 def _parse_numeral_after_magnitude(numeral: str, unit: int, *, clipped: bool) -> Fraction | None:
-    """Parse the numeral after a unit; return None if its place value is ambiguous, as in 1万25 and 1亿2千.
+    """Parse the remainder after a unit, such as the 二千 of 一万二千; return None if its place value is ambiguous.
 
-    `clipped` allows the number's last digit to stand without its unit. It is passed on to a remainder that has units
-    of its own, so that the 三 of 一万二千三 counts hundreds.
+    `clipped` allows the very last digit of the number to stand without its unit.
     """
+    # A single digit counts the next lower unit: 一万二 is 12,000, and 十二 is 12.
     if _DIGIT.fullmatch(numeral):
-        value = Fraction(numeral.translate(_AS_DIGITS)) * (unit // 10)  # the 二 of 一万二 counts thousands
+        value = Fraction(numeral.translate(_AS_DIGITS)) * (unit // 10)
         is_unambiguous = clipped or unit == 10  # after 十 a digit has no unit to leave out
         return value if is_unambiguous else None
     if unit == 10 or numeral.endswith("两"):  # only one digit may follow 十, and 两 is never a last digit
         return None
-    # A zero says that places are skipped, as in 一万零五 and 1万0五. What follows it must be spelled out in full, so
-    # 一万零五百二 is refused.
-    if numeral[0] in "零〇○" or (numeral[0] == "0" and not _FIGURE.fullmatch(numeral)):
-        return _parse_chinese_numeral_by_magnitude(numeral[1:], clipped=False)
 
-    if _FIGURE.fullmatch(numeral):  # 1万2500 is clear, 1万25 is not
+    # A plain figure must fill all places below the unit: 1万2500 and 1万0500 are clear, 1万25 is not.
+    if _FIGURE.fullmatch(numeral):
         whole_digits, _point, _decimals = numeral.partition(".")
         places_below_unit = len(str(unit)) - 1
         fills_all_places = len(whole_digits) == places_below_unit
         return _parse_chinese_numeral_by_magnitude(numeral, clipped=False) if fills_all_places else None
 
+    # A zero says that places are skipped: 一万零五 and 1万0五 are 10,005. The rest must then be spelled out in full, so
+    # 一万零五百二 is refused.
+    if numeral[0] in "零〇○0":
+        return _parse_chinese_numeral_by_magnitude(numeral[1:], clipped=False)
+
+    # The remainder has units of its own, and may itself end in a clipped digit: 一万二千三 is 12,300.
     if unit == 10**8 and "万" not in numeral:  # 1亿2千 may mean 2千万
         return None
-
     return _parse_chinese_numeral_by_magnitude(numeral, clipped=clipped)
 
 

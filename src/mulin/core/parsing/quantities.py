@@ -111,6 +111,9 @@ def _find_largest_chinese_magnitude(number: str) -> str:
 def parse_money(text: str, unit: str = "元") -> Quantity:
     """Parse a sum, possibly zero, into fen; a bare number is in `unit` (of `MONEY_UNITS`), or refused if none.
 
+    The text names its own unit if it has a word for yuan or a magnitude (千, 万 or 亿), and `unit` is then ignored.
+    In a column of 万元, for example, 35 is 350,000 yuan, 800元 is 800 yuan and 1.2万 is 12,000 yuan.
+
     Examples
     --------
     >>> parse_money("35", "万元"), parse_money("800元", "万元").own_unit, parse_money("壹万贰仟元整").hundredths
@@ -122,16 +125,16 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
     if match is None:
         return _round_quantity_to_hundredths(_parse_yuan_jiao_fen(normalized_text, text), "元", text)
 
-    # `value` includes the text's own magnitude: 1.2万 gives 12,000, which is in yuan whatever the column's `unit` is.
+    # `value` includes the text's own magnitude: 1.2万 gives 12,000.
     value = _parse_number_part(match["number"], text)
     magnitude = _find_largest_chinese_magnitude(match["number"])
     own_unit = f"{magnitude}元" if magnitude or match["yuan"] else ""  # 1.2万 names 万元, 800元 names 元, and 35 none
 
     lacks_unit = not own_unit and not unit
-    # In a column of 万元, a bare 三千 may mean 3,000 yuan or 3,000 万元.
+    # 千 is the exception. In a column of 万元 or 亿元, 三千 without a word for yuan may mean 3,000 yuan or 3,000 万元.
     is_bare_thousands = magnitude == "千" and not match["yuan"]
-    is_ambiguous_thousands = is_bare_thousands and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]
-    if lacks_unit or is_ambiguous_thousands:
+    is_column_above_thousands = MONEY_UNITS.get(unit, 1) > MONEY_UNITS["千元"]
+    if lacks_unit or (is_bare_thousands and is_column_above_thousands):
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
         )

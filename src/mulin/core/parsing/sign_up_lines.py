@@ -38,7 +38,7 @@ _DOOR = re.compile(
 # Matches anywhere except after the first Chinese character of a word, which may be a surname. So 刘一名 and 杨加一 are
 # names, and do not hold the counts 一名 ("one person") and 加一 ("plus one").
 _NOT_IN_A_NAME = "(?<!^[一-鿿])(?<![^一-鿿][一-鿿])"
-_COUNT = rf"(\d{{1,2}}|{SPOKEN}(?! ))"
+_COUNT = rf"(\d{{1,2}}|{SPOKEN}(?! ))"  # a number of people: one or two digits, or one Chinese numeral
 _AGE = re.compile(rf"(?:\d{{1,3}}|{SPOKEN}{{1,3}})(?:周岁|岁)半?")  # "5岁半", "七十周岁"
 _MISTYPED_DASH = re.compile(r"(?<=\d)(?: ?[一﹣] ?|-{2,}| - ?|- )(?=\d)")  # in "3一201", "3--201", "3 - 201"
 # A number with its unit is a time, a date or a measure, and so neither a door nor a count of people.
@@ -148,7 +148,11 @@ def _sum_matched_numbers(match: re.Match[str] | None) -> int:
 
 
 def _extract_party_size(text: str) -> tuple[int, str]:
-    """Return the party's size and the remaining text; a stated total wins over the sum of its parts."""
+    """Return the party's size and the remaining text; a stated total wins over the sum of its parts.
+
+    `_ADULTS_AND_CHILDREN` needs both kinds and includes the writer, so 2大1小 gives 3. Companions are added to the
+    writer, so 带2个孩子 gives 3 and 带孙子 gives 2. 共3人, 2个大人 and a lone 2 are totals.
+    """
     family_match, text = _split_off_first_regex_match(_ADULTS_AND_CHILDREN, text)
     companions_match, text = _split_off_first_regex_match(_COMPANION_COUNT, text)
     pair_match, text = _split_off_first_regex_match(_ONE_COMPANION, text)
@@ -270,6 +274,21 @@ def _describe_doubt(remaining_text: str, withdrawal_match: re.Match[str] | None)
     return ""
 
 
+def _remove_stray_numbers(text: str, door: str) -> str:
+    """Remove a bare age and the start of a mobile number that was cut off, such as 138."""
+    # In "3-201 张三 72" the door is complete, so 72 is an age. In "3组 张三 45" the number may be the rest of the door,
+    # so it stays in the text, where it makes the line doubtful.
+    has_flat_number = re.search(r"\d{3}", door)
+    if has_flat_number:
+        text = _BARE_AGE.sub(" ", text)
+    return re.sub(r"(?<!\d)1[3-9]\d$", "", text)
+
+
+def _list_possible_names(words: Sequence[str]) -> tuple[str, ...]:
+    """Return the words that could be names, including ordinary words that begin with a surname, such as 方便."""
+    return tuple(word for word in words if _FULL_NAME.fullmatch(word) or may_be_personal_name(word))
+
+
 def parse_sign_up_line(line: str) -> SignUpParty:
     """Parse one line of a chat sign-up list, or a group nickname.
 
@@ -287,23 +306,15 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     withdrawal_match, text = _split_off_first_regex_match(_WITHDRAWN, text)
     text = _MEASURE.sub(" ", text)
     door, text = _extract_door_number(text)
-    # In "3-201 张三 72" the door is complete, so 72 is an age. In "3组 张三 45" the number may be the rest of the door,
-    # so it stays in the text, where it makes the line doubtful.
-    has_flat_number = re.search(r"\d{3}", door)
-    if has_flat_number:
-        text = _BARE_AGE.sub(" ", text)
-    text = re.sub(r"(?<!\d)1[3-9]\d$", "", text)  # the start of a mobile number that was cut off, such as 138
+    text = _remove_stray_numbers(text, door)
     size, text = _extract_party_size(text)
 
-    # `_FULL_NAME` only tests for a common surname, so it also matches ordinary words such as 方便 ("convenient").
-    # `may_be_personal_name` rejects those, and accepts some names with rare surnames. A word that passes either test is
-    # reported as a possible name, but only one that passes the second counts towards the party's size.
+    # What is left are names and remarks. A list of names, such as 王桂芳、李志强, signs up at least that many people.
     words, lists_several_names = _split_name_words(text)
-    possible_names = tuple(word for word in words if _FULL_NAME.fullmatch(word) or may_be_personal_name(word))
     if lists_several_names:
-        likely_name_count = sum(may_be_personal_name(name) for name in possible_names)
-        size = max(size, likely_name_count)
+        size = max(size, sum(may_be_personal_name(word) for word in words))
 
+    possible_names = _list_possible_names(words)
     several_names = possible_names if len(possible_names) > 1 else ()
     return SignUpParty(
         words=words,

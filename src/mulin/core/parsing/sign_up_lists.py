@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, replace
 from itertools import pairwise
+from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -114,6 +115,18 @@ class _PastedLine:
         return bool(re.search(r"\d\D+\d{3}", parse_sign_up_line(self.text).door))
 
 
+class _Run(NamedTuple):
+    """One numbered list within the paste, which may hold several, such as a list of rules and a list of sign-ups.
+
+    `lines` run from its first numbered line to its last, including the unnumbered ones in between, and for the last run
+    on to the end of the paste. `lines_above` are the unnumbered lines before it. A paste without any numbers is one run
+    with no lines above.
+    """
+
+    lines_above: list[_PastedLine]
+    lines: list[_PastedLine]
+
+
 def _split_sign_ups_on_one_line(line: str) -> list[str]:
     """Split a line that holds several entries, as when line breaks were lost: 1.张三 2.李四 3.王五."""
     leading_match = _LIST_NUMBER.match(normalize_input(line))
@@ -125,7 +138,9 @@ def _split_sign_ups_on_one_line(line: str) -> list[str]:
     for match in _LIST_NUMBER_WITHIN_LINE.finditer(line):
         number = int(match[1] or match[2])
         is_next = number == last_number + 1
-        is_nearly_next = last_number <= number <= last_number + 3  # people double and skip numbers
+        # Only the very next number shows that the line holds several entries. Once that is known, a number that was
+        # doubled or skips a few is accepted too.
+        is_nearly_next = last_number <= number <= last_number + 3
         if is_next or (inner_cuts and is_nearly_next):
             inner_cuts.append(match.start())
             last_number = number
@@ -170,7 +185,11 @@ def _find_names_before_colon(unnumbered_lines: dict[int, _PastedLine]) -> dict[i
 
 
 def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
-    """Return speakers' names by the position of their message header, and mark headers as no sign-ups."""
+    """Return speakers' names by the position of their message header, and mark headers as no sign-ups.
+
+    A header may take two lines, the name and then the time. The position is then that of the time, so the message is
+    always the next line.
+    """
     unnumbered_lines = {index: line for index, line in enumerate(lines) if line.number is None}
     speakers = _find_names_before_colon(unnumbered_lines)
 
@@ -185,7 +204,8 @@ def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
 
         if name:
             speakers[index] = name
-        line.is_set_aside = index in speakers or is_timestamp
+        if index in speakers or is_timestamp:
+            line.is_set_aside = True
 
     return speakers
 
@@ -203,10 +223,10 @@ def _classify_pasted_chat_messages(lines: list[_PastedLine]) -> None:
             line.text = f"{speakers[index - 1]} {line.text}"
 
 
-def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list[_PastedLine], list[_PastedLine]]]:
-    """Split pasted lines where the numbering restarts, pairing each numbered run with the lines above it."""
-    runs: list[tuple[list[_PastedLine], list[_PastedLine]]] = []
-    unnumbered_lines: list[_PastedLine] = []
+def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[_Run]:
+    """Split the pasted lines into runs; a number 1 starts a new one, unless it directly follows a line with 0 or 1."""
+    runs: list[_Run] = []
+    unnumbered_lines: list[_PastedLine] = []  # those since the last numbered line
     last_number = 0
     for line in lines:
         if line.number is None:
@@ -215,19 +235,17 @@ def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list
 
         restarts_numbering = line.number == 1 and (last_number > 1 or bool(unnumbered_lines))
         if not runs or restarts_numbering:
-            runs.append((unnumbered_lines, [line]))
+            runs.append(_Run(lines_above=unnumbered_lines, lines=[line]))
         else:
-            _lines_above, current_run = runs[-1]
-            current_run.extend([*unnumbered_lines, line])
+            runs[-1].lines.extend([*unnumbered_lines, line])
 
         unnumbered_lines = []
         last_number = line.number
 
     if not runs:
-        return [([], unnumbered_lines)]
+        return [_Run(lines_above=[], lines=unnumbered_lines)]
 
-    _lines_above, last_run = runs[-1]
-    last_run.extend(unnumbered_lines)
+    runs[-1].lines.extend(unnumbered_lines)
     return runs
 
 
@@ -275,15 +293,15 @@ def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLin
 def _mark_lines_above_run(lines_above: list[_PastedLine], run: list[_PastedLine], *, is_first_list: bool) -> None:
     """Set aside the heading among the unnumbered lines above a numbered run.
 
-    Above the first list, every line without a door is taken for its heading. But if that list starts at 3, the two
-    lines just above it may be the first two sign-ups, written without numbers. Those, and the lines above a later
-    list, are set aside only if they read like a sentence.
+    A line that reads like a sentence is always set aside. Above the first list, so is every line without a door. But if
+    that list starts at 3, the two lines just above it may be the first two sign-ups, written without numbers.
     """
     first_number = run[0].number if run else None
-    missing_number_count = (first_number or 1) - 1
+    missing_number_count = first_number - 1 if first_number else 0
     for lines_between, line in enumerate(reversed(lines_above)):
-        may_be_unnumbered_entry = not is_first_list or lines_between < missing_number_count
-        if line.is_sentence or not (may_be_unnumbered_entry or line.has_door):
+        may_stand_for_missing_number = lines_between < missing_number_count
+        is_in_place_of_heading = is_first_list and not may_stand_for_missing_number
+        if line.is_sentence or (is_in_place_of_heading and not line.has_door):
             line.is_set_aside = True
 
 
@@ -356,6 +374,41 @@ def _build_new_entries_of_run(run: list[_PastedLine], earlier_entries: list[Sign
     return entries
 
 
+def _split_into_raw_lines(text: str) -> list[str]:
+    """Return the non-empty lines of a paste, with one entry a line; refuse a paste that is too long."""
+    require(len(text) <= LONGEST, _("每次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
+    raw_lines = []
+    for pasted_line in text.translate(_CIRCLED_TO_PLAIN).splitlines():
+        if normalize_input(pasted_line):
+            raw_lines += _split_sign_ups_on_one_line(pasted_line.strip())
+    require(len(raw_lines) <= MOST_LINES, _("每次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
+    return raw_lines
+
+
+def _set_aside_headings(run: _Run, *, is_first_list: bool) -> None:
+    """Set aside the organiser's title and details of the event, above a run or within it."""
+    _mark_lines_above_run(run.lines_above, run.lines, is_first_list=is_first_list)
+    _mark_labelled_headings([*run.lines_above, *run.lines])
+    if is_first_list:
+        _mark_top_of_first_list([*run.lines_above, *run.lines])
+
+
+def _set_aside_organisers_lines(run: _Run, earlier_headings: set[str], *, is_first_list: bool, is_last: bool) -> None:
+    """Set aside a run's examples, headings and rules, and join the sign-ups that take several lines.
+
+    The steps only ever set lines aside, and never take one back. Examples go first, so that no line is joined to one.
+    Headings and rules go last, because a door or a telephone number on a joined line shows that it is a sign-up.
+    """
+    _mark_examples_and_repeated_headings([*run.lines_above, *run.lines], earlier_headings)
+    _join_continuation_lines(run.lines)
+    _set_aside_headings(run, is_first_list=is_first_list)
+
+    # An organiser may number the event's rules too. Members add themselves at the end of the message, so the last run
+    # is always taken for the sign-ups.
+    if not is_last and _is_list_of_event_rules(run.lines_above, run.lines):
+        _mark_event_rules(run.lines)
+
+
 def parse_sign_up_list(text: str) -> SignUpList:
     r"""Parse a pasted chat sign-up list; without numbers, every line that is not a heading is an entry.
 
@@ -365,40 +418,20 @@ def parse_sign_up_list(text: str) -> SignUpList:
     >>> [(entry.number, entry.party.words, entry.party.size) for entry in read.entries], read.other
     ([(1, ('王桂芳',), 1), (2, ('李志强',), 2)], ('#接龙', '剪纸课', '例 3-201 张三', '3.'))
     """
-    require(len(text) <= LONGEST, _("每次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
-    raw_lines = []
-    for pasted_line in text.translate(_CIRCLED_TO_PLAIN).splitlines():
-        if normalize_input(pasted_line):
-            raw_lines += _split_sign_ups_on_one_line(pasted_line.strip())
-    require(len(raw_lines) <= MOST_LINES, _("每次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
-
-    lines = _split_off_line_numbers(raw_lines)
+    lines = _split_off_line_numbers(_split_into_raw_lines(text))
     _classify_pasted_chat_messages(lines)
+    runs = _split_where_numbering_restarts(lines)
 
     entries: list[SignUpLine] = []
-    runs = _split_where_numbering_restarts(lines)
-    heading_texts = set[str]()
-    for index, (lines_above, run) in enumerate(runs):
+    earlier_headings = set[str]()  # a later copy of the list repeats them
+    for run in runs:
+        # Numbered rules may come before the first list of sign-ups, so that is not always the first run.
         is_first_list = not entries
-        # Examples are set aside first, so that no line is joined to one. The later steps judge a line by whether it has
-        # a door or a telephone number, so they come after the joining.
-        _mark_examples_and_repeated_headings([*lines_above, *run], heading_texts)
-        _join_continuation_lines(run)
-        _mark_lines_above_run(lines_above, run, is_first_list=is_first_list)
-        _mark_labelled_headings([*lines_above, *run])
-        if is_first_list:
-            _mark_top_of_first_list([*lines_above, *run])
-        # A later copy of the list repeats these headings.
-        heading_texts |= {line.text for line in lines_above if line.is_set_aside}
+        _set_aside_organisers_lines(run, earlier_headings, is_first_list=is_first_list, is_last=run is runs[-1])
+        earlier_headings |= {line.text for line in run.lines_above if line.is_set_aside}
 
-        # An organiser may number the event's rules too. Members add themselves at the end of the message, so the last
-        # run is always taken for the sign-ups.
-        is_last_run = index == len(runs) - 1
-        if not is_last_run and _is_list_of_event_rules(lines_above, run):
-            _mark_event_rules(run)
-
-        run_entries = _build_new_entries_of_run(run, earlier_entries=entries)
-        entries += [*_build_sign_up_lines(lines_above), *run_entries]
+        run_entries = _build_new_entries_of_run(run.lines, earlier_entries=entries)
+        entries += [*_build_sign_up_lines(run.lines_above), *run_entries]
 
     other_lines = tuple(line.written for line in lines if line.is_set_aside)
     return SignUpList(entries=tuple(entries), other=other_lines)

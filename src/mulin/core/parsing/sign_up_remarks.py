@@ -32,10 +32,14 @@ _NAME_WITH_PLAIN_SURNAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_S
 _NAME_WITH_TYPICAL_ENDING = re.compile(
     f"(?:[{EVERYDAY_SURNAMES}][一-鿿]?|[{_RARE_SURNAMES}][一-鿿])[{_GIVEN_NAME_ENDINGS}]"
 )
-# After a name, words that add people: 带孩子, 一起, 全家, 两人.
+# After a name, words that add people.
 _ACCOMPANYING_WORDS = re.compile(
-    r"^[和跟与及同带携陪领送加]|(?<![自已不])带|陪|一[起同块]|同[行去来]|还有|另|[们俩仨]|[全一]家|等人?$|^[的之]|^家$"
-    r"|[两二三四五六七八九几多双][人位名口个张份]"
+    r"^[和跟与及同带携陪领送加]"  # "and" or "with" at the start: 和老伴
+    r"|(?<![自已不])带"  # "bringing", except in remarks such as 自带水杯 (brings own cup), 已带 and 不带
+    r"|陪|一[起同块]|同[行去来]|还有|另"  # "accompanying", "together", "also"
+    r"|[们俩仨]|[全一]家|等人?$"  # a group: 我们, 全家, 等人
+    r"|^[的之]|^家$"  # a relative or the household of the named person: 的妈妈, 之子, 家
+    r"|[两二三四五六七八九几多双][人位名口个张份]"  # a count: 两人, 三张
 )
 _PERSON_NOUN = re.compile(
     r"孩|娃|宝宝|儿童|大人|成人|朋友|邻居|同事|同学|亲戚|家人|家里人|闺[女蜜]|保姆|护工|[夫妻妈爸爹娘孙甥侄媳婿姑舅嫂弟]"
@@ -57,7 +61,11 @@ def may_be_personal_name(word: str) -> bool:
 
 
 def mentions_company(word: str, *, follows_name: bool) -> bool:
-    """Return whether a word beside a name says that somebody else comes too, or instead."""
+    """Return whether a word beside a name says that somebody else comes too, or instead.
+
+    After a name, a joining word or any noun for a person says so, as in 张三 一起 and 张三 孩子. Before a name, only a
+    joining word does, as in 我和 张三; a noun alone does not, as in 孩子 张三.
+    """
     if follows_name:
         return bool(_ACCOMPANYING_WORDS.search(word) or _PERSON_NOUN.search(word))
     return bool(_LEADS_TO_A_NAME.search(word))
