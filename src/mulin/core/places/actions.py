@@ -198,12 +198,16 @@ def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime
 def format_door_name(building: str, unit: str, number: str) -> str:
     """Return a door's name within its community: `3幢201`, `3幢2单元201`, `6组1号`.
 
+    A village group or a street has no entrances. There, `unit` is just the first half of a house number such as 12-1.
+
     >>> format_door_name("3幢", "2", "201"), format_door_name("6组", "", "1")
     ('3幢2单元201', '6组1号')
+    >>> format_door_name("6组", "12", "1")
+    '6组12-1号'
     """
     if not address.has_numbered_entrances(building):
-        prefix = f"{unit}-" if unit else ""
-        return f"{building}{prefix}{number}号"
+        house_number = f"{unit}-{number}" if unit else number
+        return f"{building}{house_number}号"
 
     entrance = f"{unit}单元" if unit else ""
     return f"{building}{entrance}{number}"
@@ -232,9 +236,10 @@ def rename_place(
     estate: str | None = None,
     based_on: str = "",
 ) -> Place:
-    """Rename a place and update the other given fields (`estate` only for a compound), with no register entry.
+    """Rename a place and update the other given fields, with no register entry.
 
-    The code stays, because register numbers begin with it. A building's doors are renamed with it.
+    The code stays, because register numbers begin with it. A building's doors are renamed with it. `estate` is a
+    compound's type of housing, such as "old" or "resettled"; it is ignored for other places.
     """
     require_permission_at(by, "places.edit", place.path)
     clean_name = clean_place_name(name)
@@ -259,7 +264,9 @@ def rename_place(
             locked_place.estate = estate
 
         locked_place.save(update_fields=["name", "name_key", "name_en", "phone", "estate"])
-        if is_whole_site:  # the community and the top of the tree are one place to everybody
+        if is_whole_site:
+            # A community that runs Mulin by itself has two top places: itself, and a sub-district of the same name.
+            # Users see them as one, so both are updated.
             top_places = Place.objects.filter(kind__in=TOP_KINDS)
             top_places.update(
                 name=locked_place.name,

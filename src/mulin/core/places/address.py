@@ -109,15 +109,20 @@ def parse_address(text: str) -> Address | None:
     if len(text) > LONGEST:
         return None
 
-    # Both helpers return "" for a text that is ambiguous, and neither pattern below matches "".
+    # Reduce the text to what the patterns expect: 桂花苑 3栋2单元2楼201室 becomes 桂花苑3栋2单元201室.
+    # A text that lists several numbers, or whose floor contradicts its door, becomes "" and so matches nothing.
     normalized_text = _strip_floor_from_address(_normalize_address_text(text))
     normalized_text = _ENTRANCE_ALONE.sub("", normalized_text)
+
     match = _DOOR.fullmatch(normalized_text) or _BUILDING_ALONE.fullmatch(normalized_text)
-    if match is None or _DOOR_IN_COMPOUND.search(match["compound"]):
+    if match is None:
         return None
 
+    # `parts` holds the text as written, or "" for a part that is absent. In the example, "compound" is 桂花苑,
+    # "building" 3, "building_word" 栋, "unit" 2, "unit_word" 单元 and "door" 201.
     parts = {name: part or "" for name, part in match.groupdict().items()}
-    if _is_door_mistaken_for_building(normalized_text, parts):
+    names_two_addresses = _DOOR_IN_COMPOUND.search(parts["compound"])  # 3幢201室4幢202
+    if names_two_addresses or _is_door_mistaken_for_building(normalized_text, parts):
         return None
 
     building = parts["building"]
@@ -125,7 +130,7 @@ def parse_address(text: str) -> Address | None:
     door = parts.get("door", "")
     for number in (building, unit, door):
         is_readable = normalize_address_number(number).isascii()  # no Chinese numeral is left
-        if not is_readable or _TWO_SPOKEN_DIGITS.fullmatch(number):
+        if not is_readable or _TWO_SPOKEN_DIGITS.fullmatch(number):  # 一二 may be the two numbers 1 and 2
             return None
 
     parsed_address = Address(
@@ -206,14 +211,17 @@ def _interpret_middle_address_number(parsed_address: Address, unit_word: str, bu
         # A village has no entrances: 12-1号 is the house built beside number 12.
         return replace(parsed_address, door=parsed_address.code, unit="") if unit_word == "-" else None
 
-    # An entrance has at most two digits, so 3幢201-202 is a range of doors.
-    is_door_range = len(parsed_address.unit) > 2
-    # 3幢1/2号 may be doors 1 and 2. In 3幢2/201 the last number is too long to be the other of a pair, and in 3/1/2 the
-    # slash separates all parts alike.
-    is_door_pair = unit_word == "~" and bool(building_word) and len(parsed_address.door) < 3
-    if is_door_range or is_door_pair:
+    if len(parsed_address.unit) > 2:  # an entrance has at most two digits, so 3幢201-202 is a range of doors
         return None
-    return parsed_address
+    if unit_word == "-":  # 3幢2-1 is entrance 2, door 1
+        return parsed_address
+
+    # A slash, dot or blank follows the number, which may mean "and".
+    separates_all_parts = not building_word  # 3/1/2 is building 3, entrance 1, door 2
+    has_long_door_number = len(parsed_address.door) >= 3  # 2 and 201 in 3幢2/201 are too unlike to be two doors
+    if separates_all_parts or has_long_door_number:
+        return parsed_address
+    return None  # 3幢1/2号 may be the doors 1 and 2
 
 
 def has_numbered_entrances(building: str) -> bool:
@@ -232,10 +240,10 @@ def matches_building_type(text: str, building: str) -> bool:
 
 
 def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
-    """Return whether a text can be accepted without showing the user how it was parsed.
+    """Return False if the user should confirm how an address was parsed, because its numbers were interpreted.
 
-    That is so if the parsed numbers are exactly the typed ones, or if there is no interpretation to confirm.
-    With `dictated`, numbers said digit by digit and a floor that the number repeats need no confirmation either.
+    No confirmation is needed if the parsed numbers are exactly the typed ones, or if there is no parse worth showing.
+    With `dictated`, numbers said digit by digit and a floor that the number repeats need none either.
 
     >>> [is_address_parsed_literally(text) for text in ("3栋2单元201室", "六组1号", "三幢二零一", "3幢2单元")]
     [True, True, False, False]
@@ -262,7 +270,8 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
     if dictated and parsed_address.door and not is_said_with_hundreds:
         return True
 
-    # Numbers in digits count, and Chinese ones only before the word for a building or an entrance: 六 in 六组1号.
+    # Numbers in digits count, and Chinese ones only before the word for a building or an entrance. So 六组1号 gives 六
+    # and 1, which equal the parsed 6 and 1. 三幢二零一 gives only 三, which differs from the parsed 3 and 201.
     typed_numbers = re.findall(r"\d+|[一二三四五六七八九十]+(?=[组队社幢栋单]|号楼)", normalized_text)
     parsed_numbers = re.findall(r"\d+", f"{parsed_address.building}-{parsed_address.code}")
     return [normalize_address_number(number) for number in typed_numbers] == parsed_numbers

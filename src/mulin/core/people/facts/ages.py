@@ -64,9 +64,9 @@ def _is_band_as_listed(value: str, context: FactContext) -> bool:
 def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
     """Match people by a band or a range of ages.
 
-    For example, take the ages 60 to 69 in June 2026. Of the people with only a birth year, those of 1957 to 1965 are
-    certainly in the range. Those of 1956 (69 or 70) and 1966 (59 or 60) may be, and count as unknown. `unknown` may
-    also cover people in `yes`, who then count as yes.
+    With only a birth year, a person has one of two ages: in 2026, somebody born in 1966 is 59 or 60. A range such as
+    "60..69" counts that person as unknown. A band is a filter of the residents' list, which shows that person as 60,
+    the age reached this year. So the band "60" counts them as 60, to agree with the list.
     """
     if value == UNKNOWN:
         return ConditionMatch(_NO_YEAR)
@@ -77,19 +77,19 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
         return ConditionMatch(NOBODY)
 
     min_age = min(low or 0, OLDEST)
-    under_age = OLDEST if high is None else min(high + 1, OLDEST)
+    first_age_too_old = OLDEST if high is None else min(high + 1, OLDEST)
     old_enough = build_min_age_filter(min_age, day) if min_age else Q()
-    certainly_in_range = old_enough & build_under_age_filter(under_age, day)
+    certainly_in_range = old_enough & build_under_age_filter(first_age_too_old, day)
 
-    earliest_birth_year = day.year - under_age  # those born then become too old this year
-    latest_birth_year = day.year - min_age  # those born then become old enough this year
+    # For 60 to 69 in 2026, the people of 1956 leave the range this year and those of 1966 enter it.
+    leaving_birth_year = day.year - first_age_too_old
+    entering_birth_year = day.year - min_age
     if _is_band_as_listed(value, context):
-        # For a person with only a birth year, the residents' list shows the age reached this year. Its bands must
-        # agree with what it shows, so in the example 1966 counts as 60, and 1956 as 70.
-        shown_in_range = Q(birth_date=None, birth_year__range=(earliest_birth_year + 1, latest_birth_year))
+        shown_in_range = Q(birth_date=None, birth_year__range=(leaving_birth_year + 1, entering_birth_year))
         return ConditionMatch(yes=certainly_in_range | shown_in_range, unknown=_NO_YEAR)
 
-    maybe_in_range = Q(birth_date=None, birth_year__range=(earliest_birth_year, latest_birth_year))
+    # This also covers the years between, but whoever is in both `yes` and `unknown` counts as yes.
+    maybe_in_range = Q(birth_date=None, birth_year__range=(leaving_birth_year, entering_birth_year))
     return ConditionMatch(yes=certainly_in_range, unknown=_NO_YEAR | maybe_in_range)
 
 

@@ -189,12 +189,13 @@ class Fact:
 
     @property
     def is_masked_on_pages(self) -> bool:
-        """Whether even the preview of a form shows the value only as a public list would.
+        """Whether the on-screen preview of a filled form masks the value, as it does a part of an identity number.
 
-        This is for sensitive facts whose mask hides a part, such as an identity number. A withheld fact has no such
-        mask, and would leave nothing to see, so the preview does not hide it.
+        The worker checks the preview, so it uses only masks that leave something to check. A sensitive fact whose mask
+        hides everything is therefore shown in full.
         """
-        return self.sensitive and not self.is_withheld_from_walls
+        mask_leaves_something = self.on_walls is not hide_value
+        return self.sensitive and mask_leaves_something
 
     def parse(self, text: str) -> Value:
         """Parse a spreadsheet cell; return None if empty or "not known", and raise `Refusal` if unreadable."""

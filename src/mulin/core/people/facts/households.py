@@ -83,20 +83,15 @@ def _list_residents_at_same_doors(context: FactContext) -> QuerySet[Person]:
 def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
     """Return a row for each household of the context's people, and one for each of them who is in none."""
     members_by_key = defaultdict[HouseholdKey | None, list[Person]](list)
-    door_ids = set()
     for resident in _list_residents_at_same_doors(context):
         members_by_key[build_household_key(resident.household_id, resident.place_id, Kind.DOOR)].append(resident)
-        door_ids.add(resident.place_id)
 
     chosen_by_key = defaultdict[HouseholdKey, list[Person]](list)
     rows_without_household = []
     for person in context.people:
-        # Loading `person.place` would cost a query. A place in `door_ids` is known to be a door, and any other has no
-        # household with members.
-        place_kind = Kind.DOOR if person.place_id in door_ids else ""
-        key = build_household_key(person.household_id, person.place_id, place_kind)
-        # A person who has left, or is not yet born on the day, may have a key without being among its members. Like
-        # a person without a door, they get a row of their own.
+        # The key is the one that the person has if they live behind a door; the test below shows whether they do.
+        key = build_household_key(person.household_id, person.place_id, Kind.DOOR)
+        # A person who has no door, has left, or is not yet born on the day is not among the members loaded above.
         if key and person in members_by_key[key]:
             chosen_by_key[key].append(person)
         else:

@@ -1,4 +1,11 @@
-"""Resident marks and custom columns as facts: `mark.<code>`, its `.detail`, and all of them as `mark`."""
+"""Resident marks and custom columns as facts: `mark.<code>`, its `.detail`, and all of them as `mark`.
+
+A `Mark` is something that workers record about a resident. Its `MarkKind` is either a flag, such as 低保 (on minimum
+income support), which may carry a detail text, or a custom column with a value, such as the emergency contact.
+
+A `Fact` declares an attribute of residents for imports, filters and forms. Its `headings` are what spreadsheets call
+it, `load` reads its values, and `criterion` filters residents by it. `verb` is the permission needed to read it.
+"""
 
 from __future__ import annotations
 
@@ -140,17 +147,24 @@ def _read_phone(text: str) -> str | None:
     return parse_imported_phone(text) or None
 
 
+def _list_mark_headings(kind: MarkKind) -> tuple[str, ...]:
+    """Return the headings under which lists and forms have a kind of mark: its name and any known synonyms."""
+    if kind.code in HEADINGS:
+        return (kind.name, *HEADINGS[kind.code])
+
+    # A kind that a community created has a random code. If it has the name of a column that Mulin offers ready-made,
+    # such as 工作单位 (employer), it gets that column's synonyms.
+    offered_column = mark_kinds.OFFERED_COLUMNS.get(kind.name)
+    return (kind.name, *offered_column.headings) if offered_column else (kind.name,)
+
+
 def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     """Yield a custom column's one fact, or a flag's two: whether it applies, and its detail text."""
     key = f"{PREFIX}.{kind.code}"
-    # The headings under which lists and forms have this kind. A built-in kind has its own in `HEADINGS`. A community's
-    # kind has a random code, but may bear the name of a column that Mulin offers, such as 工作单位, and gets those.
-    offered_column = mark_kinds.OFFERED_COLUMNS.get(kind.name)
-    offered_headings = offered_column.headings if offered_column else ()
-    headings = (kind.name, *HEADINGS.get(kind.code, offered_headings))
+    headings = _list_mark_headings(kind)
 
     build_fact = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
-    criterion = build_flag_criterion(partial(_build_community_mark_filter, kind))
+    has_mark_criterion = build_flag_criterion(partial(_build_community_mark_filter, kind))
     load_details = partial(_load_resident_mark_detail_texts, kind.code)
 
     if not kind.is_flag:
@@ -160,7 +174,7 @@ def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
             type=FactType.TEXT,
             headings=headings,
             load=load_details,
-            criterion=criterion,
+            criterion=has_mark_criterion,
             read=_read_phone if kind.type == MarkKind.Type.PHONE else None,  # parses an imported cell
             internal=kind.code in INTERNAL_KINDS,  # never offered for another body's form
         )
@@ -173,7 +187,7 @@ def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
         type=FactType.YES_NO,
         headings=(*headings, *questions),
         load=partial(_load_whether_residents_have_mark, kind.code),
-        criterion=criterion,
+        criterion=has_mark_criterion,
     )
 
     yield build_fact(

@@ -1,4 +1,16 @@
-"""The facts stored on a resident's own record, and the date of the last visit."""
+"""The facts stored on a resident's own record, and the date of the last visit.
+
+A `Fact` declares an attribute of residents for imports, filters and forms. Its positional arguments are the key, the
+label, the type, the headings that spreadsheets use for it, the function that loads its values, and the `Criterion` that
+filters residents by it. The options used here are:
+
+- `read` parses an imported cell.
+- `verb` is the permission needed to see the value, and `logged_as` its name in the access log.
+- `on_walls` masks the value on a list that is posted in public. By default it is hidden.
+- `of_anybody` means that a column with this heading may also be about a relative named in the row.
+- `verbatim` means that a form gets the text as stored, without matching it with the form's choices.
+- `erasable` means that a value emptied since a backup is emptied again when that backup is restored.
+"""
 
 from __future__ import annotations
 
@@ -136,6 +148,11 @@ def _describe_last_visit(value: str, _context: FactContext) -> str:
 
 
 def _build_resident_or_departed_filter(value: str, context: FactContext) -> ConditionMatch:
+    """Match residents by one of the states `HERE`, `LEFT`, `MOVED` and `DIED`.
+
+    `LEFT` is everybody who is not `HERE`, so it includes `MOVED` and `DIED`. `context.named_day` is the day that the
+    user asked about, or None; somebody who left after that day was still here.
+    """
     here = Q(left_on=None)
     if context.named_day:
         here |= Q(left_on__gt=context.named_day)
@@ -146,6 +163,10 @@ def _build_resident_or_departed_filter(value: str, context: FactContext) -> Cond
 
 
 def _load_residence_states(context: FactContext) -> dict[int, Value]:
+    """Return each person's state on `context.day`, which is the day asked about or else today.
+
+    As a value, `LEFT` is only for a person who has left without a `Departure` that says why.
+    """
     # Deaths come last, so that they replace a move of the same person in `states`.
     departures = Departure.objects.filter(context.build_people_filter()).order_by("died")
     states = {person_id: DIED if died else MOVED for person_id, died in departures.values_list("person", "died")}
