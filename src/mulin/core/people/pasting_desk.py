@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Collection, Iterator, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -59,7 +59,15 @@ def _list_choices_for_pasted_line(line: NewPastedLine) -> Iterator[tuple[str, st
 
 
 class SignUpListForm(PasteForm):
-    """The form for a pasted sign-up list: a person and party size per new line, plus the list's `options`."""
+    """The form for a pasted sign-up list: a person and party size per new line, plus the list's `options`.
+
+    `PasteForm` sets `self.pasted` to the text being previewed or confirmed, and to "" before there is one.
+    `self.plan` compares that text with the list:
+
+    - `new` has the lines to add. A line's `answer` is its preselected choice, or "" if the worker must choose.
+    - `vanished_names` has, by line key, the names of listed people whose line is missing from this paste.
+    - `withdrawn` has, by line key, the names of listed people who wrote in a later line that they cannot come.
+    """
 
     rest_as_guests = forms.BooleanField(label=gettext_lazy("未选择的行暂按来宾登记"), required=False)
 
@@ -134,7 +142,9 @@ def _apply_sign_up_change_once(viewer: Viewer, token: str, change: Callable[[], 
     """Apply one line's change in its own transaction; return the reason if it was refused, else ""."""
     now = timezone.now()
     with catch_refusal() as attempt, write_to_register(by=viewer, now=now):
-        if idempotency.claim_form_token(token, now=now) is None:
+        earlier_result = idempotency.claim_form_token(token, now=now)
+        is_first_use = earlier_result is None
+        if is_first_use:
             change()
             idempotency.store_form_token_result(token, "done")
     return attempt.why if attempt.refusal else ""
@@ -209,6 +219,61 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
     return not refused
 
 
+@dataclass(frozen=True, kw_only=True)
+class _PastePage:
+    """The form and the action of one request to the paste page; see `serve_signup_paste_page` for the fields."""
+
+    request: Request
+    subject: ActionSubject
+    target: PasteTarget
+    note: Text
+    options: Mapping[str, forms.Field]
+    record_lines: Callable[[Mapping[str, SignUpLine]], None] | None
+
+    def build_form(self, *sent: Any, pasted: str = "") -> SignUpListForm:
+        """Build the form from the data and files of a POST (`sent`), or unbound for the preview of `pasted`."""
+        skipped: set[str] = set()
+        if sent or pasted:
+            skipped = _list_skipped_line_keys(_build_skipped_line_token_prefix(self.request))
+        return SignUpListForm(
+            *sent, pasted=pasted, target=self.target, viewer=self.request.viewer, options=self.options, skipped=skipped
+        )
+
+    def build_action(self, *, is_confirmation: bool) -> Action:
+        """Build the page's action, whose button either confirms the preview or leads to it."""
+        return Action(
+            label=TITLE,
+            run=self.save_or_preview,
+            form=self.build_form,
+            note=self.note,
+            success="",  # `_save_pasted_lines` adds its own message
+            button=_("确认加入名单") if is_confirmation else _("下一步：核对"),
+            fields="people/sign_up_list_fields.html",
+        )
+
+    def save_or_preview(self, form: SignUpListForm) -> HttpResponse | None:
+        """Save a valid form that was previewed; show the preview of a new text, or again if a line was refused."""
+        # `is_previewed` is false if the worker edited the text in the preview, so that text is previewed in its turn.
+        if form.is_previewed:
+            all_saved = _save_pasted_lines(self.request, form, self.target)
+            if self.record_lines and form.plan:
+                self.record_lines(form.plan.lines)
+            if all_saved:
+                return None  # `serve_action` then redirects to the subject
+
+        return self.render_preview(form.cleaned_data["text"])
+
+    def render_preview(self, text: str) -> HttpResponse:
+        """Render the form with a row for each new line of the text; refuse a text without sign-ups."""
+        preview = self.build_form(pasted=text)
+        has_sign_ups = preview.plan and (preview.plan.new or preview.plan.earlier_lines)
+        require(has_sign_ups, _("未识别到报名信息，请粘贴完整的接龙内容。"))
+
+        confirmation = self.build_action(is_confirmation=True)
+        # `name` tells apart the actions of a page that has several; this page has only one.
+        return render_action(self.request, self.subject, confirmation, name="", form=preview)
+
+
 def serve_signup_paste_page(
     request: Request,
     subject: ActionSubject,
@@ -220,49 +285,15 @@ def serve_signup_paste_page(
 ) -> HttpResponse:
     """Serve the page that pastes a chat sign-up list into a list; the caller has checked the permission.
 
-    The page has two steps: posting the text shows a preview, and posting the preview saves it. `form.is_previewed` is
-    true for the second step, unless the worker has edited the text since; the edited text is then previewed again.
+    The page has two steps: posting the text shows a preview, and posting the preview saves it.
 
-    `record_lines` is given every line of a saved paste by its key, also those that were pasted before.
+    `note` is shown with the form, and `options` are extra fields for it. `record_lines` is given every line of a saved
+    paste by its key, also those that were pasted before.
     """
-
-    # `sent` holds the data and files of a POST; `pasted` fills an unbound form for the preview.
-    def build_form(*sent: Any, pasted: str = "") -> SignUpListForm:
-        skipped: set[str] = set()
-        if sent or pasted:
-            skipped = _list_skipped_line_keys(_build_skipped_line_token_prefix(request))
-        return SignUpListForm(
-            *sent, pasted=pasted, target=target, viewer=request.viewer, options=options or {}, skipped=skipped
-        )
-
-    def preview_or_save_lines(form: SignUpListForm) -> HttpResponse | None:
-        """Save a previewed list and go back (None); show the preview of a new text, or again if a line was refused."""
-        if form.is_previewed:
-            all_saved = _save_pasted_lines(request, form, target)
-            if record_lines and form.plan:
-                record_lines(form.plan.lines)
-            if all_saved:
-                return None
-
-        preview = build_form(pasted=form.cleaned_data["text"])
-        has_sign_ups = preview.plan and (preview.plan.new or preview.plan.earlier_lines)
-        require(has_sign_ups, _("未识别到报名信息，请粘贴完整的接龙内容。"))
-
-        confirmation = replace(action, button=_("确认加入名单"))  # `action` is this page's own, defined below
-        # `name` tells apart the actions of a page that has several; this page has only one.
-        return render_action(request, subject, confirmation, name="", form=preview)
-
-    # The button is labelled before there is a form, so this only tests whether the POST came from a preview.
-    is_posted_from_preview = bool(request.POST.get("previewed"))
-    button = _("确认加入名单") if is_posted_from_preview else _("下一步：核对")
-    action = Action(
-        TITLE,
-        preview_or_save_lines,
-        build_form,
-        note=note,
-        success="",
-        button=button,
-        fields="people/sign_up_list_fields.html",
+    page = _PastePage(
+        request=request, subject=subject, target=target, note=note, options=options or {}, record_lines=record_lines
     )
+    # Only the preview fills the hidden field `previewed`.
+    action = page.build_action(is_confirmation=bool(request.POST.get("previewed")))
     subject_without_sidebar = replace(subject, facts="")  # `facts` is the template that is shown beside the form
     return serve_action(request, subject_without_sidebar, action)

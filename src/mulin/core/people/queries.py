@@ -84,7 +84,7 @@ def search_people(
     if not key:
         return people.none() if text.strip() else people.order_by(*by_name)
 
-    # The kinds of search are tried in turn: a number or initials, a name with a door, part of a name, an address.
+    # The kinds of search are tried in turn: a number or initials, a name with a door, an address, part of a name.
     by_number_or_initials = _build_card_or_phone_filter(people, text)
     if by_number_or_initials is None:
         by_number_or_initials = _build_initials_filter(people, key, _get_single_community_path(viewer, within))
@@ -97,22 +97,38 @@ def search_people(
         if named:
             return people.filter(pk__in=[person.pk for person in named]).order_by(*by_name)
 
-    # The parser takes any words before a building number for the name of a housing compound, as in 桂花苑12号楼.
-    # Such a text counts as an address only if it also has a door.
-    typed_address = address.parse_address(text)
-    is_building_of_compound = typed_address is not None and typed_address.compound and not typed_address.door
-    if is_building_of_compound:
-        typed_address = None
-    if typed_address is None and not has_door_with_prefix(key):
-        # `exact` takes the key literally, instead of parsing it as a question. `few` picks the query plan for words
-        # that match few rows, as names do. The matches come newest first.
-        matches = search_index.filter_by_search(people, people_search.PERSON, key, few=True, exact=True)
-        return matches if newest else matches.order_by(*by_name)
+    typed_address = _parse_searched_address(text)
+    if typed_address is not None or has_door_with_prefix(key):
+        return people.filter(_build_name_or_home_filter(key, typed_address, within)).order_by(*by_name)
 
+    matches = search_index.filter_by_search(
+        people,
+        people_search.PERSON,
+        key,
+        few=True,  # tells the index that a name matches few rows
+        exact=True,  # takes the key literally
+    )
+    return matches if newest else matches.order_by(*by_name)  # the index gives the newest first
+
+
+def _parse_searched_address(text: str) -> address.Address | None:
+    """Return the address in a search text, or None if it is not to be searched as one.
+
+    The parser takes any words before a building number for the name of a housing compound, even a person's name. So
+    a text with such words counts as an address only if it also has a door: 桂花苑12号楼201 does, 桂花苑12号楼 does not.
+    """
+    typed_address = address.parse_address(text)
+    if typed_address is not None and typed_address.compound and not typed_address.door:
+        return None
+    return typed_address
+
+
+def _build_name_or_home_filter(key: str, typed_address: address.Address | None, within: str) -> Q:
+    """Return a `Q` for people whose name contains the key, whose door starts with it, or who live at the address."""
     home_filter = Q(place__kind=Kind.DOOR, place__name_key__startswith=key)
     if typed_address is not None:
         home_filter |= _build_address_filter(typed_address, within)
-    return people.filter(Q(name_key__contains=key) | home_filter).order_by(*by_name)
+    return Q(name_key__contains=key) | home_filter
 
 
 def _build_card_or_phone_filter(people: QuerySet[Person], text: str) -> Q | None:
@@ -218,10 +234,13 @@ def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
 
 
 def _list_name_and_door_readings(text: str, words: list[str]) -> list[tuple[str, str]]:
-    """Return each way to read a typed text as a name and a door, in the order in which they are to be tried."""
-    # First with the name in front, the longest name first; then with the door in front.
-    splits = [(" ".join(words[:count]), " ".join(words[count:])) for count in range(len(words), 0, -1)]
-    readings = splits + [(back, front) for front, back in splits if back]
+    """Return each way to read a typed text as (name, door), in the order in which they are to be tried.
+
+    For example, "王桂芳 3-201" gives ("王桂芳 3-201", ""), then ("王桂芳", "3-201"), then ("3-201", "王桂芳").
+    """
+    name_first = [(" ".join(words[:count]), " ".join(words[count:])) for count in range(len(words), 0, -1)]
+    door_first = [(back, front) for front, back in name_first if back]
+    readings = name_first + door_first
 
     # In 王桂芳3幢201 the address parser takes the name for a compound.
     typed_address = address.parse_address(text)

@@ -69,7 +69,11 @@ def build_person_action_page_header(person: Person, **context: object) -> Action
 
 
 def list_person_merges(person: Person) -> list[dict[str, Any]]:
-    """Return the merges into a record with their time and author; the last one can be undone."""
+    """Return the merges into a record with their time and author; the last one can be undone.
+
+    If A was merged into B and then B into C, both A and B have `merged_into` C, so C lists both merges. But the first
+    merge still has B as `kept`, and only a merge that kept this very record can be undone from it.
+    """
     merges = list(Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk"))
     names = entry_text.get_actor_names(merge.made_by for merge in merges)
     last_merge = next((merge for merge in merges if merge.kept_id == person.pk), None)
@@ -183,6 +187,15 @@ def _describe_resident_namesakes(guest: Person, viewer: Viewer) -> list[tuple[Pe
     ]
 
 
+def _build_record(person: Person, context: dict[str, Any], *, template: str, dated: Person | None = None) -> Record:
+    """Build a person's detail page. A `Record` is an `ActionSubject` with a template, so it takes the same fields.
+
+    `dated` is the row whose recorded dates can be corrected on the page, and whose corrections the page shows.
+    """
+    header = build_person_action_page_header(person, **context)
+    return Record(**vars(header), template=template, dated=dated)
+
+
 def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) -> HttpResponse:
     viewer = request.viewer
     log_person_access(
@@ -209,7 +222,7 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
         Link(_("申请资料副本"), f"{rights_url}?kind=copy", "shield-check"),
         Link(_("申请删除资料"), f"{rights_url}?kind=erasure", "shield-check"),
     ]
-    record = Record(**vars(build_person_action_page_header(guest, **context)), template="people/guest.html")
+    record = _build_record(guest, context, template="people/guest.html")
     return render_record(request, record, links=links if may_edit else ())
 
 
@@ -217,11 +230,30 @@ def _describe_household_member(person: Person, today: date) -> str:
     return " · ".join(filter(None, (person.get_relation_display(), describe_age(person, today))))
 
 
+def _build_consent_context(person: Person, viewer: Viewer, today: date) -> dict[str, Any]:
+    """Return the template context for what a person has consented to and who may act for them."""
+    consents = gate.filter_visible(Consent.objects.filter(person=person), viewer, "read").select_related("given_by")
+    newest_first = sorted(consents, key=lambda given: given.pk, reverse=True)
+    held_consents = [given for given in newest_first if given.withdrawn_at is None]
+    withdrawn_consents = [given for given in newest_first if given.withdrawn_at is not None]
+
+    delegations = _list_delegations(person, viewer, today)
+    proxy_names = [delegation.delegate.name for delegation, _purposes, has_ended in delegations if not has_ended]
+    return {
+        "consents": held_consents + withdrawn_consents,
+        "consents_held": len(held_consents),
+        "delegations": delegations,
+        "proxies": list(dict.fromkeys(proxy_names)),
+        "child": consent.may_be_under_14(person.birth_year, today, person.birth_date),
+    }
+
+
 @deduplicate_access_log()
 def render_person_record(request: Request, person: Person, identity_number: str = "", **call: str) -> HttpResponse:
     """Render a person's record and log the access, optionally with a revealed identity or phone number.
 
-    `call` is what `reveal_phone_number` passes for the call panel: `number`, `key` and `back`.
+    Only `reveal_phone_number` passes further keywords, which the template gets as `call`: the phone `number`, the form
+    token `key` for recording the call, and the URL to go `back` to.
     """
     if person.guest:
         return _render_guest_record(request, person, call)
@@ -232,15 +264,10 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     may_edit = gate.has_permission(viewer, "people.edit", person)
     log_person_access([person.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=now)
 
+    # `sections` is what the apps show about the resident, with their own context and links.
     sections = profile.build_resident_profile(person, viewer, now)
     merges = list_person_merges(person)
-    consents = gate.filter_visible(Consent.objects.filter(person=person), viewer, "read").select_related("given_by")
-    newest_first = sorted(consents, key=lambda given: given.pk, reverse=True)
-    held_consents = [given for given in newest_first if given.withdrawn_at is None]
-    withdrawn_consents = [given for given in newest_first if given.withdrawn_at is not None]
-
-    delegations = _list_delegations(person, viewer, today)
-    proxy_names = [delegation.delegate.name for delegation, _purposes, has_ended in delegations if not has_ended]
+    consent_context = _build_consent_context(person, viewer, today)
     housemates = [member for member in queries.list_household_members(person, viewer=viewer) if member.pk != person.pk]
     details_context = build_personal_details_context(person, viewer, now)
 
@@ -253,13 +280,9 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         "age": describe_age(person, today),
         "home_url": get_home_url(person.place) if viewer.can("people.read", person.place_path) else "",
         "household": [(member, _describe_household_member(member, today)) for member in housemates],
-        "consents": held_consents + withdrawn_consents,
-        "consents_held": len(held_consents),
-        "delegations": delegations,
-        "proxies": list(dict.fromkeys(proxy_names)),
+        **consent_context,
         "merges": merges,
         "second_homes": [format_full_address(merge["row"].other.place) for merge in merges if merge["row"].two_homes],
-        "child": consent.may_be_under_14(person.birth_year, today, person.birth_date),
         "may_edit": may_edit,
         "version": compute_person_version(person) if may_edit else "",
         "may_call": may_call_person(viewer, person),
@@ -267,9 +290,7 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         "call": call,
     }
 
-    record = Record(
-        **vars(build_person_action_page_header(person, **context)), template="people/person.html", dated=person
-    )
+    record = _build_record(person, context, template="people/person.html", dated=person)
     links = []
     if may_edit:
         links = [*_list_record_action_links(person), *list_personal_details_links(person, details_context)]

@@ -1,4 +1,8 @@
-"""Registered people as `matching` compares them: under their own, merged and former names and doors."""
+"""Registered people as `matching` compares them: under their own, merged and former names and doors.
+
+`Person.objects` has one row for each resident. `Person.records` has every row, so also those of guests, who are not
+residents and are not matched here, and those that were merged into another record.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +56,15 @@ def build_registered_person(values: Sequence[Any]) -> RegisteredPerson:
     has_left = left_on is not None
     added_year = _get_local_year(added_at)
     return RegisteredPerson(
-        pk, name_key, intern(path), birth_year, phone_digits, listed_number, has_left, added_year, birth_date
+        pk=pk,
+        name=name_key,
+        path=intern(path),
+        year=birth_year,
+        phone=phone_digits,
+        number=listed_number,
+        left=has_left,
+        since=added_year,
+        born=birth_date,
     )
 
 
@@ -63,7 +75,7 @@ def load_registered_people(people: QuerySet[Person]) -> dict[int, RegisteredPers
 
 
 def list_merged_entries(merged_records: QuerySet[Person]) -> list[RegisteredPerson]:
-    """Return an entry for each merged record, under the key of the record that was kept."""
+    """Return an entry for each merged record of a resident, so that its name and door lead to the kept record."""
     merged_records = merged_records.filter(guest=False, merged_into__isnull=False)
     kept_people = load_registered_people(Person.objects.filter(pk__in=merged_records.values("merged_into")))
 
@@ -71,7 +83,8 @@ def list_merged_entries(merged_records: QuerySet[Person]) -> list[RegisteredPers
     for kept_id, *values in merged_records.order_by("pk").values_list("merged_into", *COLUMNS):
         if kept := kept_people.get(kept_id):
             entry = build_registered_person(values)
-            entries.append(entry._replace(pk=kept.pk, left=kept.left, year=entry.year or kept.year))
+            birth_year = entry.year or kept.year
+            entries.append(entry._replace(pk=kept.pk, left=kept.left, year=birth_year))
     return entries
 
 

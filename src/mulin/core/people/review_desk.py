@@ -41,6 +41,11 @@ def _build_arrival_action(request: Request, review: RecordReview) -> Action:
 
 
 def _build_review_action(request: Request, review: RecordReview) -> Action:
+    """Build the action that settles a review, according to its reason.
+
+    ARRIVED means that another community handed the record over, and CLAIMED that another community says the resident
+    now lives there. The other reasons concern the household: one member is left, one has joined, or it has no head.
+    """
     viewer = request.viewer
     person = review.person
     if review.reason == Reason.ARRIVED:
@@ -51,7 +56,7 @@ def _build_review_action(request: Request, review: RecordReview) -> Action:
         members = list_households_at_door(person.place)[person.household]
         return replace(build_household_edit_action(person.household, members, viewer), label=_("核实家庭情况"))
 
-    # Another community says that the resident lives there, or there is no household to edit.
+    # The reason is CLAIMED, or there is no household to edit. The worker can confirm that the resident lives here.
     return Action(
         _("核实居民去向"),
         lambda _form: close_record_review(review=review, by=viewer, now=timezone.now()),

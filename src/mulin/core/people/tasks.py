@@ -35,6 +35,18 @@ def _list_proposed_resident_mark_kinds(viewer: Viewer, _now: datetime) -> QueryS
 
 
 def register_tasks() -> None:
+    """Register the task types. Each row that `rows` returns is one task for a holder of the permission `verb`.
+
+    These arguments name a column of the row, or give an expression:
+
+    - `day` is the date on which the task is due, unless the function `due` computes the due date from it.
+    - `text` is shown with the title, and `key` is passed to `url`.
+    - `person` is the resident concerned. Showing their name is written to the access log, under the field `sensitive`.
+    - `place` is the path of the task's place, if that is not `place_path`, and `by` is whoever arranged the task.
+
+    `pile_url` gives a list on which many such tasks can be done at once. `grid_first` gives the task to the worker of
+    the place's grid (网格员). `covers` declares which stored due dates the task type watches.
+    """
     tasks.register(
         tasks.TaskType(
             name="people.request",

@@ -58,6 +58,22 @@ def _lock_both_people(first: Person, second: Person, by: Viewer) -> tuple[Person
     return people_by_id[first.pk], people_by_id[second.pk]
 
 
+def _store_merge(context: MergeContext, taken: Collection[str], *, two_homes: bool) -> None:
+    """Move the other record's rows and values to the kept one, and store the steps that undo this."""
+    merging.apply_merge_rules(context)
+    _copy_values_to_kept_record(context, taken)
+    context.update_rows(Person.records.filter(pk=context.other.pk), merged_into=context.kept)
+    Merge.objects.create(
+        other=context.other,
+        kept=context.kept,
+        one_of_each=True,  # rows that a person may have only once were reduced to one
+        made_at=context.now,
+        made_by=context.by.ref,
+        steps=context.dump_undo_steps(),
+        two_homes=two_homes,
+    )
+
+
 def merge_people(
     *,
     keep: Person,
@@ -74,9 +90,10 @@ def merge_people(
     When a resident and a guest are merged, the resident's record is kept.
     """
     if keep.guest and not other.guest:
+        # The caller chose values from `other`. That record is now the kept one, so there is nothing left to take.
         keep, other = other, keep
-        taken = ()  # these named values of the resident's record, which is now the kept one and has them already
-    if other.guest:
+        taken = ()
+    if other.guest:  # a guest's record gives the person no home
         taken = [name for name in taken if name != HOME]
         two_homes = False
     require(keep.pk != other.pk, _("不能与同一份档案合并。"))
@@ -87,29 +104,18 @@ def merge_people(
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
 
         context = MergeContext(kept_person, absorbed, by, now)
-        # The record whose home is chosen decides whether the person still lives here (`left_on` is None). If so,
-        # a departure noted on the other record is over, and what it suspended resumes.
+        # `left_on` is None while a person lives here, and the two records may disagree. The one whose home is chosen
+        # decides. If it says that the person lives here, what a departure suspended for the other record resumes.
         record_with_home = absorbed if HOME in taken else kept_person
         if record_with_home.left_on is None:
             departures.record_return_of_departed_people((kept_person, absorbed), by=by, now=now)
-        either_lived_here = kept_person.left_on is None or absorbed.left_on is None
+        lived_here_before_merge = kept_person.left_on is None or absorbed.left_on is None
 
-        merging.apply_merge_rules(context)
-        _copy_values_to_kept_record(context, taken)
-        context.update_rows(Person.records.filter(pk=absorbed.pk), merged_into=kept_person)
-        Merge.objects.create(
-            other=absorbed,
-            kept=kept_person,
-            one_of_each=True,  # rows that a person may have only once were reduced to one
-            made_at=now,
-            made_by=by.ref,
-            steps=context.dump_undo_steps(),
-            two_homes=two_homes,
-        )
+        _store_merge(context, taken, two_homes=two_homes)
 
+        # If instead the chosen record says that the person has left, what still ran for the other record ends now.
         kept_person.refresh_from_db()
-        # If the person has left but one of the records did not say so, what still ran for that record is ended now.
-        if kept_person.left_on and either_lived_here:
+        if kept_person.left_on and lived_here_before_merge:
             _apply_person_departure(kept_person, departures.has_died(kept_person), by, now)
 
         search.index_person(kept_person)

@@ -29,10 +29,11 @@ from mulin.core.refusals import Refusal, require
 def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_on: str = "") -> Person:
     """Move a person to another address, keeping the same record; a person who had left counts as returned.
 
-    An editor at the old address may hand the person to any community; that community's own worker then
-    gets a task to set the door.
+    `to` may be a whole community or village, if the door is not known. An editor at the old address may hand the
+    person to any community in this way; that community's own worker then gets a task to set the door.
     """
-    if to.kind not in COMMUNITIES:
+    is_to_whole_community = to.kind in COMMUNITIES
+    if not is_to_whole_community:
         require_permission_at(by, "people.edit", to.path)
 
     with transaction.atomic():
@@ -40,8 +41,8 @@ def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_o
         require_permission_at(by, "people.edit", resident.place_path)
         require_residential_place(to)
         old_community = get_community_path(resident.place_path)
-        stays = resident.place_id == to.pk
-        keeps_household = stays and resident.household
+        is_same_address = resident.place_id == to.pk  # as when somebody who had left returns to their old home
+        keeps_household = is_same_address and resident.household
         household = resident.household if keeps_household else get_or_create_household(to)
 
         resident.left_on = None
@@ -50,9 +51,10 @@ def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_o
         departures.record_return_of_departed_people([resident], by=by, now=now)
 
         relocate_people([resident], to, household, relations={}, now=now)
-        if stays:  # the apps must also learn of a return to the same door
+        # `relocate_people` announces only a change of address, but the apps must also learn of a return.
+        if is_same_address:
             publish_event(PeopleMoved((str(resident.uuid),), now))
-        if to.kind in COMMUNITIES and to.path != old_community:
+        if is_to_whole_community and to.path != old_community:
             reviews.open_review(resident, RecordReview.Reason.ARRIVED, old_community, now)
     return resident
 
@@ -96,7 +98,10 @@ def record_departure(
     died: bool = False,
     day_unknown: bool = False,
 ) -> Person:
-    """Record that a person moved away or died, keeping their reports; a death also ends what survives a move."""
+    """Record that a person moved away or died, or correct that record; their reports are kept.
+
+    Some things, such as the person's login, continue after a move and end only if the person `died`.
+    """
     require_permission_at(by, "people.edit", person.place_path)
     day = on or to_local_date(now)
     if day > to_local_date(now):
@@ -107,6 +112,7 @@ def record_departure(
     with transaction.atomic():
         resident = lock_unchanged_person(person, based_on)
         is_correction = resident.left_on is not None
+        # This records nothing if no day was known before, as for a first departure, or if the day is the same.
         record_date_correction(
             resident, gettext_noop("迁出或去世日期"), resident.known_left_on, day, ref=by.ref, now=now
         )
