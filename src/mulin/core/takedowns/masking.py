@@ -104,6 +104,10 @@ def rewrite_value(
 ) -> Any:
     """Return a string or JSON value with its typed texts rewritten and the given digests exchanged.
 
+    An entry may hold the hash of a public text, which no longer fits once the text is rewritten. `digests` maps each
+    such old hash to the new one. `fixed_keys` are keys of the outermost object whose values stay as they are; keys that
+    match `_FIXED_KEY` stay at any depth.
+
     Numbers, truth values, dates and codes are never touched: that is why no verdict, deadline or count can be hidden.
 
     >>> rewrite_value({"text": "闻秀菊说好", "to_name": "闻秀菊", "yes": 2}, lambda text: text[3:])

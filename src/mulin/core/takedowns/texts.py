@@ -146,16 +146,23 @@ def iter_entry_texts(entry: Entry) -> Iterator[str]:
     return iter_typed_texts(json.loads(entry.shown_payload), get_fixed_keys(entry))
 
 
+def _list_directory_threads(place_path: str) -> QuerySet[Thread]:
+    """Return the threads that log the changes to a place's directories, such as its list of facilities.
+
+    A row of a directory, such as one facility, has no thread. Its words are therefore taken down under the place's log
+    of take-downs. The entries that logged the row's changes repeat those words, so they have to be masked too.
+    """
+    kinds = {directory.thread_kind for directory in registry.list_directories()}
+    return Thread.objects.filter(kind__in=kinds, place_path__startswith=place_path)
+
+
 def list_own_threads(thread: Thread) -> list[Thread]:
     """Return a thread and those that continue in it, such as merged matters, whose public page is its page.
 
-    A thread of kind `KIND` is the log of a place's take-downs. It is also used to take words down from the place's
-    directories, which are public lists without a thread, such as facilities. Apps repeat a directory's texts on
-    threads of their own, so those count as its own threads.
+    A thread of kind `KIND` is the log of a place's take-downs; see `_list_directory_threads` for what belongs to it.
     """
     if thread.kind == KIND:
-        kinds = {directory.thread_kind for directory in registry.list_directories()}
-        return [thread, *Thread.objects.filter(kind__in=kinds, place_path__startswith=thread.place_path)]
+        return [thread, *_list_directory_threads(thread.place_path)]
 
     threads = [thread]
     numbers = {thread.number}

@@ -33,7 +33,9 @@ class Record(ActionSubject):
 
     template: str
     default_post: str = ""  # the action of a form that is posted here without `do`, as older pages did
-    dated: Model | None = None  # the row whose typed days can be corrected here, and whose corrections are shown
+    # A row with dates that staff entered by hand, such as the day on which something was signed. The page then offers
+    # to correct those dates, and shows earlier corrections.
+    dated: Model | None = None
     group_post: str = ""  # the number of a public thread, for the button 发到群里
 
 
@@ -101,11 +103,12 @@ def serve_record(
     actions = actions or {}
     name = get_requested_action(request, record.default_post)
     if record.dated:
-        correction = build_date_correction_action(record.dated, cast("Request", request).viewer)
-        if correction:
-            # A record with a correction page of its own links to this action from there, not from the menu.
+        date_action = build_date_correction_action(record.dated, cast("Request", request).viewer)
+        if date_action:
+            # Some records have a general page for corrections, the action `CORRECT`. That page links to the correction
+            # of dates (`CORRECT_DAY`), so the menu does not list both.
             has_correction_page = CORRECT in actions
-            actions = {**actions, CORRECT_DAY: replace(correction, in_menu=not has_correction_page)}
+            actions = {**actions, CORRECT_DAY: replace(date_action, in_menu=not has_correction_page)}
 
     is_posted = request.method == "POST"
     if not name and not is_posted:

@@ -130,9 +130,9 @@ def list_organising_groups(viewer: Viewer) -> QuerySet[Group]:
     return groups.exclude(pk__in=hidden_branches).select_related("place").order_by("place_path", "pk")
 
 
-def _build_event_initial(event: Event, details: EventDetails, *, is_copy: bool) -> dict[str, Any]:
-    """Return the form's values for an event; a copy keeps only what its next date will have in common with it."""
-    initial: dict[str, Any] = {
+def _build_copy_initial(event: Event) -> dict[str, Any]:
+    """Return the form's values for a copy of an event: only what its next date will have in common with it."""
+    return {
         "category": event.category.value,
         # `event.counts_as` adds `PARTY_DAY` by itself for an event of that category. It is not a choice of this field.
         "counts_as": [code for code in event.counts_as if code != PARTY_DAY],
@@ -143,10 +143,11 @@ def _build_event_initial(event: Event, details: EventDetails, *, is_copy: bool) 
         "group": str(event.group.uuid) if event.group else "",
         "minutes": event.minutes or "",
     }
-    if is_copy:
-        return initial
 
-    return initial | {
+
+def _build_event_initial(event: Event, details: EventDetails) -> dict[str, Any]:
+    """Return the form's values for editing an event."""
+    return _build_copy_initial(event) | {
         "day": event.day,
         "ticked": [attendee.key for attendee in details.attendees],
         "headcount": event.headcount if event.headcount > len(details.attendees) else None,
@@ -199,18 +200,24 @@ class WriteupForm(UploadsForm):
         copied: Event | None = None,
         initial: Mapping[str, Any] | None = None,
     ) -> None:
+        """Build the form for a new event, for an existing `event`, or for a new one that starts as a `copied` one."""
         self.event = event
         self.details = queries.load_event_details(event) if event else EventDetails()
         self.duplicates: list[Event] = []  # similar events, which the view fills in before it refuses to save
         form_initial = dict(initial or {})
         if event:
-            form_initial |= _build_event_initial(event, self.details, is_copy=False)
+            form_initial |= _build_event_initial(event, self.details)
         elif copied:
-            form_initial |= _build_event_initial(copied, self.details, is_copy=True)
+            form_initial |= _build_copy_initial(copied)
         super().__init__(*args, viewer=viewer, initial=form_initial)
 
         self.places = self._load_places_by_path()
         self.groups = self._load_groups_by_uuid()
+        self._set_up_fields()
+        self._read_sent_attendees(today)
+
+    def _set_up_fields(self) -> None:
+        """Fit the fields and their choices to the viewer and the event."""
         self._set_category_choices()
         self._set_place_and_group_choices()
         self._set_duration_choices()
@@ -218,7 +225,8 @@ class WriteupForm(UploadsForm):
         self._add_result_fields()
         self._lock_and_drop_fields()
 
-        # Who can be ticked, and whom a pasted name means, depends on the group and day that were sent.
+    def _read_sent_attendees(self, today: date) -> None:
+        """Work out who can be ticked and whom the pasted names mean, from the group and day that were sent."""
         self.chosen_group = self.groups.get(self["group"].value())
         day = read_sent_day(self["day"]) or today
         ticked_keys = set(self["ticked"].value() or ())

@@ -82,8 +82,9 @@ class _BranchRecords:
     def count_quarter(self, code: str, quarter: Period) -> QuarterCount:
         """Count one cell for the kind of meeting `code`.
 
-        The rules ask for one meeting in every interval of so many months. An interval is counted in the quarter of its
-        last month, and only once it has begun.
+        The rules ask for one meeting in every interval of 1, 3, 6 or 12 months. An interval is counted in the quarter
+        of its last month, and only once it has begun. For example, a half-yearly meeting is due in the second quarter
+        (January to June) and in the fourth. Empty months are listed only for a kind that is due every month.
         """
         event_days = [event.day for event in self.events if code in event.counts_as]
         due_count = 0
@@ -101,8 +102,7 @@ class _BranchRecords:
             due_count += body_count
 
             is_due_monthly = body_count > 0 and interval_months == 1
-            was_held = any(interval_start <= day <= month_end for day in event_days)
-            if is_due_monthly and not was_held:
+            if is_due_monthly and not any(month <= day <= month_end for day in event_days):
                 empty_months.append(month.month)
 
         held_count = sum(quarter.first <= day <= quarter.last for day in event_days)

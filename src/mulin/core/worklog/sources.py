@@ -47,6 +47,9 @@ class Attendee:
 class Event:
     """A meeting, or one date of an activity, as the work log shows it.
 
+    `order` tells the dates of one activity apart, and is 0 for a meeting. The `writeup` is the staff's private account
+    of the event, which the log itself stores; it is None until something is saved in the log.
+
     `starts_at` at midnight means that the time was not recorded. `own_url` is the staff page of an event that was
     planned in Mulin, which is public; one entered afterwards has none. `fixed` names the fields of `EventFacts` that
     the log cannot change. `queries` fills in `writeup` and `files`.
@@ -130,7 +133,11 @@ class Event:
 
     @property
     def version(self) -> str:
-        """Return a value that changes with every edit, to detect concurrent ones."""
+        """Return a value by which a form detects that the event was changed after the form was opened.
+
+        Every save in the log raises the write-up's version, whichever facts it changes. Attendance can also be recorded
+        in the event's own app, without the write-up, so the headcount is included.
+        """
         writeup_version = self.writeup.version if self.writeup else 0
         return f"{writeup_version}-{self.headcount}"
 

@@ -121,6 +121,8 @@ def show_event(request: Request, number: str, order: int) -> HttpResponse:
         return render(request, "worklog/group_post.html", {"event": event, "text": text})
 
     if action_name == "files":
+        # A browser cannot fill a file input again if the form comes back with an error. The uploads are therefore
+        # stored at once under the form's token (`key`), from where `update_event_files` attaches them.
         hold_posted_uploads(request)
 
     # Other apps add actions and links to an event's page.
