@@ -109,34 +109,31 @@ class ImportedListIndex:
         return get_community_path(person.path) + person.name in self.names
 
     def has_other_row_for(self, person: RegisteredPerson, row: PersonInRow) -> bool:
-        """Return whether another row of the imported list describes the registered person.
+        """Return whether a row other than `row` describes the registered person.
 
-        If `row` has another name than the person, any row with the person's name describes them. If it has the same
-        name, the other row must also have the person's door or telephone, and no conflicting birth year.
-        For example, the person lives at 3-201, `row` says 4-101, and another row of that name says 3-201.
+        `row` may have been matched to a person of another name, as a possible typo. For example, `row` says 王桂英 and
+        the person is 王桂芳. It is then enough that the list also has a 王桂芳.
+
+        If the names are equal, the name cannot tell the rows apart, so the other row must have the person's door or
+        telephone. For example, the person lives at 3-201, `row` says 4-101, and another row of that name says 3-201.
         """
         if person.name != row.name:
             return self.has_name(person)
 
-        years_conflict = compare_values_if_known(row.year, person.year) == _CONFLICT
-        doors = (get_door_or_building_path(person.path), get_door_or_building_path(row.path))
-        phones = (person.phone, row.phone)
-        for person_value, row_value in (doors, phones):
-            # The birth years of all rows that have the person's name and this door or telephone.
-            listed_years = self._years.get((person.name, person_value))
-            if not listed_years:
-                continue
+        person_door = get_door_or_building_path(person.path)
+        has_other_year = compare_values_if_known(row.year, person.year) == _CONFLICT
+        has_other_door = compare_values_if_known(get_door_or_building_path(row.path), person_door) == _CONFLICT
+        has_other_phone = compare_values_if_known(row.phone, person.phone) == _CONFLICT
 
-            # `listed_years` does not say which row a year came from, so a fitting year could be that of `row` itself.
-            # That is ruled out only if `row` gives another year, or another door or telephone, than the person has.
-            this_row_conflicts = years_conflict or compare_values_if_known(person_value, row_value) == _CONFLICT
-            if not this_row_conflicts:
-                continue
+        # The index contains `row` too, so a search is only made if `row` has a value that keeps it from being found.
+        if (has_other_year or has_other_door) and self._has_row_fitting(person, door_or_phone=person_door):
+            return True
+        return (has_other_year or has_other_phone) and self._has_row_fitting(person, door_or_phone=person.phone)
 
-            another_row_fits = any(compare_values_if_known(year, person.year) != _CONFLICT for year in listed_years)
-            if another_row_fits:
-                return True
-        return False
+    def _has_row_fitting(self, person: RegisteredPerson, *, door_or_phone: str) -> bool:
+        """Return whether any row has the person's name, this door or telephone, and no conflicting birth year."""
+        listed_years = self._years.get((person.name, door_or_phone), ())
+        return any(compare_values_if_known(year, person.year) != _CONFLICT for year in listed_years)
 
 
 def _strip_row_number(row: PersonInRow) -> PersonInRow:

@@ -12,6 +12,7 @@ The terms used here:
 - `year` is the year of birth, and `born` is the full date where it is known.
 - `number` is a person's number in the list. A row counter (1, 2, 3 ...) may change with each copy of the list,
   while a number such as A017 identifies somebody.
+- A negative `pk` stands for a person whom an earlier row of the same import is going to register.
 - `person.left` means that the person has moved away or died.
 - A former entry is an extra candidate that holds a person's earlier name, door or birth year, so that an outdated
   list still finds the person. It has the same `pk` as the person's present entry.
@@ -129,31 +130,63 @@ def match_row_to_person(
 def _rematch_row_after_user_rejection(
     row: PersonInRow, candidates: list[RegisteredPerson], list_index: ImportedListIndex
 ) -> MatchResult:
-    """Match an imported row again after the user answered "not the same person" (不是) to its candidate.
+    """Match a row that the user has marked "not the same person" (不是).
 
-    The answer is stored without the person whom it was about, so this works out whom it can have meant. The result
-    is a new person unless the row fits somebody else.
+    The answer is a cell in the imported list and does not say whom it was about. It normally makes the row a new
+    person. There are two exceptions, which keep somebody from being registered twice:
+
+    1. The row fits a person so closely that the answer is ignored. For example, the list is imported a second time
+       with the answer still in it, and the row must find the person whom the first import registered from it.
+    2. The row has a strong match with a person whom the user was never asked about. That is a new question.
     """
-    # A person who fits this well is not taken to be the one whom the user rejected. Typically this is the record
-    # that an earlier import of the same list created after the same answer.
-    certain = [
+    close_fits = [
         person for person in candidates if _matches_every_given_field(row, person) or _is_certain_match(row, person)
     ]
-    result = _match_against_candidates(row, certain, list_index)
-    if result.person or result.ask:
-        return result
+    close_match = _match_against_candidates(row, close_fits, list_index)
+    if close_match.person or close_match.ask:
+        return close_match
 
     unasked = _find_match_among_unasked_people(row, candidates, list_index)
-    if unasked is None or unasked.pk < 0:  # a negative key is a person whom this import has yet to register
-        return MatchResult()
-
-    # The answer is taken to cover a weak match too, such as a namesake who only shares the door.
-    # A strong match needs a question of its own.
-    agreement = _compare_row_with_person(row, unasked)
-    is_strong_match = agreement.phone == _AGREES or (agreement.door == _AGREES and agreement.year == _AGREES)
-    if is_strong_match:
+    if unasked is not None and _deserves_own_question(row, unasked):
         return MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
     return MatchResult()
+
+
+def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bool:
+    """Return whether a record has every value the row gives, as if it had been registered from this row."""
+    if person.name != row.name:
+        return False
+
+    # A field that the row gives must agree; one that it leaves out must be incomparable.
+    expected_year = _AGREES if row.year else _UNKNOWN
+    expected_door = _AGREES if get_door_or_building_path(row.path) else _UNKNOWN
+    expected_phone = _AGREES if row.phone else _UNKNOWN
+    agreement = _compare_row_with_person(row, person)
+    return (agreement.year, agreement.door, agreement.phone) == (expected_year, expected_door, expected_phone)
+
+
+def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
+    """Return whether a current resident of the row's community has the row's name, birth year and telephone.
+
+    Unlike `_matches_every_given_field`, this accepts another door, so it finds somebody who has moved house.
+    """
+    is_registered = person.pk > 0
+    lives_here = is_registered and not person.left and get_community_path(person.path) == get_community_path(row.path)
+    return (
+        lives_here
+        and person.name == row.name
+        and compare_values_if_known(row.year, person.year) == _AGREES
+        and compare_values_if_known(row.phone, person.phone) == _AGREES
+    )
+
+
+def _deserves_own_question(row: PersonInRow, person: RegisteredPerson) -> bool:
+    """Return whether a person is already registered and has the row's telephone, or its door and birth year."""
+    is_added_by_this_import = person.pk < 0
+    if is_added_by_this_import:
+        return False
+    agreement = _compare_row_with_person(row, person)
+    return agreement.phone == _AGREES or (agreement.door == _AGREES and agreement.year == _AGREES)
 
 
 def _find_match_among_unasked_people(
@@ -196,8 +229,8 @@ def _match_against_candidates(
         return MatchResult()
 
     is_only_row = list_index.is_only_row_of_name(row)
-    best = _narrow_likely_candidates(row, likely, is_only_row=is_only_row)
-    return _choose_among_weak_matches(row, best, doubtful, is_only_row=is_only_row)
+    best_likely = _narrow_likely_candidates(row, likely, is_only_row=is_only_row)
+    return _choose_among_weak_matches(row, best_likely, doubtful, is_only_row=is_only_row)
 
 
 class _ScoredCandidate(NamedTuple):
@@ -216,11 +249,13 @@ def _keep_best_scored_candidates(candidates: list[_ScoredCandidate]) -> list[_Sc
 def _narrow_likely_candidates(
     row: PersonInRow, likely: list[_ScoredCandidate], *, is_only_row: bool
 ) -> list[_ScoredCandidate]:
-    """Keep the candidates who agree best with a row, else those with its number, else all."""
+    """Keep the best of the candidates whose weight is positive, else those with the row's number, else all."""
     agreeing = [candidate for candidate in likely if candidate.weight > 0]
     if agreeing:
         return _keep_best_scored_candidates(agreeing)
 
+    # A conflict can outweigh the number: the same number (+1) at another door (-2) weighs -1. Such a candidate is
+    # still preferred. The number is only a row counter here, and is not used if the list has the name in other rows.
     if is_only_row and row.number:
         numbered = [candidate for candidate in likely if candidate.person.number == row.number]
         if numbered:
@@ -246,27 +281,29 @@ def _build_match_result(candidates: list[_ScoredCandidate], *, sure: bool = True
 
 
 def _choose_among_weak_matches(
-    row: PersonInRow, likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, is_only_row: bool
+    row: PersonInRow, best_likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, is_only_row: bool
 ) -> MatchResult:
     """Match a row for which no candidate is sure, or ask the user.
 
-    A likely candidate is taken without a question only if the name is unique on both sides: no other namesake is
-    in question, and the list has no other row of that name (`is_only_row`).
+    `best_likely` are the likely candidates that `_narrow_likely_candidates` has kept; the others no longer count.
+    `is_only_row` says that the list has no other row of this name.
     """
     doubtful_namesakes = [candidate for candidate in doubtful if candidate.person.name == row.name]
     # People are compared by `pk`, because one person may be a candidate several times.
-    likely_ids = {candidate.person.pk for candidate in likely}
-    has_rival_namesake = any(candidate.person.pk not in likely_ids for candidate in doubtful_namesakes)
-    is_only_namesake = len(likely_ids) == 1 and not has_rival_namesake
+    likely_ids = {candidate.person.pk for candidate in best_likely}
+    has_doubtful_rival = any(candidate.person.pk not in likely_ids for candidate in doubtful_namesakes)
+    has_unrivalled_person = len(likely_ids) == 1 and not has_doubtful_rival
     is_confirmed_by_user = row.is_same_person
-    if is_only_namesake and (is_only_row or is_confirmed_by_user):
-        return _build_match_result(likely)
+    if has_unrivalled_person and (is_only_row or is_confirmed_by_user):
+        return _build_match_result(best_likely, sure=True)
 
     # People of another name are asked about only if there is no doubtful namesake.
     doubtful_in_question = doubtful_namesakes or doubtful
-    candidates_in_question = likely + doubtful_in_question
+    candidates_in_question = best_likely + doubtful_in_question
     if is_confirmed_by_user:
         return _build_match_result(_keep_best_scored_candidates(candidates_in_question), sure=True)
+
+    # A lone likely candidate gets here when several rows have the name. Its reason is then the default, `SEVERAL`.
     return _build_match_result(candidates_in_question, sure=False)
 
 
@@ -366,10 +403,7 @@ def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agree
     agrees = agrees_besides_door or agreement.door == _AGREES
 
     if person.left:
-        # Where nothing else agrees, an agreeing year makes up for one conflict.
-        conflict_count = (agreement.door, agreement.phone).count(_CONFLICTS)
-        tolerated_conflicts = 1 if agreement.year == _AGREES else 0
-        may_be_back = agreement.year != _CONFLICTS and (agrees or conflict_count <= tolerated_conflicts)
+        may_be_back = agreement.year != _CONFLICTS and (agrees or _has_few_conflicts(agreement))
         return MatchDoubt.LEFT if may_be_back else None
     if get_community_path(person.path) != get_community_path(row.path):
         may_have_moved_here = agreement.year != _CONFLICTS and agrees_besides_door
@@ -377,10 +411,17 @@ def _judge_same_name_candidate(row: PersonInRow, person: RegisteredPerson, agree
     if agreement.year == _CONFLICTS:
         return MatchDoubt.YEAR if agrees else None
 
+    # Unknown values never agree. A row with neither door nor telephone must still find the record made from it.
     is_identical = (row.path, row.year, row.phone) == (person.path, person.year, person.phone)
     if is_identical or _AGREES in (agreement.door, agreement.phone):
         return _Fit.SURE
     return _judge_unconfirmed_namesake(row, agreement)
+
+
+def _has_few_conflicts(agreement: _FieldAgreement) -> bool:
+    """Return whether neither door nor telephone conflicts; one of them may if the birth year agrees."""
+    conflict_count = (agreement.door, agreement.phone).count(_CONFLICTS)
+    return conflict_count == 0 or (conflict_count == 1 and agreement.year == _AGREES)
 
 
 def _judge_unconfirmed_namesake(row: PersonInRow, agreement: _FieldAgreement) -> _Verdict:
@@ -413,14 +454,14 @@ def _judge_differently_named_candidate(
     if agreement.number == _AGREES and not is_mere_row_counter(row.number):
         return MatchDoubt.NUMBER
 
-    # Each of year, door and telephone adds 1 if it agrees and takes 1 off if it conflicts.
-    score = agreement.year + agreement.door
-    if not row.shared_phone:
-        score += agreement.phone
-    if score == 3:
+    year_agrees = agreement.year == _AGREES
+    door_agrees = agreement.door == _AGREES
+    phone_agrees = agreement.phone == _AGREES and not row.shared_phone  # a care home's telephone identifies nobody
+    if year_agrees and door_agrees and phone_agrees:
         return MatchDoubt.RENAMED
 
-    is_typo = score == 2 and _CONFLICTS not in agreement and are_names_similar(row.name, person.name)
+    two_fields_agree = year_agrees + door_agrees + phone_agrees == 2
+    is_typo = two_fields_agree and _CONFLICTS not in agreement and are_names_similar(row.name, person.name)
     return MatchDoubt.RENAMED if is_typo else None
 
 
@@ -488,28 +529,3 @@ def _compare_address_paths(path: str, other_path: str) -> int:
     if path.startswith(other_path) or other_path.startswith(path):
         return _UNKNOWN
     return _CONFLICTS
-
-
-def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bool:
-    """Return whether a record has every value the row gives, as after an earlier import of the same list."""
-    if person.name != row.name:
-        return False
-
-    # A field that the row gives must agree; one that it leaves out must be incomparable.
-    expected_year = _AGREES if row.year else _UNKNOWN
-    expected_door = _AGREES if get_door_or_building_path(row.path) else _UNKNOWN
-    expected_phone = _AGREES if row.phone else _UNKNOWN
-    agreement = _compare_row_with_person(row, person)
-    return (agreement.year, agreement.door, agreement.phone) == (expected_year, expected_door, expected_phone)
-
-
-def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
-    """Return whether a current resident of the row's community has the row's name, birth year and telephone."""
-    is_registered = person.pk > 0  # not one whom this import has yet to register
-    lives_here = is_registered and not person.left and get_community_path(person.path) == get_community_path(row.path)
-    return (
-        lives_here
-        and person.name == row.name
-        and compare_values_if_known(row.year, person.year) == _AGREES
-        and compare_values_if_known(row.phone, person.phone) == _AGREES
-    )

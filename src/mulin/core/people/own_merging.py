@@ -32,13 +32,26 @@ def _resolve_merge_conflicts(merge: MergeContext) -> None:
 
 
 def _keep_fuller_course_certificate(merge: MergeContext) -> None:
-    """Leave the kept record one certificate for each course (`thread`) for which both records have any.
+    """Leave the kept record one certificate for each course for which both records have any.
 
-    Of each record's latest certificate, the one with more minutes is kept; on a tie, that of the kept record.
-    All the others for that course, older ones included, end up with the record that is merged away.
+    The surplus certificates all end up with `merge.other`, the record that is merged away.
+    """
+    for certificate in _list_surplus_certificates(merge):
+        if certificate.person_id == merge.kept.pk:
+            merge.update_rows(Proof.objects.filter(pk=certificate.pk, person=merge.kept), person=merge.other)
+        # The certificate is with `merge.other` now, from where the merge would later move it to `merge.kept`.
+        merge.exclude_from_move(certificate)
+
+
+def _list_surplus_certificates(merge: MergeContext) -> list[Proof]:
+    """Return all certificates but one for each course (`thread`) for which both records have any.
+
+    The one left out is whichever record's latest certificate has more minutes; on a tie, that of the kept record.
     """
     certificates = list(Proof.objects.filter(person__in=(merge.kept, merge.other), thread__isnull=False).order_by("pk"))
     latest = {(certificate.thread_id, certificate.person_id): certificate for certificate in certificates}
+
+    surplus = []
     for certificate in certificates:
         latest_of_kept = latest.get((certificate.thread_id, merge.kept.pk))
         latest_of_other = latest.get((certificate.thread_id, merge.other.pk))
@@ -47,10 +60,8 @@ def _keep_fuller_course_certificate(merge: MergeContext) -> None:
 
         fuller = latest_of_other if latest_of_other.minutes > latest_of_kept.minutes else latest_of_kept
         if certificate != fuller:
-            # The merge later moves the other record's certificates to the kept one, unless they are excluded.
-            merge.exclude_from_move(certificate)
-            if certificate.person_id == merge.kept.pk:
-                merge.update_rows(Proof.objects.filter(pk=certificate.pk, person=merge.kept), person=merge.other)
+            surplus.append(certificate)
+    return surplus
 
 
 def _apply_later_consent_withdrawals(merge: MergeContext, consenting: Person, withdrawing: Person) -> None:

@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 from django.db.models import Q
 from django.utils.translation import gettext as _
@@ -41,9 +42,9 @@ _OUTSIDER_WORDS = re.compile("小区|[苑村]|花园|外地|隔壁|邻居|朋友
 _MALE_TITLES = "爷|叔|伯|公|哥|先生"
 _FEMALE_TITLES = "姨|妈|姐|奶|婆|婶|女士"
 _SEXES = {"男": Sex.MALE.value, "女": Sex.FEMALE.value}
-# By a resident's recorded sex ("" if unknown): the forms of address that cannot be trusted to mean that resident, even
-# with the right surname. 何叔叔 (Uncle He) is not a woman, and if the sex is unknown, a title of either sex may mean a
-# relative. 小何 (young He) may be the resident's child, whatever the sex.
+# By a resident's recorded sex ("" if unknown): the forms of address that do not identify that resident on their own,
+# even with the right surname. 何叔叔 (Uncle He) is not a woman, and if the sex is unknown, a title of either sex may
+# mean a relative. 小何 (young He) may be the resident's child, whatever the sex.
 _UNFITTING_ADDRESS_BY_SEX = {
     Sex.FEMALE.value: re.compile(f"(?:{_MALE_TITLES})$|^小"),
     Sex.MALE.value: re.compile(f"(?:{_FEMALE_TITLES})$|^小"),
@@ -62,6 +63,15 @@ class LineMatch:
     question: str = ""
     candidates: tuple[Person, ...] = ()
     remarks: tuple[str, ...] = ()
+
+
+class _FoundResidents(NamedTuple):
+    """The residents to whom the parts of one line point; a resident may be in several of the lists."""
+
+    by_phone: list[Person]  # they have the line's telephone number
+    neighbours: list[Person]  # they have the line's telephone number or live at its door
+    mentioned: list[Person]  # their name occurs anywhere in the line, even inside a longer word
+    named: list[Person]  # those of `mentioned` whom the line is taken to name
 
 
 def _list_possible_names_in_line(party: SignUpParty) -> set[str]:
@@ -148,10 +158,14 @@ def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]
 
 
 def _addresses_somebody_else(form_of_address: re.Match[str], person: Person) -> bool:
-    """Return whether a form of address, such as 王阿姨 (Auntie Wang) or 老王 (old Wang), is not the resident's."""
+    """Return whether a form of address, such as 王阿姨 (Auntie Wang) or 老王 (old Wang), is not the resident's.
+
+    The line also has the resident's full name, so the form of address need not identify them. With the right
+    surname, it means somebody else only if its title contradicts the recorded sex.
+    """
     word = form_of_address.string
     surname = _get_addressed_surname(form_of_address)
-    if surname in person.name:  # it means the resident, unless its title does not fit
+    if surname in person.name:
         has_title = form_of_address["before_title"] is not None  # 王阿姨 has one, 老王 has none
         if not has_title or not person.sex:
             return False
@@ -194,24 +208,24 @@ def _may_name_another_person(
 
 
 def _mentions_another_resident(person: Person, mentioned: list[Person]) -> bool:
-    """Return whether another resident's name is on the line; one of two characters counts only for a housemate."""
+    """Return whether the line has the name of a resident other than `person`.
+
+    A name of two characters counts only if it is a housemate's.
+    """
     for other in mentioned:
-        is_telling = len(other.name_key) > 2 or other.place_id == person.place_id
-        if is_telling and other.name_key not in person.name_key:
+        # Writing 高明亮 mentions both 高明亮 and any resident called 高明. Neither is a second name on the line.
+        is_within_own_name = other.name_key in person.name_key
+        is_long_or_housemates = len(other.name_key) > 2 or other.place_id == person.place_id
+        if is_long_or_housemates and not is_within_own_name:
             return True
     return False
 
 
-def _match_by_full_name(
-    party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person], neighbours: list[Person]
-) -> LineMatch:
-    """Match a pasted line that contains the full name of at least one resident.
+def _match_by_full_name(party: SignUpParty, found: _FoundResidents) -> LineMatch:
+    """Match a line that names at least one resident in full; the match, if any, is one of `found.named`."""
+    named = found.named
+    by_phone = found.by_phone
 
-    - `named`: the residents whose name the line gives. The match, if any, is one of them.
-    - `by_phone`: the residents who have the line's telephone number.
-    - `mentioned`: the residents whose name occurs anywhere in the line, even inside a longer word.
-    - `neighbours`: the residents who have the line's telephone number or live at its door.
-    """
     # The telephone, if it is that of a named resident, and then the door narrow down which of them is meant.
     fitting = [resident for resident in named if resident in by_phone]
     if not fitting:
@@ -227,8 +241,8 @@ def _match_by_full_name(
 
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
-    may_name_another = _may_name_another_person(party, person, neighbours, confirmed=confirmed)
-    if may_name_another or _mentions_another_resident(person, mentioned):
+    may_name_another = _may_name_another_person(party, person, found.neighbours, confirmed=confirmed)
+    if may_name_another or _mentions_another_resident(person, found.mentioned):
         return LineMatch(question=_("含有其他姓名或昵称。"))
     if by_phone and all(resident.place_id != person.place_id for resident in by_phone):
         return LineMatch(question=_("该电话属于另一户居民。"))
@@ -239,58 +253,62 @@ def _match_by_full_name(
     return LineMatch(resident=person, remarks=(*before, *after))
 
 
-def _find_addressed_resident(
-    party: SignUpParty, neighbours: list[Person], by_phone: list[Person], door_ids: set[int]
-) -> Person | None:
+def _find_addressed_resident(party: SignUpParty, found: _FoundResidents, door_ids: set[int]) -> Person | None:
     """Return the resident meant by a lone word such as 王阿姨: the only one of that surname, if door and phone fit."""
     name_keys = {build_name_key(word) for word in party.words}
     surnames = _list_surnames(party)
-    same_surname = [person for person in dict.fromkeys(neighbours) if person.name[0] in surnames]
+    same_surname = [person for person in dict.fromkeys(found.neighbours) if person.name[0] in surnames]
     if len(name_keys) != 1 or len(same_surname) != 1:
         return None
 
     [person] = same_surname
-    is_confirmed = person in by_phone and person.place_id in door_ids
+    is_confirmed = person in found.by_phone and person.place_id in door_ids
     if is_confirmed and not _UNFITTING_ADDRESS_BY_SEX[person.sex].search(party.words[0]):
         return person
     return None
 
 
-def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: set[int]) -> LineMatch:
-    """Match one line against `people`; `door_ids` are the doors that the line's address may mean."""
-    words = {build_name_key(word) for word in party.words}
-    possible_names = _list_possible_names_in_line(party)
-    surnames = _list_surnames(party)
-
-    # The "neighbours" are those with the line's telephone or at its door; those with a surname from it come first.
+def _find_residents_for_line(party: SignUpParty, people: Sequence[Person], door_ids: set[int]) -> _FoundResidents:
     by_phone = [person for person in people if party.phone and phone.extract_phone_digits(person.phone) == party.phone]
     at_door = [person for person in people if person.place_id in door_ids]
+    surnames = _list_surnames(party)  # 王 for a line with 王阿姨; the neighbours called 王 then come first
     neighbours = sorted([*by_phone, *at_door], key=lambda person: person.name[0] not in surnames)
 
-    # A "mentioned" resident's name occurs anywhere in the line. To be "named", it has to be a word of its own. If no
-    # name is, one that is joined to other text (岁月静好王桂芳) will do, provided that the door or telephone fits too.
+    possible_names = _list_possible_names_in_line(party)
     mentioned = [person for person in people if person.name_key in possible_names]
-    named_by_whole_word = [person for person in people if person.name_key in words]
-    named = named_by_whole_word or [
-        person for person in mentioned if person in neighbours and _split_words_at_name(party, person)
-    ]
 
-    named_neighbours_first = sorted(named, key=lambda person: person not in neighbours)
-    candidates = tuple(dict.fromkeys([*named_neighbours_first, *mentioned, *neighbours]))[:MOST]
-    addressed = _find_addressed_resident(party, neighbours, by_phone, door_ids)
+    words = {build_name_key(word) for word in party.words}
+    named = [person for person in people if person.name_key in words]
+    if not named:
+        # A name that is joined to other text (岁月静好王桂芳) will do, provided that the door or telephone fits too.
+        named = [person for person in mentioned if person in neighbours and _split_words_at_name(party, person)]
+    return _FoundResidents(by_phone=by_phone, neighbours=neighbours, mentioned=mentioned, named=named)
+
+
+def _rank_candidates(found: _FoundResidents) -> tuple[Person, ...]:
+    """Return the residents to offer to the worker, each once and the likeliest first."""
+    named_neighbours_first = sorted(found.named, key=lambda person: person not in found.neighbours)
+    return tuple(dict.fromkeys([*named_neighbours_first, *found.mentioned, *found.neighbours]))[:MOST]
+
+
+def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: set[int]) -> LineMatch:
+    """Match one line against `people`; `door_ids` are the doors that the line's address may mean."""
+    found = _find_residents_for_line(party, people, door_ids)
+    candidates = _rank_candidates(found)
+    addressed = _find_addressed_resident(party, found, door_ids)
     has_several_names = bool(party.names)
 
     if party.for_another:
         match = LineMatch(question=_("可能是代他人报名。"))
-    elif named:
-        match = _match_by_full_name(party, named, by_phone, mentioned, neighbours)
+    elif found.named:
+        match = _match_by_full_name(party, found)
     elif addressed:
         match = LineMatch(resident=addressed)
     elif candidates:
         match = LineMatch(question=_("姓名不完整或与档案不一致。"))
     elif has_several_names:
         match = LineMatch(question=_("包含多个姓名。"))
-    elif not words:
+    elif not party.words:
         match = LineMatch(question=_("未填写姓名。"))
     else:
         match = LineMatch()  # a guest

@@ -6,6 +6,7 @@ A "party" is the people whom one line signs up. `entry.party` is what the line's
   岁月静好 (a chat nickname) and 张三, the `door` "3-201" and the `size` 2.
 - `names` is empty unless at least two of the words look like full names, as in "张三、李四 3-201". It then holds those.
 - `for_another` is set by wording such as 替我妈报名 (signing up my mother), and `doubt` is a reason to ask the worker.
+- `withdrawn` is set by wording that calls a sign-up off, such as 请假 (excused). Such a line always has a `doubt`.
 
 A line's `LineMatch` has the `resident` whom it certainly means, if any, and the `candidates` whom it may mean. Its
 `remarks` are the words beside that resident's name that were found to name nobody.
@@ -99,16 +100,17 @@ class NewPastedLine:
 
     @property
     def everybody(self) -> list[Person | GuestDetails]:
-        """All the people a pasted sign-up line names; empty if only one, or if a resident has a namesake."""
+        """All the people a pasted sign-up line names; empty if only one, or if a resident has a namesake.
+
+        For example, if 张三 is a resident and 李四 is not, "张三、李四 3-201" gives the resident and a guest.
+        """
         written = self.entry.party
-        # A resident is recognised by any word that equals a recorded name, however unusual. A guest has no record to
-        # compare with, so only a word that looks like a name (`named_guests`) makes one.
-        words = {build_name_key(word) for word in written.words}
-        residents = [person for person in self.match.candidates if person.name_key in words]
-        people: list[Person | GuestDetails] = [
-            *residents,
-            *(GuestDetails(name, written.phone) for name in self.named_guests),
-        ]
+        # `words` is searched rather than `names`, because a resident's name need not look like a name.
+        word_keys = {build_name_key(word) for word in written.words}
+        residents = [person for person in self.match.candidates if person.name_key in word_keys]
+        guests = [GuestDetails(name, written.phone) for name in self.named_guests]
+
+        people: list[Person | GuestDetails] = [*residents, *guests]
         has_namesakes = len({person.name_key for person in residents}) != len(residents)
         if len(people) <= 1 or has_namesakes:
             return []
@@ -139,6 +141,7 @@ class NewPastedLine:
         """Return the people a pasted line signs up: the worker's choice, then other names, then companions."""
         party = self._list_chosen_people(answer, size)
 
+        # A chosen guest's name may end in the door, as in "张三 3-201", while `self.names` has only 张三.
         chosen_names = set()
         for person in party:
             name_without_door, _space, _door = person.name.partition(" ")
@@ -212,10 +215,7 @@ def _preselect_choice_for_pasted_line(
     listed_name_keys: set[str],
     viewer: Viewer,
 ) -> _Preselection:
-    """Preselect the choice for a pasted line, given who is on the list already.
-
-    A guest is listed under the name and any door, such as "张三 3-201", so `listed_name_keys` has keys of both forms.
-    """
+    """Preselect the choice for a pasted line, given who is on the list already."""
     written = entry.party
     name = build_name_key("".join(written.words))
     names_organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
@@ -233,14 +233,27 @@ def _preselect_choice_for_pasted_line(
             remark = _("“%(words)s”已视为备注或昵称。") % {"words": " ".join(match.remarks)}
         return _Preselection(answer=str(match.resident.uuid), remark=remark, may_be_void=False)
 
-    is_name_and_door_taken = build_name_key(name + written.door) in listed_name_keys
-    is_guest_name_taken = name in listed_name_keys and not match.candidates
-    if name and (is_name_and_door_taken or is_guest_name_taken):
+    if _is_guest_name_listed(name, written.door, match, listed_name_keys):
         return _Preselection(answer="", remark=_("已有同名人员报名。"), may_be_void=True)
 
     # `match.question` says why the line could not be matched for certain. Without one, it is plainly a guest's.
     answer = "" if match.question else GUEST
     return _Preselection(answer=answer, remark=match.question, may_be_void=False)
+
+
+def _is_guest_name_listed(name: str, door: str, match: LineMatch, listed_name_keys: set[str]) -> bool:
+    """Return whether the list already has the name on a line that was not matched to a resident.
+
+    A guest is listed under the name and any door, such as "张三 3-201", so `listed_name_keys` has keys of both forms.
+    """
+    if not name:
+        return False
+    if build_name_key(name + door) in listed_name_keys:
+        return True
+
+    # A line with `candidates` may mean a resident, and already has a `match.question` for the worker.
+    is_plainly_guest = not match.candidates
+    return is_plainly_guest and name in listed_name_keys
 
 
 def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
@@ -342,9 +355,11 @@ def _build_new_lines(
         entry = entries[position]
         key = keys[position]
         may_mean_vanished = any(_could_line_mean_list_member(member, entry, match) for member in vanished_first_members)
+        # A line that calls a sign-up off is not offered as its new wording; the worker sees the line's `doubt` instead.
+        may_replace_vanished = may_mean_vanished and not entry.party.withdrawn
         if key in skipped:
             choice = _Preselection(answer=SKIP, remark=_("上次已选择“不加入”。"), may_be_void=True)
-        elif may_mean_vanished and not entry.party.withdrawn:
+        elif may_replace_vanished:
             remark = _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。")
             choice = _Preselection(answer="", remark=remark, may_be_void=True)
         else:
@@ -369,31 +384,39 @@ def _build_new_lines(
     return new_lines
 
 
-def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
-    """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before.
+def _identify_pasted_lines(
+    entries: Sequence[SignUpLine], members: Sequence[SignUpListMember], place_path: str, viewer: Viewer
+) -> tuple[list[str], dict[int, LineMatch]]:
+    """Return the key of every line, in order, and the matches of the new lines by their position.
 
     A line's key is a hash of its text, and each member stores the key of the line that added them. A line is new if no
-    member, current or former, has its key. A listed party has vanished if no line of this paste has its key.
+    member, current or former, has its key. The exception is an edited line: its hash has changed, but it gets its old
+    key back and so keeps its place on the list.
     """
+    keys = _hash_pasted_lines(entries)
+    stored_keys = {member.line_key for member in members}
+    unknown_positions = [position for position, key in enumerate(keys) if key not in stored_keys]
+    matches = match_signups_to_residents(
+        [entries[position].party for position in unknown_positions], place_path, viewer
+    )
+    new_matches = dict(zip(unknown_positions, matches, strict=True))
+
+    listed_parties = _group_active_members_by_line_key(members)
+    parties_without_line = {key: party for key, party in listed_parties.items() if key not in keys}
+    for position, old_key in _find_edited_lines(entries, new_matches, parties_without_line).items():
+        keys[position] = old_key
+        del new_matches[position]
+    return keys, new_matches
+
+
+def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
+    """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
     pasted = parse_sign_up_list(text)
     members = target.list_members()
-    text_keys = _hash_pasted_lines(pasted.entries)
+    keys, new_matches = _identify_pasted_lines(pasted.entries, members, target.place_path, viewer)
+
     listed_parties = _group_active_members_by_line_key(members)
-    seemingly_vanished = {key: party for key, party in listed_parties.items() if key not in text_keys}
-
-    stored_keys = {member.line_key for member in members}
-    unknown_positions = [position for position, key in enumerate(text_keys) if key not in stored_keys]
-    line_matches = match_signups_to_residents(
-        [pasted.entries[position].party for position in unknown_positions], target.place_path, viewer
-    )
-    seemingly_new = dict(zip(unknown_positions, line_matches, strict=True))
-
-    # Editing a line changes its hash, so it looks like one new line and one vanished party. It is neither: it keeps its
-    # old key, and so its place on the list.
-    old_keys_by_position = _find_edited_lines(pasted.entries, seemingly_new, seemingly_vanished)
-    keys = [old_keys_by_position.get(position, key) for position, key in enumerate(text_keys)]
-    vanished = {key: party for key, party in seemingly_vanished.items() if key not in old_keys_by_position.values()}
-    new_matches = {position: match for position, match in seemingly_new.items() if position not in old_keys_by_position}
+    vanished = {key: party for key, party in listed_parties.items() if key not in keys}
 
     new_lines = _build_new_lines(
         pasted.entries,
@@ -405,14 +428,16 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
         viewer=viewer,
     )
 
+    earlier_lines = []
+    for position, entry in enumerate(pasted.entries):
+        if position not in new_matches:
+            is_still_listed = keys[position] in listed_parties
+            earlier_lines.append((entry, is_still_listed))
+
     leaving = [line for line in new_lines if line.entry.party.withdrawn and line.key not in skipped]
     return PastePlan(
         new=new_lines,
-        earlier_lines=[
-            (entry, keys[position] in listed_parties)
-            for position, entry in enumerate(pasted.entries)
-            if position not in new_matches
-        ],
+        earlier_lines=earlier_lines,
         vanished_names={key: _join_member_names(party) for key, party in vanished.items()},
         other=pasted.other,
         lines=dict(zip(keys, pasted.entries, strict=True)),
