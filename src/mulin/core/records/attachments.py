@@ -73,9 +73,14 @@ def _decode_upright_photo(data: bytes) -> Image.Image:
                 raise BadFile(_("请上传 JPG、PNG 或 WebP 格式的照片。"))
 
             full_pixels = image.width * image.height
-            can_decode_smaller = image.format in {"JPEG", "MPO"} and not image.info.get("progressive")
-            image.draft("RGB", (MAX_LONG_EDGE, MAX_LONG_EDGE))  # asks a JPEG to decode smaller, which changes its size
-            decoded_pixels = image.width * image.height if can_decode_smaller else full_pixels
+
+            # `draft` asks a JPEG to decode at a smaller size, and changes `image.width` and `image.height` to that.
+            image.draft("RGB", (MAX_LONG_EDGE, MAX_LONG_EDGE))
+            draft_pixels = image.width * image.height
+
+            # The limit is about memory. A progressive JPEG's decoder holds the whole image even for a smaller result.
+            draft_saves_memory = image.format in {"JPEG", "MPO"} and not image.info.get("progressive")
+            decoded_pixels = draft_pixels if draft_saves_memory else full_pixels
             if full_pixels > PIXELS_JPEG or decoded_pixels > PIXELS:
                 raise BadFile(str(TOO_LARGE))
             return _flatten_to_rgb(ImageOps.exif_transpose(image))

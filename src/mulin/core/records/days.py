@@ -19,7 +19,10 @@ def build_daily_checksum_input(day: date, heads: str, before: str) -> str:
 
 
 def record_daily_checksum(day: date, *, now: datetime) -> Day:
-    """Close a day in the register with a checksum of each hash chain's last hash at the day's end.
+    """Close a day in the register with a checksum of each hash chain's last hash (its head).
+
+    The register's head is taken as it was at the day's end. The other chains, such as the access log, are taken as
+    they are now, so their heads may also cover later entries.
 
     A day that is already sealed is returned unchanged. Days are sealed in order; earlier unsealed days
     are not made up for.

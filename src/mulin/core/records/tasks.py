@@ -2,6 +2,12 @@
 
 An app registers each task type in `AppConfig.ready`. Nothing is stored here: a task is a row of the app
 that still needs action, so it ends with that action. Each type is read with one query.
+
+The task page puts each task in one worker's name (`core/access/task_assignment.py`). It tries in turn whoever claimed
+it, whoever worked on it last, the worker of its grid (a grid is one worker's area), and the heads of its place. Anybody
+for whom the type's query does not return the task is passed over.
+
+The page shows several tasks of one type as a single row, called a pile.
 """
 
 from __future__ import annotations
@@ -40,49 +46,56 @@ class Sign:
 class TaskType:
     """One type of staff task: who gets it, the query that finds it, and its due date.
 
+    The attributes described as a column hold a field lookup on `rows`; most of them also take an expression.
+
     Attributes
     ----------
     title
-        What is to be done, as a short order.
+        What is to be done, such as 填报年度审计 (submit the annual audit).
     verb
-        Only holders of this verb are asked about; empty where `rows` decides alone.
+        The permission that a viewer needs to get these tasks. If it is empty, `rows` decides alone.
     rows
-        The rows that wait for this viewer, through the gate and unsliced. It must not run a query.
-        It leaves out the rows that the viewer is barred from finishing: a task is only put in the name of somebody
-        in whose own rows it stands.
+        Returns the rows that wait for a viewer, as an unsliced queryset, without running a query. It must leave out
+        the rows that the viewer may not see or finish, so that the task is never assigned to such a person.
     day, due
-        A date or datetime column, and how the last day follows from it (the same day, if not given).
-    text, key, url
-        The column that says which one it is, and the column from which the address is made. A UUID arrives as text
-        that `uuid.UUID` reads. The text is shown without an entry in the access log, so it holds nothing sensitive.
+        `day` is a date or datetime column. `due` turns that day into the due date; without it they are the same.
+    text
+        The column that tells the task from others of its type. It is shown without an entry in the access log, so it
+        must hold nothing sensitive.
+    key, url
+        `key` is the column that identifies the task. `url` turns its value into the address of the page on which the
+        task is done. A UUID arrives as text that `uuid.UUID` reads.
     urgent
-        Somebody or the data may be in danger: it stands above all others, and never in a pile.
+        Somebody or the data may be in danger. Each such task gets a row of its own, above all others.
     covers
-        The stored due days that this kind watches, as `app.Model.field`.
+        The deadline fields that these tasks remind staff of, as `app.Model.field`. Only a test reads this: it fails
+        for a deadline field that no task type covers and that has no listed reason.
     refine
-        For rules that SQL cannot say cheaply: given the task and today, the task to show, or None to drop it.
+        A hook for rules that are costly in SQL. It is called with each task and today's date, and returns the task to
+        show, or None to drop it.
     timed
-        `day` is the moment of an appointment: its hour is shown, and on its day it stands right below the urgent ones.
+        `day` is the time of an appointment. Its hour is shown, and on its day it stands right below the urgent tasks.
     hourly
-        `day` is the last second (`build_last_second_expression`) of a deadline that may end within a day; the task
-        is overdue from then on.
+        The deadline may end in the middle of a day. `day` is its last second (`build_last_second_expression`), after
+        which the task is overdue.
     by
-        The column with the reference of whoever arranged it, for tasks whose key is no register number.
+        The column with the reference of the worker who arranged the task, who counts as having worked on it last. It
+        is not needed if `key` is a register number, because the register's entries then say who that was.
     whose
-        Who does it: any colleague who takes it, the viewer alone, or the one whom the app names in `by`.
+        Who does it: "anyone" who claims it, the "viewer" alone, or the worker "named" in `by`.
     place
-        The column with the path of its place, whose head answers for it. If not given, the row's `place_path`.
+        The column with the path of the task's place. It defaults to the row's `place_path`.
     whom
-        The column with the unit or other party whom it concerns. Like `text`, it holds nothing sensitive.
+        The column with the unit or other party whom it concerns. Like `text`, it must hold nothing sensitive.
     person, sensitive
         The column with the uuid of the resident whom it concerns. Name and door are shown only to a viewer who may read
         that person's record, and that is written to the access log under the field `sensitive`.
     pile_url
-        Gives the list on which many of them are done, if the app has one.
+        Returns the address of the app's own list of these tasks, if it has one. A pile of them links to it.
     shortcuts
-        For an urgent kind, the buttons of its row on a phone: a label, and what is appended to the task's address.
+        For an urgent type, the buttons of its row on a phone: a label, and what is appended to the task's address.
     grid_first
-        It goes to the worker of its grid even if a colleague wrote last in its thread, as one who recorded it has.
+        When the task is assigned, the worker of its grid is tried before whoever worked on it last.
     icon
         Its icon, where that of its app does not fit.
     sign
@@ -233,9 +246,10 @@ class _QueryName(NamedTuple):
 
 
 def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) -> list[tuple[Viewer, Task]]:
-    """Keep the pairs of viewer and open task where `list_open_tasks` gives that viewer the task.
+    """Keep the pairs of viewer and task where the task type's query gives that viewer the task, without a recusal.
 
-    All viewers and task types are asked about in one query.
+    The tasks come from a colleague's `list_open_tasks`, so feature switches and `refine` are not applied again. All
+    viewers and task types are asked about in one query.
     """
     viewers: dict[str, Viewer] = {}
     tasks_by_viewer_and_type = defaultdict[tuple[str, str], list[Task]](list)
@@ -254,6 +268,7 @@ def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) ->
             recused_keys |= keys_by_query[_QueryName(ref, "recusal", recusal_name)]
 
         # `refine` may have changed a task's `key`. Its type's query still gives the original, which is `stored_key`.
+        # Recusals are compared with the final `key`.
         own_tasks = [task for task in tasks if task.stored_key in own_keys and task.key not in recused_keys]
         listed += [(viewers[ref], task) for task in own_tasks]
     return listed

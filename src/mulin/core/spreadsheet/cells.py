@@ -180,6 +180,8 @@ def _build_plain_number_cell(value: float, digits: int = 0) -> SheetCell:
         return SheetCell(text, fault=_format_rounded_number_error(text))
     if digits:
         return SheetCell(text.zfill(digits))
+    # `SheetCell.number` is a warning, not a type: it marks a value that may have lost a leading zero by being stored as
+    # a number. An import refuses such a cell in a column of identifiers.
     return SheetCell(text, number=may_lack_leading_zero(text))
 
 

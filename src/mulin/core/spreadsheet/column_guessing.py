@@ -43,34 +43,33 @@ class SheetHeadings:
         owners = {}
         for column in range(len(self.keys)):
             role = self.people.find_column_role(column, field.keys)
-            if role is None:  # the heading is not one of this field's
+            if role is None:  # not a heading of this field; a plain one, such as 电话, gives ""
                 continue
-
-            if not role and self._is_marked_as_other_persons(field, column, subject):
-                owners[column] = ColumnOwner.OTHER
-            else:
-                # Lists give only a telephone for an emergency contact, so no other field can be a contact's.
-                is_telephone = field.code == "phone"
-                owners[column] = self.people.classify_column_owner(
-                    column, role, subject=subject, telephone=is_telephone
-                )
+            owners[column] = self._find_column_owner(field, column, role, subject)
 
         ranked_columns = sorted(owners, key=lambda column: self._rank_column_for_field(field, column, owners[column]))
         return {column: owners[column] for column in ranked_columns}
 
-    def _is_marked_as_other_persons(self, field: ImportField, column: int, subject: int) -> bool:
-        """Return whether a column without a role is somebody else's, by a bracketed note or the name before it.
+    def _find_column_owner(self, field: ImportField, column: int, role: str, subject: int) -> ColumnOwner:
+        if not role and self._is_marked_as_other_persons(field, column, subject):
+            return ColumnOwner.OTHER
+        return self.people.classify_column_owner(column, role, subject=subject, telephone=field.code == "phone")
 
-        In 家属姓名, 电话 the telephone is the relative's. But if the user chose 家属姓名 as `subject`, the rows are
-        about the relatives, and then it is the subject's own, unless a note in brackets says otherwise.
-        """
+    def _is_marked_as_other_persons(self, field: ImportField, column: int, subject: int) -> bool:
+        """Return whether a column without a role is somebody else's, by a bracketed note or the name before it."""
+        # In 家属姓名, 电话 the telephone would count as a relative's. But if the user chose 家属姓名 as `subject`, the
+        # rows are about the relatives. So a column without a note that follows the subject's name is nobody else's.
         follows_subject = self.people.find_preceding_name_column(column) == subject
-        if follows_subject and not BRACKETED_TEXT.search(self.names[column]):
+        has_note = BRACKETED_TEXT.search(self.names[column])  # as in 电话（子女）
+        if follows_subject and not has_note:
             return False
         return is_other_persons_column(self.names, column, field.others)
 
     def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
-        """Return a sort key, the best column lowest: by owner, then by the order of the field's headings."""
+        """Return a sort key, the best column lowest: by owner, then by the order of the field's headings.
+
+        The owners' values rise from OWN through LIKELY, UNSURE and EARLIER to OTHER.
+        """
         key = self.keys[column]
         heading_rank = field.keys.index(key) if key in field.keys else len(field.keys)
         return owner.value, heading_rank
@@ -130,28 +129,19 @@ class SheetHeadings:
     def match_fields_to_columns(self, fields: Sequence[ImportField]) -> dict[str, list[int]]:
         """Map each field to its matching columns; several if the headings do not decide between them.
 
-        The field marked `person` holds the name of the row's person, and has the code "name". A field marked
-        `personal`, such as the telephone, must be about that person. That can be checked only once the name column is
-        known, so the name field must come before those in `fields`.
+        The name field must come before the `personal` ones in `fields`, because their columns depend on its column.
         """
         columns_by_code: dict[str, list[int]] = {}
         taken_columns: set[int] = set()
         for field in fields:
             name_columns = columns_by_code.get("name", [])
-            if field.personal and len(name_columns) == 1:
-                personal_columns = self.find_personal_columns(field, name_columns[0])
-                columns = [column for column in personal_columns if column not in taken_columns]
-            else:
-                columns = self._find_columns_by_heading(field, field.keys, taken_columns)
-
-            if field.person:
-                columns = self._find_main_person_name_columns(columns)
+            columns = self._find_columns_by_usual_headings(field, name_columns, taken_columns)
             if columns:
                 columns_by_code[field.code] = columns
                 taken_columns.update(columns)
 
-        # Last-resort headings are tried only after every field has had its usual ones, and not if the field that can
-        # stand `instead` has a column.
+        # A field that still has no column may have weaker headings to try (`last_resort`). It may also name another
+        # field that can take its place (`instead`). If that one has a column, the weaker headings are not tried.
         for field in fields:
             if field.code in columns_by_code or field.instead in columns_by_code:
                 continue
@@ -161,3 +151,18 @@ class SheetHeadings:
                 taken_columns.update(columns)
 
         return {field.code: columns_by_code[field.code] for field in fields if field.code in columns_by_code}
+
+    def _find_columns_by_usual_headings(
+        self, field: ImportField, name_columns: Sequence[int], taken_columns: Collection[int]
+    ) -> list[int]:
+        """Return the columns that have one of a field's normalised headings (`field.keys`)."""
+        # A `personal` field, such as the telephone, must be about the row's person. That can be checked only if it is
+        # certain which column has that person's name.
+        if field.personal and len(name_columns) == 1:
+            personal_columns = self.find_personal_columns(field, name_columns[0])
+            columns = [column for column in personal_columns if column not in taken_columns]
+        else:
+            columns = self._find_columns_by_heading(field, field.keys, taken_columns)
+
+        is_name_field = field.person
+        return self._find_main_person_name_columns(columns) if is_name_field else columns

@@ -133,6 +133,8 @@ class NameColumns:
             if name_match:
                 role, number = name_match.groups()  # 子女 and 2 in 子女姓名2
                 self.roles[column] = _normalize_role_in_heading(role + number) or _find_role_in_brackets(heads[column])
+            # A role without 姓名 can head names too, as 配偶, 家庭成员 and 服务对象 do. But one that reads as a status,
+            # such as 党员, 残疾人 or 低保对象, heads a column of ticks.
             elif _ROLE.fullmatch(key) and not _TICK_COLUMN_HEADING.fullmatch(key):
                 self.roles[column] = _normalize_role_in_heading(key)
 
@@ -161,7 +163,8 @@ class NameColumns:
         """Decide whether a column describes the person whom the row is about or somebody else.
 
         `role` is the one in the column's own heading, if any, and `subject` is the column with that person's name.
-        A column without a role usually belongs to the nearest name to its left. With 姓名 as the subject, 电话 is:
+        `telephone` says that the column holds telephone numbers. A column without a role is judged by the nearest
+        name to its left. With 姓名 as the subject, the column 电话 is:
 
         - `OWN` in 姓名, 电话
         - `EARLIER` in 配偶, 电话, 姓名
@@ -171,32 +174,53 @@ class NameColumns:
         if role:
             return ColumnOwner.OWN if self._is_role_of_subject(role, subject) else ColumnOwner.OTHER
 
-        # Lists give only a telephone for a contact, such as a grid worker, so for other fields contacts are skipped.
+        other_name_column = self._find_other_name_before(column, subject, includes_contacts=telephone)
+        if other_name_column is None:
+            return ColumnOwner.OWN
+        if column < subject:
+            return self._classify_before_subject(other_name_column)
+        return self._classify_after_subject(other_name_column)
+
+    def _find_other_name_before(self, column: int, subject: int, *, includes_contacts: bool) -> int | None:
+        """Return the nearest name column to the left, or None if there is none or it is the subject's.
+
+        Lists give nothing but a telephone for a contact, such as a grid worker, so the caller includes the contacts'
+        names only for a telephone column.
+        """
         name_columns = [
             name_column
             for name_column, name_role in self.roles.items()
-            if name_column < column and (telephone or not is_contact_role(name_role))
+            if name_column < column and (includes_contacts or not is_contact_role(name_role))
         ]
-        nearest_column = max(name_columns, default=subject)
-        is_subject_nearest = nearest_column == subject or nearest_column < subject < column
-        if is_subject_nearest:
-            return ColumnOwner.OWN
+        if subject < column:
+            name_columns.append(subject)  # the user may have chosen a column whose heading is not in `roles`
 
-        # The caller has already set aside a telephone that directly follows a heading such as 紧急联系人, by asking
-        # `is_other_persons_column`. Any other telephone after a contact's name is taken to be probably the subject's.
-        nearest_role = self.roles[nearest_column]
-        follows_contact = is_contact_role(nearest_role)
-        if column < subject:
-            return ColumnOwner.OWN if follows_contact else ColumnOwner.EARLIER
+        nearest_column = max(name_columns, default=None)
+        return None if nearest_column == subject else nearest_column
 
-        # Another name stands between the subject's and this column. A list of members often names the household head
-        # only to group its rows, without details. And if a later heading repeats the role (配偶, 配偶电话), that
-        # person's columns are labelled, so an unlabelled one is probably not theirs.
-        later_keys = self._keys[nearest_column + 1 :]
-        has_labelled_columns = nearest_role and any(key.startswith(nearest_role) for key in later_keys)
-        if nearest_role == HOUSEHOLD_HEAD or follows_contact or has_labelled_columns:
+    def _classify_before_subject(self, other_name_column: int) -> ColumnOwner:
+        """Judge a column that follows another person's name and comes before the subject's: 配偶, 电话, 姓名."""
+        # A contact's own telephone, as in 紧急联系人, 电话, does not get here: the caller has set it aside by asking
+        # `is_other_persons_column`. Any other telephone after a contact's name is taken to be the subject's.
+        is_contact = is_contact_role(self.roles[other_name_column])
+        return ColumnOwner.OWN if is_contact else ColumnOwner.EARLIER
+
+    def _classify_after_subject(self, other_name_column: int) -> ColumnOwner:
+        """Judge a column that follows the subject's name and then another person's: 姓名, 配偶, 电话.
+
+        Either of the two may own it, so it is at best `LIKELY` to be the subject's.
+        """
+        other_role = self.roles[other_name_column]
+        # A list of members often names the household head only to group its rows, without details. A contact's own
+        # telephone has been set aside by the caller.
+        if other_role == HOUSEHOLD_HEAD or is_contact_role(other_role):
             return ColumnOwner.LIKELY
-        return ColumnOwner.UNSURE
+
+        # If a later heading repeats the role (配偶, 配偶电话), that person's columns are labelled, so an unlabelled one
+        # is probably not theirs.
+        later_keys = self._keys[other_name_column + 1 :]
+        has_labelled_columns = other_role and any(key.startswith(other_role) for key in later_keys)
+        return ColumnOwner.LIKELY if has_labelled_columns else ColumnOwner.UNSURE
 
     def _is_role_of_subject(self, role: str, subject: int) -> bool:
         subject_role = self.roles.get(subject, "")

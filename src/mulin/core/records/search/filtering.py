@@ -71,30 +71,39 @@ class IndexMatch(Func):
         """Return the condition that an index row is of this kind and has the words, with its parameters.
 
         A word is normally found as a phrase of character pairs. That needs their positions, which PostgreSQL does
-        not keep for a long text. Such a row has `OVERFLOW_TERM`; it is found by the pairs in any order, and then
-        checked with LIKE.
-        """
-        any_mark = " | ".join(f"'{term}'" for term in self.marks)
-        and_any_mark = f" & ({any_mark})" if any_mark else ""
-        phrase_query = f"{self.search_query.tsquery}{and_any_mark}".lstrip(" &")  # there may be marks but no word
+        not keep for a long text, so such rows have a second condition. The result has this form:
 
+            id BETWEEN first AND last AND (terms @@ 'phrases & (mark | mark)' OR (condition for long texts))
+        """
         offset = compute_search_key_offset(self.kind)
         last_id = offset + KEYS_PER_KIND - 1
-        parameters: list[Any] = [offset, last_id, phrase_query]
 
-        overflow_sql = ""
+        phrases = [self.search_query.tsquery] if self.search_query.tsquery else []  # there may be marks but no word
+        matches_sql = f"{ROWS}.terms @@ %s::tsquery"
+        match_parameters = [self._join_with_marks(phrases)]
+
         has_words = bool(self.search_query.spellings)  # marks alone need no positions
         if has_words:
-            overflow_condition, overflow_parameters = self._build_overflow_sql(and_any_mark)
-            overflow_sql = f" OR ({overflow_condition})"
-            parameters += overflow_parameters
+            overflow_sql, overflow_parameters = self._build_overflow_sql()
+            matches_sql += f" OR ({overflow_sql})"
+            match_parameters += overflow_parameters
 
-        return f"{ROWS}.id BETWEEN %s AND %s AND ({ROWS}.terms @@ %s::tsquery{overflow_sql})", parameters
+        return f"{ROWS}.id BETWEEN %s AND %s AND ({matches_sql})", [offset, last_id, *match_parameters]
 
-    def _build_overflow_sql(self, and_any_mark: str) -> tuple[str, list[str]]:
-        """Return the condition that a row with `OVERFLOW_TERM` has the words, with its parameters."""
+    def _join_with_marks(self, parts: Sequence[str]) -> str:
+        """Return a tsquery that needs all of `parts` and one of the marks, if any: `a & b & ('m1' | 'm2')`."""
+        if not self.marks:
+            return " & ".join(parts)
+        any_mark = " | ".join(f"'{term}'" for term in self.marks)
+        return " & ".join([*parts, f"({any_mark})"])
+
+    def _build_overflow_sql(self) -> tuple[str, list[str]]:
+        """Return the condition that the row of a long text has the words, with its parameters.
+
+        Such a row has `OVERFLOW_TERM`. It is found by the character pairs in any order, and then checked with LIKE.
+        """
         pairs_in_any_order = self.search_query.tsquery_any_length
-        overflow_query = f"'{OVERFLOW_TERM}' & {pairs_in_any_order}{and_any_mark}"
+        overflow_query = self._join_with_marks([f"'{OVERFLOW_TERM}'", pairs_in_any_order])
 
         # Each word must occur in one of its spellings, and each spelling has a LIKE pattern.
         patterns_by_word = self.search_query.like_any
