@@ -118,7 +118,7 @@ def _build_place_detail_page(request: Request, place: Place) -> Record:
         template="places/place.html",
         facts="places/place_facts.html",
         context=build_context,
-        default_post="edit",
+        default_post="edit",  # the action that a POST runs if it names none
     )
 
 
@@ -128,6 +128,7 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     place = _get_editable_place_or_404(request, uuid)
     descendants = Place.objects.filter(path__startswith=place.path).exclude(pk=place.pk).order_by("path")
+    # This is None unless the URL asks for a download, as with `?save=xlsx`.
     export_response = build_spreadsheet_response(
         request,
         place.name,
@@ -137,8 +138,10 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     if export_response:
         return export_response
 
+    # A building or door is shown on its residents' page, so for those this view only serves the edit form.
     record = _build_place_detail_page(request, place)
-    if place.kind in RESIDENT_PAGE_NAMES and not get_requested_action(request, record.default_post):
+    requested_action = get_requested_action(request, record.default_post)  # "" when just viewing the page
+    if place.kind in RESIDENT_PAGE_NAMES and not requested_action:
         return redirect(record.url)
 
     note = "" if place.kind == Kind.DOOR else _("名称、电话和位置将公开显示。")
@@ -149,7 +152,7 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
         note=note,
         button=_("保存"),
         icon="pencil-line",
-        edits=True,
+        edits=True,  # the form opens with the stored values, and only the fields that the user changes are applied
     )
     add_link = Link(_("新增下级"), reverse("places:add", args=[uuid]), "plus")
     links = [Link(pgettext("button", "导入"), reverse("imports:places"), "upload")]

@@ -164,17 +164,23 @@ class GridMap:
         return [path for path, grid in self.by_path.items() if str(grid.uuid) == value]
 
     def build_condition(self, value: str, column: str = "place_path") -> Q:
-        """Return `build_within_grid_condition` as ranges of paths, which an index answers quickly."""
-        own_paths = set(self.list_assigned_paths(value))
-        area_paths = tuple(path for path, kind, _grid_id in self._links if path in own_paths and kind != Kind.DOOR)
-        # A place within one of the areas may be assigned to another grid.
-        has_exceptions = any(path.startswith(area_paths) and path not in own_paths for path in self.by_path)
-        if value == NO_GRID or has_exceptions or len(own_paths) > MOST_PATHS:
+        """Return a Q for rows in the grid whose uuid is `value`, or in no grid if `value` is `NO_GRID`.
+
+        It selects the same rows as `build_within_grid_condition`, but where possible by comparing paths, which an index
+        answers quickly. A grid consists of single doors and of areas, such as buildings, with all that lies in them.
+        """
+        assigned_paths = set(self.list_assigned_paths(value))
+        area_paths = tuple(path for path, kind, _grid_id in self._links if path in assigned_paths and kind != Kind.DOOR)
+
+        # If a building belongs to this grid but one of its doors to another, the building's path matches too much.
+        shares_an_area = any(path.startswith(area_paths) and path not in assigned_paths for path in self.by_path)
+        if value == NO_GRID or shares_an_area or len(assigned_paths) > MOST_PATHS:
             return build_within_grid_condition(value, column)
 
-        door_paths = sorted(own_paths.difference(area_paths))
+        door_paths = sorted(assigned_paths.difference(area_paths))
         condition = Q((f"{column}__in", door_paths))
         for area_path in area_paths:
+            # The custom lookup `below` is a `startswith` that can use an index, so it matches the area itself too.
             condition |= Q((f"{column}__below", area_path))
         return condition
 

@@ -139,26 +139,37 @@ class _HoursParser:
         self.previous_named_no_days = False  # its hours went to the whole week only because no days were named
 
     def assign_times_to_days(self) -> None:
-        """End a rule that has times by writing them into the week.
+        """End a rule that has times by writing them into the week."""
+        slots = self._pair_times_into_slots()
+        days = self._list_days_for_times()
+        adds = self._decide_whether_slots_add(days, slots)
+
+        # 每天 does not replace hours that were given for particular days: in 周六 9-12；每天 8-17 Saturday keeps 9-12.
+        if self.is_daily and not adds:
+            days = [day for day in days if day not in self.named_days] or days
+
+        self._reject_days_meant_for_previous_hours(self.days)
+        self._set_time_slots_for_days(days, slots, adds=adds)
+
+        if self.days:
+            named_no_days = False
+        elif self.previous_days:  # it continues the previous rule
+            named_no_days = self.previous_named_no_days
+        else:
+            named_no_days = True
+        self._end_rule(days_with_hours=days, named_no_days=named_no_days)
+
+    def _list_days_for_times(self) -> list[int]:
+        """Return the days that the current rule's times are for.
 
         A rule without days is for the days of the previous rule (周一至周五 8-12；14-17), or else for the whole week
         (9-17). A day that was closed stays closed, so 周一休息；每天 9-17 does not open on Monday.
         """
-        slots = self._pair_times_into_slots()
         meant_days = self.days or self.previous_days or range(7)
         days = [day for day in meant_days if day not in self.closed_days]
         if not days:
             raise _UnparsableHours
-
-        adds = self._decide_whether_slots_add(days, slots)
-        # 每天 does not replace hours that were given for particular days: in 周六 9-12；每天 8-17 Saturday keeps 9-12.
-        if self.is_daily and not adds:
-            unnamed_days = [day for day in days if day not in self.named_days]
-            days = unnamed_days or days
-
-        inherits_named_days = bool(self.previous_days) and not self.previous_named_no_days
-        has_named_days = bool(self.days) or inherits_named_days
-        self._set_time_slots_for_days(days, slots, adds=adds, names_no_days=not has_named_days)
+        return days
 
     def _pair_times_into_slots(self) -> set[Slot]:
         """Return the rule's times as slots; reject a rule that is unfinished."""
@@ -177,57 +188,62 @@ class _HoursParser:
         return set(zip(opening_minutes, closing_minutes, strict=True))
 
     def _decide_whether_slots_add(self, days: list[int], slots: set[Slot]) -> bool:
-        """Return whether new slots add to the hours that these days have, or replace them; reject a doubtful case.
+        """Return whether new slots add to the hours that these days have, or replace them; reject a doubtful case."""
+        if not self.short_form and _has_overlapping_slots(slots):
+            raise _UnparsableHours
 
-        Slots that overlap the earlier hours replace them: 每天 8-20；周日 9-12. Others add to them if they are for the
-        same days as the previous rule or for 每天, are called afternoon hours (每天 8-12；周三 下午2点到5点), or
-        begin in the evening (每天 8-12；周三 19-21).
-        """
+        # Slots that overlap the earlier hours replace them: 每天 8-20；周日 9-12. But a rule that only continues the
+        # previous one cannot contradict it.
         earlier_slots = {slot for day in days for slot in self.week[day]}
-        are_disjoint = all(
-            end <= earlier_start or earlier_end <= start
+        overlaps_earlier_hours = any(
+            start < earlier_end and earlier_start < end
             for earlier_start, earlier_end in earlier_slots
             for start, end in slots
         )
-        continues_previous_rule = not self.days and bool(self.previous_days)
-        if continues_previous_rule and not are_disjoint:
-            raise _UnparsableHours
+        if overlaps_earlier_hours:
+            continues_previous_rule = not self.days and self.previous_days
+            if continues_previous_rule:
+                raise _UnparsableHours
+            return False
 
+        # Other slots add if they are for the previous rule's days or for 每天, or are called afternoon hours:
+        # 每天 8-12；周三 下午2点到5点.
         is_for_same_days = not self.days or set(days) == set(self.previous_days)
-        is_meant_to_add = self.is_afternoon or self.is_daily or is_for_same_days
+        if is_for_same_days or self.is_daily or self.is_afternoon:
+            return True
+
         # In the short form a rule for other days simply replaces their hours, so there is nothing to guess.
         if self.short_form:
-            return are_disjoint and is_meant_to_add
+            return False
 
         first_start, _first_end = min(slots)
-        adds = are_disjoint and (is_meant_to_add or first_start >= EVENING)
-        # In 每天 8-12，周三 14-17 the second hours may be meant in addition or instead.
-        is_ambiguous = earlier_slots and are_disjoint and not adds
-        if _has_overlapping_slots(slots) or is_ambiguous:
+        if first_start >= EVENING:  # 每天 8-12；周三 19-21
+            return True
+        if earlier_slots:  # in 每天 8-12，周三 14-17 the second hours may be meant in addition or instead
             raise _UnparsableHours
-        return adds
+        return False
 
-    def _set_time_slots_for_days(
-        self, days: Iterable[int], slots: set[Slot], *, adds: bool = False, names_no_days: bool = False
-    ) -> None:
-        """Write a rule into the week, where no slots mean closed, and get ready for the next rule.
+    def _reject_days_meant_for_previous_hours(self, days: list[int]) -> None:
+        """Reject a rule that names most of the week just after hours that named no days.
 
-        `days` are the days to write, while `self.days` are those that the text names. `names_no_days` is remembered
-        for the next rule as `previous_named_no_days`.
+        Its days probably belong to those hours. In 9-17 周一至周五，节假日休息 the writer means 9-17 on weekdays, but
+        the weekdays have been read as the days of the next rule, which would close them.
         """
-        # In 9-17 周一至周五，节假日休息 the five days belong to the hours before them, but they have been read as days
-        # that 休息 closes. So many days after hours without days are refused.
-        if self.previous_named_no_days and len(set(self.days)) > MOST_EXCEPTED:
+        if self.previous_named_no_days and len(set(days)) > MOST_EXCEPTED:
             raise _UnparsableHours
 
+    def _set_time_slots_for_days(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
+        """Write slots into the week; no slots mean that the days are closed."""
         for day in days:
             self.week[day] = (self.week[day] | slots) if adds else set(slots)
             self.named_days.add(day)
             if not slots:
                 self.closed_days.add(day)
 
-        self.previous_days = list(days) if slots else []
-        self.previous_named_no_days = names_no_days
+    def _end_rule(self, *, days_with_hours: list[int], named_no_days: bool = False) -> None:
+        """Remember the rule just written as the previous one, and get ready for the next."""
+        self.previous_days = days_with_hours
+        self.previous_named_no_days = named_no_days
         self.days = []
         self.times = []
         self.day_part = ""
@@ -235,7 +251,11 @@ class _HoursParser:
         self.is_afternoon = self.is_daily = False
 
     def _end_opening_hours_clause(self, mark: str) -> None:
-        """Handle the end of a clause or a bracket in the text of opening hours."""
+        """Handle a semicolon or a closing bracket, which is `mark`.
+
+        Only a semicolon ends a rule that has times. After a bracket, the rule stays open and can take further times,
+        as in 周一至周五（8-12）（14-17）.
+        """
         has_only_days = bool(self.days) and not (self.times or self.day_part or self.is_holiday_pending)
         if self.is_in_exception:  # 除周一
             self._set_days_closed_or_open(text="", closed=True)
@@ -246,15 +266,22 @@ class _HoursParser:
         self.outer_day_count = 0
 
     def _limit_hours_to_days_named_after(self) -> None:
-        """Limit hours that were given to all days to the days named after them: 8:00-17:00（周一至周五）."""
+        """Limit hours to the days that are named after them: 8:00-17:00（周一至周五）.
+
+        When the first day was read, the hours had no days and were written for the whole week. They are now taken back
+        and written for the named days only.
+        """
         slots = self.week[self.previous_days[0]]
         if _has_overlapping_slots(slots):  # 9-17，10-16（周末）
             raise _UnparsableHours
 
-        self.named_days -= set(self.previous_days)
-        self.week = [set() if day in self.previous_days else self.week[day] for day in range(7)]
-        self.previous_named_no_days = False
-        self._set_time_slots_for_days([day for day in self.days if day not in self.closed_days], slots)
+        for day in self.previous_days:
+            self.week[day] = set()
+            self.named_days.discard(day)
+
+        days = [day for day in self.days if day not in self.closed_days]
+        self._set_time_slots_for_days(days, slots)
+        self._end_rule(days_with_hours=days)
 
     def finish_parsing(self) -> None:
         """Finish the last clause, and reject text that leaves days without hours or is never open."""
@@ -325,54 +352,56 @@ class _HoursParser:
         if self.times:
             self.assign_times_to_days()
 
+        outer_days = self.days[: self.outer_day_count]
         inner_days = self.days[self.outer_day_count :]
-        has_inner_subject = inner_days or self.is_holiday_pending
-        waiting_days = self.days[: self.outer_day_count] if has_inner_subject else []
+        if inner_days or self.is_holiday_pending:
+            subject_days, waiting_days = inner_days, outer_days
+        else:
+            subject_days, waiting_days = outer_days, []
         are_waiting_days_daily = self.is_daily and bool(waiting_days)
 
-        # The word makes a rule of its own, without the waiting days.
-        self.days = self.days[len(waiting_days) :]
-        self._write_closed_or_open_rule(text, closed=closed)
+        self._write_closed_or_open_rule(subject_days, text, closed=closed)
 
-        # The rule that it interrupted, if any, goes on.
+        # Writing that rule clears the state, so the rule that it interrupted, if any, is put back.
         self.days = waiting_days
         self.is_daily = are_waiting_days_daily
         self.is_in_exception = False
         self.outer_day_count = 0
 
-    def _write_closed_or_open_rule(self, text: str, *, closed: bool) -> None:
-        """Close the days of the current rule and, if it mentions public holidays, record whether it opens on them."""
+    def _write_closed_or_open_rule(self, days: list[int], text: str, *, closed: bool) -> None:
+        """Close these days and, if the rule mentions public holidays, record whether it opens on them."""
         is_about_holidays = self.is_holiday_pending or "holidays" in text
-        if not self.days and not is_about_holidays:
+        if not days and not is_about_holidays:
             raise _UnparsableHours
         if is_about_holidays:
             self.opens_on_holidays = not closed
             self.is_holiday_pending = False
-        if not self.days:
+        if not days:
             return
 
         # In 周二至周日，周三休息 the open days and the closed day have run into one list, which has 周三 twice.
-        repeats_a_day = len(set(self.days)) < len(self.days)
+        repeats_a_day = len(set(days)) < len(days)
         if repeats_a_day:
             raise _UnparsableHours
         if not closed:  # 周六照常 says that Saturday is open, but not at which hours
             raise _UnparsableHours
 
+        self._reject_days_meant_for_previous_hours(days)
         if self.day_part:
-            self._close_half_day()
+            self._close_half_day(days)
         else:
-            self._set_time_slots_for_days(self.days, slots=set())
+            self._set_time_slots_for_days(days, slots=set())
+        self._end_rule(days_with_hours=[])
 
-    def _close_half_day(self) -> None:
+    def _close_half_day(self, days: list[int]) -> None:
         """Close half a day, as in 周五下午休息; reject this if the day's hours run through noon."""
-        day, *other_days = self.days  # in 周五下午、周六休息 only the first is a half day
+        day, *other_days = days  # in 周五下午、周六休息 only the first is a half day
         morning_slots = {(start, end) for start, end in self.week[day] if start < NOON}
         runs_through_noon = any(end > NOON for _start, end in morning_slots)
         if other_days or self.day_part not in {"上午", "下午"} or not self.week[day] or runs_through_noon:
             raise _UnparsableHours
 
         self.week[day] = morning_slots if self.day_part == "下午" else self.week[day] - morning_slots
-        self._set_time_slots_for_days(days=[], slots=set())  # only ends the rule
 
     def _consume_day_token(self, text: str) -> None:
         if self.times:  # the next days begin without a mark between
@@ -419,7 +448,7 @@ class _HoursParser:
     def _resolve_opening_minute(self, parsed_time: ParsedTime, *, has_day_part: bool) -> int:
         """Return the minute at which a slot opens; reject an early hour that may be meant as an afternoon one.
 
-        Three flags say how sure a time is, here and in `_resolve_closing_minute`:
+        Three flags say how sure a time is, here and for the closing time:
 
         - `has_day_part`: the text names its part of the day, as in 下午2点 and 2pm.
         - `is_half_of_day_known`: the same, or only a 24-hour clock writes it so, as in 02:00 and 14:00.
@@ -443,31 +472,45 @@ class _HoursParser:
         """Return the minute at which a slot closes, above `DAY` if that is after midnight; reject a doubtful one."""
         start = self.times[-1]
         minute = _to_minute_of_day(parsed_time)
+
+        # A closing time that does not say which half of the day it is in has to be judged by the opening time.
         is_explicit = self.short_form or has_day_part or self.is_next_day
+        if not is_explicit:
+            if self._closes_twelve_hours_later(start, minute):
+                return minute + NOON
+            self._reject_ambiguous_closing_time(start, minute, parsed_time)
 
-        # After a start that names its part of the day, an earlier hour from 1 to 12 is twelve hours later, if that is
-        # after the start and on the same day: 下午2点到5点 closes at 17:00, and 上午8点到1点 at 13:00.
-        is_earlier_clock_hour = 60 <= minute < NOON + 60 and minute <= start
-        afternoon_minute = minute + NOON
-        if self.opening_has_day_part and not is_explicit and is_earlier_clock_hour and start < afternoon_minute <= DAY:
-            return afternoon_minute
+        if minute <= start:  # on the next day, as in 22点到6点
+            return minute + DAY
+        if self.is_next_day:  # 8点到次日9点 is longer than a day
+            raise _UnparsableHours
+        return minute
 
-        # A doubtful start is believed only if the slot lasts until late morning: 6点到11点, but not 6点到9点.
-        if self.opening_time.may_mean_pm and not is_explicit and minute < LATE_MORNING:
+    def _closes_twelve_hours_later(self, start: int, minute: int) -> bool:
+        """Return whether a bare closing hour certainly means the afternoon, as in 下午2点到5点 and 上午8点到1点.
+
+        An opening time that names its part of the day shows that the writer uses a 12-hour clock. A closing hour from 1
+        to 12 that is not after the opening is then twelve hours later, if that is after the opening on the same day.
+        """
+        is_hour_from_1_to_12 = 60 <= minute < NOON + 60
+        return self.opening_has_day_part and is_hour_from_1_to_12 and minute <= start < minute + NOON <= DAY
+
+    def _reject_ambiguous_closing_time(self, start: int, minute: int, parsed_time: ParsedTime) -> None:
+        """Reject a closing time without a part of the day if the slot can be read in two ways."""
+        # 6点到9点 may be a morning or an evening. A slot that lasts until late morning, as 6点到11点, is believed.
+        if self.opening_time.may_mean_pm and minute < LATE_MORNING:
             raise _AmbiguousTime
         if minute > start:
-            if self.is_next_day:
-                raise _UnparsableHours  # longer than a day
-            return minute
+            return
 
-        # It closes at or before the opening time: either on the next day, as in 22点到6点, or the afternoon was meant.
-        may_mean_afternoon = self.opening_has_day_part or afternoon_minute > start
-        if not is_explicit and not parsed_time.is_half_of_day_known and may_mean_afternoon:  # 9点到5点
+        # Taken literally, the slot runs overnight. That is doubted in three cases.
+        if not parsed_time.is_half_of_day_known:
+            if minute + NOON > start:  # 9点到5点 probably closes at 17:00
+                raise _AmbiguousTime
+            if self.opening_has_day_part:  # 晚上10点到6点 is on a 12-hour clock, but does not say which 6 is meant
+                raise _AmbiguousTime
+        if is_probable_am_pm_mistake((start, minute + DAY)):  # 09:00-05:00 is probably a slip for 09:00-17:00
             raise _AmbiguousTime
-        if not is_explicit and is_probable_am_pm_mistake((start, minute + DAY)):  # 09:00-05:00
-            raise _AmbiguousTime
-
-        return minute + DAY
 
 
 def _to_minute_of_day(parsed_time: ParsedTime) -> int:

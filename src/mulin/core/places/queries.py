@@ -311,7 +311,11 @@ def _find_place_by_name(within: str, text: str) -> Place | None:
 
 
 def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], address.Address | None]:
-    """Return the buildings that a text may mean, by number or by name, and the parsed address."""
+    """Return the buildings that a text may mean, by number or by name, and the parsed address.
+
+    If a building is found by its name, the address is rebuilt with that building's code, so that callers can look up
+    the door in the same way in every case.
+    """
     parsed_address = address.parse_address(text)
     buildings = find_matching_buildings(within, parsed_address) if parsed_address else []
     if buildings:
@@ -326,7 +330,8 @@ def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], addr
         unit, _dash, door = named_place.code.rpartition("-")  # 2-201, or only 201
         return [named_place.parent], address.Address(building=named_place.parent.code, door=door, unit=unit)
 
-    # Or what was taken for a compound is the name of a building: 敬老楼202.
+    # Or the text is a building's name and a door. The parser reads 敬老楼202 as building 202 in the compound 敬老楼. If
+    # 敬老楼 is in fact a building, 202 becomes the door. Likewise, 敬老楼2-202 becomes its entrance 2, door 202.
     if parsed_address and parsed_address.compound:
         named_place = _find_place_by_name(within, parsed_address.compound)
         if named_place and named_place.kind == Kind.BUILDING:

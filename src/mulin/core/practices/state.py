@@ -93,13 +93,18 @@ class FeatureSwitches:
         return self.is_enabled_for(match.view_name, viewer, path)
 
     def should_show_link(self, href: str, request: HttpRequest | None, path: str = "") -> bool:
-        """Return whether to show a link on the requested page; switched-off pages still link to each other."""
+        """Return whether to show a link on the requested page.
+
+        A link to a switched-off page is hidden, unless the current page is switched off too. Somebody who has opened
+        such a page can thus still follow its links.
+        """
         viewer = getattr(request, "viewer", ANONYMOUS)
         if self.is_url_enabled(href, viewer, path):
             return True
         if not request:
             return False
-        return not self.is_url_enabled(request.path, viewer)
+        is_current_page_on = self.is_url_enabled(request.path, viewer)
+        return not is_current_page_on
 
     @property
     def street(self) -> str:

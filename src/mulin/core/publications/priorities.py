@@ -82,34 +82,43 @@ def _join_sentences(sentences: Sequence[str]) -> str:
     return separator.join(sentences)
 
 
+def _describe_missing_shares(line: Line, unit: str) -> str:
+    """Say by how much the supporters' shares fell short of an option's cost, or return "" if they did not."""
+    if line.shares_missing == HIDDEN:
+        return _("支持者的剩余份额合计不足。")
+    if line.shares_missing <= 0:
+        return ""
+
+    whole_units = (line.shares_missing + 99) // 100  # amounts are in hundredths; round up
+    rounded_up = whole_units * 100
+    return _("支持者的剩余份额合计还差 %(amount)s。") % {"amount": format_amount(rounded_up, unit)}
+
+
+def _describe_use_of_leftover(line: Line, unit: str) -> str:
+    """Say whether the money that is left over would pay for an option; `money_missing` is 0 if it would."""
+    if line.money_missing:
+        return _("如用结余办理，还差 %(amount)s。") % {"amount": format_amount(line.money_missing, unit)}
+
+    # That it would is pointed out only for an option that failed under Equal Shares, and not if nobody voted for it.
+    failed_under_equal_shares = line.shares_missing != 0  # `HIDDEN` stands for a shortfall too
+    has_no_votes = line.ticks == 0
+    return _("结余足够办理此项。") if failed_under_equal_shares and not has_no_votes else ""
+
+
 def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
     """Say what an option lacked to be chosen.
 
     A vote is counted in one of two ways. If the options with most votes (ticks) win, `ticks_missing` is how many more
-    this one needed. Under Equal Shares, every voter has an equal share of the money and an option is paid from the
-    shares of its supporters; `shares_missing` is what they fell short of its cost. `money_missing` is what the money
-    left over falls short of it. Each is 0 where it does not apply, and `ticks` and `shares_missing` may be `HIDDEN`.
+    this one needed. Under Equal Shares, every voter has an equal share of the money, and an option is paid from the
+    shares of its supporters; `shares_missing` is what they lacked. Each figure is 0 where it does not apply.
     """
     parts = []
     if line.ticks_missing > 0:
         message = ngettext("再多 %(n)s 票即可入选。", "再多 %(n)s 票即可入选。", line.ticks_missing)
         parts.append(message % {"n": line.ticks_missing})
 
-    if line.shares_missing > 0:
-        whole_units = (line.shares_missing + 99) // 100  # amounts are in hundredths; round up
-        rounded_up = whole_units * 100
-        parts.append(_("支持者的剩余份额合计还差 %(amount)s。") % {"amount": format_amount(rounded_up, unit)})
-    elif line.shares_missing == HIDDEN:
-        parts.append(_("支持者的剩余份额合计不足。"))
-
-    failed_under_equal_shares = line.shares_missing != 0  # `HIDDEN` stands for a shortfall too
-    may_have_supporters = line.ticks != 0
-    if line.money_missing:
-        parts.append(_("如用结余办理，还差 %(amount)s。") % {"amount": format_amount(line.money_missing, unit)})
-    elif failed_under_equal_shares and may_have_supporters:  # the money left over would pay for it
-        parts.append(_("结余足够办理此项。"))
-
-    return _join_sentences(parts)
+    parts += [_describe_missing_shares(line, unit), _describe_use_of_leftover(line, unit)]
+    return _join_sentences([part for part in parts if part])
 
 
 def _describe_budget_outcome(outcome: Outcome, names: Sequence[str], unit: str) -> list[str]:
