@@ -219,27 +219,44 @@ def _classify_non_data_row(
     if width < 2:
         return ""  # in a list of one column, a lone text is an ordinary entry
 
-    if filled_columns[0] == 0 and _NOTE.match(first_text):
-        is_mostly_empty = 2 * len(filled_columns) <= width
-        is_mostly_merged = 2 * merge_width > width
-        has_only_notes = all(_NOTE.match(text) or _DATE_START.match(text) for _column, text in other_cells)
-        if is_mostly_empty or is_mostly_merged or has_only_notes:
-            return "note"
-
-    # A title such as 第三组 stands alone in its row, either merged across the list or recognisable by its wording.
-    # An entry can look the same: it may have two cells merged, or fill only one cell of a list of two columns.
-    if not other_cells:
-        is_merged_across_list = merge_width > 2 or merge_width == width
-        if is_merged_across_list or (width > 2 and _SECTION_TITLE.fullmatch(first_text)):
-            return "part"
-
+    begins_like_note = filled_columns[0] == 0 and _NOTE.match(first_text)
+    if begins_like_note and _is_laid_out_as_note(other_cells, width, merge_width):
+        return "note"
+    if not other_cells and _is_lone_text_a_title(first_text, width, merge_width):
+        return "part"
     return ""
 
 
+def _is_laid_out_as_note(other_cells: Sequence[tuple[int, str]], width: int, merge_width: int) -> bool:
+    """Return whether a row whose first cell begins like a note (注：, 填表人：) is one, and not an entry.
+
+    In a list of six columns, it is a note if it fills at most three cells, or has a cell merged over four or more. So
+    is a footer whose other cells are all labels or dates, such as 填表人：张三 | 审核人：李四 | 2026年3月1日.
+    """
+    filled_count = 1 + len(other_cells)
+    is_mostly_empty = 2 * filled_count <= width
+    is_mostly_merged = 2 * merge_width > width
+    has_only_notes = all(_NOTE.match(text) or _DATE_START.match(text) for _column, text in other_cells)
+    return is_mostly_empty or is_mostly_merged or has_only_notes
+
+
+def _is_lone_text_a_title(text: str, width: int, merge_width: int) -> bool:
+    """Return whether a row's only text is the title of a section, and not an entry with its other cells empty."""
+    # An entry may have two cells merged, so a title must span three or more, or else the whole list.
+    is_merged_across_list = merge_width > 2 or merge_width == width
+    if is_merged_across_list:
+        return True
+
+    # Otherwise it must read like 第三组 (group three). In a list of two columns, even that is taken as an entry.
+    return width > 2 and is_section_title(text)
+
+
 def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_rows: Sequence[SheetRow]) -> bool:
-    """Return whether a row is labelled as a total and holds only counts; a number or section may precede it."""
+    """Return whether a row is labelled as a total and holds only counts after that label."""
+    # The label is in the first filled cell: 合计 | 35 | 1,200.50
     if _TOTAL_LABEL.fullmatch("".join(first_text.split())):
         count_cells = other_cells
+    # Or it is in the second, after a row number or a section's name: 第三组 | 小计 | 35
     elif len(other_cells) >= 2:
         _second_column, second_text = other_cells[0]
         if not _PLAIN_TOTAL.fullmatch(second_text):

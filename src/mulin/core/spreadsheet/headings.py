@@ -106,21 +106,24 @@ def _is_upper_heading_row(line_above: SheetRow, line: SheetRow) -> bool:
 def _is_lower_heading_row(
     grid: RawGrid, heading_lines: Sequence[SheetRow], line: SheetRow, known: Collection[str]
 ) -> bool:
-    """Return whether the headings continue in the next row, by a merged cell, units or names below a group."""
-    last_number = heading_lines[-1].number
-    if line.number != last_number + 1 or not _could_be_heading_row(line) or is_column_legend_row(line):
+    """Return whether the headings found so far continue in the next row, `line`."""
+    last_heading_row = heading_lines[-1].number
+    if line.number != last_heading_row + 1 or not _could_be_heading_row(line) or is_column_legend_row(line):
         return False
-    first_number = heading_lines[0].number
-    # A merged cell that starts in the headings and ends below them.
-    is_merged_with_headings = any(first_number <= area.top <= last_number < area.bottom for area in grid.merged)
-    if is_merged_with_headings:
+
+    # A heading is merged down into this row, as when 姓名 spans rows 2 and 3.
+    heading_rows = range(heading_lines[0].number, last_heading_row + 1)
+    if any(area.top in heading_rows and area.bottom >= line.number for area in grid.merged):
         return True
 
+    # The row holds only units for the headings above it, as （万元） under 原值.
     filled_columns = list_filled_columns(line)
     columns_above = {index for heading_line in heading_lines for index in list_filled_columns(heading_line)}
     if all(index in columns_above and _UNIT.fullmatch(line.cells[index].text) for index in filled_columns):
         return True
 
+    # The row names the columns of a group, as 姓名 | 电话 under 户主. A group's name stands only over its first column,
+    # so the others have nothing above them.
     is_mostly_known = 2 * count_known_headings(line, known) >= len(filled_columns)
     names_further_column = any(index not in columns_above for index in filled_columns)
     return is_mostly_known and names_further_column

@@ -88,11 +88,13 @@ def _read_pages(pages: Sequence[Any]) -> Iterator[Block]:
 
 
 def _is_scan(page: Any) -> bool:
-    """Return whether a page is a picture; text that a scanner laid over it is a guess, and is not trusted."""
+    """Return whether a page is a picture of a document, so that it has no text that can be trusted."""
     largest_image_area = max((image["width"] * image["height"] for image in page.images), default=0)
     if largest_image_area and not page.chars:
         return True
 
+    # A scanner may lay the text that it has guessed over its picture, but the table's lines stay part of the picture.
+    # A page that has drawn lines (`edges`) is therefore taken to be a real table on a background image.
     is_mostly_image = 2 * largest_image_area > page.width * page.height
     return is_mostly_image and not page.edges
 

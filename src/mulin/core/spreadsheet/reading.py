@@ -54,8 +54,10 @@ def read_spreadsheet(
 
     known_headings = get_known_headings()
     heading_start, heading_end = headings.find_heading_rows(grid, known_headings)
-    top_lines = grid.lines[:heading_end]  # the titles and the headings
-    # `skip_messages` has a message for each reason for which rows were skipped; the reason "part" is a section title.
+    title_lines = grid.lines[:heading_start]
+    heading_lines = grid.lines[heading_start:heading_end]
+
+    # `lines` are the data rows. `skip_messages` has a message for each reason for which other rows were skipped.
     lines, skip_messages, totals, notes = data_rows.extract_data_rows(
         grid, slice(heading_start, heading_end), known_headings
     )
@@ -64,12 +66,11 @@ def read_spreadsheet(
             _("每次最多导入 %(most)s 行。请拆分为多个文件，或请管理员通过命令行导入。") % {"most": most_rows}
         )
 
-    title_lines = top_lines[:heading_start]
-    heading_lines = top_lines[heading_start:]
     notices += _describe_skipped_surroundings(grid, title_lines, heading_lines)
 
     # An unquoted comma gives a CSV row more cells than there are headings. This joins the surplus into the last named
-    # column, changing `lines` in place. `overflow` keeps that column's original cells by line number, to undo it.
+    # column of `lines`. That is only a guess, about which the import asks the user, so `overflow` keeps that column's
+    # original cells by line number.
     last_column, overflow = text.join_overflow_cells(grid, heading_lines, lines)
     hidden_columns = grid.hidden_columns
     used_columns = _find_used_columns(lines)
@@ -81,21 +82,23 @@ def read_spreadsheet(
     while column_names and not column_names[-1]:
         column_names.pop()
 
-    # The sheet's `title` is all text above the lowest heading row, so it includes upper heading rows as well.
-    texts_above_last_heading = [cell.text for line in top_lines[:-1] for cell in line.cells]
     return Sheet(
         head=tuple(column_names),
         lines=_normalize_row_widths(lines, len(column_names), longest),
         told=(*notices, *skip_messages.values()),
-        # Whether section titles such as 第三组 divide the list, between its rows or as the names of its sheets.
+        # Whether section titles such as 第三组 divide the list, as skipped rows ("part") or as sheet names.
         has_section_titles="part" in skip_messages or data_rows.is_section_title(source.name),
         totals=tuple(totals),
-        title=" ".join(filter(None, texts_above_last_heading)),
+        title=_join_texts([*title_lines, *heading_lines[:-1]]),  # all text above the lowest row of headings
         name=source.name,
         notes=tuple(notes),
         overflow=overflow,
         overflow_head=column_names[last_column] if overflow else "",
     )
+
+
+def _join_texts(lines: Sequence[SheetRow]) -> str:
+    return " ".join(cell.text for line in lines for cell in line.cells if cell.text)
 
 
 def _describe_skipped_surroundings(

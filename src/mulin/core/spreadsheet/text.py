@@ -92,42 +92,52 @@ def _read_trailing_csv_cells(text: str, separator: str, line_numbers: Collection
     return rests
 
 
+def _find_split_lines(
+    heading_lines: Sequence[SheetRow], lines: Sequence[SheetRow], last_column: int, last_heading: str
+) -> dict[int, SheetRow]:
+    """Return, by line number, the rows whose cells beyond the last heading seem to come from an unquoted comma."""
+    longer_lines = {line.number: line for line in lines if any(cell.text for cell in line.cells[last_column + 1 :])}
+    if not longer_lines:
+        return {}
+
+    # Free text, such as a note, often has commas, so any cell after it is taken to be a part of it.
+    if normalize_heading(last_heading) in get_free_text_headings():
+        return longer_lines
+
+    # Otherwise the cells may just be in unnamed columns, if the heading row has room for them, as `name,phone,,` has.
+    heading_width = max(len(line.cells) for line in heading_lines)
+    fit_unnamed_columns = all(len(line.cells) <= heading_width for line in longer_lines.values())
+    return {} if fit_unnamed_columns else longer_lines
+
+
 def join_overflow_cells(
     grid: RawGrid, heading_lines: Sequence[SheetRow], lines: list[SheetRow]
 ) -> tuple[int, dict[int, SheetCell]]:
     """Join the cells beyond the last heading into the last column, since an unquoted comma may have split them.
 
     For example, under the headings `name,note` the row `Li,old,deaf` becomes the cells "Li", "old,deaf" and "deaf".
-    `lines` is changed in place. Return the index of the last named column and, by line number, its original cells
-    ("old"). The import later asks the user whether joining was right. If not, it puts the original cell back, which is
-    why the surplus ("deaf") also stays where it is.
+    `lines` is changed in place.
+
+    The import later asks the user whether joining was right, and undoes it if not. For that, the surplus ("deaf") stays
+    where it is, and this returns the index of the last named column and its original cells ("old") by line number.
     """
-    heading_width = max(len(line.cells) for line in heading_lines)  # including empty headings at the end
     last_column, last_heading = max(
         (index, cell.text) for line in heading_lines for index, cell in enumerate(line.cells) if cell.text
     )
     if grid.read_rest is None:  # only a table in plain text can be read again with its separators
         return last_column, {}
 
-    longer_lines = {line.number: line for line in lines if any(cell.text for cell in line.cells[last_column + 1 :])}
-    if not longer_lines:
-        return last_column, {}
+    split_lines = _find_split_lines(heading_lines, lines, last_column, last_heading)
+    original_cells = {number: line.cells[last_column] for number, line in split_lines.items()}
 
-    # A heading row that ends in empty cells, such as `name,phone,,`, declares unnamed columns, and cells under these
-    # are no surplus. But a spreadsheet program that saves `name,note` with a split row again also pads it to
-    # `name,note,`. So after a column of free text, where commas are likely, the cells are joined all the same.
-    is_free_text = normalize_heading(last_heading) in get_free_text_headings()
-    if not is_free_text and all(len(line.cells) <= heading_width for line in longer_lines.values()):
-        return last_column, {}
-
-    rests = grid.read_rest(longer_lines, last_column)
+    joined_texts = grid.read_rest(split_lines, last_column) if split_lines else {}
     for index, line in enumerate(lines):
-        if line.number in rests:
-            joined_cell = cells.build_text_cell(rests[line.number])
+        if line.number in joined_texts:
+            joined_cell = cells.build_text_cell(joined_texts[line.number])
             joined_cells = (*line.cells[:last_column], joined_cell, *line.cells[last_column + 1 :])
             lines[index] = SheetRow(line.number, joined_cells)
 
-    return last_column, {number: line.cells[last_column] for number, line in longer_lines.items()}
+    return last_column, original_cells
 
 
 def _get_cached_cell(text: str, cell_cache: dict[str, SheetCell]) -> SheetCell:

@@ -16,8 +16,9 @@ a placeholder with the take-down's number, such as 〔已隐去17〕 ("hidden, 1
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass
 from datetime import datetime
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from django.http import Http404
@@ -105,10 +106,12 @@ def _require_public_words(public_texts: Sequence[PublicText], requested_words: I
     for words in requested_words:
         if len(words) < SHORTEST_WORDS:
             raise Refusal(_("请至少输入两个字，以免误隐去其他内容。"))
-        # 隐去 outside a complete placeholder suggests that part of one was selected, as in 已隐去1, and hiding it would
-        # break that placeholder. A whole text cannot cut one in two, so it may contain the word.
-        has_part_of_placeholder = "隐去" in PLACEHOLDER.sub("", words)
-        if has_part_of_placeholder and not any(words == public.text for public in public_texts):
+
+        # A user may select part of an earlier placeholder, such as 已隐去1 of 〔已隐去17〕. Hiding that would break it.
+        # Selecting an entire text is safe, even if somebody typed the word 隐去 in it.
+        may_cut_placeholder = "隐去" in PLACEHOLDER.sub("", words)
+        is_entire_text = any(words == public.text for public in public_texts)
+        if may_cut_placeholder and not is_entire_text:
             raise Refusal(_("该文字已隐去。"))
 
         finder = _build_finder([words])
@@ -137,11 +140,16 @@ def _require_facts_kept(finder: Masker, public: PublicText) -> None:
 def _require_impartial_office(
     viewer: Viewer, thread: Thread, masker: Masker, public_texts: Sequence[PublicText]
 ) -> None:
-    """Refuse a community that would strike residents' words about its own work as abuse or as a wrong file."""
+    """Refuse to let a community hide residents' own words (`is_quote`) about a matter that the community handles.
+
+    This applies to every ground except personal data. The sub-district may hide such words.
+    """
     is_subdistrict_staff = viewer.can(policies.OFFICE, thread.place_path)
     if is_subdistrict_staff or not thread.holder_ref:
         return
-    # `holder_ref` is the unit that handles the matter.
+
+    # `holder_ref` is the unit that handles the matter. It counts as the community's own if the viewer belongs to it,
+    # or if it is a residents' committee, the body that runs a community. Any community's committee counts.
     is_own_work = thread.holder_ref in viewer.groups
     if not is_own_work:
         is_own_work = Group.objects.filter(uuid=thread.holder_ref, kind=GroupKind.COMMITTEE).exists()
@@ -184,6 +192,68 @@ def _record_takedown(
     _record_entry(takedown, TAKEN_DOWN, facts, by=by, now=now)
 
 
+def _require_may_hide(
+    finder: Masker,
+    requested_words: Iterable[str],
+    public_texts: Sequence[PublicText],
+    *,
+    thread: Thread,
+    ground: Ground,
+    by: Viewer,
+) -> None:
+    _require_public_words(public_texts, requested_words)
+    for public in public_texts:
+        _require_facts_kept(finder, public)
+    if ground != Ground.PERSONAL_DATA:
+        _require_impartial_office(by, thread, finder, public_texts)
+
+
+@dataclass(frozen=True)
+class _Hiding:
+    """One take-down's rules for rewriting texts.
+
+    In the own threads, the words are hidden wherever they stand. Elsewhere the same words may be about something else,
+    so a text is masked only if it repeats one of the `affected_texts`.
+    """
+
+    masker: Masker
+    own_threads: Sequence[Thread]
+    related_threads: Sequence[Thread]
+    affected_texts: Sequence[str]  # the own threads' public texts in which the words stand
+
+    @cached_property
+    def _affected_beginnings(self) -> set[str]:
+        return {text[:COPY_PREFIX] for text in self.affected_texts}
+
+    def _mask_if_repeating(self, text: str) -> str:
+        is_repeating = any(beginning in text for beginning in self._affected_beginnings)
+        return self.masker.mask(text) if is_repeating else text
+
+    def hide_in_threads(self, stored_texts: ThreadTexts, now: datetime) -> RewriteResult:
+        own_ids = {own_thread.pk for own_thread in self.own_threads}
+
+        def get_rewrite(thread_id: int) -> Rewrite:
+            return self.masker.mask if thread_id in own_ids else self._mask_if_repeating
+
+        return rewrite_thread_texts([*self.own_threads, *self.related_threads], stored_texts, get_rewrite, now=now)
+
+    def hide_in_copies(
+        self, clauses: Sequence[str], photos: Sequence[Attachment], place_path: str, now: datetime
+    ) -> None:
+        """Mask the copies outside the threads; those about the own threads also lose each of the `clauses`."""
+        # The extended masker records its placeholders in `self.masker`, so they can be restored with the others.
+        clause_masker = self.masker.extend(clauses)
+        change = TextChange(
+            numbers={own_thread.number for own_thread in self.own_threads},
+            place_path=place_path,
+            rewrite=clause_masker.mask,
+            rewrite_copy=self._mask_if_repeating,
+            hidden_files=[str(photo.uuid) for photo in photos],
+            now=now,
+        )
+        rewrite_copies(change, [related_thread.number for related_thread in self.related_threads])
+
+
 def _hide(
     thread: Thread,
     *,
@@ -207,17 +277,13 @@ def _hide(
 
     # The real masker needs the take-down's number. The checks, which come before that exists, use a stand-in.
     finder = _build_finder(words, whole_texts)
-    _require_public_words(public_texts, [*words, *whole_texts])
-    for public in public_texts:
-        _require_facts_kept(finder, public)
-    if ground != Ground.PERSONAL_DATA:
-        _require_impartial_office(by, thread, finder, public_texts)
+    _require_may_hide(finder, [*words, *whole_texts], public_texts, thread=thread, ground=ground, by=by)
 
-    beginnings = {public.text[:COPY_PREFIX] for public in public_texts if finder.find_spans(public.text)}
+    affected_texts = [public.text for public in public_texts if finder.find_spans(public.text)]
     # The same picture may have been put on an article too.
     same_photos = Attachment.objects.filter(sha256__in=[photo.sha256 for photo in photos], audience=Attachment.PUBLIC)
     hidden_photos = list(same_photos)
-    if not beginnings and not hidden_photos:
+    if not affected_texts and not hidden_photos:
         return None
 
     takedown = Takedown.objects.create(
@@ -229,32 +295,15 @@ def _hide(
         at=now,
     )
     masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_list_column_limits(stored_texts))
+    hiding = _Hiding(masker, own_threads, related_threads, affected_texts)
 
-    # Own threads are masked wherever the words stand. Elsewhere the same words may be about something else, so a text
-    # is masked only if it quotes an affected text, which is recognised by that text's beginning.
-    def mask_if_quoting(text: str) -> str:
-        is_quoting = any(beginning in text for beginning in beginnings)
-        return masker.mask(text) if is_quoting else text
-
-    def get_rewrite(thread_id: int) -> Rewrite:
-        return masker.mask if thread_id in own_ids else mask_if_quoting
-
-    rewrite_result = rewrite_thread_texts([*own_threads, *related_threads], stored_texts, get_rewrite, now=now)
+    rewrite_result = hiding.hide_in_threads(stored_texts, now)
     Attachment.objects.filter(pk__in=[photo.pk for photo in hidden_photos]).update(audience=Attachment.STAFF)
 
-    # Now the copies outside the threads. A headline may repeat a single clause of the hidden words, so there each
-    # clause is masked by itself too, unless the thread still shows it.
+    # A copy, such as a headline, may repeat a single clause of the hidden words. So each clause is hidden there too,
+    # unless the thread still shows it.
     remaining_texts = [finder.mask(public.text) for public in public_texts]
-    clause_masker = masker.extend(list_own_clauses(words, remaining_texts))
-    change = TextChange(
-        numbers={own_thread.number for own_thread in own_threads},
-        place_path=thread.place_path,
-        rewrite=clause_masker.mask,
-        rewrite_copy=mask_if_quoting,
-        hidden_files=[str(photo.uuid) for photo in hidden_photos],
-        now=now,
-    )
-    rewrite_copies(change, [related_thread.number for related_thread in related_threads])
+    hiding.hide_in_copies(list_own_clauses(words, remaining_texts), hidden_photos, thread.place_path, now)
 
     _record_takedown(takedown, masker, rewrite_result, hidden_photos, by=by, now=now)
     return takedown
@@ -365,6 +414,23 @@ def _require_restorable(takedown: Takedown, threads: Collection[Thread]) -> None
             raise Refusal(_("该段文字此后再次被隐去，请先恢复第 %(n)s 号记录。") % {"n": later.pk})
 
 
+def _list_threads_with_placeholders(takedown: Takedown, own_threads: Collection[Thread]) -> list[Thread]:
+    """Return the threads that a take-down changed, and the related ones, which may have copied a placeholder since."""
+    affected_threads = list({*own_threads, *takedown.affected_threads.all()})
+    return [*affected_threads, *texts.list_related_threads(affected_threads)]
+
+
+def _add_withdrawn_resident_words(stored_texts: ThreadTexts, takedown: Takedown) -> None:
+    """Add the residents' own words that a take-down masked, and that the thread no longer shows.
+
+    `takedown.quotes` are the `Sealed` rows of such words. A thread shows one only while its speaker consents, so those
+    whose consent was withdrawn since were not loaded with the thread's texts.
+    """
+    loaded_ids = {column.row.pk for column in stored_texts.columns if isinstance(column.row, Sealed)}
+    for words in takedown.quotes.exclude(pk__in=loaded_ids):
+        stored_texts.columns.append(texts.build_quote_column(takedown.thread_id, words, texts.find_quote_owner(words)))
+
+
 def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedown:
     """Make public again what a take-down hid, also in the copies made since; a second press changes nothing."""
     with write_to_register(by=by, now=now):
@@ -374,21 +440,13 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
         if takedown.restored_at is not None:
             return takedown
 
-        # The placeholders stand in the threads that the take-down changed, and in any that has quoted them since.
-        # Directory rows, such as facilities, belong to the own threads only.
         own_threads = texts.list_own_threads(takedown.thread)
-        affected_threads = list({*own_threads, *takedown.affected_threads.all()})
-        threads = [*affected_threads, *texts.list_related_threads(affected_threads)]
+        threads = _list_threads_with_placeholders(takedown, own_threads)
         stored_texts = texts.load_thread_texts(threads, lock=True, private_too=True)
+        # Directory rows, such as facilities, belong to the own threads only.
         stored_texts.columns.extend(lock_directory_columns(own_threads))
         _require_restorable(takedown, threads)
-
-        # Add the quotes that are no longer public because their speaker has withdrawn consent since.
-        loaded_quote_ids = {column.row.pk for column in stored_texts.columns if isinstance(column.row, Sealed)}
-        for words in takedown.quotes.exclude(pk__in=loaded_quote_ids):
-            stored_texts.columns.append(
-                texts.build_quote_column(takedown.thread_id, words, texts.find_quote_owner(words))
-            )
+        _add_withdrawn_resident_words(stored_texts, takedown)
 
         rewrite = partial(restore_words, words_by_placeholder=takedown.words_by_placeholder)
         rewrite_result = rewrite_thread_texts(threads, stored_texts, lambda _thread_id: rewrite, now=now)

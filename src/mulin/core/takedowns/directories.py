@@ -1,7 +1,8 @@
 """Lets a take-down reach directories: public lists at a place, such as its facilities or its library's catalogue.
 
-A take-down always works on a thread, the public record of one numbered item. A directory's rows have no number and no
-thread, so their texts are treated as those of a thread at the same place.
+A take-down replaces words by a placeholder in the texts of a thread, the public record of one numbered item. A
+directory's rows have no number and no thread. So a thread at the same place stands in for them, and a take-down on
+that thread treats their texts as its own.
 """
 
 from __future__ import annotations
@@ -19,11 +20,10 @@ from mulin.core.takedowns.texts import StoredText
 
 
 def lock_directory_columns(threads: Collection[Thread]) -> list[StoredText]:
-    """Lock the directory rows that these threads stand for; return one `StoredText` for each text field of each row.
+    """Lock the directory rows that these threads stand in for; return a `StoredText` for each text field of each row.
 
-    The thread on which a place logs its take-downs (of kind `KIND`) stands for every directory at that place. A thread
-    on which an app logs changes to a directory (of kind `directory.thread_kind`) stands for that one only.
-    Needs a transaction.
+    Two kinds of thread stand in for a directory at their place: the one on which the place logs its take-downs
+    (`KIND`), and the one on which an app logs changes to that directory (`directory.thread_kind`). Needs a transaction.
     """
     columns = []
     for directory in registry.list_directories():
@@ -39,8 +39,8 @@ def lock_directory_columns(threads: Collection[Thread]) -> list[StoredText]:
         model = apps.get_model(directory.model)
         fields: list[Any] = [model._meta.get_field(name) for name in directory.fields]
         rows = model._default_manager.filter(place_filter).only(*directory.fields)
-        # A `StoredText` needs a thread, which decides how it is rewritten. Callers pass only threads that are all
-        # rewritten alike, so the first one serves for every row.
+        # A take-down rewrites the texts of its own threads in one way, and those of related threads in another.
+        # Callers pass only its own threads, so any of them serves for every row.
         thread_id = owning_threads[0].pk
         for row in rows.select_for_update(of=["self"], no_key=True).order_by("pk"):
             columns += [StoredText(thread_id, row, field) for field in fields]

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 Span = tuple[int, int]
 
-FEWEST_OTHER_SIGNS = 2  # that hidden words must have beside their dates and counts
+FEWEST_OTHER_SIGNS = 2  # letters or digits, outside any date, count or verdict, that a span needs to be hidden with one
 
 _FIGURES = r"(?<![\d.])\d{1,7}(?:[.,]\d+)*"
 _NUMERALS = r"[〇零一二两三四五六七八九十百千万半]+"
@@ -36,8 +36,9 @@ def _list_fact_positions(text: str) -> set[int]:
 def find_hidden_fact(text: str, spans: Sequence[Span], *, is_decision: bool) -> str:
     """Return the words of the first span that may not be hidden because of a date, count or verdict in it, or "".
 
-    A decision keeps every one of them. In any other text they may go only as part of other words, since the record
-    holds the real deadline and verdict apart from its texts.
+    `spans` are the (start, end) positions of the parts of `text` that somebody wants to hide. In a decision, no span
+    may touch a date, count or verdict. In any other text, a span may include one if it also has other words, since the
+    record holds the real deadline and verdict apart from its texts.
 
     >>> find_hidden_fact("赞成30票", [(2, 4)], is_decision=False)
     '30'
