@@ -34,7 +34,7 @@ DORMANT = "采茶戏班"
 CHOIR = "桂花合唱团"
 # Its region code belongs to no real region.
 CREDIT_CODE = "51000000MJ0000001" + associations_rules.compute_credit_check_character("51000000MJ0000001")
-# Associations that are not filed, with their numbers of members.
+# Associations that start unfiled, with their numbers of members. Filing takes ten members.
 UNFILED_MEMBER_COUNTS = {"流浪猫绝育小组": 6, "河畔儿童议事会": 11}
 # What each association bought, and its price in fen.
 SPENT = {
@@ -174,13 +174,15 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
                 number=association.number, year=to_local_date(now).year, by=office, now=now
             )
 
+    # Of the two unfiled associations, only 河畔儿童议事会 has the ten members that it needs to ask for filing.
+    min_member_count = associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED].members
     for name in UNFILED_MEMBER_COUNTS.keys() & associations_by_name.keys():
-        member_count = queries.list_current_memberships(associations_by_name[name]).count()
-        if member_count >= associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED].members:
-            associations.request_association_filing(
-                number=associations_by_name[name].number, by=stage.staff.get_worker("HB", turn=0), now=now
-            )
+        unfiled = associations_by_name[name]
+        if queries.list_current_memberships(unfiled).count() >= min_member_count:
+            local_worker = stage.staff.get_worker("HB", turn=0)  # both are in community HB
+            associations.request_association_filing(number=unfiled.number, by=local_worker, now=now)
 
+    # The tally only reports the demo's size: one action for each annual account, and a flat three for the other steps.
     stage.action_count += len(purchases) + 3
 
 

@@ -106,30 +106,41 @@ def _round_down(fen: int, *, step: int) -> int:
     return fen - fen % step
 
 
+class _LeaseTerms(NamedTuple):
+    starts_on: date
+    years: int
+    yearly_fen: int
+
+
+def _compute_usual_yearly_fen(code: str, spec: AssetSpec) -> int:
+    """Return an asset's rent at the community's own price level, rounded down to whole hundreds of yuan."""
+    # The second letter of the community's code serves as a fixed random number, so that prices differ by community.
+    price_percent = 96 + ord(code[1]) % 9  # 96 to 104
+    listed_yuan = (spec.square_metres or 1) * spec.yuan_per_year
+    exact_fen = listed_yuan * price_percent  # one per cent of a yuan is a fen
+    return _round_down(exact_fen, step=100_00)
+
+
+def _choose_lease_terms(today: date, code: str, order: int, spec: AssetSpec) -> _LeaseTerms:
+    """Return a lease's start, length and rent. All but three leases run for five years and are in their third."""
+    # `due_on` is the latest anniversary of the lease. The asset's position and the first letter of the community's
+    # code scatter it, the same way in every build.
+    usual_days_since_due = 20 + (order * 37 + ord(code[0])) % 100  # 20 to 119
+    due_on = today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), usual_days_since_due))
+    usual_yearly_fen = _compute_usual_yearly_fen(code, spec)
+
+    if (code, spec.name) == ("HT", "老厂房"):  # let for a quarter of the usual rent, and ran out a month ago
+        return _LeaseTerms(add_months(today - timedelta(days=29), -20 * 12), years=20, yearly_fen=30_000_00)
+    if (code, spec.name) == ("HT", "村口 3 号店面"):  # let cheaply: 90 yuan for every full 200 yuan of the usual rent
+        return _LeaseTerms(add_months(due_on, -8 * 12), years=18, yearly_fen=usual_yearly_fen // 200_00 * 90_00)
+    if (code, spec.name) == ("ZW", "村口 1 号店面"):  # ends in two months
+        return _LeaseTerms(add_months(today + timedelta(days=60), -3 * 12), years=3, yearly_fen=usual_yearly_fen)
+    return _LeaseTerms(add_months(due_on, -2 * 12), years=5, yearly_fen=usual_yearly_fen)
+
+
 def _build_lease(stage: DemoContext, code: str, order: int, spec: AssetSpec, village_name: str) -> Contract:
     """Build the lease of one line of an asset table; `order` is the line's position in it."""
-    # The letters of the community's code make the figures differ between communities, the same way in every build.
-    usual_days_since_due = 20 + (order * 37 + ord(code[0])) % 100
-    price_percent = 96 + ord(code[1]) % 9
-
-    days_since_due = OVERDUE_RENT_DAYS.get((code, order), usual_days_since_due)
-    due_on = stage.today - timedelta(days=days_since_due)
-    starts_on = add_months(due_on, -24)
-    exact_yearly_fen = (spec.square_metres or 1) * spec.yuan_per_year * price_percent  # yuan times per cent is fen
-    yearly_fen = _round_down(exact_yearly_fen, step=100_00)
-    ends_on = rent.compute_term_end(starts_on, 5)
-
-    if (code, spec.name) == ("HT", "老厂房"):  # let for twenty years for next to nothing
-        starts_on = add_months(stage.today - timedelta(days=29), -240)
-        ends_on = rent.compute_term_end(starts_on, 20)
-        yearly_fen = 30_000_00
-    elif (code, spec.name) == ("HT", "村口 3 号店面"):  # let for eighteen years at about 45 per cent of the usual rent
-        starts_on = add_months(due_on, -96)
-        ends_on = rent.compute_term_end(starts_on, 18)
-        yearly_fen = _round_down(yearly_fen, step=200_00) * 45 // 100  # a multiple of 90 yuan
-    elif (code, spec.name) == ("ZW", "村口 1 号店面"):  # ends in two months
-        starts_on = add_months(stage.today + timedelta(days=60), -36)
-        ends_on = rent.compute_term_end(starts_on, 3)
+    terms = _choose_lease_terms(stage.today, code, order, spec)
 
     # `ground` is the legal basis. A lease with rent was signed earlier, with no resolution on record (`BEFORE`), and
     # its tenant was `found` by negotiation. Land without rent is contracted to the village's own households.
@@ -137,9 +148,9 @@ def _build_lease(stage: DemoContext, code: str, order: int, spec: AssetSpec, vil
         ground=Contract.Ground.BEFORE if spec.yuan_per_year else Contract.Ground.HOUSEHOLDS,
         tenant=spec.tenant.format(village_name),
         found=Contract.Found.AGREED if spec.yuan_per_year else "",
-        starts_on=starts_on,
-        ends_on=ends_on,
-        yearly=yearly_fen,
+        starts_on=terms.starts_on,
+        ends_on=rent.compute_term_end(terms.starts_on, terms.years),
+        yearly=terms.yearly_fen,
         counts_from=stage.today - timedelta(days=OPENED_DAYS_AGO),
     )
 
@@ -283,11 +294,10 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     opened_on = to_local_date(_get_datetime_days_ago(stage, OPENED_DAYS_AGO))
     first_day, last_day = rent.get_accounting_period(opened_on, months=3)
     while first_day <= yesterday:
-        posting_day = last_day + timedelta(days=3)
-        if posting_day > yesterday:
-            posting_day = yesterday
-        elif posting_day < day_after_spending:
-            posting_day = day_after_spending
+        # A statement is posted three days after its quarter ends. A timeline's steps must be in time order and in the
+        # past, so that day is moved if it falls before `day_after_spending` or after yesterday.
+        usual_posting_day = last_day + timedelta(days=3)
+        posting_day = min(max(usual_posting_day, day_after_spending), yesterday)
 
         yield (now := start_of_day(posting_day) + timedelta(hours=15))
         action_kwargs = _build_secretary_kwargs(stage, code, now)

@@ -56,7 +56,11 @@ class DiarySeeder:
         self.count = 0
 
     def seed_entries(self) -> Iterator[datetime]:
-        """Write each diary entry and run its follow-up actions, in time order."""
+        """Write each diary entry and run its follow-up actions, in time order.
+
+        This generator is a timeline. The demo runs many timelines on one simulated clock: each yields the time of its
+        next action, and is resumed to perform it when the clock has reached that time.
+        """
         for index, raw in enumerate(load_diary_entries(self.community)):
             written_at = self._get_diary_entry_datetime(raw, days=0)
             self._schedule_action(written_at, partial(self._write_diary_entry, raw, index))
@@ -78,6 +82,13 @@ class DiarySeeder:
         return datetime.combine(day, time_of_day, tzinfo=ZONE)
 
     def _write_diary_entry(self, raw: dict[str, Any], index: int, now: datetime) -> None:
+        """Save one diary entry, and schedule what follows from it. These keys of `raw` are optional.
+
+        - "door": the flat that the worker visited. With "tag", its oldest resident is tagged in the entry.
+        - "way": how the issue is resolved, a `Way` value; "whom": with or by whom; "due": within how many days.
+        - "look": in how many days the worker plans to look in again.
+        - "voice": the words of a resident's report that is created from the entry.
+        """
         day = now.date()
         due = day + timedelta(days=raw["due"]) if "due" in raw else None
         follow_on = day + timedelta(days=raw["look"]) if "look" in raw else None
@@ -135,7 +146,11 @@ class DiarySeeder:
     def _create_voice_from_diary_entry(
         self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime
     ) -> None:
-        """Create a resident's report (voice) from a diary entry; schedule its answer or matter for the next day."""
+        """Create a resident's report (voice) from a diary entry, and schedule what the worker does the next day.
+
+        If `raw` has an "answer", the worker gives it. If it has a "title" instead, the worker opens a case (matter)
+        with that title for the property company.
+        """
         receipt = diary.create_voice_from_diary_entry(
             uuid=entry.uuid,
             words=raw["voice"],

@@ -28,9 +28,12 @@ UNTRANSLATED = "/tour/tamper/"  # shows a Chinese word being changed
 HAN = "\u3400-\u9fff"
 # Never translated: a field's content, which would be posted back, and every tag with its attributes.
 MARKUP = re.compile(r"(<textarea\b.*?</textarea>|<script\b.*?</script>|<[^>]*>)", re.DOTALL)
-PHRASES = re.compile(r'(?:<span class="phrase">[^<]*</span>)+')  # one text that the page has cut into phrases
-HIGHLIGHTED = re.compile(r"(?<=>)[^<>]*(?:<mark>[^<]*</mark>[^<]*)+")  # a text with words that a search has found
-# A text of which a page shows only the beginning: twelve characters or more, from a quote mark or a Chinese one to "…".
+# A text that the page has cut into phrases: <span class="phrase">楼道灯</span><span class="phrase">坏了</span>
+PHRASES = re.compile(r'(?:<span class="phrase">[^<]*</span>)+')
+# A text in which a search has marked words, with the rest of it up to the tags on either side: 楼道<mark>灯</mark>坏了
+HIGHLIGHTED = re.compile(r"(?<=>)[^<>]*(?:<mark>[^<]*</mark>[^<]*)+")
+# A text that the page has cut short with "…". Group 1 is what is left of it: at least twelve characters, which start
+# at a Chinese character or just after an opening quotation mark.
 SHORTENED = re.compile(f"(?:(?<=“)|(?=[{HAN}]))([^“”…]{{12,}})…")
 # The description of a matter that an election has made of a candidate's commitment; the commitment follows.
 PLEDGE = re.compile(f"(?:副?主任|委员)(?P<name>[{HAN}·]+)在选举（(?P<election>[-A-Z0-9]+)）时的承诺：")
@@ -76,54 +79,69 @@ def load_demo_translations() -> dict[str, str]:
 
 
 @cache
-def _compile_translation_pattern() -> tuple[re.Pattern[str], dict[str, str]]:
+def _load_escaped_translations() -> dict[str, str]:
+    """Return the translations with both languages HTML-escaped, as they stand in a page."""
+    return {escape(chinese): escape(english) for chinese, english in load_demo_translations().items()}
+
+
+@cache
+def _compile_translation_pattern() -> re.Pattern[str]:
     """Compile a pattern matching only whole demo texts, so that a visitor's text is never half translated."""
-    escaped_translations = {escape(chinese): escape(english) for chinese, english in load_demo_translations().items()}
+    escaped_translations = _load_escaped_translations()
     # Longest first, because a regular expression takes the first alternative that matches.
     texts = "|".join(map(re.escape, sorted(escaped_translations, key=len, reverse=True)))
     # Looking at the first character spares most positions the trial of two thousand alternatives.
     initials = re.escape("".join(sorted({text[0] for text in escaped_translations})))
     chinese_prose = f"[{HAN}，。、]"  # a match may neither follow nor precede it
-    return re.compile(f"(?<!{chinese_prose})(?=[{initials}])(?:{texts})(?!{chinese_prose})"), escaped_translations
+    return re.compile(f"(?<!{chinese_prose})(?=[{initials}])(?:{texts})(?!{chinese_prose})")
+
+
+def _translate_text_across_tags(match: re.Match[str]) -> str:
+    """Return the English for a text that tags have split, without the tags; leave an unknown text as it is."""
+    chinese = MARKUP.sub("", match[0]).strip()
+    return _load_escaped_translations().get(chinese, match[0])
+
+
+def _translate_shortened_text(match: re.Match[str]) -> str:
+    """Find the demo text that begins like a `SHORTENED` match, and return its English, shortened likewise."""
+    beginning = unescape(match[1])  # the search and the shortening work on plain text
+    translations = load_demo_translations()
+    full_english = next((translations[chinese] for chinese in translations if chinese.startswith(beginning)), "")
+    # About two Chinese characters make an English word.
+    shortened = Truncator(full_english).words(len(match[1]) // 2, truncate="…")
+    return escape(shortened) if shortened else match[0]
+
+
+def _translate_dated_text(match: re.Match[str]) -> str:
+    translations = _load_escaped_translations()
+    if match["text"] not in translations:
+        return match[0]
+    weekday = calendar.day_name["一二三四五六日".index(match["weekday"])]
+    month = calendar.month_abbr[int(match["month"])]
+    return f"{weekday} {match['day']} {month}, {translations[match['text']]}"
+
+
+def _translate_text_node(text: str) -> str:
+    """Translate the text between two tags: first the forms that vary, then the demo texts that stand there whole."""
+    text = DATED.sub(_translate_dated_text, text)
+    if "…" in text:
+        text = SHORTENED.sub(_translate_shortened_text, text)
+    text = PLEDGE.sub(r"Commitment made by \g<name> in election \g<election>: ", text)
+
+    translations = _load_escaped_translations()
+    return _compile_translation_pattern().sub(lambda match: translations[match[0]], text)
 
 
 def translate_demo_texts_in_html(page: str) -> str:
     """Replace the demo's Chinese texts with English in the text nodes of an HTML page."""
-    pattern, english = _compile_translation_pattern()
-
-    def translate_phrase_across_tags(match: re.Match[str]) -> str:
-        chinese = MARKUP.sub("", match[0]).strip()
-        return english.get(chinese, match[0])
-
-    def translate_truncated_text(match: re.Match[str]) -> str:
-        beginning = unescape(match[1])
-        translations = load_demo_translations()
-        full_english = next((translations[chinese] for chinese in translations if chinese.startswith(beginning)), "")
-        # About two Chinese characters make an English word.
-        shortened = Truncator(full_english).words(len(match[1]) // 2, truncate="…")
-        return escape(shortened) if shortened else match[0]
-
-    def translate_dated_text(match: re.Match[str]) -> str:
-        if match["text"] not in english:
-            return match[0]
-        weekday = calendar.day_name["一二三四五六日".index(match["weekday"])]
-        month = calendar.month_abbr[int(match["month"])]
-        return f"{weekday} {match['day']} {month}, {english[match['text']]}"
-
-    def translate_text_node(text: str) -> str:
-        text = DATED.sub(translate_dated_text, text)
-        if "…" in text:
-            text = SHORTENED.sub(translate_truncated_text, text)
-        text = PLEDGE.sub(r"Commitment made by \g<name> in election \g<election>: ", text)
-        return pattern.sub(lambda match: english[match[0]], text)
-
-    page = PHRASES.sub(translate_phrase_across_tags, page)
+    # A text is only recognised whole, so those that contain tags are translated before the page is split at its tags.
+    page = PHRASES.sub(_translate_text_across_tags, page)
     if "<mark>" in page:
-        page = HIGHLIGHTED.sub(translate_phrase_across_tags, page)
+        page = HIGHLIGHTED.sub(_translate_text_across_tags, page)
 
     parts = MARKUP.split(page)
     # Splitting on a capturing pattern leaves the text nodes at the even positions.
-    parts[::2] = [translate_text_node(text) if CHINESE.search(text) else text for text in parts[::2]]
+    parts[::2] = [_translate_text_node(text) if CHINESE.search(text) else text for text in parts[::2]]
     return "".join(parts)
 
 

@@ -152,6 +152,8 @@ class MeetingSeeder:
         """Sign in the people, unit representatives and committee officers; return the people's seats."""
         units = [invitation.unit for invitation, comes in self.invitations if comes and invitation.unit]
         offices = list(list_office_holders(self.stage.staff.groups[f"{self.community}:committee"], to_local_date(now)))
+        # A sign-in can be refused if an attendee of the same name is already there; `another=True` confirms that this
+        # is someone else. The staff's lines set it, so that a namesake on an earlier line cannot get them refused.
         lines = [
             *(SignInLine(person=person, at=at) for person in people),
             *(SignInLine(unit=unit, name=get_representative_name(unit.key), another=True, at=at) for unit in units),

@@ -49,6 +49,11 @@ def list_visit_times(today: date) -> list[tuple[str, datetime]]:
     return visit_times
 
 
+def _get_typing_time(arranged_at: datetime) -> datetime:
+    """Return when a round's receipts are usually typed in: at 11:00 on the day after its last visiting day."""
+    return datetime.combine(to_local_date(arranged_at) + timedelta(days=DAYS + 1), time(11), ZONE)
+
+
 class VisitScheduler:
     """A queue of timed demo actions, including the care visits that one worker arranges under a place.
 
@@ -83,8 +88,9 @@ class VisitScheduler:
     def arrange_visit_round(self, condition: Q, now: datetime, *, last: bool = False) -> None:
         """Plan visits for the matching active care pairs; `last` marks the demo's final round.
 
-        That round skips the pairs that are due first, so that they are overdue today. It skips none unless the
-        overdue pairs would be fewer than those visited.
+        The final round leaves something to show on the day the demo is built. It skips the pairs that are due first,
+        so that they are overdue, unless they would be half of the pairs or more. It also always has a visit that
+        finds something and one that finds nobody (given two visits), and queues no follow-up for either.
         """
         active_pairs = Pair.objects.filter(condition, state=Pair.State.ACTIVE, person__place_path__below=self.path)
         pairs = list(active_pairs.select_related("person", "helper__person").order_by("next_due", "pk"))
@@ -93,24 +99,28 @@ class VisitScheduler:
             del pairs[:OVERDUE_PAIRS]
 
         planned_visits = self._plan_visits(pairs, list_visit_times(to_local_date(now)), now)
-        if planned_visits:
-            self._schedule_receipt_entry(planned_visits, now, last=last)
+        if not planned_visits:
+            return
 
-    def _schedule_receipt_entry(self, planned_visits: list[Visit], now: datetime, *, last: bool) -> None:
-        """Queue the typing in of a round's receipts, for the day after its last visiting day.
+        if last:
+            self.schedule_at(_get_typing_time(now), partial(self._enter_visit_receipts, planned_visits, last=True))
+        else:
+            self._schedule_receipt_entry(planned_visits, now)
 
-        A month's figures are stored as soon as it ends. If a round has visits on 30 and 31 May and 1 June, those of
-        May are therefore typed in at 23:00 on 31 May, and only the rest on 2 June. The `last` round is never split:
-        each of its batches would get a finding and an absence of its own (see `_pick_unusual_outcomes`).
+    def _schedule_receipt_entry(self, planned_visits: list[Visit], now: datetime) -> None:
+        """Queue the typing in of the receipts of any round but the final one.
+
+        A month's figures are stored as soon as it ends. Visits made in the month before the usual typing time are
+        therefore typed in earlier, an hour before their month ends.
         """
-        typed_at = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
-        typing_month_start = start_of_day(typed_at.date().replace(day=1))
-        early_visits = [] if last else [visit for visit in planned_visits if visit.starts_at < typing_month_start]
-        later_visits = [visit for visit in planned_visits if visit not in early_visits]
-        if early_visits:
-            self.schedule_at(typing_month_start - HOUR, partial(self._enter_visit_receipts, early_visits, last=last))
-        if later_visits:
-            self.schedule_at(typed_at, partial(self._enter_visit_receipts, later_visits, last=last))
+        usual_typing_time = _get_typing_time(now)
+        month_start = start_of_day(usual_typing_time.date().replace(day=1))
+        previous_month_visits = [visit for visit in planned_visits if visit.starts_at < month_start]
+        other_visits = [visit for visit in planned_visits if visit not in previous_month_visits]
+        if previous_month_visits:
+            self.schedule_at(month_start - HOUR, partial(self._enter_visit_receipts, previous_month_visits, last=False))
+        if other_visits:
+            self.schedule_at(usual_typing_time, partial(self._enter_visit_receipts, other_visits, last=False))
 
     def _plan_visits(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
         """Plan each pair's visit at a time that suits both, retrying if a helper is already booked."""
