@@ -35,12 +35,16 @@ from mulin.demo.layout import (
     interpolate_point,
 )
 from mulin.engines import reach
-from mulin.engines.reach import Spot as Point
+from mulin.engines.reach import Spot as CrossingKind
 from mulin.engines.reach import Way
 
 # The name of the alley that runs through a block from west to east, half-way up.
 ALLEY = {"GH": "桂花弄", "YX": "银杏弄", "SL": "石榴弄", "WT": "梧桐弄", "ZT": "紫藤弄", "PP": "枇杷弄"}
 WALL = 32  # thousandths inside the edge of a block
+_NORTH_WALL = 1000 - WALL
+# From a compound's own edges out to its walls. Compounds are 10 apart, so neighbouring walls do not touch.
+_WEST_WALL_OFFSET = 4
+_EAST_WALL_OFFSET = 2
 PAVEMENT = 9  # the position of the pavement on the west or south side
 FAR = 991  # that of the pavement on the east or north side
 MIDDLE = 500
@@ -65,23 +69,26 @@ HILL = "CP"
 
 @dataclass
 class NetworkBuilder:
-    """A builder that collects the points and paths of the demo's walking network, merging duplicate points."""
+    """A builder that collects the points and paths of the demo's walking network, merging duplicate points.
 
-    points: dict[Spot, int] = field(default_factory=dict)  # the id of each point
-    spots: dict[Spot, int] = field(default_factory=dict)  # the kind of crossing, where a point is one
+    A `Spot` is a position, as (x, y).
+    """
+
+    point_ids: dict[Spot, int] = field(default_factory=dict)
+    crossing_kinds: dict[Spot, int] = field(default_factory=dict)  # only of the points that are street crossings
     ways: list[dict[str, object]] = field(default_factory=list)
 
     def add_way(self, course: Sequence[Spot], name: str = "", flags: int = int(Way.FOOTPATH)) -> None:
         """Add a road or path through the given points to the walking network."""
-        numbers = [self.points.setdefault(spot, len(self.points) + 1) for spot in course]
+        numbers = [self.point_ids.setdefault(spot, len(self.point_ids) + 1) for spot in course]
         self.ways.append({"id": len(self.ways) + 1, "points": numbers, "flags": flags, "name": name})
 
-    def add_crossing(self, start: Spot, end: Spot, kind: Point) -> None:
+    def add_crossing(self, start: Spot, end: Spot, kind: CrossingKind) -> None:
         """Add a street crossing between two points, with a waiting point in the middle."""
         start_x, start_y = start
         end_x, end_y = end
         middle = ((start_x + end_x) // 2, (start_y + end_y) // 2)
-        self.spots[middle] = int(kind)
+        self.crossing_kinds[middle] = int(kind)
         self.add_way([start, middle, end])
 
 
@@ -108,10 +115,10 @@ def build_walking_network(town: Town) -> reach.RawWays:
             "id": number,
             "lon7": compute_longitude_e7(spot),
             "lat7": compute_latitude_e7(spot),
-            "spot": network.spots.get(spot, 0),
+            "spot": network.crossing_kinds.get(spot, 0),  # the engine's name for a point's kind; 0 is a plain point
             "height_cm": _compute_height_cm(blocks[HILL], spot),
         }
-        for spot, number in network.points.items()
+        for spot, number in network.point_ids.items()
     ]
     return reach.from_tables(points, network.ways)
 
@@ -162,10 +169,10 @@ def _list_gate_positions(area: CommunityLayout) -> Iterator[tuple[int, int]]:
 
 
 def list_compound_gates_closed_at_night(area: CommunityLayout) -> Iterator[tuple[str, Spot]]:
-    """Yield the compound name and position of each city compound gate that closes at night."""
+    """Yield the name of each city compound and the position of its north gate, the one that closes at night."""
     if area.plan.kind == "city":
         for part, rows in zip(area.parts, _compute_house_rows(area), strict=True):
-            yield part.name, _get_point_in_town_block(area, rows.middle, 1000 - WALL)
+            yield part.name, _get_point_in_town_block(area, rows.middle, _NORTH_WALL)
 
 
 def _add_pavement(network: NetworkBuilder, area: CommunityLayout, column: int, row: int) -> None:
@@ -193,11 +200,11 @@ def _add_crossings_between_blocks(
     beside_village = block.plan.village or next_block.plan.village
     for stop in (PAVEMENT, MIDDLE, FAR):
         if beside_village:
-            kind = Point.UNMARKED
+            kind = CrossingKind.UNMARKED
         elif stop == MIDDLE:
-            kind = Point.MARKED
+            kind = CrossingKind.MARKED
         else:
-            kind = Point.SIGNALS
+            kind = CrossingKind.SIGNALS
 
         if east:
             start = _get_point_in_town_block(block, FAR, stop)
@@ -251,20 +258,22 @@ def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
 
     compounds = list(_compute_house_rows(area))
     if area.plan.kind == "estate":
-        compounds = [HouseRows(compounds[0].left, compounds[-1].right, columns=0, lanes=())]
+        enclosures = [(compounds[0].left, compounds[-1].right)]
+    else:
+        enclosures = [(compound.left, compound.right) for compound in compounds]
 
     gates = sorted(_list_gate_positions(area))
     alley_positions = [MIDDLE] if area.plan.code in ALLEY else []
-    for compound in compounds:
-        left = compound.left - 4
-        right = compound.right + 2
-        for side, up in ((SOUTH, WALL), (NORTH, 1000 - WALL)):
+    for west_edge, east_edge in enclosures:
+        left = west_edge - _WEST_WALL_OFFSET
+        right = east_edge + _EAST_WALL_OFFSET
+        for side, up in ((SOUTH, WALL), (NORTH, _NORTH_WALL)):
             gate_positions = [across for across, gate_side in gates if gate_side == side and left < across < right]
             for start, end in _split_wall_at_gaps(left, right, gate_positions):
                 yield [_get_point_in_town_block(area, start, up), _get_point_in_town_block(area, end, up)]
 
         for across in (left, right):
-            for start, end in _split_wall_at_gaps(WALL, 1000 - WALL, alley_positions):
+            for start, end in _split_wall_at_gaps(WALL, _NORTH_WALL, alley_positions):
                 yield [_get_point_in_town_block(area, across, start), _get_point_in_town_block(area, across, end)]
 
 

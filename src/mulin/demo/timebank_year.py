@@ -29,6 +29,7 @@ FIRST = 40  # the day of the first session; the last then falls on yesterday
 FORGED = 300  # the forged claim overlaps the last session up to this day
 APPROVED = (*range(FIRST_ROUND + 5, YEAR - 27, ROUND_INTERVAL_DAYS), YEAR - 14, YEAR - 3)  # when slips were typed in
 EXTRA_RECIPIENTS = 2  # more neighbours in a community who are helped now and then
+_REGULAR_APPROVAL_DELAY = 20 * HOUR  # from the start of a session of regular help
 _HELPER_COUNT = 3
 # Indexes for `get_staff_member`
 _WORKER = 0
@@ -98,6 +99,12 @@ class TimebankSeeder:
         self.stage.action_count += 1
         return claims.approve_help(row=row, by=self.get_staff_member(_SECOND_WORKER), now=now)
 
+    def _get_regular_start(self, day: int) -> datetime:
+        return start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
+
+    def _get_regular_helper(self, session_index: int) -> Person:
+        return self.helpers[session_index % len(self.helpers)]
+
     def seed_regular_help(self) -> Timeline:
         """Seed a session of help about every two months, from plan to credit; the last claims stay unapproved."""
         # The main recipient is helped on days 40, 94, 148 and so on. An extra recipient is helped a quarter as often,
@@ -112,8 +119,8 @@ class TimebankSeeder:
 
         # The range reaches a little past today. Steps after this morning never run, so such a session stays planned.
         for index, day in enumerate(range(first_day, YEAR + 3, interval)):
-            starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
-            helper = self.helpers[index % len(self.helpers)]
+            starts_at = self._get_regular_start(day)
+            helper = self._get_regular_helper(index)
             kind = KINDS[index % len(KINDS)]
 
             now = starts_at - 28 * HOUR
@@ -130,7 +137,7 @@ class TimebankSeeder:
             if is_last_session:
                 continue  # yesterday's claim is left for a visitor of the demo to approve
 
-            now = starts_at + 20 * HOUR
+            now = starts_at + _REGULAR_APPROVAL_DELAY
             yield now
             session = self.approve_help(session, now)
             if session.state == Help.State.HELD:  # the two help each other
@@ -161,20 +168,22 @@ class TimebankSeeder:
                 claims.review_help_on_hold(row=session, accept=True, by=self.get_staff_member(_SECRETARY), now=now)
 
     def seed_forged_claim(self) -> Timeline:
-        """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
-        # The day and the helper of the last session of `seed_regular_help` up to day `FORGED`.
-        session_index = (FORGED - FIRST) // EVERY
-        day = FIRST + session_index * EVERY
-        starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
-        helper = self.helpers[session_index % len(self.helpers)]
+        """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary.
+
+        The helper of a regular session has a second one planned for the same day, and claims the time of both for it.
+        The real session is credited first, so the ledger finds the overlap.
+        """
+        session_index = (FORGED - FIRST) // EVERY  # the last session of `seed_regular_help` up to day `FORGED`
+        starts_at = self._get_regular_start(FIRST + session_index * EVERY)
+        real_approved_at = starts_at + _REGULAR_APPROVAL_DELAY
+        helper = self._get_regular_helper(session_index)
         other_recipient = next(person for person in self.helpers if person.pk != helper.pk)
 
         now = starts_at - 7 * HOUR
         yield now
         forged_session = self.plan_help(helper, other_recipient, "visit", starts_at + HELP_DURATION, now)
 
-        # The forged slip claims the time of both sessions.
-        now = starts_at + 21 * HOUR
+        now = real_approved_at + HOUR
         yield now
         earlier_sessions = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=starts_at)
         real_session = earlier_sessions.latest("planned_from")
@@ -194,7 +203,7 @@ class TimebankSeeder:
             # Reached only if the forged claim was accepted, which must stop the demo build.
             raise RuntimeError("hours were made up and credited")
 
-        now = starts_at + 22 * HOUR
+        now = real_approved_at + 2 * HOUR
         yield now
         reason = "那个时候他在别家帮忙，有签过名的条子。"
         secretary = self.get_staff_member(_SECRETARY)
@@ -348,6 +357,8 @@ def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
     yield seed_timebank_hours_settlement(stage)
 
     previous_seeder: TimebankSeeder | None = None
+    # `stage.cards` is keyed by (community code, name). `stage.people` is keyed by (home, name), where a home is the
+    # community's code and the door, as in "GH 6-301".
     for (community, name), viewer in stage.cards.items():
         served = next(
             person

@@ -240,7 +240,10 @@ def seed_meetings(stage: DemoContext, year_stories: Sequence[Story], communities
 
 
 def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timeline:
-    """Seed the Friday rounds in which workers phone or visit residents who are waiting for news."""
+    """Seed the Friday rounds in which workers phone or visit residents who are waiting for news.
+
+    The demo plays only every fourth week's round, and every second one in the last 90 days.
+    """
     first_day = to_local_date(start)
     friday = first_day + timedelta(days=(calendar.FRIDAY - first_day.weekday()) % 7)
     workers = [viewer for name, viewer in sorted(stage.staff.viewers.items()) if name.endswith("-worker")]
@@ -260,9 +263,10 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
         pending_notifications = Notification.objects.filter(
             RECIPIENT_NOT_DEPARTED, done_at=None, way__in=notifications.MANUAL_CHANNELS
         )
-        paths_by_number = dict(pending_notifications.values_list("number", "place_path"))
+        # A notification's `number` identifies its recipient.
+        path_by_recipient = dict(pending_notifications.values_list("number", "place_path"))
         for worker in workers:
-            if numbers := [number for number, path in paths_by_number.items() if worker.can("people.edit", path)]:
+            if numbers := [number for number, path in path_by_recipient.items() if worker.can("people.edit", path)]:
                 notifications.record_contact_attempt(numbers=numbers, reached=True, by=worker, now=now)
                 stage.action_count += 1
 
@@ -293,8 +297,21 @@ def issue_demo_neighbour_cards(stage: DemoContext, year_stories: Sequence[Story]
         stage.action_count += 1
 
 
+def _lives_at_door(person: Person, community: str, door: str) -> bool:
+    """Return whether a person lives at a door such as "6-301" of a community such as "GH".
+
+    A place's path is the codes from the sub-district down, so that person's contains "GH/" and ends in "/6/301/".
+    """
+    building, _dash, flat = door.partition("-")
+    return f"{community}/" in person.place_path and person.place_path.endswith(f"/{building}/{flat}/")
+
+
 class EverydayVoiceSeeder:
-    """The seeder of minor everyday voices, each spoken by a random resident of its community."""
+    """The seeder of minor everyday voices, each spoken by a random resident of its community.
+
+    A `voice_spec` is one `[[voice]]` table of the TOML files in `EVERYDAY`. It has the `community` code, the `words`
+    and the `channel`, and may name the speaker's `door`.
+    """
 
     def __init__(self, stage: DemoContext, communities: set[str]) -> None:
         self.stage = stage
@@ -310,12 +327,8 @@ class EverydayVoiceSeeder:
         rng = random.Random(f"{voice_spec['community']} {index} {voice_spec['words']}")
         candidates = self.neighbours[voice_spec["community"]]
         if "door" in voice_spec:
-            community_segment = f"{voice_spec['community']}/"
-            building, _, flat = voice_spec["door"].partition("-")  # such as "6-301"
             residents_at_door = [
-                person
-                for person in candidates
-                if community_segment in person.place_path and person.place_path.endswith(f"/{building}/{flat}/")
+                person for person in candidates if _lives_at_door(person, voice_spec["community"], voice_spec["door"])
             ]
             candidates = residents_at_door or candidates
 

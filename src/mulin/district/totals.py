@@ -128,6 +128,10 @@ class DistrictIndicator:
         """Total an indicator over the sub-districts, as stored or as recounted; None if none of them sent it.
 
         `good` is a rate's numerator, `n` its denominator, and `silent` the cases left without a verdict.
+
+        A sub-district sends these sums as first stored ("kept"). If it later counted the same months again and got
+        other sums, it also sends those ("recounted"). For a median it sends one list of "amounts", taken from its
+        current records. So a median, and its `n`, are the same with and without `recounted`.
         """
         if not self.figures_by_street:
             return None
@@ -138,7 +142,7 @@ class DistrictIndicator:
             if recounted and figure["recounted"]:
                 sums.append(figure["recounted"])
             else:
-                sums.append(figure["kept"])  # as first stored
+                sums.append(figure["kept"])
             for line in figure["amounts"]:
                 amounts[line["amount"]] += line["n"]
 

@@ -49,10 +49,8 @@ def build_indicator_cell(
 ) -> Cell:
     """Build a table cell with an indicator's rate or median, its counts, those left out, and any recount.
 
-    `sums` holds the counts `good` and `n` of the rate, a `median` or None, and the count `silent` of cases with an
-    unknown outcome. `least` is the smallest sample for which a rate is shown.
-
-    The parameter `silent` is a sentence with the placeholder `%(n)s`, which is filled with the count `sums["silent"]`.
+    `sums` holds the counts `good` and `n` of the rate, and a `median` or None. `least` is the smallest sample for which
+    a rate is shown. `silent` is the wording of a note on the cases with an unknown outcome, which `%(n)s` counts.
     """
     if sums is None:
         return Cell(UNKNOWN, note=_("无可比数据"), style="soft")
@@ -64,9 +62,9 @@ def build_indicator_cell(
 
     basis = f"{sums['good']}/{sums['n']}" if sums["median"] is None else str(sums["n"])
     notes = [basis]
-    silent_template = silent
-    if silent_template and sums["silent"]:
-        notes.append(silent_template % {"n": sums["silent"]})
+    unknown_outcome_count = sums["silent"] if silent else 0
+    if unknown_outcome_count:
+        notes.append(silent % {"n": unknown_outcome_count})
     if recounted_sums and format_value(recounted_sums) != format_value(sums):
         notes.append(_("重新统计后 %(n)s") % {"n": format_value(recounted_sums)})
     return Cell(format_value(sums), note=" · ".join(notes))

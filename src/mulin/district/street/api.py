@@ -113,7 +113,8 @@ def serve_register_history(params: Mapping[str, Any], now: datetime) -> ApiResul
 )
 def serve_matter_figures(params: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return matter counts by month and category, as numerators and denominators, however small."""
-    period = Period.ending_this_month(_parse_month_parameter(params, "last", now).start, params["months"])
+    last_month_starts_at = _parse_month_parameter(params, "last", now).start  # a datetime
+    period = Period.ending_this_month(last_month_starts_at, params["months"])
     return ApiResult(counting.compute_monthly_matter_statistics(period, now))
 
 
@@ -127,9 +128,12 @@ def serve_matter_figures(params: Mapping[str, Any], now: datetime) -> ApiResult:
     ),
 )
 def serve_resident_closeness_indicators(params: Mapping[str, Any], now: datetime) -> ApiResult:
-    """Return the indicators of closeness to residents for the whole sub-district, never for one community."""
-    month = _parse_month_parameter(params, "month", now)
-    return ApiResult(counting.collect_resident_closeness_indicators(month.first, now))
+    """Return the indicators of closeness to residents for the whole sub-district, never for one community.
+
+    Indicators are stored ("kept") once a month has ended. The answer is for the latest stored month up to `month`.
+    """
+    first_day_of_month = _parse_month_parameter(params, "month", now).first
+    return ApiResult(counting.collect_resident_closeness_indicators(first_day_of_month, now))
 
 
 def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:

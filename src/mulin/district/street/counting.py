@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from datetime import date, datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db.models import Case, Count, F, IntegerField, Q, QuerySet, When
 
@@ -21,14 +21,20 @@ from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.dates import shift_month, to_local_date
 from mulin.core.indicators import compute
-from mulin.core.indicators.queries import IndicatorCell, IndicatorHistory
+from mulin.core.indicators.queries import IndicatorCell, IndicatorCount, IndicatorHistory
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import DISTANCES, Aggregation, MonthRange
 from mulin.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
 
 ALL = Q()
-# The rows, annotated with `month`; the lookup of their category; the condition of each count.
-CountQuery = tuple[QuerySet[Any], str, Mapping[str, Q]]
+
+
+class CountQuery(NamedTuple):
+    """Rows to be counted by month and category, with the condition of each count by its name."""
+
+    rows: QuerySet[Any]  # annotated with `month`
+    category_lookup: str
+    conditions: Mapping[str, Q]
 
 
 def _annotate_month(rows: QuerySet[Any], column: str, period: Period, *, days: bool = False) -> QuerySet[Any]:
@@ -53,29 +59,39 @@ def _list_count_queries(period: Period, now: datetime) -> Iterator[CountQuery]:
     """Yield the querysets and conditions to count, the same as on the sub-district's overview and rates pages."""
     figures = build_overview_figure_queries(to_local_date(now))
     month_numbers = [month.number for month in period.months]
-    yield _annotate_month(figures["opened"].rows, "opened_at", period), "category", {"opened": ALL}
-    yield _annotate_month(figures["delivered"].rows, "delivered_at", period), "matter__category", {"delivered": ALL}
+    opened_matters = _annotate_month(figures["opened"].rows, "opened_at", period)
+    yield CountQuery(opened_matters, "category", {"opened": ALL})
 
-    due_rows = _annotate_month(figures["due"].rows, "due_on", period, days=True)
-    yield due_rows, "matter__category", {"due": ALL, "on_time": ON_TIME}
+    # A commitment is a unit's promise to do something about a matter by a day. It is "due" once it has been delivered
+    # or that day has passed.
+    delivered_commitments = _annotate_month(figures["delivered"].rows, "delivered_at", period)
+    yield CountQuery(delivered_commitments, "matter__category", {"delivered": ALL})
+    due_commitments = _annotate_month(figures["due"].rows, "due_on", period, days=True)
+    yield CountQuery(due_commitments, "matter__category", {"due": ALL, "on_time": ON_TIME})
 
+    # A round is one cycle in which a matter is answered and then evaluated; reopening the matter starts another.
     rounds = Round.objects.exclude(result=RoundResult.MERGED)
     # Of a rate's conditions, "all" is the denominator, "good" the numerator and "silent" those left without a verdict.
     answered = rates.build_rate_conditions(RateKind.ANSWERED, now)
     solved = rates.build_rate_conditions(RateKind.SOLVED, now)
     satisfied = rates.build_rate_conditions(RateKind.SATISFIED, now)
-    yield (
-        rounds.filter(due_month__in=month_numbers).annotate(month=F("due_month")),
-        "matter__category",
-        {"answer_due": answered["all"], "answered": answered["good"]},
-    )
 
-    ended_conditions = {"judged": solved["all"], "solved": solved["good"], "unjudged": solved["silent"]}
-    yield (
-        rounds.filter(end_month__in=month_numbers).annotate(month=F("end_month")),
-        "matter__category",
-        {**ended_conditions, "rated": satisfied["all"], "satisfied": satisfied["good"]},
-    )
+    rounds_by_deadline = rounds.filter(due_month__in=month_numbers).annotate(month=F("due_month"))
+    answer_conditions = {
+        "answer_due": answered["all"],  # answered, or past the deadline for an answer
+        "answered": answered["good"],  # answered in time
+    }
+    yield CountQuery(rounds_by_deadline, "matter__category", answer_conditions)
+
+    rounds_by_end = rounds.filter(end_month__in=month_numbers).annotate(month=F("end_month"))
+    evaluation_conditions = {
+        "judged": solved["all"],  # the residents said whether it was solved
+        "solved": solved["good"],
+        "unjudged": solved["silent"],
+        "rated": satisfied["all"],  # the residents also said how satisfied they were
+        "satisfied": satisfied["good"],
+    }
+    yield CountQuery(rounds_by_end, "matter__category", evaluation_conditions)
 
 
 def _count_by_month_and_category(period: Period, now: datetime) -> list[dict[str, Any]]:
@@ -130,23 +146,50 @@ def _build_value_histogram(
     definition: indicator_definitions.IndicatorDefinition, span: MonthRange
 ) -> list[dict[str, int]]:
     """Count how often each value occurs, because a combined median cannot be computed from separate medians."""
+    # `definition.count` returns the measured items (observations), either one by one or already as a `Counter` of equal
+    # ones. Wrapping the result in a `Counter` handles both.
+    observations = Counter(definition.count(span))
     amounts: Counter[int] = Counter()
-    for observation, times in Counter(definition.count(span)).items():
-        amount = observation.good  # for a median, `good` holds the amount; None is not counted
+    for observation, times in observations.items():
+        amount = observation.good  # a rate has 1 or 0 in `good`, but a median has the measured amount, or None
         if amount is not None:
             amounts[amount] += times
     return [{"amount": amount, "n": frequency} for amount, frequency in sorted(amounts.items())]
 
 
+def _serialize_stored_indicator(
+    definition: indicator_definitions.IndicatorDefinition, stored: IndicatorCount, place_path: str
+) -> dict[str, Any]:
+    """Return one indicator's figures for a place; `stored` covers the days `first` to `last` at every place."""
+    kept_cell = stored[place_path]  # as first stored
+    recount = stored.again  # a later count of the same months, if it differed at any place
+    recounted = None
+    if recount and recount[place_path] != kept_cell:
+        recounted = _serialize_indicator_sum(recount[place_path])
+
+    # The amounts are counted anew, which is possible only with the definition's current version.
+    has_amounts = definition.shape is Aggregation.MEDIAN and stored.version == definition.version
+    amounts = _build_value_histogram(definition, MonthRange(stored.first, stored.last)) if has_amounts else []
+    return {
+        "key": definition.key,
+        "version": stored.version,
+        "distance": definition.heading,
+        "first": stored.first.isoformat(),
+        "last": stored.last.isoformat(),
+        "kept": _serialize_indicator_sum(kept_cell),
+        "recounted": recounted,
+        "amounts": amounts,
+    }
+
+
 def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> dict[str, Any]:
     """Return the stored indicators of closeness to residents for the latest month up to the one requested.
 
-    These are the indicators under the four headings in `DISTANCES`, such as "care" and "culture".
+    Closeness is measured in four areas, the `DISTANCES`, such as "care". An indicator's `heading` is its area.
     """
-    # `find_latest_indicator_month` looks only at months before that of the given day. So for March it is given the 1st
-    # of April, or today if that is earlier, which leaves out a month that has not ended.
-    before_day = min(shift_month(latest_month, 1), to_local_date(now))
-    month = compute.find_latest_indicator_month(before_day)
+    # The month must come before the one after `latest_month`, and also before the running one.
+    day_in_first_excluded_month = min(shift_month(latest_month, 1), to_local_date(now))
+    month = compute.find_latest_indicator_month(day_in_first_excluded_month)
     if month is None:
         return {"month": None, "figures": []}
 
@@ -156,34 +199,9 @@ def collect_resident_closeness_indicators(latest_month: date, now: datetime) -> 
         if definition.heading in DISTANCES
     ]
     history = IndicatorHistory(month, definitions)
-    figures = []
-    for definition in definitions:
-        # The stored figures cover the days `first` to `last`, and give one cell for each place's path.
-        stored = history.find_current_count(definition)
-        if not stored:
-            continue
-
-        subdistrict_path = history.top.path
-        stored_cell = stored[subdistrict_path]  # as first stored
-        recount = stored.again  # a later count of the same months, if it differed at any place
-        recounted = None
-        if recount and recount[subdistrict_path] != stored_cell:
-            recounted = _serialize_indicator_sum(recount[subdistrict_path])
-
-        # The amounts are counted anew, which is possible only with the definition's current version.
-        has_amounts = definition.shape is Aggregation.MEDIAN and stored.version == definition.version
-        amounts = _build_value_histogram(definition, MonthRange(stored.first, stored.last)) if has_amounts else []
-        figures.append(
-            {
-                "key": definition.key,
-                "version": stored.version,
-                "distance": definition.heading,
-                "first": stored.first.isoformat(),
-                "last": stored.last.isoformat(),
-                "kept": _serialize_indicator_sum(stored_cell),
-                "recounted": recounted,
-                "amounts": amounts,
-            }
-        )
-
+    figures = [
+        _serialize_stored_indicator(definition, stored, history.top.path)
+        for definition in definitions
+        if (stored := history.find_current_count(definition))
+    ]
     return {"month": f"{month:%Y-%m}", "figures": figures}
