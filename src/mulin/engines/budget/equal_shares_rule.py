@@ -61,14 +61,17 @@ class _EqualSharesRun:
 
         return None
 
-    def _fund_next_budget_option(self) -> bool:
-        """Fund the budget option whose cost its voters share most evenly; False if none is affordable."""
+    def _find_options_with_lowest_burden(self) -> dict[str, tuple[int, int]]:
+        """Return the affordable options that are level at the lowest burden, each with its `due` and `payers`.
+
+        `self.burdens` dates from before the last purchase, and is brought up to date only as far as is needed.
+        """
         lowest_burden: Fraction | None = None
-        # `burdens` still holds values from before the last purchase, which can only be too low. They are recomputed,
-        # the lowest first, until even the old value of the next option is above the best new one.
-        recomputed_prices = {}
+        best_prices: dict[str, tuple[int, int]] = {}
         for key in sorted(self.burdens, key=self.burdens.__getitem__):
-            if lowest_burden is not None and self.burdens[key] > lowest_burden:
+            # A burden never falls. So if this old one is already too high, so are its new one and all that follow.
+            old_burden = self.burdens[key]
+            if lowest_burden is not None and old_burden > lowest_burden:
                 break
 
             price = self._compute_cost_share_of_backers(key)
@@ -76,22 +79,30 @@ class _EqualSharesRun:
                 del self.burdens[key]
                 continue
 
-            recomputed_prices[key] = price
+            # The burden is one payer's part, `due / payers`, divided by the whole cost. For example, if one backer of
+            # an option that costs 100 has only 10 left, three others pay 30 each and the burden is 30 / 100.
             due, payers = price
-            # Each payer gives `due / payers`, and the cost in the same units is `cost * scale`. For example, if one
-            # backer of an option that costs 100 has only 10 left, three others pay 30 each and the burden is 30 / 100.
-            burden = Fraction(due, payers * self.scale * self.poll.costs[key])
+            cost_in_purse_units = self.poll.costs[key] * self.scale
+            burden = Fraction(due, payers * cost_in_purse_units)
             self.burdens[key] = burden
             if lowest_burden is None or burden < lowest_burden:
                 lowest_burden = burden
+                best_prices = {key: price}
+            elif burden == lowest_burden:
+                best_prices[key] = price
 
-        if lowest_burden is None:
+        return best_prices
+
+    def _fund_next_budget_option(self) -> bool:
+        """Fund the budget option whose cost its voters share most evenly; False if none is affordable."""
+        best_prices = self._find_options_with_lowest_burden()
+        if not best_prices:
             return False
 
         # `burdens` keeps the listed order, so a tie goes to the option listed first.
-        tied_keys = [key for key in self.burdens if key in recomputed_prices and self.burdens[key] == lowest_burden]
+        tied_keys = [key for key in self.burdens if key in best_prices]
         winner = tied_keys[0]
-        due, payers = recomputed_prices[winner]
+        due, payers = best_prices[winner]
         self._charge_backers(winner, due, payers)
         self.chosen.append(winner)
         self.ties_by_purchase.append(tied_keys)

@@ -80,6 +80,7 @@ def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money
         if key in tied:
             state = State.TIED
         elif ticks[key] and costs[key] <= money_left:
+            # It still fits, but choosing stopped at a tie above it, so it waits for people to settle that tie.
             state = State.WAITING
         else:
             state = State.OUT

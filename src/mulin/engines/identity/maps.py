@@ -30,6 +30,7 @@ LIST_HEIGHT = 216.0
 READER_POSITION: Final = (300.0, 400.0)  # below the middle, because most readers walk on rather than turn back
 TILE: Final = 27.0  # side of a destination's square icon
 MAX_GOALS: Final = 8  # goals in the list
+_GOAL_NAME_WIDTH = 162  # the room for a goal's name in the list
 STREET_NAME_HEIGHT: Final = 13.5
 _STREET_NAME_SPACING = 0.1  # between letters, as a fraction of their height
 _STREET_NAME_MIDDLE = 0.38  # how far the middle of the letters lies above their baseline, as a fraction of their height
@@ -265,6 +266,39 @@ def _draw_destination_icons(
     return taken
 
 
+def _draw_destination_entry(
+    drawing: Drawing, face: Face, type_: Type, goal: Goal, *, corner: _PanelPoint, name_size: float
+) -> None:
+    """Draw one destination of the list, 266 mm wide and 34 mm high, from its top left `corner`.
+
+    A square icon stands on the left, then the name above the English name. On the right, the walking time ("5 分钟")
+    stands above a small pictogram and a label that say whether the way has steps.
+    """
+    colours = face.palette
+    left, top = corner
+    right = left + 266
+
+    icon_side = 34
+    icon_centre = (left + icon_side // 2, top + icon_side // 2)
+    drawing.fill(build_rectangle(left, top, icon_side, icon_side, 5), colours.main)
+    draw_pictogram(drawing, goal.symbol, icon_centre, 25, (WHITE, colours.main))
+
+    # A text is positioned by its baseline. `most` is the greatest width; a longer text is shrunk to it.
+    drawing.words(goal.name, (left + 43, top + 17), name_size, type_.bold, colours.ink, most=_GOAL_NAME_WIDTH)
+    drawing.words(goal.name_en, (left + 43.4, top + 31), 10, type_.plain, colours.quiet, most=152)
+
+    time_baseline = top + 18
+    unit_width = 27  # of 分钟, with the gap before it
+    drawing.words("分钟", (right, time_baseline), 12, type_.bold, colours.main, anchor="end")
+    drawing.words(str(goal.minutes), (right - unit_width, time_baseline), 26, type_.bold, colours.main, anchor="end")
+
+    if goal.step_free is not None:
+        symbol, label, _english = STEP_FREE_LABEL if goal.step_free else STEPS_LABEL
+        label_width = drawing.words(label, (right, top + 32), 11, type_.plain, colours.ink, anchor="end")
+        symbol_centre = (right - 10 - label_width, top + 28)  # 10 mm before the label
+        draw_pictogram(drawing, symbol, symbol_centre, 14, (colours.main, PAPER))
+
+
 def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Surroundings) -> None:
     """List the destinations with their minutes in two columns, in the size that the longest name allows."""
     colours = face.palette
@@ -276,25 +310,16 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
 
     row_count = math.ceil(len(goals) / 2)
     row_height = min(58.0, (LIST_HEIGHT - 36) / max(1, row_count))
-    name_width = 162
-    fitting_sizes = [name_width / max(1, type_.bold.wide(goal.name, size=1)) for goal in goals]
-    size = min([20.0, *fitting_sizes])
+    fitting_sizes = [_GOAL_NAME_WIDTH / max(1, type_.bold.wide(goal.name, size=1)) for goal in goals]
+    name_size = min([20.0, *fitting_sizes])
 
+    first_left = 24
+    first_top = PANEL_HEIGHT - LIST_HEIGHT + 12
+    column_width = 286
     for number, goal in enumerate(goals):
         row, column = divmod(number, 2)
-        left = 24 + 286 * column
-        top = PANEL_HEIGHT - LIST_HEIGHT + 12 + row_height * row
-        drawing.fill(build_rectangle(left, top, 34, 34, 5), colours.main)
-        draw_pictogram(drawing, goal.symbol, (left + 17, top + 17), 25, (WHITE, colours.main))
-        # `most` is the greatest width; a longer text is shrunk to it.
-        drawing.words(goal.name, (left + 43, top + 17), size, type_.bold, colours.ink, most=name_width)
-        drawing.words(goal.name_en, (left + 43.4, top + 31), 10, type_.plain, colours.quiet, most=152)
-        drawing.words("分钟", (left + 266, top + 18), 12, type_.bold, colours.main, anchor="end")
-        drawing.words(str(goal.minutes), (left + 239, top + 18), 26, type_.bold, colours.main, anchor="end")
-        if goal.step_free is not None:
-            symbol, label, _english = STEP_FREE_LABEL if goal.step_free else STEPS_LABEL
-            label_width = drawing.words(label, (left + 266, top + 32), 11, type_.plain, colours.ink, anchor="end")
-            draw_pictogram(drawing, symbol, (left + 256 - label_width, top + 28), 14, (colours.main, PAPER))
+        corner = (first_left + column_width * column, first_top + row_height * row)
+        _draw_destination_entry(drawing, face, type_, goal, corner=corner, name_size=name_size)
 
 
 def _draw_scale_bar(drawing: Drawing, face: Face, type_: Type, scale: float) -> None:

@@ -2,6 +2,9 @@
 
 `command.src` is the number of the account. An account's `posted` is its balance, `held_out` and `held_in` are minutes
 on hold that would leave or reach it, and `floor` and `ceiling` bound it, with None for no bound.
+
+A "person" account may name a `pool`, a shared account that takes what the person may not keep. The UNBOUNDED_KINDS are
+the ledger's two own accounts: "issue" pays out what is earned, and "debt" lends what a reversal cannot get back.
 """
 
 from __future__ import annotations
@@ -28,7 +31,9 @@ def _validate_account_settings(draft: LedgerDraft, command: Command, settings: S
 
     if settings.pool is not None:
         pool = draft.accounts.get(settings.pool)
-        if pool is None or pool.kind != "pool" or settings.kind != "person":
+        names_a_pool = pool is not None and pool.kind == "pool"
+        may_have_pool = settings.kind == "person"
+        if not (names_a_pool and may_have_pool):  # both faults are reported with the same code
             return Refused("no_account", f"account={settings.pool}")
 
     may_be_overdrawn = settings.floor is None or settings.floor < 0
@@ -68,7 +73,8 @@ def _validate_account_limit_change(draft: LedgerDraft, command: Command, account
 
     if settings.ceiling is not None:
         exceeds_ceiling = account.posted + account.held_in > settings.ceiling
-        # This is only a safeguard: an account that passes the checks of floor and ceiling also passes this one.
+        # No more minutes can be on hold to leave than lie between the floor and the ceiling. The two checks above
+        # already imply this, unless the stored `held_in` is negative.
         holds_exceed_range = settings.floor is not None and account.held_out > settings.ceiling - settings.floor
         if exceeds_ceiling or holds_exceed_range:
             return Refused("ceiling")

@@ -173,10 +173,10 @@ class _Audit:
                 self.add_finding("floor", row.number, f"account={account_id} room={account.room}")
 
     def _check_maximum_balances(self, last_row_number: int) -> None:
-        """Check the ceilings of the two accounts of a command's last row, once any surplus went to the shared pool.
+        """Check the ceilings of the two accounts of a command's last row.
 
-        An account that was credited too much is one of them, either as the receiver of the credit or as the payer of
-        the row that follows it.
+        Only those two are checked, because a command ends with the credit or with the passing on of its surplus. For
+        example, if A is credited too much, the last row is either that credit to A or the surplus from A to the pool.
         """
         last_row = self.rows.get(last_row_number)
         if last_row is None:
@@ -218,6 +218,8 @@ class _Audit:
         if sum(account.held_in - account.held_out for account in accounts):
             self.add_finding("held", end_number)
 
+        # When a reversal takes back minutes that are already spent, the "debt" account lends them: its balance goes
+        # negative, and the borrower's `owed` rises by as much. So the two totals must agree.
         owed = sum(account.owed for account in accounts)
         lent = -sum(account.posted for account in accounts if account.kind == "debt")
         if owed != lent:

@@ -74,7 +74,11 @@ def apply_journal_row_to_account(account: Account | None, row: Row) -> Account:
 
 
 class CommandRowWriter:
-    """The writer of one command's journal rows, which numbers and keys them and updates both accounts."""
+    """The writer of one command's journal rows, which numbers and keys them and updates both accounts.
+
+    A `Row` ends with the hash of its other values, so it cannot be built before they are hashed. `draft.append`
+    therefore takes those values as a plain tuple, in the order of `Row`'s fields, and returns the finished row.
+    """
 
     def __init__(self, draft: LedgerDraft, command: Command, policy: str | None, basis: str) -> None:
         self.draft = draft
@@ -122,12 +126,9 @@ class CommandRowWriter:
         draft.set_with_undo(draft.accounts, src, src_after)
         draft.set_with_undo(draft.accounts, dst, dst_after)
 
-        visit = command.visit if turn is not None else None
-        visit_columns: tuple[str | int | None, ...] = (None,) * 6
-        if visit:
-            visit_columns = (visit.id, turn, visit.helper, visit.beneficiary, visit.checkin, visit.checkout)
-
-        # The values of `Row`, in its order and without the hash.
+        # Only the row that credits the command's visit records it. Other rows leave these six columns empty.
+        credits_visit = turn is not None
+        visit = command.visit if credits_visit else None
         row = draft.append(
             (
                 draft.number + 1,  # number
@@ -141,7 +142,12 @@ class CommandRowWriter:
                 dst_after.seq,  # dst_seq
                 src_after.posted,  # src_after
                 dst_after.posted,  # dst_after
-                *visit_columns,  # visit, turn, helper, served, began, ended
+                visit.id if visit else None,  # visit
+                turn if visit else None,  # turn
+                visit.helper if visit else None,  # helper
+                visit.beneficiary if visit else None,  # served
+                visit.checkin if visit else None,  # began
+                visit.checkout if visit else None,  # ended
                 reverses,
                 settles,
                 self.first,
@@ -163,21 +169,27 @@ class CommandRowWriter:
         account = draft.accounts.get(command.src)
         seq = 1 if account is None else account.seq + 1
         balance = 0 if account is None else account.posted
-        # The values of `Row`, in its order and without the hash.
         row = draft.append(
             (
-                draft.number + 1,
+                draft.number + 1,  # number
                 command.key,
                 kind,
                 "account",  # phase
                 command.src,
                 None,  # dst
                 0,  # minutes
-                seq,
+                seq,  # src_seq
                 None,  # dst_seq
-                balance,
+                balance,  # src_after
                 None,  # dst_after
-                *((None,) * 8),  # the six visit columns, reverses and settles
+                None,  # visit
+                None,  # turn
+                None,  # helper
+                None,  # served
+                None,  # began
+                None,  # ended
+                None,  # reverses
+                None,  # settles
                 self.first,
                 None,  # policy
                 command.made_by,

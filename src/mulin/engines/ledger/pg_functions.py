@@ -9,21 +9,12 @@ from __future__ import annotations
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.assemble import ROW_COLUMNS, build_cancelled_row_sql
 
-# `PostgresStore.load_locked` calls this with the fields of `Needs`. It locks the head and returns a JSON array of six
-# parts, of which any but the first two is null if nothing was found:
-#
-#   v_head      the number and hash of the journal's last row
-#   (accounts)  one array per column: the accounts asked for, those of `v_known`, the issue and debt accounts if
-#               `v_roles` is set, and the pools of all these
-#   v_known     the rows of the commands that have one of `v_keys`, and the held rows that those settle
-#   v_answers   (reverses, settles, number) of the later rows that reverse or settle a row of `v_known`
-#   v_uses      (visit, turn, still in effect) of the rows that credited one of `v_visits`
-#   v_services  the credited visits of `v_helpers` that began at `v_since` or later and are still in effect
-#
-# A command may write several rows, and `first` is the number of the first of them. `settles` is the number of the row
-# whose reservation a row ends. `v_numbers` holds the commands' `first` numbers, and is then widened to the numbers of
-# all rows of `v_known`. The index on `first` leaves out the first rows themselves, so those are found by `number`.
-_LOAD = """
+# The function `<prefix>_load` is written in five steps, which `_LOAD` joins. `{p}` is the prefix of the tables.
+
+# Step 1: lock the head, which is the number and hash of the journal's last row. `PostgresStore.load_locked` passes what
+# the commands being posted need: account ids, command keys, visit ids, helpers, a Unix time and the flag `v_roles`.
+# `v_ids` collects the ids of the accounts to load. It starts with those asked for, and steps 2 and 3 add to it.
+_LOCK_HEAD = """
 CREATE OR REPLACE FUNCTION {p}_load(v_accounts bigint[], v_keys text[], v_visits text[], v_helpers text[],
  v_since bigint, v_roles boolean) RETURNS text LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
@@ -31,7 +22,17 @@ DECLARE
  v_services json;
 BEGIN
  -- Everybody who posts waits here for the one before; nothing read below can change any more.
- SELECT json_build_array(number, hash) INTO v_head FROM {p}_head FOR UPDATE;
+ SELECT json_build_array(number, hash) INTO v_head FROM {p}_head FOR UPDATE;"""
+
+# Step 2: load the earlier commands that have one of `v_keys`. A command may have written several rows, which all have
+# the number of the first one in `first`. The four queries find:
+#
+# 1. `v_numbers`: the number of each command's first row.
+# 2. `v_numbers` again: the numbers of all their rows, and of the held rows whose reservation they end (`settles`).
+#    The index on `first` leaves out the first rows themselves, so those are found by `number`.
+# 3. `v_known`: those rows. The same query adds their accounts, `src` and `dst`, to `v_ids`.
+# 4. `v_answers`: the later rows that reverse or settle one of them.
+_LOAD_EARLIER_COMMANDS = """
  SELECT array_agg(DISTINCT first) INTO v_numbers FROM {p}_row WHERE key = ANY(v_keys);
  IF v_numbers IS NOT NULL THEN
   SELECT array_agg(number) || array_agg(settles) INTO v_numbers FROM {p}_row
@@ -40,10 +41,21 @@ BEGIN
    FROM {p}_row WHERE number = ANY(v_numbers);
   SELECT json_agg(json_build_array(reverses, settles, number)) INTO v_answers FROM {p}_row
    WHERE reverses = ANY(v_numbers) OR settles = ANY(v_numbers);
- END IF;
+ END IF;"""
+
+# Step 3: if `v_roles` is set, add the ledger's two own accounts. "issue" pays out the minutes that people earn, and
+# "debt" lends the minutes that a reversal cannot get back.
+_ADD_ISSUE_AND_DEBT_ACCOUNTS = """
  IF v_roles THEN
   v_ids := v_ids || ARRAY(SELECT id FROM {p}_account WHERE kind IN ('issue', 'debt'));
- END IF;
+ END IF;"""
+
+# Step 4: load the rows that credited a helper for a visit. `{dead}` is the condition that the row aliased as `t` was
+# reversed, voided or has expired. Its visit can then be credited again, and `turn` counts these attempts from 1.
+#
+# - `v_uses`: every attempt to credit one of `v_visits`, and whether it is still in effect.
+# - `v_services`: the credited visits of `v_helpers` that began at `v_since` or later and are still in effect.
+_LOAD_CREDITED_VISITS = """
  IF cardinality(v_visits) > 0 THEN
   SELECT json_agg(json_build_array(t.visit, t.turn, NOT {dead}) ORDER BY t.visit, t.turn) INTO v_uses
    FROM {p}_row t WHERE t.visit = ANY(v_visits);
@@ -51,12 +63,21 @@ BEGIN
  IF cardinality(v_helpers) > 0 THEN
   SELECT json_agg(json_build_array(t.helper, t.number, t.served, t.began, t.ended, t.minutes, t.at) ORDER BY t.number)
    INTO v_services FROM {p}_row t WHERE t.helper = ANY(v_helpers) AND t.began >= v_since AND NOT {dead};
- END IF;
+ END IF;"""
+
+# Step 5: return a JSON array of six parts, of which the last four are null if nothing was found. The second part is the
+# accounts, as one array per column (`{accounts}`). `a` is the accounts in `v_ids`. An account may name a `pool`, the
+# shared account that takes its surplus, so `b` is `a` together with the pools that are not in it yet.
+_RETURN_LOADED_PARTS = """
  RETURN json_build_array(v_head, (WITH a AS MATERIALIZED (SELECT * FROM {p}_account WHERE id = ANY(v_ids))
   SELECT json_build_array({accounts}) FROM (SELECT * FROM a UNION ALL
    SELECT * FROM {p}_account WHERE id IN (SELECT pool FROM a) AND id NOT IN (SELECT id FROM a)) b),
   v_known, v_answers, v_uses, v_services);
 END $$"""
+
+_LOAD = (
+    _LOCK_HEAD + _LOAD_EARLIER_COMMANDS + _ADD_ISSUE_AND_DEBT_ACCOUNTS + _LOAD_CREDITED_VISITS + _RETURN_LOADED_PARTS
+)
 
 # `PostgresStore.flush` calls this once per post. It raises an error if a row count is not as expected.
 #
@@ -64,6 +85,9 @@ END $$"""
 # - `v_accounts` are the accounts that are new or have new settings, as whole rows.
 # - `v_ids` to `v_owed` are parallel arrays with the figures of the other changed accounts, which is cheaper to send.
 # - The head moves from the row number `v_before` to `v_number`, whose hash is `v_hash`.
+#
+# An account's `seq` counts the journal rows that have touched it, so every change raises it. An account is therefore
+# written only if its stored `seq` is lower than the new one. If not, the figures are stale and the row count is wrong.
 #
 # An earlier version of the function had no parallel arrays. `CREATE OR REPLACE` would leave it in place as an overload,
 # so it is dropped.

@@ -19,13 +19,12 @@ from mulin.engines.ledger.store import Needs
 if TYPE_CHECKING:
     import psycopg
 
-# The asynchronous commit releases the head's lock at once. A tiny durable transaction then waits for the disk, together
-# with those of other writers: its record follows ours in the log, so flushing it flushes both.
+# Commits a post. An ordinary COMMIT would hold the head's lock while it waits for the disk, and so block other writers.
+# This one does not wait. The SELECT after it writes an empty message to the write-ahead log, in a transaction of its
+# own that does wait. The log is flushed in order, so once that message is on disk, the post is too.
 _COMMIT = "SET LOCAL synchronous_commit = off; COMMIT; SELECT pg_logical_emit_message(true, 'ledger', '')"
 _COPY = f"COPY {{}}_row ({ROW_COLUMNS}) FROM STDIN"  # `{}` takes the table prefix
 _SETTINGS_FIELD_COUNT = 7  # an `Account` begins with its settings, from id to status
-# The positions of the account fields that `<prefix>_flush` takes as one array each.
-_FIGURE_POSITIONS = [Account._fields.index(name) for name in ("id", "seq", "posted", "held_out", "held_in", "owed")]
 _IDLE = 0  # psycopg.pq.TransactionStatus.IDLE; the driver is not needed to import this
 
 
@@ -153,19 +152,29 @@ class PostgresStore:
         """
         # Most accounts keep their settings. Sending only their figures costs half as much.
         same_settings, new_settings = self._split_accounts_by_settings_change(accounts)
-        figure_columns = [[account[position] for account in same_settings] for position in _FIGURE_POSITIONS]
-        figure_placeholders = "%s::bigint[], " * len(figure_columns)
-
         prefix = self._prefix
-        sql = f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], {figure_placeholders}%s, %s, %s)"
+        sql = (
+            f"SELECT {prefix}_flush(%s::{prefix}_row[], %s::{prefix}_account[], "
+            "%s::bigint[], %s::bigint[], %s::bigint[], %s::bigint[], %s::bigint[], %s::bigint[], %s, %s, %s)"
+        )
         if self._owns_transaction:
             sql = f"{sql}; {_COMMIT}"
 
-        previous_head_number = self._loaded.number
-        self._copy_stack.close()  # ends the COPY, if one is open
-        self._execute_in_one_round_trip(
-            sql, rows_to_insert, new_settings, *figure_columns, previous_head_number, last_row.number, last_row.hash
+        arguments = (
+            rows_to_insert,
+            new_settings,
+            [account.id for account in same_settings],
+            [account.seq for account in same_settings],
+            [account.posted for account in same_settings],
+            [account.held_out for account in same_settings],
+            [account.held_in for account in same_settings],
+            [account.owed for account in same_settings],
+            self._loaded.number,  # where the head was
+            last_row.number,
+            last_row.hash,
         )
+        self._copy_stack.close()  # ends the COPY, if one is open
+        self._execute_in_one_round_trip(sql, *arguments)
 
     def _copy_rows(self, rows: Sequence[Row]) -> None:
         """Send rows through the transaction's COPY, which the first call opens."""

@@ -46,11 +46,12 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
 def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     """Move a journal row's minutes back; the debt account lends any minutes the payer no longer has.
 
-    If the main row's minutes lift their receiver above her ceiling, the excess goes to her pool. That is not done for
-    an added row: the surplus that comes back from a pool is needed to pay back the main row, which follows.
+    For example, A gave B 60 minutes (the main row), and 20 of them went on to B's pool as surplus (an added row). The
+    added row is reversed first, and B keeps those 20 even above B's ceiling, because the 60 are paid back next. If the
+    60 then lift A above A's ceiling, the excess goes to A's pool.
     """
     draft = writer.draft
-    payer = row.dst or 0  # only an account command has no `dst`
+    payer = row.dst or 0  # a transfer always has a `dst`, so `or 0` only narrows the type
     receiver = row.src
     minutes = row.minutes
     is_main_row = _is_main_row(row)
