@@ -53,13 +53,18 @@ class SqliteStore:
         # Table names are the only thing put into these texts; values are always bound.
         self._sql = {
             "head": f"SELECT number, hash FROM {head}",  # noqa: S608
-            # A command may write several rows, and `first` is the number of the first of them. `f` is that number for
-            # each command with one of the keys, and `g` is all their rows. The index on `first` leaves out the first
-            # rows themselves, so those are found by `number`. A row that ends a reservation of minutes names the row
-            # that made it in `settles`, and the UNION adds those rows.
-            "rows": f"WITH f AS (SELECT first FROM {row} WHERE key IN {json_list}), g AS (SELECT {columns} "  # noqa: S608
-            f"FROM {row} t WHERE t.number IN f OR (t.first IN f AND t.first <> t.number)) SELECT * FROM g UNION "
-            f"SELECT {columns} FROM {row} t JOIN g ON t.number = g.settles ORDER BY 1",
+            # The rows of the commands that have the given keys. A command may write several rows, and each of them has
+            # the number of the first one in `first`.
+            "rows": (
+                f"WITH first_numbers AS (SELECT first FROM {row} WHERE key IN {json_list}), "  # noqa: S608
+                f"command_rows AS (SELECT {columns} FROM {row} t "
+                # The index on `first` leaves out the first rows themselves, so those are found by `number`.
+                "WHERE t.number IN first_numbers OR (t.first IN first_numbers AND t.first <> t.number)) "
+                "SELECT * FROM command_rows "
+                # A row that ends a reservation of minutes names the reserving row in `settles`; that is loaded too.
+                f"UNION SELECT {columns} FROM {row} t JOIN command_rows ON t.number = command_rows.settles "
+                "ORDER BY 1"
+            ),
             # The later rows that reverse or settle the given rows.
             "answers": f"SELECT reverses, settles, number FROM {row} WHERE reverses IN {json_list} "  # noqa: S608
             f"UNION ALL SELECT reverses, settles, number FROM {row} WHERE settles IN {json_list}",

@@ -1,4 +1,14 @@
-"""The ledger state that the rules read: the whole ledger, or the part that some commands touch."""
+"""The ledger state that the rules read: the whole ledger, or the part that some commands touch.
+
+The ledger records a time bank's minutes. In a "visit", a helper serves a neighbour and earns minutes for it. The
+journal's rows never change, so a later row refers to an earlier one. These columns of a `Row` are used here:
+
+- `reverses`: the number of the row that this row undoes.
+- `settles`: the number of the row whose reservation of minutes this row ends, in whichever way. This row's `phase`
+  says how: "settled" (the minutes are paid), "voided" or "expired".
+- `visit`: the id of the visit that earns, or None. With it come the `helper`, the person `served`, the times `began`
+  and `ended`, and `turn`, which is 1 for the visit's first posting and 2 if it is posted again after being undone.
+"""
 
 from __future__ import annotations
 
@@ -185,6 +195,7 @@ class LedgerDraft:
                 self._allow_visit_to_earn_again(self.rows[row.settles])
 
         if row.visit is not None:
+            # The `or` fallbacks are for the columns' optional types; a row with a visit is written with all of them.
             self.set_with_undo(self.visits, row.visit, VisitUsage(row.turn or 1, in_effect=True))
             service = CreditedService(
                 number=row.number,

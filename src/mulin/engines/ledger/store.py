@@ -28,11 +28,13 @@ class Needs(NamedTuple):
     keys : tuple of str
         Keys of the commands and of the transfers they refer to.
     visits, helpers : tuple of str
-        Visits that want to earn, and the people in them.
+        The ids of the visits that are to earn minutes, and the people whose recent services the rules look at: both
+        the helper and the beneficiary of each visit.
     since : int
         From when on the services of those people matter, seconds since 1970-01-01 UTC.
     roles : bool
-        Whether the issue and the debt account are needed.
+        Whether the two accounts are needed of which a ledger has only one each: the issue account, which new minutes
+        come from, and the debt account, which lends minutes to somebody who cannot pay back a reversed transfer.
 
     """
 
@@ -49,7 +51,7 @@ def needs(commands: Iterable[Command | None], policies: tuple[Policy, ...]) -> N
 
     Examples
     --------
-    >>> needs([Command("k", "donate", 9, 2, 60, at=1, made_by="w")], ()).accounts
+    >>> needs([Command("k", "donate", src=9, dst=2, minutes=60, at=1, made_by="w")], ()).accounts
     (2, 9)
 
     """
@@ -70,6 +72,8 @@ def needs(commands: Iterable[Command | None], policies: tuple[Policy, ...]) -> N
         if command.settles:
             keys.add(command.settles)
 
+        # Opening an account must not create a second issue or debt account. A reversal may borrow from the debt
+        # account, and a write-off repays it.
         if command.kind in {"open", "reversal", "writeoff"}:
             needs_roles = True
         if command.settings is not None and command.settings.pool is not None:
@@ -132,6 +136,11 @@ class TornError(RuntimeError):
     """The error for a store that wrote the wrong number of rows; the transaction must be rolled back."""
 
 
+def _list_changed_accounts(draft: LedgerDraft, new_rows: Sequence[Row]) -> list[Account]:
+    touched_ids = {row.src for row in new_rows} | {row.dst for row in new_rows if row.dst is not None}
+    return [draft.accounts[account_id] for account_id in sorted(touched_ids)]
+
+
 def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, int]] = ()) -> list[Result]:
     """Apply ledger commands in one store transaction: lock, load, apply, write.
 
@@ -157,13 +166,12 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
         state = store.load_locked(needs(checked_commands, store.policies))
         draft = LedgerDraft(state)
         # Rows are numbered consecutively, and `draft.number` is the number of the last one so far.
-        last_old_number = draft.number
-        last_flushed_number = last_old_number
+        last_flushed_number = draft.number
         results = []
         for result in apply_commands_to_draft(draft, checked_commands, linked):
             results.append(result)
-            # The changed accounts are written only by the final flush, which needs a row of its own. A batch is
-            # therefore flushed only once a row follows it: in an empty journal, rows 1 to 200 go once row 201 exists.
+            # `store.flush` cannot be called without rows, so at least one is left for the last call, which also writes
+            # the accounts. For example, in an empty journal rows 1 to 200 are flushed only once row 201 exists.
             batch_end = last_flushed_number + FLUSH_BATCH_ROWS
             if draft.number > batch_end:
                 batch = draft.list_rows_between(after=last_flushed_number, until=batch_end)
@@ -171,11 +179,8 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
                 last_flushed_number = batch_end
 
         if draft.number > last_flushed_number:
-            new_rows = draft.list_rows_between(after=last_old_number, until=draft.number)
-            touched_ids = {row.src for row in new_rows} | {row.dst for row in new_rows if row.dst is not None}
-            changed_accounts = [draft.accounts[account_id] for account_id in sorted(touched_ids)]
-            flushed_count = last_flushed_number - last_old_number
-            unflushed_rows = new_rows[flushed_count:]
-            store.flush(unflushed_rows, changed_accounts, draft.texts)
+            all_new_rows = draft.list_rows_between(after=state.number, until=draft.number)
+            unflushed_rows = draft.list_rows_between(after=last_flushed_number, until=draft.number)
+            store.flush(unflushed_rows, _list_changed_accounts(draft, all_new_rows), draft.texts)
 
     return results

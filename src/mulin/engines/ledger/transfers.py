@@ -11,6 +11,9 @@ rules of their own here:
 
 `command.pending` is None for a transfer that is posted at once. Otherwise the minutes are only held (reserved), and it
 is the time at which that reservation lapses.
+
+A function here may return `Refused` after rows have been written to the draft. `posting.apply_command_to_draft` then
+rolls the draft back.
 """
 
 from __future__ import annotations
@@ -46,12 +49,19 @@ def _serialize_evidence(visit: Visit | None, relation: str | None, age: int | No
 def move_excess_balance_to_pool(
     writer: CommandRowWriter, account: int, minutes: int, store_cap: int | None
 ) -> Refused | None:
-    """Move up to `minutes` of a balance above the savings cap or account maximum to its shared pool account."""
+    """Move the part of a credit of `minutes` that takes an account over its limit to the account's shared pool.
+
+    The credit has already been posted. The limit is the lower of the account's own `ceiling` and the policy's
+    `store_cap`; either may be None. For example, if a credit of 60 brings the balance to 1,020 and the limit is 1,000,
+    then 20 minutes move to the pool.
+    """
     draft = writer.draft
     holder = draft.accounts[account]
+    # `held_in`, the minutes reserved to come in, counts only against the ceiling here. If a reserved credit exceeds
+    # `store_cap`, its excess is moved when it is settled.
     limits = []
     if holder.ceiling is not None:
-        limits.append(holder.ceiling - holder.held_in)  # minutes reserved to come in count against the ceiling
+        limits.append(holder.ceiling - holder.held_in)
     if store_cap is not None:
         limits.append(store_cap)
 
@@ -261,8 +271,10 @@ def _is_settlement_approval_valid(command: Command, row: Row) -> bool:
 
 def _validate_resolving_pending_transfer(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
     """Return why a pending transfer cannot be settled, voided or expired now, or None if it can."""
+    # A draft has only the accounts that the store loaded for these commands, not the whole ledger's. A transfer
+    # whose accounts are not among them is treated as unknown.
     if row.src not in draft.accounts or row.dst not in draft.accounts:
-        return Refused("no_transfer")  # the row is newer than the locks, so its accounts were not loaded
+        return Refused("no_transfer")
     if row.number in draft.settled_by:
         return Refused("settled", f"row={draft.settled_by[row.number]}")
     if not matches_referenced_row(command, row.src, row.dst, row.minutes):

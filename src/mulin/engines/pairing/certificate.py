@@ -72,26 +72,28 @@ def _compute_missing_helper_penalties(problem: Problem) -> tuple[Ints, Ints]:
 
 
 def compute_dual_bound(problem: Problem, plan: Plan) -> int:
-    """Return the lower bound given by the plan's prices as a solution of the dual linear programme.
+    """Return a cost that no plan can go below, computed from the plan's prices (the dual linear programme).
 
-    For any prices u (households) and p (helpers) the cost of every plan is at least::
+    Each helper that a household wants is either missing, at a penalty, or supplied through an edge (a possible pair)
+    and one of the helper's slots. The bound first counts `household_price` for every helper wanted. It then takes off
+    the most by which any plan could pay less than that:
 
-        sum_i [k_i u_i - sum_t max(0, u_i - g_it)] - sum_h sum_s max(0, p_h - f_s) - sum_e max(0, u_i - c_e - p_h)
+    - for each helper wanted, the amount by which `household_price` exceeds the penalty (within `household_term`);
+    - for each slot, the amount by which `helper_price` exceeds the slot's load cost (`helper_term`);
+    - for each edge, the amount by which `household_price` exceeds its cost plus `helper_price` (`edge_term`).
 
-    Household i wants k_i helpers and pays g_it for the t-th that is missing; f_s is the load cost of a helper's
-    slot s, and c_e the cost of the edge e between household i and helper h. The three sums are `household_term`,
-    `helper_term` and `edge_term` below.
+    No plan uses a slot or an edge twice, so the result is a lower bound whatever the prices are.
 
     A plan is judged on the problem as it was solved: without the helpers who have left (`plan.left`), and with
     `plan.stability` seconds taken off the cost of each pair that exists today.
     """
     problem = problem.without(plan.left)
-    household_price = plan.household_price  # u
-    helper_price = plan.helper_price  # p
-    cost = discount_costs_of_current_pairs(problem, plan.stability)  # c
-    base_penalty, last_penalty = _compute_missing_helper_penalties(problem)  # g
+    household_price = plan.household_price
+    helper_price = plan.helper_price
+    cost = discount_costs_of_current_pairs(problem, plan.stability)
+    base_penalty, last_penalty = _compute_missing_helper_penalties(problem)
 
-    # By household; `problem.demand` is k. Of its k helpers, one is missed at `last_penalty`, others at `base_penalty`.
+    # Of the `demand` helpers that a household wants, one is missed at `last_penalty` and the others at `base_penalty`.
     wants_helper = problem.demand > 0
     further_helpers = np.maximum(problem.demand - 1, 0)
     excess_over_last = np.maximum(0, household_price - last_penalty) * wants_helper
@@ -99,7 +101,7 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     household_term = int((problem.demand * household_price - excess_over_base - excess_over_last).sum())
 
     helper_term = 0
-    for slot, load_cost in enumerate(problem.load_cost):  # s and f_s; slot 0 is a helper's first household
+    for slot, load_cost in enumerate(problem.load_cost):  # slot 0 is a helper's first household
         has_slot = problem.capacity > slot
         helper_term += int(np.maximum(0, helper_price - load_cost)[has_slot].sum())
 

@@ -16,6 +16,7 @@ priced as if the risk were `RISK_CLASSES` higher. The highest possible penalty i
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import NamedTuple
 
 import numpy as np
@@ -75,17 +76,68 @@ def _concatenate_ranges(begins: Ints, ends: Ints) -> Ints:
     return numbers
 
 
+class _EdgesByHelper:
+    """An index that finds the edges of given helpers. Building it means sorting, so that waits for the first use."""
+
+    def __init__(self, helper_by_edge: Ints, helper_count: int) -> None:
+        self._helper_by_edge = helper_by_edge
+        self._helper_count = helper_count
+
+    @cached_property
+    def _sorted_edges(self) -> Ints:
+        return np.argsort(self._helper_by_edge, kind="stable")
+
+    @cached_property
+    def _starts(self) -> Ints:
+        """Helper h's edges are `_sorted_edges[_starts[h] : _starts[h + 1]]`."""
+        return np.searchsorted(self._helper_by_edge[self._sorted_edges], np.arange(self._helper_count + 1))
+
+    def find_edges(self, helpers: Ints) -> Ints:
+        positions = _concatenate_ranges(self._starts[helpers], self._starts[helpers + 1])
+        return self._sorted_edges[positions]
+
+
+def _lower_household_prices(links: EdgeArrays, edges: Ints, household_price: Ints, helper_price: Ints) -> None:
+    """Lower `household_price` in place wherever one of `edges` offers less: the edge's cost plus its helper's price."""
+    offers = links.cost[edges] + helper_price[links.cols[edges]]
+    np.minimum.at(household_price, links.rows[edges], offers)  # each household keeps its lowest offer
+
+
+def _lower_prices_until_settled(links: EdgeArrays, household_price: Ints, helper_price: Ints, most_rounds: int) -> bool:
+    """Lower both arrays of prices in place, in turns (as in Bellman-Ford); return whether they stopped changing."""
+    pair_households = links.rows[links.used]
+    pair_helpers = links.cols[links.used]
+    pair_costs = links.cost[links.used]
+    edge_index = _EdgesByHelper(links.cols, helper_count=len(helper_price))
+
+    for _ in range(most_rounds):
+        # A helper gets room if one of its households leaves, at that household's price less the pair's cost.
+        leaving_prices = household_price[pair_households]
+        offers = np.where(leaving_prices < FAR, leaving_prices - pair_costs, FAR)
+        is_better = offers < helper_price[pair_helpers]
+        if not is_better.any():
+            return True
+        np.minimum.at(helper_price, pair_helpers[is_better], offers[is_better])
+
+        # That in turn lowers the prices of the households which could move to such a helper.
+        cheaper_helpers = np.unique(pair_helpers[is_better])
+        their_edges = edge_index.find_edges(cheaper_helpers)
+        unused_edges = their_edges[~links.used[their_edges]]
+        _lower_household_prices(links, unused_edges, household_price, helper_price)
+    return False
+
+
 def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 1_000_000) -> tuple[Ints, Ints] | None:
     """Return the dual prices of households and helpers: their distances to the sink in the residual network.
 
     Each price is the cheapest way to absorb one more request for help, and the two kinds depend on each other:
 
-    - A household goes without a helper and pays the penalty, or it takes a candidate whom it does not have yet. That
-      costs the edge's cost plus that helper's price.
+    - A household gives up one of its helpers and pays the penalty, or it takes a candidate whom it does not have yet.
+      That costs the edge's cost plus that helper's price.
     - A helper uses a free slot at its load cost, or one of the helper's households leaves to make room. That costs the
       household's price, less the cost of the pair that ends.
 
-    The prices start from the direct choices, and are lowered in turns until none changes (as in Bellman-Ford).
+    The prices serve as a proof: `certificate.compute_dual_bound` turns them into a cost that no plan can go below.
 
     Parameters
     ----------
@@ -102,51 +154,29 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
         Household and helper prices, or None.
 
     """
-    rows, cols, cost, used = links
-    pair_row = rows[used]
-    pair_col = cols[used]
-    pair_cost = cost[used]
-    served, load = _count_pairs(problem, pair_row, pair_col)
+    pairs = np.flatnonzero(links.used)
+    served, load = _count_pairs(problem, links.rows[pairs], links.cols[pairs])
 
-    # The first prices: a helper takes one more household; a household loses a helper, or turns to one with room.
+    # The first prices are those of the direct choices. A full helper has no free slot, and an unserved household has
+    # no helper to give up, so they start at FAR.
     helper_price = _compute_extra_household_costs(problem, load)
     household_price = _compute_helper_loss_costs(problem, served)
-    open_edges = np.flatnonzero(~used & (helper_price[cols] < FAR))
-    offers_to_households = cost[open_edges] + helper_price[cols[open_edges]]
-    np.minimum.at(household_price, rows[open_edges], offers_to_households)  # each keeps its lowest offer
+    has_free_slot = helper_price < FAR
+    edges_to_free_slots = np.flatnonzero(~links.used & has_free_slot[links.cols])
+    _lower_household_prices(links, edges_to_free_slots, household_price, helper_price)
 
-    # Helper h's edges are `edges_by_helper[starts[h] : starts[h + 1]]`. Both are built only once a round needs them.
-    edges_by_helper = np.zeros(0, np.int64)
-    starts = np.zeros(0, np.int64)
-    for _ in range(most_rounds):
-        # A helper gets room if one of its households leaves, at that household's price less the pair's cost.
-        offers_to_helpers = np.where(household_price[pair_row] < FAR, household_price[pair_row] - pair_cost, FAR)
-        is_better = offers_to_helpers < helper_price[pair_col]
-        if not is_better.any():
-            break
+    has_settled = _lower_prices_until_settled(links, household_price, helper_price, most_rounds)
+    if not has_settled:
+        return None
 
-        np.minimum.at(helper_price, pair_col[is_better], offers_to_helpers[is_better])
-        changed_helpers = np.unique(pair_col[is_better])
-        if not len(starts):
-            edges_by_helper = np.argsort(cols, kind="stable")
-            starts = np.searchsorted(cols[edges_by_helper], np.arange(len(problem.helpers) + 1))
-
-        # That in turn lowers the prices of the households which could move to such a helper.
-        positions = _concatenate_ranges(starts[changed_helpers], starts[changed_helpers + 1])
-        changed_edges = edges_by_helper[positions]
-        open_edges = changed_edges[~used[changed_edges]]
-        offers_to_households = cost[open_edges] + helper_price[cols[open_edges]]
-        np.minimum.at(household_price, rows[open_edges], offers_to_households)
-    else:
-        return None  # the prices never settled
-
-    # A household that wants several helpers needs different ones, so its own helpers made it no offer above. If all
-    # want just one, that restriction has no effect, and the household's own pair counts as an offer too.
-    if problem.wanted is None:
-        np.minimum.at(household_price, pair_row, pair_cost + helper_price[pair_col])
+    # If everybody wants one helper, a served household's price is lowered to what its own pair costs, including the
+    # helper's price. The bound that the prices prove stays the same.
+    everybody_wants_one = problem.wanted is None
+    if everybody_wants_one:
+        _lower_household_prices(links, pairs, household_price, helper_price)
 
     # Whoever received no offer still has the price FAR. The caps replace it with a price that can be summed.
-    max_helper_price = compute_prohibitive_helper_price(problem, cost)
+    max_helper_price = compute_prohibitive_helper_price(problem, links.cost)
     max_household_price = 2 * RISK_CLASSES * problem.unmet  # the highest possible penalty
     return np.minimum(household_price, max_household_price), np.minimum(helper_price, max_helper_price)
 
@@ -181,8 +211,10 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
     # costs by one, so that `load` itself is the index.
     last_slot_costs = np.array((0, *problem.load_cost), np.int64)
 
-    # A saving of -FAR means that none has been found yet.
+    # The savings start from the direct ones, or from -FAR where there is none. A household that lacks a helper stops
+    # paying that penalty if it wants one less, just as it would if it got one more.
     household_saving = _compute_extra_helper_gains(problem, served)
+    # A helper who is relieved of a household saves the cost of the last slot in use.
     helper_saving = np.where(load > 0, last_slot_costs[load], -FAR)
     pair_helpers = cols[pairs]
     unused_households = rows[unused]

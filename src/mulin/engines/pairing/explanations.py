@@ -3,6 +3,9 @@
 An "edge" is a possible pair. Edge e joins the household with the index `problem.rows[e]` and the helper with the index
 `problem.cols[e]`, and `plan.edges` lists the edges that were chosen. All costs are in seconds. Besides the cost of its
 edge, a pair pays for the helper's "slot": `problem.load_cost[0]` for a first household, `[1]` for a second, and so on.
+
+`plan.stability` is a bonus in seconds that the solver took off the cost of every pair that already exists, so that
+such pairs tend to be kept. The explanations use the same discounted costs.
 """
 
 from __future__ import annotations
@@ -83,6 +86,46 @@ def _list_rival_households(problem: Problem, plan: Plan, row: int, candidate_hel
     return tuple(problem.households[rival] for rival in highest_risk_first)
 
 
+def _list_available_edges(problem: Problem, row: int) -> Ints:
+    """Return the edges of the household with the index `row`, without those to helpers who can take nobody."""
+    # A household's edges are consecutive, and `problem.start` holds the first edge of each household.
+    edges = np.arange(problem.start[row], problem.start[row + 1])
+    helpers = problem.cols[edges]
+    has_capacity = problem.capacity[helpers] > 0
+    available_edges: Ints = edges[has_capacity]
+    return available_edges
+
+
+def _rank_options(problem: Problem, plan: Plan, row: int, edges: Ints) -> tuple[list[Option], list[Option]]:
+    """Return the options for a household's `edges`, each list best first: the chosen helpers, and the others."""
+    # Each of these arrays has one entry for each of `edges`.
+    helpers = problem.cols[edges]
+    costs = discount_costs_of_current_pairs(problem, plan.stability)[edges]
+    prices = plan.helper_price[helpers]
+    # `used` is `np.isin(edges, plan.edges)`, computed faster. `plan.edges` is sorted, so the positions before and after
+    # an edge's place in it differ only if the edge is there.
+    used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)
+
+    # Changing to another helper costs the new pair and making room at that helper (the price), and saves what the
+    # household gives up. For example, a pair of 400 and a price of 120, in place of 300, is 220 more. It may turn out
+    # less, because nothing is counted for another household that could use the slot which this one frees.
+    saving = _compute_release_saving(problem, plan, row, helpers[used], costs[used])
+    extra_costs = np.where(used, 0, np.maximum(0, costs + prices - saving))
+
+    # The lowest extra cost first, then the lowest cost, then by reference.
+    helper_ids = [problem.helpers[col] for col in helpers.tolist()]
+    ranking = sorted(zip(extra_costs.tolist(), costs.tolist(), helper_ids, prices.tolist(), used.tolist(), strict=True))
+    chosen_options = []
+    other_options = []
+    for extra_cost, pair_cost, helper_id, helper_price, is_used in ranking:
+        option = Option(helper=helper_id, cost=pair_cost, price=helper_price, more=extra_cost)
+        if is_used:
+            chosen_options.append(option)
+        else:
+            other_options.append(option)
+    return chosen_options, other_options
+
+
 def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> Why:
     """Explain why a household got its helpers, and list the next best ones.
 
@@ -103,34 +146,8 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
     """
     problem = problem.without(plan.left)  # the helpers who have left
     row = list(problem.households).index(household)
-    # A household's edges are consecutive, and `problem.start` holds the first edge of each household.
-    all_edges = np.arange(problem.start[row], problem.start[row + 1])
-    edges = all_edges[problem.capacity[problem.cols[all_edges]] > 0]  # without helpers who can take nobody
-
-    # Each of these arrays has one entry for each of `edges`.
-    helpers = problem.cols[edges]
-    cost = discount_costs_of_current_pairs(problem, plan.stability)[edges]
-    price = plan.helper_price[helpers]
-    # `used` is `np.isin(edges, plan.edges)`, computed faster. `plan.edges` is sorted, so the positions before and after
-    # an edge's place in it differ only if the edge is there.
-    used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)
-
-    # Changing to another helper costs the new pair (`cost`) and making room at that helper (`price`), and saves what
-    # the household gives up. This is an upper limit, because another household might gain from the slot that it frees.
-    saving = _compute_release_saving(problem, plan, row, helpers[used], cost[used])
-    extra_costs = np.where(used, 0, np.maximum(0, cost + price - saving))
-
-    # The lowest extra cost first, then the lowest cost, then by reference.
-    helper_ids = [problem.helpers[col] for col in helpers.tolist()]
-    ranking = sorted(zip(extra_costs.tolist(), cost.tolist(), helper_ids, price.tolist(), used.tolist(), strict=True))
-    chosen_options = []
-    other_options = []
-    for extra_cost, pair_cost, helper_id, helper_price, is_used in ranking:
-        option = Option(helper=helper_id, cost=pair_cost, price=helper_price, more=extra_cost)
-        if is_used:
-            chosen_options.append(option)
-        else:
-            other_options.append(option)
+    edges = _list_available_edges(problem, row)
+    chosen_options, other_options = _rank_options(problem, plan, row, edges)
 
     chosen = tuple(chosen_options)
     next_best = tuple(other_options[:most])
@@ -143,11 +160,16 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
         reason = "taken"
     else:
         reason = "no_candidates"
-    return Why(household, chosen, next_best, reason, blocked_by=_list_rival_households(problem, plan, row, helpers))
+    rivals = _list_rival_households(problem, plan, row, candidate_helpers=problem.cols[edges])
+    return Why(household, chosen, next_best, reason, blocked_by=rivals)
 
 
 def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
     """Return, per location, the cost in seconds that one more local helper, taking one household, would save.
+
+    A location is a "node" of the walking network, and `problem.nodes` has the node of each helper. Costs are known only
+    for existing helpers, so the new helper is imagined as a copy of one at that node, with the same edges at the same
+    costs. The copy that saves most gives the node's figure.
 
     Parameters
     ----------
@@ -157,7 +179,8 @@ def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
     Returns
     -------
     dict of int to int
-        Seconds saved per node; `problem.unmet` and more means that somebody left out would be covered.
+        Seconds saved per node. `problem.unmet` is the lowest penalty for a missing helper and exceeds any walk, so a
+        saving of that size means that somebody left out would be covered.
 
     Raises
     ------
@@ -177,8 +200,7 @@ def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
     # By household: what the rest of the plan would save if the household got one of its helpers from somewhere else.
     household_saving, _ = compute_marginal_savings(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
 
-    # The new helper is imagined as a copy of an existing one, with the same edges at the same costs. Taking a household
-    # brings that household's saving, and costs the edge and the new helper's first slot.
+    # Taking a household brings that household's saving, and costs the edge and the new helper's first slot.
     first_slot_cost = problem.load_cost[0]
     gain_by_edge = household_saving[problem.rows] - cost - first_slot_cost
     gain = np.zeros(len(problem.helpers), np.int64)  # by helper: the highest over its edges

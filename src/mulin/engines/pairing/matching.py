@@ -15,35 +15,41 @@ from mulin.engines.pairing.dual_prices import EdgeArrays, compute_dual_prices
 from mulin.engines.pairing.problem import Ints, Problem
 
 
+def _expand_edges_to_slots(slots_by_edge: Ints) -> tuple[Ints, Ints]:
+    """Return every combination of an edge and a slot of its helper, as an array of edges and an array of slots.
+
+    For example, two edges whose helpers have 2 and 3 slots give the edges [0, 0, 1, 1, 1] and slots [0, 1, 0, 1, 2].
+    """
+    edges = np.repeat(np.arange(len(slots_by_edge)), slots_by_edge)
+    first_position_by_edge = np.cumsum(slots_by_edge) - slots_by_edge  # [0, 2] in the example
+    slots = np.arange(len(edges)) - np.repeat(first_position_by_edge, slots_by_edge)
+    return edges, slots
+
+
 def _build_slot_matrix(problem: Problem, cost: Ints, slots_by_helper: Ints) -> scipy.sparse.csr_array:
     """Build the matching's weights: a row for each household, a column for each slot, then the "unserved" columns.
 
-    The slots are numbered helper by helper. Each household has an "unserved" column of its own.
+    For example, take two helpers with 2 and 3 slots, and two households. Columns 0 and 1 are the first helper's slots,
+    and 2 to 4 the second's. Column 5 leaves the first household unserved, and column 6 the second.
     """
     household_count = len(problem.households)
-    first_slot = np.concatenate(([0], np.cumsum(slots_by_helper)))  # by helper, and the total at the end
-    slot_count = int(first_slot[-1])
+    first_column_by_helper = np.concatenate(([0], np.cumsum(slots_by_helper)))  # [0, 2, 5]: the total is at the end
+    slot_count = int(first_column_by_helper[-1])
 
-    # An edge gives one entry of the matrix for every slot of its helper. For two edges with 2 and 3 slots:
-    #
-    # - `entries_by_edge` is [2, 3]
-    # - `first_entry_by_edge` is [0, 2]
-    # - `entry_edge` is [0, 0, 1, 1, 1]
-    # - `entry_load` is [0, 1, 0, 1, 2], for the helper's first, second ... slot
-    entries_by_edge = slots_by_helper[problem.cols]
-    first_entry_by_edge = np.cumsum(entries_by_edge) - entries_by_edge
-    entry_edge = np.repeat(np.arange(len(problem.rows)), entries_by_edge)
-    entry_load = np.arange(len(entry_edge)) - np.repeat(first_entry_by_edge, entries_by_edge)
+    # An edge gives one entry of the matrix for every slot of its helper.
+    entry_edge, entry_slot = _expand_edges_to_slots(slots_by_helper[problem.cols])
     entry_helper = problem.cols[entry_edge]
+    slot_columns = first_column_by_helper[entry_helper] + entry_slot
 
     households = np.arange(household_count)
+    unserved_columns = slot_count + households
     matrix_rows = np.concatenate((problem.rows[entry_edge], households))
-    matrix_columns = np.concatenate((first_slot[entry_helper] + entry_load, slot_count + households))
+    matrix_columns = np.concatenate((slot_columns, unserved_columns))
 
     # The matching wants weights above 0. Raising all of them by the same amount moves no optimum.
     lowest_cost = min(0, int(cost.min())) if len(cost) else 0
     load_costs = np.array(problem.load_cost, np.int64)
-    slot_weights = cost[entry_edge] + load_costs[entry_load] - lowest_cost + 1
+    slot_weights = cost[entry_edge] + load_costs[entry_slot] - lowest_cost + 1
     unserved_weights = problem.risk * problem.unmet - lowest_cost + 1
     weights = np.concatenate((slot_weights, unserved_weights))
 
@@ -88,10 +94,13 @@ def _match_households_to_slots(problem: Problem, cost: Ints) -> Ints:
 def solve_matching(problem: Problem, cost: Ints) -> tuple[Ints, Ints, Ints]:
     """Return the optimal pairs and dual prices when every household wants one helper.
 
+    A dual price is what one more request for help would cost at a household or a helper. The prices prove that the
+    pairs are optimal, and they cannot be computed if some cycle of moves would make the plan cheaper.
+
     Returns
     -------
     int64 arrays
-        Edges used, ascending, household prices (K,), helper prices (H,).
+        The edges used, in ascending order; a price for each household; a price for each helper.
 
     """
     used = np.zeros(len(problem.rows), bool)
