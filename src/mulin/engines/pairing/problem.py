@@ -147,31 +147,32 @@ class Problem:
     def unmet(self) -> int:
         """Return the base penalty, in seconds, for a helper that a household wants but does not get.
 
-        Serving a household matters more than any walk, so the penalty exceeds all that a plan could save on its pairs.
+        Serving a household matters more than any walk. The penalty therefore exceeds any difference between the
+        costs of two plans' pairs. For example, if 10 helpers are wanted, edges cost up to 600 and the highest
+        load cost is 360, the pairs of any plan cost between 0 and 10 * (600 + 360) = 9600, and the penalty is 9601.
 
-        A household's penalty is its risk times this. Two households of risk 3 together weigh more than one of risk 4,
-        but serving one household never displaces more than one other. The cheapest plan therefore covers as many as
-        possible of risk 4, then of risk 3, and so on.
+        `unmet_cost` multiplies this by the household's risk, so that a scarce helper goes to the higher risk.
         """
         if not len(self.cost):
             return 1
 
-        # Each wanted helper adds an edge's cost to a plan, or 0 if it is missing, so the range reaches down to 0.
-        spread = int(self.cost.max()) - min(0, int(self.cost.min()))
-        most_saved_per_helper = spread + self.load_cost[-1]
-        return self.units * most_saved_per_helper + 1
+        # Each wanted helper adds an edge's cost and a load cost to a plan, or 0 if it is missing.
+        most_per_helper = int(self.cost.max()) + self.load_cost[-1]
+        least_per_helper = min(0, int(self.cost.min()))
+        return self.units * (most_per_helper - least_per_helper) + 1
 
     def unmet_cost(self, household: int, unit: int) -> int:
-        """Return the penalty for a household's `unit`-th missing helper (from 0); losing the last costs most.
+        """Return the penalty for a household that already lacks `unit` helpers and must do without one more.
 
-        For example, a household that wants two helpers misses unit 0 if it has one, and units 0 and 1 if it has none.
+        For example, a household that wants two helpers pays for unit 0 when it is down to one helper, and also for
+        unit 1 when it is down to none.
         """
         risk = int(self.risk[household])
-        wanted = int(self.demand[household])
-        is_left_with_nobody = unit == wanted - 1
+        helpers_left = int(self.demand[household]) - unit - 1
+        is_left_with_nobody = helpers_left == 0
 
-        # Anybody's first helper comes before anybody's second, so having nobody at risk 1 (weight 5) outranks missing a
-        # second helper at risk 4 (weight 4). If no household wants a second, there is nothing to outrank.
+        # Being left with nobody is worse than being left with fewer, whatever the risks: nobody at risk 1 weighs 5, and
+        # fewer at risk 4 weighs 4. If no household wants several helpers, the distinction is not needed.
         any_wants_several = self.wanted is not None and bool((self.demand > 1).any())
         weight = risk + RISK_CLASSES if is_left_with_nobody and any_wants_several else risk
         return weight * self.unmet

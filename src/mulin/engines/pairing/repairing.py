@@ -4,9 +4,9 @@ An edge is a possible pair: edge `e` joins household `problem.rows[e]` to helper
 edges that are pairs. An augmenting path is a chain of moves, such as "A takes B's helper, and B takes a free one".
 
 A plan also holds a dual price for everybody: what it would cost to find a household one more helper, or to give a
-helper one more household. The search for the cheapest path relies on one rule: no open option is cheaper than the
-price says. For example, a household's price is at most the cost of an unused edge plus that helper's price. A repair
-starts from the old plan's prices, so it must first correct those that a change has made break this rule.
+helper one more household. The search for the cheapest path relies on one rule: no choice that is still open may be
+cheaper than the price says. For example, a household's price is at most the cost of an unused edge plus that helper's
+price. A repair starts from the old plan's prices, and corrects them where a change breaks this rule.
 """
 
 from __future__ import annotations
@@ -29,23 +29,17 @@ def _convert_path_to_helper_changes(
 ) -> Chain:
     """Convert an augmenting path, a list of edges, into the households' changes of helper.
 
-    If the path replaces a pair that was dissolved beforehand, `former_helper_of` maps its household to its helper.
+    The path's edges are in turn made and broken. For example, [A-h1, B-h1, B-h2] means that A gets h1, B loses h1, and
+    B gets h2. If A's pair with h0 was dissolved beforehand, `former_helper_of` is {A: h0}, and A's move is h0 to h1.
     The chain's cost is that of the path alone: the dissolved pair is lost whichever path is taken.
     """
-    new_helper_of: dict[int, int] = {}
-    old_helper_of: dict[int, int] = dict(former_helper_of)
-    total = 0
-    for position, edge in enumerate(path):
-        household = int(problem.rows[edge])
-        helper = int(problem.cols[edge])
-        if position % 2:  # the path's edges are in turn made and broken
-            old_helper_of[household] = helper
-            total -= int(cost[edge])
-        else:
-            new_helper_of[household] = helper
-            total += int(cost[edge])
+    made_edges = path[0::2]
+    broken_edges = path[1::2]
+    new_helper_of = {int(problem.rows[edge]): int(problem.cols[edge]) for edge in made_edges}
+    old_helper_of = former_helper_of | {int(problem.rows[edge]): int(problem.cols[edge]) for edge in broken_edges}
+    total = sum(int(cost[edge]) for edge in made_edges) - sum(int(cost[edge]) for edge in broken_edges)
 
-    # An empty path leaves the dissolved pair's household without a helper, which is a move too.
+    # An empty path means that no replacement was found. The dissolved pair's household then moves to "no helper".
     households = list(dict.fromkeys(int(problem.rows[edge]) for edge in path)) or list(former_helper_of)
     moves = tuple(
         Move(
@@ -104,43 +98,25 @@ def repair(
     """
     departed_ids = tuple(sorted({*plan.left, *leave} - {*join}))
     problem = problem.without(departed_ids)
-    cost = discount_costs_of_current_pairs(problem, plan.stability)
-    # A helper without capacity gets a price so high that every household would rather do without.
-    is_unavailable = problem.capacity == 0  # by helper
-    helper_price = np.where(is_unavailable, compute_prohibitive_helper_price(problem, cost), plan.helper_price)
-    network = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=price)
+    network = _build_network(problem, plan, toll=price)
 
     changed_households: set[int] = set()
     if change:
         changed_households = {index for index, name in enumerate(problem.households) if name in change}
-
-    # `unmet` counts the helpers that a household has been settled to do without, so it is taken from the old plan.
-    # A dissolved pair does not count yet: `assign_helper_to` adds it if it finds no replacement.
-    served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))  # helpers, by household
-    network.unmet = np.maximum(0, problem.demand - served)
-
-    # Dissolve the pairs of helpers who have left and of households that have changed.
-    is_dissolved = is_unavailable[problem.cols[plan.edges]]  # by pair of the plan
-    if changed_households:
-        is_dissolved |= np.isin(problem.rows[plan.edges], list(changed_households))
-
-    dissolved_edges = plan.edges[is_dissolved].tolist()
-    dissolved_pairs = [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in dissolved_edges]
-    network.set_initial_pairs(plan.edges[~is_dissolved])
-    freed_helpers = {helper for household, helper in dissolved_pairs if household in changed_households}
     joined_helpers = [index for index, name in enumerate(problem.helpers) if name in join] if join else []
 
+    # 1. Take out of the old plan what no longer holds.
+    dissolved_pairs = _keep_unaffected_pairs(network, plan, changed_households)
     _reset_changed_households(network, changed_households)
     waiting_households = _reopen_unmet_needs(network, changed_households)
 
+    # 2. The households that now need a helper look for one.
     chains = _replace_dissolved_pairs(network, dissolved_pairs)
     chains += _assign_helpers_to_waiting(network, waiting_households)
 
-    # A helper who has joined may be a better offer than some household's price allows for. Raising the helper's
-    # price to the most that a household would pay restores the rule, and shows `fill_free_slot` what can be gained.
-    for helper in joined_helpers:
-        network.raise_helper_price(helper)
-    chains += _fill_free_slots(network, list(dict.fromkeys((*joined_helpers, *sorted(freed_helpers)))))
+    # 3. The helpers who have gained room look for households that would be better off with them.
+    freed_helpers = {helper for household, helper in dissolved_pairs if household in changed_households}
+    chains += _fill_free_slots(network, joined_helpers, freed_helpers)
 
     return Plan(
         edges=network.list_paired_edges(),
@@ -151,6 +127,35 @@ def repair(
         chains=tuple(chains),
         left=departed_ids,
     )
+
+
+def _build_network(problem: Problem, plan: Plan, toll: int) -> ResidualNetwork:
+    """Build a network with the old plan's prices and unmet needs, but without its pairs yet."""
+    cost = discount_costs_of_current_pairs(problem, plan.stability)
+    # A helper without capacity gets a price so high that every household would rather do without.
+    is_unavailable = problem.capacity == 0  # by helper
+    helper_price = np.where(is_unavailable, compute_prohibitive_helper_price(problem, cost), plan.helper_price)
+    network = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=toll)
+
+    # `unmet` counts the helpers that each household had to do without in the old plan. A pair that the repair dissolves
+    # is not counted here: `assign_helper_to` adds it if it finds no replacement.
+    served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))  # helpers, by household
+    network.unmet = np.maximum(0, problem.demand - served)
+    return network
+
+
+def _keep_unaffected_pairs(network: ResidualNetwork, plan: Plan, changed_households: set[int]) -> list[tuple[int, int]]:
+    """Give the network the old pairs whose helper has not left and whose household has not changed.
+
+    Return the others, which are dissolved, as (household, helper).
+    """
+    problem = network.problem
+    is_dissolved = problem.capacity[problem.cols[plan.edges]] == 0  # by pair of the plan
+    if changed_households:
+        is_dissolved |= np.isin(problem.rows[plan.edges], list(changed_households))
+
+    network.set_initial_pairs(plan.edges[~is_dissolved])
+    return [(int(problem.rows[edge]), int(problem.cols[edge])) for edge in plan.edges[is_dissolved].tolist()]
 
 
 def _reset_changed_households(network: ResidualNetwork, changed_households: set[int]) -> None:
@@ -204,10 +209,18 @@ def _assign_helpers_to_waiting(network: ResidualNetwork, waiting_households: lis
     return chains
 
 
-def _fill_free_slots(network: ResidualNetwork, helpers: list[int]) -> list[Chain]:
-    """Give each helper more households for as long as that saves anything, and return the chains of moves."""
+def _fill_free_slots(network: ResidualNetwork, joined_helpers: list[int], freed_helpers: set[int]) -> list[Chain]:
+    """Give each helper more households for as long as that saves anything, and return the chains of moves.
+
+    `fill_free_slot` reads from a helper's price the most that one more household could save.
+    """
+    # A joined helper's price may not yet reflect what the helper is worth to the households, so it is worked out from
+    # their prices as the earlier steps have left them. A freed helper was part of the old plan and has such a price.
+    for helper in joined_helpers:
+        network.raise_helper_price(helper)
+
     chains = []
-    for helper in helpers:
+    for helper in dict.fromkeys((*joined_helpers, *sorted(freed_helpers))):
         while (path := network.fill_free_slot(helper)) is not None:
             chains.append(_convert_path_to_helper_changes(network.problem, network.cost, path, former_helper_of={}))
     return chains

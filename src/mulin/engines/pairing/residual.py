@@ -48,7 +48,8 @@ class ResidualNetwork:
     household_price, helper_price : int64 arrays
         Prices to begin with.
     toll : int
-        Seconds added for each pair that is broken on the way.
+        Seconds added for each pair that is broken on the way. A repair uses it to keep existing pairs unless breaking
+        them saves more than this.
 
     """
 
@@ -161,7 +162,8 @@ class ResidualNetwork:
     def _iter_incoming_arcs(self, node: Node) -> Iterator[Arc]:
         """Yield the residual arcs into a node, each with the node that it comes from and its reduced cost.
 
-        Every reduced cost is written as the arc's cost, plus this node's `price`, less the other node's price.
+        These are the arcs of the module docstring and their opposites. For an arc other -> node, the reduced cost is
+        the arc's cost, plus this node's `price`, less the other node's price (0 for the sink).
         """
         kind, index = node
         price = int(self.price[kind][index])
@@ -215,12 +217,15 @@ class ResidualNetwork:
                 break
 
             for target, reduced_cost, edge in arcs(node):
+                # A backward search must bring a household to the origin. The direct arc sink -> origin would only
+                # take one of its own away again.
                 if backwards and node == origin and target == GOAL:
-                    continue  # the helper would give up one unit of load only to take it on again, moving nobody
+                    continue
                 if target in distances:
                     continue
 
-                # A toll may have left prices a little off; a cost below 0 then counts as 0.
+                # Dijkstra's search needs costs of 0 or more. In a repair some can be negative, for example because
+                # prices were updated from distances that included tolls. Such a cost counts as 0.
                 new_distance = distance + max(0, reduced_cost)
                 if target not in tentative_distances or new_distance < tentative_distances[target]:
                     tentative_distances[target] = new_distance
@@ -282,32 +287,32 @@ class ResidualNetwork:
     def fill_free_slot(self, helper: int) -> list[int] | None:
         """Give a helper one more household if some chain of moves lowers the total cost.
 
+        Such a chain is a cycle: sink -> ... -> helper -> sink. It leaves the sink by undoing something: a household
+        no longer does without, or another helper gives up a household. It returns through this helper's free slot.
+        Prices cancel out around a cycle, so its reduced costs add up to its real cost, which must be negative.
+
         Returns
         -------
         list of int or None
             Edges along the chain from the helper on, joined and parted in turn; None when nothing is saved.
 
         """
-        # Everywhere else no reduced cost is negative, so any saving must come from the arc helper -> sink of the
-        # free slot. Its reduced cost is `load_cost - price`, which is negative only if the price is the higher.
+        # Only the last arc, helper -> sink, can have a negative reduced cost. That is `load_cost - price`.
         load_cost = self._get_extra_household_cost(helper)
         price = int(self.price[HELPER][helper])
         if load_cost is None or load_cost >= price:
             return None
 
-        # Using that arc gains `surplus`, and bringing a household to the helper costs the path from the sink.
-        # For example, with price 300 and load cost 120, a chain pays only if its path costs less than 180.
+        # The last arc gains `surplus`, and the rest of the cycle costs `path_cost`. For example, with price 300 and
+        # load cost 120, a chain pays only if the path from the sink to the helper costs less than 180.
         surplus = price - load_cost
         origin = (HELPER, helper)
         distances, predecessors = self._run_dijkstra(origin, backwards=True)
         path_cost = min(distances.get(GOAL, surplus), surplus)
 
-        # The helper's price falls by `path_cost`, and that of each node nearer than this by the difference, which
-        # keeps the other reduced costs from going negative. If no chain pays, this still has to be done: it brings
-        # the helper's price down to `load_cost`, so that the free slot's arc is no longer negative either.
-        for (kind, index), distance in distances.items():
-            if kind != SINK:
-                self.price[kind][index] -= max(0, path_cost - distance)
+        # This is needed even if no chain pays: the helper's price then falls to `load_cost`, so that the free slot's
+        # arc is no longer negative.
+        self._lower_prices(distances, path_cost)
 
         if path_cost == surplus:  # no chain pays
             return None
@@ -320,8 +325,23 @@ class ResidualNetwork:
         self._augment_along_path(path)
         return path
 
+    def _lower_prices(self, distances: dict[Node, int], path_cost: int) -> None:
+        """After a backward search, lower the price of each node by how much nearer than `path_cost` it lies.
+
+        For example, with `path_cost` 100, a helper at distance 0 falls by 100 and a household at distance 30 by 70. The
+        reduced cost of the arc from that household to that helper then falls by 30. It was at least 30, or the
+        household would have been nearer, so it does not become negative.
+        """
+        for (kind, index), distance in distances.items():
+            if kind != SINK:
+                self.price[kind][index] -= max(0, path_cost - distance)
+
     def raise_helper_price(self, helper: int) -> None:
-        """Raise the dual price of a new helper, or one with more capacity, to the most a household would pay."""
+        """Raise the dual price of a new helper, or one with more capacity, to the most a household would pay.
+
+        For example, a household priced 500 has an edge of cost 200 to the helper. With a helper's price below 300,
+        that edge's reduced cost (200 + price - 500) would be negative.
+        """
         if helper not in self._edges_of:
             self._edges_of[helper] = np.flatnonzero(self.problem.cols == helper)
         edges = self._edges_of[helper]

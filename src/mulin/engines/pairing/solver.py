@@ -3,7 +3,8 @@
 An edge is a possible pair: edge `e` joins household `problem.rows[e]` to helper `problem.cols[e]`. A helper's first,
 second ... household adds `problem.load_cost[0]`, `[1]` ... to the cost. Household `k` wants `problem.demand[k]`
 helpers (one, if `problem.wanted` is None), and `problem.units` is the sum of these. A missing helper costs a penalty:
-the household's risk times `problem.unmet`, which is larger than all other costs together.
+the household's risk times `problem.unmet`, which is larger than all other costs together. If some household wants
+several helpers, `RISK_CLASSES` is added to the risk of one that is left with none at all.
 
 A dual price is what it would cost to find a household one more helper, or to give a helper one more household.
 The prices guide the search, and afterwards let `verify` prove that no cheaper plan exists.
@@ -26,9 +27,12 @@ def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints
 
     Return the edges that are pairs, the households' dual prices and the helpers' dual prices.
     """
-    # The search requires that no option is cheaper than the price says, so each price starts at the cheapest option.
-    # For a helper that is the first household. For a household it is its best edge, or else its penalty.
+    # The search needs a lower bound for each price to start from. A helper's next household costs at least as much
+    # as the first one does.
     helper_price = np.full(len(problem.helpers), problem.load_cost[0], np.int64)
+
+    # A household can do without a helper and pay the penalty, or take one and pay the edge plus that helper's price.
+    # It starts at the cheapest of these. For example, edges of 60 and 90 to helpers priced 0 give 60.
     household_price = problem.risk * problem.unmet
     offer_by_edge = cost + helper_price[problem.cols]
     np.minimum.at(household_price, problem.rows, offer_by_edge)  # each household keeps the lowest of its offers
@@ -38,17 +42,21 @@ def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints
         for _ in range(int(problem.demand[household])):
             network.assign_helper_to(household)
 
-    # The search's own prices are only lower bounds. Those of the plan are computed from the finished pairs alone,
-    # which also checks the result: it fails if some cycle of moves would make the plan cheaper.
+    # A search raises the prices only of those whom it reaches, and only as far as it needs to. So the network still
+    # holds lower bounds, and the exact prices are computed afresh.
     edges = network.list_paired_edges()
-    used = np.zeros(len(problem.rows), bool)
-    used[edges] = True
-    prices = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, used))
+    exact_household_price, exact_helper_price = _compute_exact_prices(problem, cost, edges)
+    return edges, exact_household_price, exact_helper_price
+
+
+def _compute_exact_prices(problem: Problem, cost: Ints, edges: Ints) -> tuple[Ints, Ints]:
+    """Return the households' and helpers' dual prices for a finished plan; they exist only if it is the cheapest."""
+    is_pair = np.zeros(len(problem.rows), bool)
+    is_pair[edges] = True
+    prices = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, is_pair))
     if prices is None:
         raise ArithmeticError("the paths are not shortest")
-
-    proven_household_price, proven_helper_price = prices
-    return edges, proven_household_price, proven_helper_price
+    return prices
 
 
 def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Plan:
@@ -104,7 +112,7 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
     # SciPy's matching assigns exactly one column per row, so any other demand needs the Python solver.
     has_other_demand = problem.wanted is not None and bool((problem.demand != 1).any())
     cost = discount_costs_of_current_pairs(problem, stability)
-    # A risk is at most `RISK_CLASSES`, and that much again is added to it for the loss of a household's last helper.
+    # The highest risk is `RISK_CLASSES`, and as much again can be added to it (see the module's docstring).
     highest_penalty = 2 * RISK_CLASSES * problem.unmet
     exceeds_float64 = highest_penalty * max(1, problem.units) >= FLOAT64_EXACT_LIMIT  # SciPy computes in float64
     is_beyond_csgraph = has_other_demand or exceeds_float64

@@ -81,14 +81,7 @@ def _link_half_edges(tail: Ints, keep: Bools) -> Ints:
     half_edges = np.arange(len(tail))
     segments_at_point = np.bincount(tail, minlength=len(keep))
     through_points = np.flatnonzero((segments_at_point == 2) & ~keep)
-
-    # Two half-edges leave a through point; in the example, 1 and 3. Both are assigned to the point's one cell, so
-    # only one of them stays there, say 3. Their sum is 4, which gives the other: 4 - 3 = 1.
-    one_half_at_point = np.zeros(len(keep), np.int64)
-    one_half_at_point[tail] = half_edges
-    sum_at_point = np.bincount(tail, weights=half_edges, minlength=len(keep))
-    one_half = one_half_at_point[through_points]
-    other_half = sum_at_point[through_points].astype(np.int64) - one_half
+    one_half, other_half = _find_both_leaving_halves(tail, through_points, point_count=len(keep))
 
     # The reverse of a half-edge that leaves a point arrives there. Whoever arrives along one of the two segments
     # leaves along the other.
@@ -98,6 +91,22 @@ def _link_half_edges(tail: Ints, keep: Bools) -> Ints:
     successor[arriving_along_one] = other_half
     successor[arriving_along_other] = one_half
     return successor
+
+
+def _find_both_leaving_halves(tail: Ints, through_points: Ints, point_count: int) -> tuple[Ints, Ints]:
+    """Return, for each point with exactly two segments, the one and the other half-edge that start there.
+
+    For example, with `tail` [0, 1, 2, 1], the half-edges 1 and 3 start at point 1. To find them without sorting, one
+    is picked, say 3, and subtracted from the sum of both: 4 - 3 = 1.
+    """
+    half_edges = np.arange(len(tail))
+    any_half_at_point = np.zeros(point_count, np.int64)
+    any_half_at_point[tail] = half_edges  # of the half-edges that are written to one cell, only one stays
+    sum_at_point = np.bincount(tail, weights=half_edges, minlength=point_count)
+
+    one_half = any_half_at_point[through_points]
+    other_half = sum_at_point[through_points].astype(np.int64) - one_half
+    return one_half, other_half
 
 
 def _build_chains(tail: Ints, chain_end: Ints, steps_to_end: Ints) -> Chains:
@@ -111,23 +120,28 @@ def _build_chains(tail: Ints, chain_end: Ints, steps_to_end: Ints) -> Chains:
     forward_halves = 2 * np.arange(segment_count)
     backward_halves = forward_halves + 1
 
-    # Every chain is found in both directions: keep the one whose last half-edge has the lower number.
-    forward = chain_end[0::2] < chain_end[1::2]  # by segment: the even half-edge's end against the odd one's
-    chosen_halves = np.where(forward, forward_halves, backward_halves)
-
-    # Sort by chain, and within a chain by falling distance to its end; the last key sorts first.
+    # These three are by segment. Every chain is found in both directions: keep the one whose last half-edge has the
+    # lower number.
+    is_forward = chain_end[forward_halves] < chain_end[backward_halves]
+    chosen_halves = np.where(is_forward, forward_halves, backward_halves)
     chain_of_segment = chain_end[chosen_halves]
-    order = np.lexsort((-steps_to_end[chosen_halves], chain_of_segment))
-    starts_chain = np.diff(chain_of_segment[order], prepend=-1) != 0  # -1 is no chain, so the first segment starts one
-    start = np.concatenate([np.flatnonzero(starts_chain), [segment_count]])
 
-    # `start` holds positions in `order`: where each chain begins, and lastly where the final one ends.
+    # Sort the segments by chain, and within a chain by falling distance to its end; the last key sorts first.
+    order = np.lexsort((-steps_to_end[chosen_halves], chain_of_segment))
+
+    # These three are by position in `order`.
     ordered_halves = chosen_halves[order]
+    ordered_chains = chain_of_segment[order]
+    starts_chain = np.diff(ordered_chains, prepend=-1) != 0  # -1 is no chain, so the first segment starts one
+
+    # The rest are by chain. `start` has the position at which each begins, and lastly where the final one ends.
+    start = np.concatenate([np.flatnonzero(starts_chain), [segment_count]])
     first_halves = ordered_halves[start[:-1]]
     last_halves = ordered_halves[start[1:] - 1]
-    edge_tails = tail[first_halves]
-    edge_heads = tail[last_halves ^ 1]  # a half-edge ends where its reverse starts
-    return Chains(order=order, forward=forward[order], start=start, tail=edge_tails, head=edge_heads)
+    reversed_last_halves = last_halves ^ 1  # these start where the chains end
+    return Chains(
+        order=order, forward=is_forward[order], start=start, tail=tail[first_halves], head=tail[reversed_last_halves]
+    )
 
 
 def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Ints]:
@@ -138,7 +152,8 @@ def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Int
     previous_unfinished_count = -1
     while True:
         unfinished = np.flatnonzero(successor[ahead] != ahead)
-        # Each round finishes some half-edges of every open chain, so no progress means that only rings are left.
+        # An open chain finishes from its end backwards: first the half-edges 1 step from it, then those up to 2, 4, 8
+        # steps. While any of it is unfinished, each round therefore lowers the count. A ring never finishes.
         if len(unfinished) == 0 or len(unfinished) == previous_unfinished_count:
             return ahead, steps, unfinished
         previous_unfinished_count = len(unfinished)

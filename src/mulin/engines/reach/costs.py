@@ -91,7 +91,9 @@ class Costs:
     def from_start(self) -> Times:
         """Return the slots' weights for searching forwards from a starting point.
 
-        The step from row v to column u must now cost the walk v -> u, so each slot takes the time of the opposite arc.
+        For example, a hill takes 90 s from u up to v and 60 s back down. The search steps from row v to column u. That
+        slot belongs to the arc u -> v, and `to_goal` gives it 90 s. A forward search really walks from v to u, so here
+        it gets the 60 s of the opposite arc. Swapping the two halves of `arc_ms` does that for all arcs.
         """
         edge_count = len(self.net.u)
         reversed_arc_ms = np.concatenate([self.arc_ms[edge_count:], self.arc_ms[:edge_count]])
@@ -102,7 +104,7 @@ class Costs:
         topology = self.net.topology
         if not len(topology.first):
             return np.empty(0, np.int32)
-        ms_in_slot_order = arc_ms[topology.arcs]
+        ms_in_slot_order = arc_ms[topology.arcs]  # `arcs` has the arcs' numbers, sorted by slot
         return np.minimum.reduceat(ms_in_slot_order, topology.first)  # `first` is where each slot's arcs begin
 
     @cached_property
@@ -124,19 +126,20 @@ class Costs:
     def part(self, segment: Ints, along_mm: Ints) -> tuple[Ints, Ints]:
         """Return the milliseconds from each segment's point a to a spot `along_mm` into it, and from there back to a.
 
-        The time is in proportion to the distance: 2 m into a segment of 10 m and 8000 ms take 1600 ms. A blocked
-        segment shares out `BLOCKED` in the same way, so that 0 mm of it are free and all of it is `BLOCKED`. That
-        number is so large that even 1 mm of a blocked segment of 50 m takes more than a day.
+        The time is in proportion to the distance: 2 m into a segment of 10 m and 8000 ms take 1600 ms.
+
+        Callers subtract these times from each other, or from the whole segment's, to get the time between two spots.
+        A blocked segment therefore shares out `BLOCKED` in proportion too; otherwise such a difference would be 0.
+        That number is so large that even 1 mm of a blocked segment of 50 m takes more than a day.
         """
         length = np.maximum(self.net.length_mm[segment], 1)
+        # `BLOCKED * along_mm` could overflow, so it is divided first. The whole segment still gets exactly `BLOCKED`.
+        blocked_ms = np.where(along_mm >= length, BLOCKED, BLOCKED // length * along_mm)
 
         def compute_partial_ms(whole_ms: Ints) -> Ints:
-            # `BLOCKED * along_mm` could overflow, so a blocked segment is divided first and kept out of `open_ms`.
             is_blocked = whole_ms >= BLOCKED
-            blocked_ms_per_mm = BLOCKED // length
-            blocked_ms = np.where(along_mm >= length, BLOCKED, blocked_ms_per_mm * along_mm)
-            open_ms = np.where(is_blocked, 0, whole_ms) * along_mm // length
-            return np.where(is_blocked, blocked_ms, open_ms)
+            passable_whole_ms = np.where(is_blocked, 0, whole_ms)  # keeps `BLOCKED` out of the product
+            return np.where(is_blocked, blocked_ms, passable_whole_ms * along_mm // length)
 
         return compute_partial_ms(self.ahead[segment]), compute_partial_ms(self.back[segment])
 
@@ -187,6 +190,7 @@ def compute_flat_ground_walking_times(
     flat_ms = length_mm * 1000.0 / walker.speed_mm_s
     steps = (flags & Way.STEPS) > 0
     ramp = (flags & Way.RAMP) > 0
+    # A walker with `wheels` takes a ramp instead of the stairs beside it, at the same pace as on rough ground.
     on_ramp = steps & ramp & walker.wheels
     rough = (flags & Way.ROUGH) > 0
     flat_ms = np.where(rough | on_ramp, flat_ms * (walker.rough_permille / 1000), flat_ms)
@@ -198,7 +202,9 @@ def compute_flat_ground_walking_times(
     else:
         flat_ms = np.where(climbed, length_mm * (walker.stairs_ms_per_m / 1000), flat_ms)
 
-    if walker.kerb_ms is None:  # cannot get over a kerb
+    # `wheels` is only about ramps. A `kerb_ms` of None marks a walker who can pass neither kerbs nor ways that are
+    # unfit for wheelchairs.
+    if walker.kerb_ms is None:
         blocked |= (flags & Way.NO_WHEELS) > 0
 
     return flat_ms, blocked

@@ -163,15 +163,13 @@ def _find_junction_points(raw: RawWays) -> NDArray[np.bool_]:
 
 
 def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
-    """Make the stretch between the junctions around a segment a way of its own, and return its index."""
+    """Make the stretch between the junctions around a segment a way of its own, and return its index.
+
+    For example, a way runs 1-2-3-4-5-6, and other ways join it at the points 2 and 5. For the segment 3-4, it is cut
+    into 1-2, 2-3-4-5 and 5-6, and the index of the middle one is returned.
+    """
     way = _find_way_of_segment(raw, step)
-    # The way's own two ends need no cut.
-    first_position = raw.start[way]
-    last_position = raw.start[way + 1] - 1
-    inner_positions = np.arange(first_position + 1, last_position)
-    is_junction = _find_junction_points(raw)
-    inner_points = raw.refs[inner_positions]
-    junction_positions = inner_positions[is_junction[inner_points]]
+    junction_positions = _find_inner_junction_positions(raw, way)
     positions_before = junction_positions[junction_positions <= step]
     positions_after = junction_positions[junction_positions > step]
 
@@ -182,6 +180,16 @@ def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
         raw = _cut_way(raw, way, position=positions_before[-1])
         way += 1  # the segment lies in the second part
     return raw, way
+
+
+def _find_inner_junction_positions(raw: RawWays, way: int) -> Ints:
+    """Return the positions in `refs` at which a way passes a junction, apart from its own two ends."""
+    first_position = raw.start[way]
+    last_position = raw.start[way + 1] - 1
+    inner_positions: Ints = np.arange(first_position + 1, last_position)
+    inner_points = raw.refs[inner_positions]
+    is_junction = _find_junction_points(raw)  # by point
+    return inner_positions[is_junction[inner_points]]
 
 
 def _cut_way(raw: RawWays, way: int, position: int) -> RawWays:
@@ -248,17 +256,22 @@ def _find_nearest_segment(raw: RawWays, at: Point, required_flags: int = 0) -> _
 def _insert_point_on_segment(
     raw: RawWays, at: Point, nearest: _NearestSegment, within_m: int = 1
 ) -> tuple[RawWays, int]:
-    """Return a network point at a projected position: an end of the segment if `within_m` of it, else a new point."""
+    """Return the network point at the spot on a segment that is nearest to `at`.
+
+    If the spot is less than `within_m` metres from an end of the segment, that end is used. Otherwise a new point is
+    inserted there.
+    """
     _, step, share = nearest
     a = int(raw.refs[step])
     b = int(raw.refs[step + 1])
     lon7 = raw.lon7[a] + round(share * int(raw.lon7[b] - raw.lon7[a]))
     lat7 = raw.lat7[a] + round(share * int(raw.lat7[b] - raw.lat7[a]))
 
+    # The length of a degree depends on the latitude. Coordinates are in 1e-7 degree, so distances are in 1e-7 metre.
     _at_lon7, at_lat7 = at
     east, north = metres_per_degree(np.array(at_lat7 / 1e7))
     for end in (a, b):
-        distance_e7 = np.hypot((raw.lon7[end] - lon7) * east, (raw.lat7[end] - lat7) * north)  # in 1e-7 metre
+        distance_e7 = np.hypot((raw.lon7[end] - lon7) * east, (raw.lat7[end] - lat7) * north)
         if distance_e7 < within_m * 1e7:
             return raw, end
 
