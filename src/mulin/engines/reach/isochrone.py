@@ -189,39 +189,47 @@ def _compute_distance_walked_on_part(remaining_ms: int, part_ms: int, part_mm: i
     return int(walked_mm)
 
 
-def _walk_along_start_edge(cost: Costs, origin: Snap, limit_ms: int) -> list[tuple[int, int, int]]:
-    """Return the parts walked both ways from the origin along its own edge, as (segment, from mm, to mm)."""
+def _walk_towards_v(cost: Costs, origin: Snap, remaining_ms: int) -> list[tuple[int, int, int]]:
+    """Walk from the origin to the b of its segment, and then over each later segment of the edge from a to b."""
     net = cost.net
-    edge = int(origin.edge[0])
-    origin_segment = int(origin.segment[0])
-    edge_segments = range(int(net.seg_start[edge]), int(net.seg_start[edge + 1]))
-    offset_ms = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])  # from the origin onto its way
-
-    # `cost.part` times the stretch between a segment's point a and a position on it, in both directions.
-    # Forwards the walker covers the rest of the segment, from that position to b, and so on to the end of the edge.
-    own_parts: list[tuple[int, int, int]] = []
-    spent_ms = offset_ms
+    past_last_segment = int(net.seg_start[int(origin.edge[0]) + 1])
+    parts = []
     begin_mm = int(origin.along_mm[0])
-    for seg in range(origin_segment, edge_segments.stop):
+    for seg in range(int(origin.segment[0]), past_last_segment):
+        # `cost.part` returns the times from a to a position, and from that position back to a.
         a_to_begin_ms, _begin_to_a_ms = cost.part(np.array([seg]), np.array([begin_mm]))
-        rest_ms = int(cost.ahead[seg]) - int(a_to_begin_ms[0])
-        rest_mm = int(net.length_mm[seg]) - begin_mm
-        walked_mm = _compute_distance_walked_on_part(limit_ms - spent_ms, rest_ms, rest_mm)
-        own_parts.append((seg, begin_mm, begin_mm + walked_mm))
-        spent_ms += rest_ms
+        begin_to_b_ms = int(cost.ahead[seg]) - int(a_to_begin_ms[0])
+        begin_to_b_mm = int(net.length_mm[seg]) - begin_mm
+        walked_mm = _compute_distance_walked_on_part(remaining_ms, begin_to_b_ms, begin_to_b_mm)
+        parts.append((seg, begin_mm, begin_mm + walked_mm))
+        remaining_ms -= begin_to_b_ms
         begin_mm = 0
+    return parts
 
-    # Backwards the walker covers that very stretch, from the position to a, and so on to the start of the edge.
-    spent_ms = offset_ms
-    for seg in range(origin_segment, edge_segments.start - 1, -1):
-        end_mm = int(origin.along_mm[0]) if seg == origin_segment else int(net.length_mm[seg])
-        _a_to_end_ms, end_to_a_ms = cost.part(np.array([seg]), np.array([end_mm]))
-        rest_ms = int(end_to_a_ms[0])
-        walked_mm = _compute_distance_walked_on_part(limit_ms - spent_ms, rest_ms, end_mm)
-        own_parts.append((seg, end_mm - walked_mm, end_mm))
-        spent_ms += rest_ms
 
-    return own_parts
+def _walk_towards_u(cost: Costs, origin: Snap, remaining_ms: int) -> list[tuple[int, int, int]]:
+    """Walk from the origin to the a of its segment, and then over each earlier segment of the edge from b to a."""
+    net = cost.net
+    first_segment = int(net.seg_start[int(origin.edge[0])])
+    origin_segment = int(origin.segment[0])
+    parts = []
+    for seg in reversed(range(first_segment, origin_segment + 1)):
+        begin_mm = int(origin.along_mm[0]) if seg == origin_segment else int(net.length_mm[seg])
+        _a_to_begin_ms, [begin_to_a_ms] = cost.part(np.array([seg]), np.array([begin_mm]))
+        walked_mm = _compute_distance_walked_on_part(remaining_ms, int(begin_to_a_ms), begin_mm)
+        parts.append((seg, begin_mm - walked_mm, begin_mm))
+        remaining_ms -= int(begin_to_a_ms)
+    return parts
+
+
+def _walk_along_start_edge(cost: Costs, origin: Snap, limit_ms: int) -> list[tuple[int, int, int]]:
+    """Return the parts walked both ways from the origin along its own edge, as (segment, from mm, to mm).
+
+    A segment that is not reached in time gives an empty part.
+    """
+    offset_ms = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])  # from the origin onto its way
+    remaining_ms = limit_ms - offset_ms
+    return _walk_towards_v(cost, origin, remaining_ms) + _walk_towards_u(cost, origin, remaining_ms)
 
 
 def _add_reachable_parts_of_start_edge(

@@ -17,7 +17,7 @@ from mulin.engines.reach.costs import BLOCKED, Costs, compute_flat_ground_walkin
 from mulin.engines.reach.errors import BadPlace
 from mulin.engines.reach.network import MidEdgeJunction, Network, label_connected_components
 from mulin.engines.reach.snap import Snap
-from mulin.engines.reach.ways import NO_HEIGHT, Way, compute_distance_mm
+from mulin.engines.reach.ways import NO_HEIGHT, RawWays, Way, compute_distance_mm
 
 Ints = NDArray[np.int64]
 
@@ -86,43 +86,45 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
         if end.edge[0] < 0:
             raise BadPlace(f"新通道的{end_label}距最近的道路 {int(end.offset_mm[0]) // 1000:,} 米，未接入路网")
 
+    # Each end of the link becomes a new junction, which stands at a new point. Both take the next free numbers.
     net = cost.net
-    stations = list(net.stations)  # the mid-edge junctions of earlier links; each end of this one adds another
-    added_edges = _AddedEdges()
-    lon7: list[int] = []
-    lat7: list[int] = []
-    new_points: list[int] = []
-    # Each end gets a new point and a new junction at that point. Points and junctions are numbered separately, so each
-    # takes the next free number of its own kind: the two junctions are `net.size` and `net.size + 1`.
-    for end in (a, b):
-        station = MidEdgeJunction(
-            node=net.size + len(new_points),
-            edge=int(end.edge[0]),
-            segment=int(end.segment[0]),
-            along_mm=int(end.along_mm[0]),
-        )
-        point = len(net.raw.lon7) + len(new_points)
-        point_lon7, point_lat7 = _locate_junction(net, station)
-        lon7.append(point_lon7)
-        lat7.append(point_lat7)
-        new_points.append(point)
-        _connect_new_junction(cost, added_edges, station, stations, new_points)
-        stations.append(station)
+    station_a = _build_station(a, node=net.size)
+    station_b = _build_station(b, node=net.size + 1)
+    point_count = len(net.raw.lon7)
+    new_points = [point_count, point_count + 1]
 
+    lon7_a, lat7_a = _locate_junction(net, station_a)
+    lon7_b, lat7_b = _locate_junction(net, station_b)
+    lon7 = [lon7_a, lon7_b]
+    lat7 = [lat7_a, lat7_b]
     if length_mm is None:
         length_mm = _measure_straight_line_mm(lon7, lat7)
 
-    # The new way is one edge of one segment, between the two new junctions.
-    lengths = np.array([max(length_mm, 1)])
-    flat_ms, blocked = compute_flat_ground_walking_times(lengths, np.array([flags]), cost.walker)
-    ms = np.where(blocked, BLOCKED, np.rint(flat_ms).astype(np.int64))
-    way = np.array([len(net.raw.flags)])  # the next free index
-    point_from, point_to = new_points
-    segments = _Segments(a=np.array([point_from]), b=np.array([point_to]), way=way, length=lengths, ahead=ms, back=ms)
-    added_edges.add_edge(u=net.size, v=net.size + 1, segments=segments)
+    # Join each new junction to the network, and then join the two by the new way. `net.stations` are those of earlier
+    # links.
+    added_edges = _AddedEdges()
+    _connect_new_junction(cost, added_edges, station_a, [*net.stations], new_points)
+    _connect_new_junction(cost, added_edges, station_b, [*net.stations, station_a], new_points)
+    added_edges.add_edge(station_a.node, station_b.node, _build_link_segment(cost, new_points, length_mm, flags))
+
+    stations = [*net.stations, station_a, station_b]
     return _build_costs_with_added_edges(
         cost, added_edges, stations, new_points=new_points, lon7=lon7, lat7=lat7, flags=flags
     )
+
+
+def _build_station(end: Snap, *, node: int) -> MidEdgeJunction:
+    return MidEdgeJunction(node=node, edge=int(end.edge[0]), segment=int(end.segment[0]), along_mm=int(end.along_mm[0]))
+
+
+def _build_link_segment(cost: Costs, points: list[int], length_mm: int, flags: int) -> _Segments:
+    """Return the only segment of the new way, which is taken to be flat."""
+    lengths = np.array([max(length_mm, 1)])
+    flat_ms, blocked = compute_flat_ground_walking_times(lengths, np.array([flags]), cost.walker)
+    ms = np.where(blocked, BLOCKED, np.rint(flat_ms).astype(np.int64))
+    way = np.array([len(cost.net.raw.flags)])  # the next free index
+    point_from, point_to = points
+    return _Segments(a=np.array([point_from]), b=np.array([point_to]), way=way, length=lengths, ahead=ms, back=ms)
 
 
 def _locate_junction(net: Network, station: MidEdgeJunction) -> tuple[int, int]:
@@ -158,8 +160,8 @@ def _connect_new_junction(
 ) -> None:
     """Add edges from a new mid-edge junction to both ends of its edge and to other new junctions on it.
 
-    `stations` are the earlier ones, without `station`. `new_points` are the points of the junctions that this link
-    adds, including `station`'s. Those junctions are numbered from `net.size`, and are not yet in `net.node_point`.
+    `stations` are the earlier ones, without `station`. `new_points` are the points of the two junctions that this link
+    adds. Those junctions are numbered from `net.size`, and are not yet in `net.node_point`.
     """
     net = cost.net
 
@@ -219,21 +221,10 @@ def _copy_segments_between(cost: Costs, begin: _Position, end: _Position, points
     )
 
 
-def _build_costs_with_added_edges(
-    cost: Costs,
-    added_edges: _AddedEdges,
-    stations: list[MidEdgeJunction],
-    *,
-    new_points: list[int],
-    lon7: list[int],
-    lat7: list[int],
-    flags: int,
-) -> Costs:
-    """Return the costs on a copy of the network that has two more points, one way between them, and the new edges."""
-    net = cost.net
-    raw = cost.net.raw
+def _add_way_to_survey(raw: RawWays, *, new_points: list[int], lon7: list[int], lat7: list[int], flags: int) -> RawWays:
+    """Return a copy of the survey with two more points, and one way between them."""
     two_zeros = np.zeros(2, np.int64)
-    raw = replace(
+    return replace(
         raw,
         # These have one value for each point. The new points have no height, no gate or kerb (`spot`), and no id.
         lon7=np.concatenate([raw.lon7, lon7]),
@@ -252,19 +243,47 @@ def _build_costs_with_added_edges(
         name=np.append(raw.name, 0),  # an index into `raw.names`, where 0 is the empty name
     )
 
+
+def _concatenate_segments(parts: list[_Segments]) -> _Segments:
+    return _Segments(
+        a=np.concatenate([part.a for part in parts]),
+        b=np.concatenate([part.b for part in parts]),
+        way=np.concatenate([part.way for part in parts]),
+        length=np.concatenate([part.length for part in parts]),
+        ahead=np.concatenate([part.ahead for part in parts]),
+        back=np.concatenate([part.back for part in parts]),
+    )
+
+
+def _build_costs_with_added_edges(
+    cost: Costs,
+    added_edges: _AddedEdges,
+    stations: list[MidEdgeJunction],
+    *,
+    new_points: list[int],
+    lon7: list[int],
+    lat7: list[int],
+    flags: int,
+) -> Costs:
+    """Return the costs on a copy of the network that has two more points, one way between them, and the new edges."""
+    net = cost.net
+    raw = _add_way_to_survey(net.raw, new_points=new_points, lon7=lon7, lat7=lat7, flags=flags)
     u = np.concatenate([net.u, added_edges.u])
     v = np.concatenate([net.v, added_edges.v])
     old_segments = _Segments(net.seg_a, net.seg_b, net.seg_way, net.length_mm, cost.ahead, cost.back)
-    columns = zip(old_segments, *added_edges.segments, strict=True)  # each field's old array, then its new ones
-    segments = _Segments._make(np.concatenate(column) for column in columns)
+    segments = _concatenate_segments([old_segments, *added_edges.segments])
+
+    # `seg_start` holds each edge's first segment, and then the total. Adding edges of 2 and 1 segments to [0, 3, 5]
+    # gives [0, 3, 5, 7, 8].
     segment_counts = [len(edge_segments.a) for edge_segments in added_edges.segments]
+    seg_start = np.concatenate([net.seg_start, net.seg_start[-1] + np.cumsum(segment_counts)])
 
     extended_net = Network(
         raw=raw,
         node_point=np.concatenate([net.node_point, new_points]),
         u=u,
         v=v,
-        seg_start=np.concatenate([net.seg_start, net.seg_start[-1] + np.cumsum(segment_counts)]),
+        seg_start=seg_start,
         seg_a=segments.a,
         seg_b=segments.b,
         seg_way=segments.way,
@@ -272,7 +291,7 @@ def _build_costs_with_added_edges(
         component=label_connected_components(u, v, net.size + 2),
         outcomes=net.outcomes,
         stations=tuple(stations),
-        # The surveyed segments come first, so their count is the index of the first segment of any link.
+        # `links_from` is the first segment that belongs to a link. `net.surveyed` counts the segments before it.
         links_from=net.surveyed,
     )
     shut = np.concatenate([cost.shut, [False, False]])  # both new junctions are open

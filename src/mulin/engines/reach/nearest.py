@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -63,6 +64,28 @@ def convert_limit_to_ms(limit_s: int) -> int:
     return int(limit_s) * 1000
 
 
+def _find_entries_at_link_junctions(
+    cost: Costs, points: Snap, foot: AccessCosts, *, towards: bool
+) -> tuple[Ints, Ints, Ints]:
+    """Return the point, junction and milliseconds for each junction of a what-if link that lies on a point's edge.
+
+    A what-if link is a trial way, which begins and ends at new junctions in the middle of edges (`net.stations`). On an
+    edge u--point--station--v, the point reaches the station without passing u or v.
+    """
+    stations = snap_mid_edge_junctions(cost.net)
+    station_costs = compute_times_to_edge_ends(cost, stations)
+    # Both functions take the side from which one walks first, and the side to which one walks second.
+    if towards:  # from the station to the point
+        station_index, point = find_pairs_on_same_edge(stations, points)
+        ms = compute_same_edge_times(stations, station_costs, points, foot, (station_index, point))
+    else:  # from the point to the station
+        point, station_index = find_pairs_on_same_edge(points, stations)
+        ms = compute_same_edge_times(points, foot, stations, station_costs, (point, station_index))
+
+    station_nodes = np.array([station.node for station in cost.net.stations], np.int64)
+    return point, station_nodes[station_index], ms
+
+
 def find_network_entry_junctions(
     cost: Costs, points: Snap, foot: AccessCosts, *, towards: bool
 ) -> tuple[Ints, Ints, Ints]:
@@ -81,31 +104,12 @@ def find_network_entry_junctions(
     edge = points.edge[attached]
     u_ms, v_ms = (foot.from_u, foot.from_v) if towards else (foot.to_u, foot.to_v)
 
-    # A point enters at both ends of its edge.
-    point_parts = [attached, attached]
-    node_parts = [net.u[edge], net.v[edge]]
-    ms_parts = [u_ms[attached], v_ms[attached]]
-
-    # A what-if link is a trial way, which begins and ends at new junctions in the middle of edges (`net.stations`).
-    # A point also enters at any of those that lies on its own edge.
+    # Each part is (points, junctions, milliseconds). A point enters at both ends of its edge.
+    parts = [(attached, net.u[edge], u_ms[attached]), (attached, net.v[edge], v_ms[attached])]
     if net.stations:
-        stations = snap_mid_edge_junctions(net)
-        station_costs = compute_times_to_edge_ends(cost, stations)
-        # Both functions take the side from which one walks first, and the side to which one walks second.
-        if towards:  # from the station to the point
-            station_index, point = find_pairs_on_same_edge(stations, points)
-            ms_parts.append(compute_same_edge_times(stations, station_costs, points, foot, (station_index, point)))
-        else:  # from the point to the station
-            point, station_index = find_pairs_on_same_edge(points, stations)
-            ms_parts.append(compute_same_edge_times(points, foot, stations, station_costs, (point, station_index)))
+        parts.append(_find_entries_at_link_junctions(cost, points, foot, towards=towards))
 
-        station_nodes = np.array([station.node for station in net.stations], np.int64)
-        point_parts.append(point)
-        node_parts.append(station_nodes[station_index])
-
-    all_points = np.concatenate(point_parts)
-    all_nodes = np.concatenate(node_parts)
-    all_ms = np.concatenate(ms_parts)
+    all_points, all_nodes, all_ms = (np.concatenate(column) for column in zip(*parts, strict=True))
     is_passable = (all_ms < UNREACHED) & ~cost.shut[all_nodes]
     return all_points[is_passable], all_nodes[is_passable], all_ms[is_passable]
 
@@ -194,64 +198,90 @@ class Reach:
         return round_up_to_seconds(np.stack(columns, axis=1))
 
 
+class _Walks(NamedTuple):
+    """Possible walks from homes to facilities, as parallel arrays with one element for each walk."""
+
+    door: Ints
+    ms: Ints
+    facility: Ints
+    first_junction: Ints  # -1 for a walk that passes no junction
+
+    def select(self, rows: Ints | NDArray[np.bool_]) -> _Walks:
+        return _Walks(self.door[rows], self.ms[rows], self.facility[rows], self.first_junction[rows])
+
+    def concatenate(self, other: _Walks) -> _Walks:
+        return _Walks._make(np.concatenate(columns) for columns in zip(self, other, strict=True))
+
+
+def _list_direct_walks(cost: Costs, doors: Snap, foot: AccessCosts, facilities: Snap) -> _Walks:
+    """Return the walks to facilities on a home's own edge, which pass no junction, so that a search misses them."""
+    pairs = find_pairs_on_same_edge(doors, facilities)
+    door, facility = pairs
+    facility_costs = compute_times_to_edge_ends(cost, facilities)
+    ms = compute_same_edge_times(doors, foot, facilities, facility_costs, pairs)
+    return _Walks(door, ms, facility, first_junction=np.full(len(door), -1))
+
+
+def _list_candidate_walks(
+    reach: Reach, number: int, doors: Snap, foot: AccessCosts, *, with_facilities: bool
+) -> _Walks:
+    """Return a walk through each junction at which a home enters the network, and then the direct walks."""
+    junction_ms = reach.time_ms[number]
+    door, junction, ms_to_junction = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
+    # From a junction that is out of reach, the walk takes the time `BLOCKED`, which is beyond any limit.
+    onward_ms = np.where(junction_ms[junction] < UNREACHED, junction_ms[junction].astype(np.int64), BLOCKED)
+    direct_walks = _list_direct_walks(reach.cost, doors, foot, reach.places[number])
+
+    if with_facilities:
+        _parent, facility_of_junction = reach.tree(number)
+        facility = facility_of_junction[junction]
+    else:  # 0 is only a placeholder
+        facility = np.zeros(len(door), np.int64)
+        direct_walks = direct_walks._replace(facility=np.zeros(len(direct_walks.door), np.int64))
+
+    return _Walks(door, ms_to_junction + onward_ms, facility, first_junction=junction).concatenate(direct_walks)
+
+
+def _keep_fastest_walk_of_each_door(walks: _Walks) -> _Walks:
+    # lexsort orders by its last key first: by door, then by time, and a tie by facility and junction.
+    order = np.lexsort((walks.first_junction, walks.facility, walks.ms, walks.door))
+    is_first_of_door = _mark_run_starts(walks.door[order])
+    return walks.select(order[is_first_of_door])
+
+
 def compute_home_to_facility_times(
     reach: Reach, number: int, doors: Snap, foot: AccessCosts, *, facility: bool = True
 ) -> tuple[Times, Times, Ints]:
-    """Return each home's milliseconds to one facility type, that facility, and the first junction (-1 if none).
+    """Return each home's milliseconds to the nearest facility of one type, that facility, and the first junction.
 
-    `number` is the index of the facility type. With `facility=False` the facilities are not worked out, which saves
-    building the shortest-path tree; every home within reach then gets facility 0.
+    `number` is the index of the facility type. A home that is out of reach gets `UNREACHED`, -1 and -1. A caller that
+    needs only the times passes `facility=False`, which saves building the shortest-path tree. The facilities that are
+    returned then mean nothing.
 
     Returns
     -------
     (D,) int32, (D,) int32, (D,) int64
 
     """
-    junction_ms = reach.time_ms[number]
-
-    # The candidate walks of a door: first, one through each junction at which it enters the network.
-    entry_door, entry_node, entry_ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
-    # From a junction that is out of reach, the walk gets the time `BLOCKED`, and is dropped at the limit below.
-    onward_ms = np.where(junction_ms[entry_node] < UNREACHED, junction_ms[entry_node].astype(np.int64), BLOCKED)
-
-    # A facility on the home's own edge is reached without passing any junction, so the search misses it.
-    facilities = reach.places[number]
-    pairs = find_pairs_on_same_edge(doors, facilities)
-    direct_door, direct_facility = pairs
-    facility_costs = compute_times_to_edge_ends(reach.cost, facilities)
-    direct_ms = compute_same_edge_times(doors, foot, facilities, facility_costs, pairs)
-
-    # From here on, each array has one element for each candidate walk of either kind.
-    door = np.concatenate([entry_door, direct_door])
-    total_ms = np.concatenate([entry_ms + onward_ms, direct_ms])
-    first_junction = np.concatenate([entry_node, np.full(len(direct_door), -1)])
-    if facility:
-        _parent, facility_of_junction = reach.tree(number)
-        facility_index = np.concatenate([facility_of_junction[entry_node], direct_facility])
-    else:
-        facility_index = np.zeros(len(entry_node) + len(direct_facility), np.int64)
-
-    # Keep the fastest walk of each door: lexsort orders by its last key first, so it is the first of that door's run.
-    # `order`, `fastest_walks` and `kept_walks` all hold positions in the arrays of candidate walks.
-    order = np.lexsort((first_junction, facility_index, total_ms, door))
-    fastest_walks = order[_mark_run_starts(door[order])]
-    kept_walks = fastest_walks[total_ms[fastest_walks] <= reach.limit_ms]
-    reached_doors = door[kept_walks]
+    candidates = _list_candidate_walks(reach, number, doors, foot, with_facilities=facility)
+    fastest = _keep_fastest_walk_of_each_door(candidates)
+    walks = fastest.select(fastest.ms <= reach.limit_ms)
 
     time = np.full(len(doors), UNREACHED, np.int32)
     nearest_facility = np.full(len(doors), -1, np.int32)
     next_junction = np.full(len(doors), -1, np.int64)
-    time[reached_doors] = total_ms[kept_walks]
-    nearest_facility[reached_doors] = facility_index[kept_walks]
-    next_junction[reached_doors] = first_junction[kept_walks]
+    time[walks.door] = walks.ms
+    nearest_facility[walks.door] = walks.facility
+    next_junction[walks.door] = walks.first_junction
     # Times that were computed on another network would index without an error, and give wrong results.
-    assert reach.cost.net.size == len(junction_ms)  # noqa: S101
+    assert reach.cost.net.size == len(reach.time_ms[number])  # noqa: S101
     return time, nearest_facility, next_junction
 
 
 def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[Ints, Ints]:
     """Return each junction's parent (the next junction towards its nearest facility, or -1) and that facility."""
-    # A real time plus an arc's cost could equal `UNREACHED` and pass for a way on. It can never equal `BLOCKED`.
+    # Parents are found by testing whether one time plus an arc's cost equals another. Such a sum could equal
+    # `UNREACHED` by chance, so that mark is replaced by `BLOCKED`, which is too large for that.
     time64 = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
     parent = _find_next_junctions(cost, time64)
     parent[time == UNREACHED] = -1
@@ -266,7 +296,8 @@ def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[I
     direct_ms = entry_ms[fastest_entries]
     direct_facility = entry_facility[fastest_entries]
 
-    # A junction for which the search found nothing faster than that walk is a root of the tree.
+    # A junction's time is that of its fastest way to a facility. If this equals the time of its direct walk, the direct
+    # walk is a fastest way and no further junction follows. Such a junction is a root of the tree.
     is_root = direct_ms == time64[direct_node]
     roots = direct_node[is_root]
     parent[roots] = -1
@@ -278,16 +309,18 @@ def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[I
 
 def _find_next_junctions(cost: Costs, time_ms: Ints) -> Ints:
     """Return for each junction the lowest neighbour that a fastest way passes next, or -1 if there is none."""
-    # The search runs backwards from the facilities, so the graph is stored transposed: an arc's row is the junction
-    # to which one walks, and its column the one from which one walks.
+    # An arc is an edge walked in one direction. These three arrays have one element for each arc, and are sorted by
+    # `walk_to`.
     walk_from = cost.net.topology.indices
     walk_to = cost.net.topology.rows
-    arc_ms = cost.to_goal  # the time to walk each arc, in the order of that graph
-    # A fastest way uses an arc if the arc's cost is just the difference between the times at its ends.
+    arc_ms = cost.to_goal
+
+    # `time_ms` is each junction's time to its nearest facility. If A has 50 s, its neighbour B has 30 s, and walking
+    # from A to B takes 20 s, then a fastest way from A goes on to B.
     used_arcs = np.flatnonzero(time_ms[walk_to] + arc_ms == time_ms[walk_from])
 
-    # A junction may have several such arcs, and NumPy keeps the last value that is assigned to an index. The arcs are
-    # sorted by `walk_to`, so they are assigned in reverse for the lowest neighbour to stay.
+    # A junction may have several such arcs, say to the neighbours 3 and 7. NumPy keeps the last value that is assigned
+    # to an index, so the arcs are reversed: 7 is assigned first, and then overwritten by 3.
     reversed_arcs = used_arcs[::-1]
     next_junction = np.full(cost.net.size, -1, np.int64)
     next_junction[walk_from[reversed_arcs]] = walk_to[reversed_arcs]
@@ -379,39 +412,37 @@ class Several:
     time_ms: Ints
     facility: Ints
 
+    def _list_walks_through_junctions(self, doors: Snap, foot: AccessCosts) -> _Walks:
+        """Return a walk to each facility that is stored for a junction at which a home enters the network."""
+        door, junction, ms_to_junction = find_network_entry_junctions(self.cost, doors, foot, towards=False)
+
+        # A junction with three stored facilities gives three walks, so its door and time are repeated three times.
+        facility_counts = np.diff(self.indptr)[junction]
+        stored_rows = _concatenate_ranges(starts=self.indptr[junction], lengths=facility_counts)
+        return _Walks(
+            door=np.repeat(door, facility_counts),
+            ms=np.repeat(ms_to_junction, facility_counts) + self.time_ms[stored_rows],
+            facility=self.facility[stored_rows],
+            first_junction=np.repeat(junction, facility_counts),
+        )
+
     def at(self, doors: Snap) -> tuple[Times, Times]:
         """Return each home's k nearest times (ms) and facilities, shape (D, k), padded with `UNREACHED` and -1."""
         foot = compute_times_to_edge_ends(self.cost, doors)
-        entry_door, entry_node, entry_ms = find_network_entry_junctions(self.cost, doors, foot, towards=False)
+        indirect_walks = self._list_walks_through_junctions(doors, foot)
+        candidates = indirect_walks.concatenate(_list_direct_walks(self.cost, doors, foot, self.places))
+        in_reach = candidates.select(candidates.ms <= self.limit_ms)
+        walks = in_reach.select(select_k_nearest_per_group(in_reach.door, in_reach.ms, in_reach.facility, self.k))
 
-        # The candidate walks of a door: first, to each facility stored for a junction at which it enters the network.
-        rows_per_entry = np.diff(self.indptr)[entry_node]
-        stored_rows = _concatenate_ranges(starts=self.indptr[entry_node], lengths=rows_per_entry)
-        indirect_door = np.repeat(entry_door, rows_per_entry)
-        indirect_ms = np.repeat(entry_ms, rows_per_entry) + self.time_ms[stored_rows]
-
-        # Then, to each facility on the door's own edge, without passing a junction.
-        pairs = find_pairs_on_same_edge(doors, self.places)
-        direct_door, direct_facility = pairs
-        facility_costs = compute_times_to_edge_ends(self.cost, self.places)
-        direct_ms = compute_same_edge_times(doors, foot, self.places, facility_costs, pairs)
-
-        door = np.concatenate([indirect_door, direct_door])
-        total_ms = np.concatenate([indirect_ms, direct_ms])
-        facility = np.concatenate([self.facility[stored_rows], direct_facility])
-        within_limit = np.flatnonzero(total_ms <= self.limit_ms)
-        chosen = select_k_nearest_per_group(door[within_limit], total_ms[within_limit], facility[within_limit], self.k)
-        kept_walks = within_limit[chosen]
-
-        # The kept walks are sorted by door, nearest first, so a walk's rank is its distance from its door's first.
-        sorted_doors = door[kept_walks]
-        first_walk_of_door = np.searchsorted(sorted_doors, sorted_doors)
-        rank = np.arange(len(kept_walks)) - first_walk_of_door
+        # The walks are sorted by door, nearest first. The doors [4, 4, 9] have their first walks at the positions
+        # [0, 0, 2], which gives the ranks [0, 1, 0].
+        first_walk_of_door = np.searchsorted(walks.door, walks.door)
+        rank = np.arange(len(walks.door)) - first_walk_of_door
 
         time = np.full((len(doors), self.k), UNREACHED, np.int32)
         facilities = np.full((len(doors), self.k), -1, np.int32)
-        time[sorted_doors, rank] = total_ms[kept_walks]
-        facilities[sorted_doors, rank] = facility[kept_walks]
+        time[walks.door, rank] = walks.ms
+        facilities[walks.door, rank] = walks.facility
         return time, facilities
 
 

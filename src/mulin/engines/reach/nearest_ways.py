@@ -38,6 +38,13 @@ class Projections:
         return self.select_rows(order[is_first_of_point])
 
 
+def _list_distinct_pairs(point: Ints, segment: Ints, segment_count: int) -> tuple[Ints, Ints]:
+    """Return the pairs of `point[i]` and `segment[i]` without repeats, sorted by point and then by segment."""
+    # np.unique needs one number for each pair. With 100 segments, point 3 and segment 42 become 342.
+    key = np.unique(point * segment_count + segment)
+    return key // segment_count, key % segment_count
+
+
 def _pair_points_with_near_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None) -> tuple[Ints, Ints]:
     """Return the point and the segment of every pair that may be within the radius, or by default may be nearest.
 
@@ -47,23 +54,23 @@ def _pair_points_with_near_segments(net: Network, lon7: Ints, lat7: Ints, radius
     segment_of_piece, tree = net.pieces
     xy = net.project(lon7, lat7)
     if radius_m is None:
+        # The nearest midpoint lies on some segment, so the nearest segment cannot be further away than that.
         search_radius, _nearest_piece = tree.query(xy)
     else:
         search_radius = np.full(len(xy), radius_m)
 
-    # The tree holds the pieces' midpoints, which may lie half a piece beyond the radius.
+    # A segment that comes within the radius has a piece there, whose midpoint is at most half a piece further away.
     midpoint_radius = np.atleast_1d(search_radius) + PIECE_M / 2
     # The local plane stretches east-west by up to a percent across a city: widen before measuring exactly.
     near_pieces = tree.query_ball_point(xy, midpoint_radius * 1.02 + 0.1, return_sorted=False)
+
+    # Flatten the lists: [[5, 6], [2]] gives the pieces [5, 6, 2] and their points [0, 0, 1].
     piece_counts = np.array([len(pieces) for pieces in near_pieces], np.int64)
-    # All points' pieces in one array, and beside it the point that each was found for
     piece = np.fromiter((index for pieces in near_pieces for index in pieces), np.int64, count=int(piece_counts.sum()))
     point_of_piece = np.repeat(np.arange(len(xy)), piece_counts)
 
-    # One number for each pair of point and segment lets np.unique drop the repeats.
-    segment_count = len(net.seg_a)
-    key = np.unique(point_of_piece * segment_count + segment_of_piece[piece])
-    return key // segment_count, key % segment_count
+    # A point may have found several pieces of one segment.
+    return _list_distinct_pairs(point_of_piece, segment_of_piece[piece], len(net.seg_a))
 
 
 def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None = None) -> Projections:

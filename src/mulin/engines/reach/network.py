@@ -152,8 +152,15 @@ class Network:
     def topology(self) -> Topology:
         """Return the network's arcs in compressed sparse rows.
 
-        A slot is one stored cell of the matrix. For example, two edges from junction 0 to 1 give the arcs 0 and 1
-        (forwards) and 2 and 3 (back). Then `arcs` is [2, 3, 0, 1], and its two slots begin at `first` [0, 2].
+        An arc is an edge walked in one direction, and a slot is one stored cell of the matrix. For example, two
+        parallel edges from junction 0 to junction 1 give four arcs:
+
+            arc   walks    row  column
+            0, 1  0 -> 1   1    0
+            2, 3  1 -> 0   0    1
+
+        Sorted by row, `arcs` is [2, 3, 0, 1]. Arcs 2 and 3 share one slot and arcs 0 and 1 another, so `first`, the
+        position in `arcs` at which each slot begins, is [0, 2].
         """
         # Each edge gives two arcs: first all from u to v, then all from v to u. Searches run backwards from the goal,
         # so an arc's row is the junction at which it ends.

@@ -110,6 +110,20 @@ class ParsedWays:
             name=self.name[keep_way],
         )
 
+    def _build_point_flags_and_heights(self, point_id: Ints) -> tuple[Ints, Ints]:
+        """Return the flags and the height of each point in the sorted `point_id`; most points have neither."""
+        flags = np.zeros(len(point_id), np.int64)
+        height_cm = np.full(len(point_id), NO_HEIGHT, np.int64)
+
+        # `spots` has all the tagged points of the file, including those that lie on none of the ways.
+        tagged_ids = np.array(list(self.spots), np.int64)
+        ids_on_ways = tagged_ids[np.isin(tagged_ids, point_id)]
+        positions = np.searchsorted(point_id, ids_on_ways)
+        spots = [self.spots[osm_id] for osm_id in ids_on_ways.tolist()]
+        flags[positions] = [flag for flag, _height in spots]
+        height_cm[positions] = [height for _flag, height in spots]
+        return flags, height_cm
+
     def to_raw_ways(self) -> RawWays:
         """Convert the parsed data to `RawWays`, storing each point once.
 
@@ -118,20 +132,7 @@ class ParsedWays:
         [1, 2, 3, 3, 0] and `start` [0, 3, 5]. `spot` holds each point's flags.
         """
         point_id, first_occurrence, refs = np.unique(self.ids, return_index=True, return_inverse=True)
-        height_cm = np.full(len(point_id), NO_HEIGHT, np.int64)
-        spot = np.zeros(len(point_id), np.int64)
-
-        tagged_ids = np.array(list(self.spots), np.int64)
-        if len(tagged_ids) and len(point_id):
-            # Look up each tagged point among the sorted ids; one that lies on no way finds another id there.
-            insertion_positions = np.searchsorted(point_id, tagged_ids)
-            positions = np.minimum(insertion_positions, len(point_id) - 1)  # an id above all others lands past the end
-            is_on_way = point_id[positions] == tagged_ids
-            tagged_points = positions[is_on_way]
-            tagged_flags, tagged_heights = np.array(list(self.spots.values()), np.int64).T
-            spot[tagged_points] = tagged_flags[is_on_way]
-            height_cm[tagged_points] = tagged_heights[is_on_way]
-
+        spot, height_cm = self._build_point_flags_and_heights(point_id)
         return RawWays(
             lon7=self.xs[first_occurrence],
             lat7=self.ys[first_occurrence],
