@@ -33,13 +33,17 @@ def cover_list(counts: Sequence[int], k: int) -> list[bool]:
 def cover_table(table: Sequence[Sequence[int]], k: int) -> list[list[bool]] | None:
     """Return which cells of a table must be suppressed when its totals are published, or None to hide it all.
 
-    Cells from 1 to k - 1 are hidden, then the smallest others until every hidden cell lies on a closed path of hidden
-    cells that turns at each of them. Along such a path one person can be moved without any total noticing, so that no
-    hidden cell is fixed by the totals (a hidden cell is fixed exactly where it is a bridge between its row and its
-    column; Gusfield 1988). In each row and column what is hidden is k or more together.
+    Cells from 1 to k - 1 are hidden first. The totals give away a cell that is hidden alone in its row or column, so
+    further cells are hidden, the smallest that help, until two conditions hold:
+
+    - In each row and column, the hidden cells together count k or more.
+    - Every hidden cell is a corner of a closed path of hidden cells, such as a rectangle. Adding 1 and subtracting 1 in
+      turn around the path changes no total, so the totals cannot tell its cells' counts (Gusfield 1988).
 
     Examples
     --------
+    The 4 must be hidden. Then 20 is hidden to cover its row, 22 to cover its column, and 12 to close the rectangle.
+
     >>> cover_table([[4, 30, 20], [40, 25, 31], [22, 60, 12]], 10)
     [[True, False, True], [False, False, False], [True, False, True]]
     """
@@ -89,6 +93,20 @@ def _is_in_cycle_of_hidden_cells(hidden: set[Cell], cell: Cell) -> bool:
     return cell_column in reached_columns
 
 
+def _list_rectangle_closing_cells(candidates: list[Cell], hidden: set[Cell], exposed_cell: Cell) -> list[Cell]:
+    """Return the candidates that line up with hidden cells in both the row and the column of the exposed cell.
+
+    In this table E is the exposed cell, H are other hidden cells, and hiding X closes a rectangle:
+
+        E . H
+        H . X
+    """
+    exposed_row, exposed_column = exposed_cell
+    rows_of_corners = {r for r, c in hidden if c == exposed_column}  # E and the H below it
+    columns_of_corners = {c for r, c in hidden if r == exposed_row}  # E and the H beside it
+    return [(r, c) for r, c in candidates if r in rows_of_corners and c in columns_of_corners]
+
+
 def _choose_next_cell_to_hide(
     table: Sequence[Sequence[int]], hidden: set[Cell], exposed_cell: Cell, direction: str
 ) -> Cell | None:
@@ -107,18 +125,14 @@ def _choose_next_cell_to_hide(
     in_row = [(r, c) for r, c in candidates if r == exposed_row]
     in_column = [(r, c) for r, c in candidates if c == exposed_column]
 
-    # The shortest closed path is a rectangle. If (0, 0) is exposed, and (0, 2) and (1, 0) are hidden too, then hiding
-    # (1, 2) closes one. `closing_cells` are such fourth corners.
-    partner_rows = {r for r, c in hidden if c == exposed_column}
-    partner_columns = {c for r, c in hidden if r == exposed_row}
-    closing_cells = [(r, c) for r, c in candidates if r in partner_rows and c in partner_columns]
+    closing_cells = _list_rectangle_closing_cells(candidates, hidden, exposed_cell)
 
     if direction == "row":
         preferences = [in_row]
     elif direction == "column":
         preferences = [in_column]
     else:
-        # A longer path may turn at cells anywhere in the table, so as a last resort any cell is hidden.
+        # The shortest closed path is a rectangle. A longer one may turn anywhere, so as a last resort any cell will do.
         preferences = [closing_cells, in_row + in_column, candidates]
 
     for cells in preferences:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import time
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -107,6 +108,74 @@ def run_branch_and_bound(
         return BranchAndBoundResult(upper, chosen, lower, certificate, nodes)
 
 
+class _BoundedCase(NamedTuple):
+    """What is known of a case once its lower bound has been computed."""
+
+    bound: int
+    price: Ints  # the prices that prove the bound
+    status: SiteStatus  # the case's status, in which every site whose other state cannot beat `upper` is decided too
+    split_column: int | None  # the site on which to split the case, or None if it is a leaf
+
+
+@dataclass(frozen=True, kw_only=True)
+class _CaseSolver:
+    """Computes the bounds of the cases below the root, and raises `_CheaperChoiceFound` if a choice beats `upper`.
+
+    `problem` lacks the sites that the root has ruled out, and every status here has one entry for each of its columns.
+    `original_columns` gives the same site's column in the whole problem, in which a cheaper choice is reported.
+    """
+
+    problem: MedianProblem
+    original_columns: Ints
+    upper: int
+    scale: int
+    kernel: bool
+
+    def refine_prices(self, status: SiteStatus, price: Ints) -> Ints:
+        """Return the prices as refined by linear programming."""
+        refined_price, choice = refine_dual_prices_by_lp(self.problem, status, price, self.scale)
+        if choice is not None and self.problem.compute_total_cost(choice) < self.upper:
+            raise _CheaperChoiceFound(self.problem.compute_total_cost(choice), self.original_columns[choice])
+        return refined_price
+
+    def bound_by_ascent(self, status: SiteStatus, parent_price: Ints) -> _BoundedCase:
+        """Bound a case at prices improved from its parent's. It is a leaf if its bound reaches `upper`."""
+        ascent = run_subgradient_ascent(
+            self.problem, status, parent_price, NODE_SETTINGS, upper=self.upper, scale=self.scale, kernel=self.kernel
+        )
+        if ascent.upper < self.upper and ascent.chosen is not None:
+            raise _CheaperChoiceFound(ascent.upper, self.original_columns[ascent.chosen])
+
+        bound, narrowed_status = self._compute_bound(status, ascent.price, earn=ascent.earn)
+        split_column = _choose_branching_site(narrowed_status, ascent.often) if bound < self.upper else None
+        return _BoundedCase(bound, ascent.price, narrowed_status, split_column)
+
+    def bound_as_leaf(self, status: SiteStatus, parent_price: Ints) -> _BoundedCase:
+        """Bound a case at its parent's prices and do not split it, because the search has run out of cases or time."""
+        bound, narrowed_status = self._compute_bound(status, parent_price, earn=None)
+
+        # If the case has only one choice of sites left, `bound` is the real cost of that choice.
+        p = self.problem.p
+        if bound < self.upper and _has_one_site_selection_left(narrowed_status, p):
+            only_choice = np.flatnonzero(_get_sites_not_ruled_out(narrowed_status, p))
+            raise _CheaperChoiceFound(bound, self.original_columns[only_choice])
+        return _BoundedCase(bound, parent_price, narrowed_status, split_column=None)
+
+    def _compute_bound(self, status: SiteStatus, price: Ints, *, earn: Ints | None) -> tuple[int, SiteStatus]:
+        return compute_branch_node_bound(
+            self.problem.cost, price, status, scale=self.scale, p=self.problem.p, upper=self.upper, earn=earn
+        )
+
+
+def _split_case(status: SiteStatus, price: Ints, column: int) -> list[tuple[SiteStatus, Ints]]:
+    """Return the status and starting prices of a case's two halves. The IN half is last, so a stack yields it first."""
+    without_site = status.copy()
+    without_site[column] = OUT
+    with_site = status.copy()
+    with_site[column] = IN
+    return [(without_site, price), (with_site, price)]
+
+
 def _search_branch_and_bound_tree(
     problem: MedianProblem,
     root: AscentResult,
@@ -119,8 +188,11 @@ def _search_branch_and_bound_tree(
 ) -> tuple[Certificate, int, int]:
     """Search the tree once; return its certificate, the lower bound it proves and its number of cases.
 
-    A case is a `status` of every site: IN, OUT or FREE. `upper` is the cost to beat, and a case whose bound reaches it
-    is closed. `branches` and `prices` record each case for the certificate.
+    A case is a `status` of every site: IN, OUT or FREE. `upper` is the cost to beat.
+
+    The certificate lists the cases in preorder, the IN half before the OUT half. For each it has the prices that prove
+    its bound, and the number of the site on which it is split. For example, `branches` of [7, _LEAF, 3, _LEAF, _LEAF]
+    split on site 7, and then split the half without site 7 on site 3.
 
     Raises
     ------
@@ -135,63 +207,38 @@ def _search_branch_and_bound_tree(
     if root_bound >= upper:  # the root alone proves it
         return Certificate(scale, np.array([_LEAF]), np.array([root.price])), upper, 1
 
-    # Leave out the sites that the root's bound has ruled out. From here on, every status and site is a column of
-    # `reduced_problem`. `kept_columns` maps such a column back to one of `problem`, for reporting a choice, and
-    # `reduced_problem.sites` maps it to the site's own number, for the certificate.
     kept_columns = np.flatnonzero(root_status != OUT)
     reduced_problem = problem.restrict_to_sites(kept_columns)
     reduced_status = root_status[kept_columns]
-    first_site = _choose_branching_site(reduced_status, root.often[kept_columns])
-    branches = [int(reduced_problem.sites[first_site])]
+    solver = _CaseSolver(
+        problem=reduced_problem, original_columns=kept_columns, upper=upper, scale=scale, kernel=kernel
+    )
+
+    # A checker must rule out the same sites at the root, so the root is recorded with the prices that were used above.
+    first_column = _choose_branching_site(reduced_status, root.often[kept_columns])
+    branches = [int(reduced_problem.sites[first_column])]
     prices = [root.price]
-    lower = upper
 
-    # Where the bound is close to `upper`, slightly better prices may close both halves at once.
-    start_price = root.price
-    lp_choice = None
+    # Where the bound is close to `upper`, starting from slightly better prices may close both halves at once.
     is_gap_small = (upper - root_bound) * SMALL_GAP_DIVISOR <= upper
-    if is_gap_small:
-        start_price, lp_choice = refine_dual_prices_by_lp(reduced_problem, reduced_status, root.price, scale)
-    if lp_choice is not None and reduced_problem.compute_total_cost(lp_choice) < upper:
-        raise _CheaperChoiceFound(reduced_problem.compute_total_cost(lp_choice), kept_columns[lp_choice])
+    start_price = solver.refine_prices(reduced_status, root.price) if is_gap_small else root.price
 
-    # An entry is a parent's status and prices, and the decision on one more site. IN is pushed last, so it goes first.
-    stack = [(reduced_status, start_price, first_site, OUT), (reduced_status, start_price, first_site, IN)]
+    lower = upper  # the lowest bound of any leaf
+    stack = _split_case(reduced_status, start_price, first_column)
     while stack:
-        parent_status, price, site, decision = stack.pop()
-        case_status = parent_status.copy()
-        case_status[site] = decision
+        status, parent_price = stack.pop()
+        if len(branches) + len(stack) >= max_nodes or _has_passed(deadline):
+            case = solver.bound_as_leaf(status, parent_price)
+        else:
+            case = solver.bound_by_ascent(status, parent_price)
 
-        # Once the budget is spent, the remaining cases become leaves with their parent's prices.
-        is_out_of_budget = len(branches) + len(stack) >= max_nodes or _has_passed(deadline)
-        ascent = None
-        if not is_out_of_budget:
-            ascent = run_subgradient_ascent(
-                reduced_problem, case_status, price, NODE_SETTINGS, upper=upper, scale=scale, kernel=kernel
-            )
-            if ascent.upper < upper and ascent.chosen is not None:
-                raise _CheaperChoiceFound(ascent.upper, kept_columns[ascent.chosen])
-            price = ascent.price
-
-        # Computing the bound also decides every site whose other state could not beat `upper`.
-        earn = None if ascent is None else ascent.earn
-        bound, narrowed_status = compute_branch_node_bound(
-            reduced_problem.cost, price, case_status, scale=scale, p=problem.p, upper=upper, earn=earn
-        )
-        prices.append(price)
-        if bound >= upper or ascent is None:
+        prices.append(case.price)
+        if case.split_column is None:
             branches.append(_LEAF)
-            lower = min(lower, bound)
-            # If only one choice of sites is left, `bound` is its real cost. An ascent would already have tried that
-            # choice and reported it above, so this matters only where the budget allowed none.
-            if bound < upper and _has_one_site_selection_left(narrowed_status, problem.p):
-                only_choice = np.flatnonzero(_get_sites_not_ruled_out(narrowed_status, problem.p))
-                raise _CheaperChoiceFound(bound, kept_columns[only_choice])
-            continue
-
-        branch_site = _choose_branching_site(narrowed_status, ascent.often)
-        branches.append(int(reduced_problem.sites[branch_site]))
-        stack += [(narrowed_status, price, branch_site, OUT), (narrowed_status, price, branch_site, IN)]
+            lower = min(lower, case.bound)
+        else:
+            branches.append(int(reduced_problem.sites[case.split_column]))
+            stack += _split_case(case.status, case.price, case.split_column)
 
     return Certificate(scale, np.array(branches), np.array(prices)), lower, len(branches)
 

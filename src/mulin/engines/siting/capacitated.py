@@ -312,6 +312,18 @@ class _CapacitatedProblem:
         price: Ints = np.rint(demand_marginals * SCALE).astype(np.int64)
         return price
 
+    def _compute_best_site_gain(self, site: int, walk_minus_price: Ints) -> int:
+        """Return a site's lowest possible sum of flow * (walk - price), given `walk - price` for each address.
+
+        The site takes only people whose `walk - price` is negative, the most negative first, until it is full. For
+        example, a site with 12 places and two addresses of 10 people, at -5 and -2, gives 10 * -5 + 2 * -2 = -54.
+        """
+        lowest_first = np.argsort(walk_minus_price, kind="stable")
+        filled_so_far = np.minimum(np.cumsum(self.demand[lowest_first]), self.capacity[site])  # [10, 12]
+        admitted = np.diff(filled_so_far, prepend=0)  # [10, 2]
+        gain_per_head = np.minimum(walk_minus_price[lowest_first], 0)
+        return int((gain_per_head * admitted).sum())
+
     def compute_lower_bound(self, price: Ints) -> int:
         """Return the lower bound on the cost that the prices prove, by Lagrangian relaxation.
 
@@ -320,18 +332,13 @@ class _CapacitatedProblem:
 
             cost = sum of demand * price + sum over the open sites of (opening + sum of flow * (walk - price))
 
-        Now drop the rule that everybody is served exactly once. Each site can then minimise its own term, by taking
-        only people whose `walk - price` is negative, the most negative first, until it is full. No real plan has lower
-        terms, so opening the sites with the lowest ones gives a lower bound.
+        Now drop the rule that everybody is served exactly once, so that each site can minimise its own term. No real
+        plan has lower terms, so opening the sites with the lowest ones gives a lower bound.
         """
         walk_minus_price = self.cost * SCALE - np.asarray(price, np.int64)[:, None]  # (n, m)
         site_terms = self.opening * SCALE
         for site in range(len(self.capacity)):
-            lowest_first = np.argsort(walk_minus_price[:, site], kind="stable")  # (n,) addresses
-            filled_so_far = np.minimum(np.cumsum(self.demand[lowest_first]), self.capacity[site])
-            admitted = np.diff(filled_so_far, prepend=0)  # how many of each address still find a place
-            term_per_head = np.minimum(walk_minus_price[lowest_first, site], 0)  # the others are not taken
-            site_terms[site] += int((term_per_head * admitted).sum())
+            site_terms[site] += self._compute_best_site_gain(site, walk_minus_price[:, site])
 
         optional_sites = np.setdiff1d(self.allowed_sites, self.required_sites)
         optional_terms = np.sort(site_terms[optional_sites])
@@ -358,7 +365,17 @@ class _CapacitatedProblem:
         return np.concatenate([max_flows, max_flags]).astype(float)
 
     def _build_constraints(self) -> scipy.optimize.LinearConstraint:
-        """Build the constraints in blocks of rows; each block has a part for the flows and a part for the flags."""
+        """Build the constraints in blocks of rows; each block has a part for the flows and a part for the flags.
+
+        For example, with addresses a and b and sites 0 and 1, the Kronecker products below are these matrices:
+
+            flows_of_address    flows_to_site    minus_demands
+            a0 a1 b0 b1         a0 a1 b0 b1      flag 0     flag 1
+             1  1  0  0          1  0  1  0      -demand a  0
+             0  0  1  1          0  1  0  1      0          -demand a
+                                                 -demand b  0
+                                                 0          -demand b
+        """
         n, m = self.cost.shape
         sparse = scipy.sparse
         demand = self.demand.astype(float)

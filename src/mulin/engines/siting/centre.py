@@ -147,7 +147,11 @@ def _list_alternative_p_centre_plans(problem: MedianProblem, chosen: Ints, longe
 def verify_centre(
     cost: ArrayLike, p: int, siting: Siting, *, fixed: Iterable[int] = (), forbidden: Iterable[int] = ()
 ) -> bool:
-    """Check a p-centre plan without a solver: its longest walk, and that no plan has a shorter one."""
+    """Check a p-centre plan without a solver: that its longest walk is `value`, and that none is below `lower_bound`.
+
+    A plan that passes is thus optimal only if its `lower_bound` equals its `value`. An unproven plan claims only the
+    trivial bound, and passes too.
+    """
     problem = build_median_problem(cost, p, weight=None, fixed=fixed, forbidden=forbidden)
     sites = np.array(siting.sites, np.int64)
     if len(np.unique(sites)) != p or not np.isin(sites, problem.sites).all():
@@ -158,7 +162,7 @@ def verify_centre(
     columns = np.searchsorted(problem.sites, np.sort(sites))
     if _measure_longest_walk(problem, columns) != siting.value:
         return False
-    # Somebody is that far from every site there is: nothing to prove.
+    # Somebody is that far from every site there is, so such a bound needs no certificate.
     if siting.lower_bound <= _compute_trivial_bound(problem):
         return True
     if siting.certificate is None:

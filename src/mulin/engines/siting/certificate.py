@@ -67,8 +67,9 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
 
     Notes
     -----
-    The tree is replayed as the search built it. In every case, a site is first fixed as IN or OUT if its other state
-    would cost at least `upper`. A malformed certificate proves nothing: the answer is then 0.
+    The tree is replayed as the search built it. For example, a `branch` of [7, -1, 3, -1, -1] splits on site 7; the
+    case with site 7 is a leaf, and the case without it splits on site 3 into two leaves. The lowest bound of any leaf
+    holds for every choice. A malformed certificate proves nothing: the answer is then 0.
 
     """
     if not certificate.cases:
@@ -79,7 +80,8 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
         problem.cost, certificate.price[0], initial_status, scale=certificate.scale, p=problem.p, upper=upper
     )
 
-    # Sites that are OUT at the root are OUT in every case, so the tree is replayed on the other columns only.
+    # Sites that are OUT at the root are OUT in every case, so their columns are dropped. From here on a status has one
+    # entry for each column of `kept_cost`, whereas the certificate names a site by its number.
     kept_columns = np.flatnonzero(root_status != OUT)
     kept_cost = problem.cost[:, kept_columns]
     column_of_site = {int(site): column for column, site in enumerate(problem.sites[kept_columns])}
@@ -91,7 +93,7 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
             return 0
 
         status = pending_statuses.pop()
-        if case == 0:
+        if case == 0:  # the root, which was computed above
             bound = root_bound
         else:
             bound, status = compute_branch_node_bound(
@@ -137,14 +139,16 @@ def compute_branch_node_bound(
     if earn is None:
         earn = compute_lagrangian_site_gains(cost, price, scale)
     scaled_bound = compute_lagrangian_bound(price, earn, status, p)
-    # Costs are integers, so a cheaper choice costs at most `upper - 1`, and any bound above that rules it out.
-    # For example, with `upper` 50 and `scale` 10, a scaled bound of 491 means 49.1, which is enough.
-    target = (upper - 1) * scale + 1
-    if scaled_bound >= target:
+
+    # Costs are whole numbers, so any bound above `upper - 1` shows that nothing is cheaper than `upper`. For example,
+    # with `upper` 50 and `scale` 10, the least such scaled bound is 491, which means 49.1.
+    scaled_target = (upper - 1) * scale + 1
+    if scaled_bound >= scaled_target:
         return upper, status
 
-    status = fix_sites_by_reduced_cost(scaled_bound, earn, status, p, target)
-    # What was fixed away costs at least `upper`; if nothing is left to choose, only one choice remains to be looked at.
+    # Decide each site whose other state would lift the bound to the target. The choices that this excludes cost at
+    # least `upper`, so if only one choice is left, the bound is the lower of its cost and `upper`.
+    status = fix_sites_by_reduced_cost(scaled_bound, earn, status, p, scaled_target)
     if _is_site_selection_forced(status, p):
         return min(upper, compute_forced_selection_cost(cost, status, p)), status
 

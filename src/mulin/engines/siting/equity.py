@@ -64,6 +64,38 @@ def _compute_log_costs(seconds: Ints, people: Ints, kappa: float) -> NDArray[np.
     return log_costs
 
 
+def _find_quick_plan(seconds: Ints, p: int, fixed: Iterable[int], forbidden: Iterable[int], *, kernel: bool) -> Ints:
+    """Return the site numbers of a good plan, found by a short local search on the plain walking times."""
+    allowed_sites, fixed_sites = get_allowed_and_fixed_sites(seconds.shape[1], p, fixed, forbidden)
+    plain_problem = MedianProblem(
+        cost=np.ascontiguousarray(seconds[:, allowed_sites]),
+        sites=allowed_sites,
+        fixed=np.isin(allowed_sites, fixed_sites),
+        p=p,
+    )
+    columns = run_local_search(plain_problem, rounds=20, kernel=kernel)
+    sites: Ints = allowed_sites[columns]
+    return sites
+
+
+def _compute_log_sum_of_costs(seconds: Ints, people: Ints, kappa: float, sites: Ints) -> float:
+    """Return the logarithm of a plan's sum of people * exp(kappa * seconds). The sum itself could overflow."""
+    log_cost_at_nearest_site = _compute_log_costs(seconds, people, kappa)[:, sites].min(axis=1)  # (n,)
+    is_inhabited = people > 0
+    return float(np.logaddexp.reduce(log_cost_at_nearest_site[is_inhabited]))
+
+
+def _convert_margin_to_costs(within_permille: int, *, log_sum: float, people: Ints, kappa: float) -> int:
+    """Convert a margin on a plan's equivalent to the margin on its sum of costs, both in permille.
+
+    An equivalent that is d seconds longer has a sum that is exp(kappa * d) times as large. For example, 20 permille of
+    500 seconds is 10; with kappa 0.01 the sum may then be exp(0.1) = 1.105 times as large, a margin of 105 permille.
+    """
+    ede = (log_sum - math.log(int(people.sum()))) / kappa  # ln(sum / people) / kappa
+    exponent = min(kappa * ede * within_permille / 1000, _MAX_MARGIN_EXPONENT)
+    return int(math.expm1(exponent) * 1000)
+
+
 def equity(
     cost_s: ArrayLike,
     p: int,
@@ -118,33 +150,17 @@ def equity(
     if not (math.isfinite(kappa) and kappa > 0):
         raise BadCosts("不平等厌恶系数 kappa 须为正数")
 
-    allowed_sites, fixed_sites = get_allowed_and_fixed_sites(seconds.shape[1], p, fixed, forbidden)
-    plain_problem = MedianProblem(
-        cost=np.ascontiguousarray(seconds[:, allowed_sites]),
-        sites=allowed_sites,
-        fixed=np.isin(allowed_sites, fixed_sites),
-        p=p,
-    )
-    quick_plan_columns = run_local_search(plain_problem, rounds=20, kernel=kernel)
-    quick_plan_sites = allowed_sites[quick_plan_columns]
-
     # The solver needs whole numbers, but people * exp(kappa * seconds) can have any size. So a quickly found plan sets
-    # the unit: its sum of costs is called `UNITS` units. The sum is kept as a logarithm, which cannot overflow.
-    log_costs = _compute_log_costs(seconds, people, kappa)
-    log_cost_at_nearest_site = log_costs[:, quick_plan_sites].min(axis=1)  # (n,)
-    is_inhabited = people > 0
-    quick_plan_log_sum = float(np.logaddexp.reduce(log_cost_at_nearest_site[is_inhabited]))
+    # the unit: its sum of costs is called `UNITS` units.
+    quick_plan_sites = _find_quick_plan(seconds, p, fixed, forbidden, kernel=kernel)
+    quick_plan_log_sum = _compute_log_sum_of_costs(seconds, people, kappa, quick_plan_sites)
     log_unit = quick_plan_log_sum - math.log(UNITS)  # unit = sum / UNITS
-    quick_plan_ede = (quick_plan_log_sum - math.log(int(people.sum()))) / kappa  # EDE = ln(sum / people) / kappa
 
     kolm_pollak_costs = compute_kolm_pollak_costs(seconds, people, kappa, log_unit)
     problem = build_median_problem(kolm_pollak_costs, p, weight=None, fixed=fixed, forbidden=forbidden)
-
-    # The margin is given for the equivalent, but the solver needs it for the sum of costs. An equivalent that is
-    # d seconds longer has a sum that is exp(kappa * d) times as large. For example, 20 permille of 500 seconds is 10;
-    # with kappa 0.01 the sum may then be exp(0.1) = 1.105 times as large, which is a margin of 105 permille.
-    margin_exponent = min(kappa * quick_plan_ede * within_permille / 1000, _MAX_MARGIN_EXPONENT)
-    cost_margin_permille = int(math.expm1(margin_exponent) * 1000)
+    cost_margin_permille = _convert_margin_to_costs(
+        within_permille, log_sum=quick_plan_log_sum, people=people, kappa=kappa
+    )
     siting = solve_p_median(
         problem,
         within_permille=cost_margin_permille,

@@ -95,8 +95,9 @@ def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int
 def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int, target: int) -> SiteStatus:
     """Force each undecided site in or out if the opposite costs at least the scaled target; return all states.
 
-    The bound picks the free sites with the lowest `earn`. Opening another one pushes out the dearest of those, and
-    closing a picked one brings in the cheapest of the others. Either swap can only raise the bound.
+    The bound adds up the `earn` of the free sites where it is lowest. Opening another site pushes out the last of those
+    picked, and closing a picked one brings in the first of the others. Either swap raises the bound by the difference
+    between the two sites' `earn`.
 
     For example, with `earn` of -8, -5 and -1 and two sites to pick, opening the third instead of the second raises the
     bound by 4. If that reaches `target`, the third site is OUT.
@@ -115,12 +116,12 @@ def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int
         new_status[picked_sites] = IN
         return new_status
 
-    dearest_picked = picked_sites[-1]
-    cheapest_other = other_sites[0]
-    bound_if_opened = bound - earn[dearest_picked] + earn[other_sites]  # for each of `other_sites`
-    bound_if_closed = bound - earn[picked_sites] + earn[cheapest_other]  # for each of `picked_sites`
-    new_status[other_sites[bound_if_opened >= target]] = OUT
-    new_status[picked_sites[bound_if_closed >= target]] = IN
+    last_picked = picked_sites[-1]
+    first_other = other_sites[0]
+    rise_if_opened = earn[other_sites] - earn[last_picked]  # for each of `other_sites`
+    rise_if_closed = earn[first_other] - earn[picked_sites]  # for each of `picked_sites`
+    new_status[other_sites[bound + rise_if_opened >= target]] = OUT
+    new_status[picked_sites[bound + rise_if_closed >= target]] = IN
     return new_status
 
 
@@ -202,7 +203,8 @@ def _run_subgradient_ascent_numpy(
 
     Each round picks the best sites at `current_price`, records the bound and the plan in `best` if they improve on it,
     and moves the prices one step. `direction` is that step's direction, `theta` scales its length, and
-    `stalled_rounds` counts the rounds since the bound last rose noticeably.
+    `stalled_rounds` counts the rounds since the bound last rose noticeably. Prices, `earn` and bounds are multiplied by
+    `scale`; `cost` and `upper` are not.
     """
     cost = problem.cost
     scaled_cost = problem.cost * scale
@@ -253,8 +255,10 @@ def _run_subgradient_ascent_numpy(
             best.price = current_price.copy()
             best.earn = earn
 
-        # Costs are integers, so any bound above `upper - 1` already proves `upper` optimal.
-        if best.bound >= (best.upper - 1) * scale + 1 or not subgradient.any():
+        # Costs are whole numbers, so any bound above `upper - 1` shows that no plan is cheaper than `upper`.
+        is_proven_optimal = best.bound > (best.upper - 1) * scale
+        is_everybody_served_once = not subgradient.any()  # then no price has a reason to move
+        if is_proven_optimal or is_everybody_served_once:
             break
 
         if stalled_rounds >= steps.patience:  # start again from the best prices, with smaller steps
