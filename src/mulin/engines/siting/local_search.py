@@ -159,14 +159,13 @@ def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
     opening_savings = np.maximum(nearest_cost[:, None] - cost, 0).sum(axis=0)
     savings = np.broadcast_to(opening_savings, (len(chosen), cost.shape[1])).copy()
 
-    # (n, m) what a demand pays if it loses its nearest site: it goes to the new one or to its second nearest.
-    # This is never below the old cost, because any gain is already in `opening_savings`.
-    cost_without_gain = np.maximum(cost, nearest_cost[:, None])
-    fallback_cost = np.minimum(cost_without_gain, second_cost[:, None])
+    # (n, m) what a demand pays if its nearest site is closed: it goes to the new one or to its second nearest.
+    fallback_cost = np.minimum(cost, second_cost[:, None])
+    # A demand for which the new site is cheaper loses nothing, and its gain is already in `opening_savings`.
+    closing_losses = np.maximum(fallback_cost - nearest_cost[:, None], 0)
     for position in range(len(chosen)):
-        loses_nearest = nearest == position
-        extra_cost = fallback_cost[loses_nearest] - nearest_cost[loses_nearest, None]
-        savings[position] -= extra_cost.sum(axis=0)
+        is_served_there = nearest == position
+        savings[position] -= closing_losses[is_served_there].sum(axis=0)
 
     not_allowed = np.iinfo(np.int64).min // 2
     savings[:, chosen] = not_allowed  # a chosen site cannot come in again

@@ -244,33 +244,43 @@ def choose_dual_price_scale(question: MedianProblem) -> int:
 
 
 def compute_root_lagrange_multipliers(question: MedianProblem, upper: int, scale: int, *, kernel: bool) -> AscentResult:
-    """Run the subgradient ascent at the root node, before any branching; `upper` is the cost of the best known plan."""
-    status = np.where(question.fixed, IN, FREE).astype(np.int8)
-    # Any prices give a valid bound. Each demand's starts at its second-lowest cost, the highest price at which only its
-    # cheapest site earns from it; with a single site it starts at that site's cost.
-    second_lowest = min(question.cost.shape[1] - 1, 1)  # an index into each demand's sorted costs
-    start_price = np.partition(question.cost, second_lowest, axis=1)[:, second_lowest] * scale
-    # The step size starts at `theta`, shrinks after `patience` rounds without progress, and stops at `theta_end`.
+    """Run the ascent for the whole problem, before any branching; `upper` is the cost of the best known plan.
+
+    The result has the prices, the `bound` that they give, and in `chosen` a cheaper plan if the ascent came across one.
+    """
+    status = np.where(question.fixed, IN, FREE).astype(np.int8)  # by site: `IN` must be chosen, `FREE` is undecided
+
+    # Any prices give a valid bound, so these are only a first guess: each demand's second-lowest cost. For example, a
+    # demand with the costs 3, 5 and 9 starts at 5, so its cheapest site earns 2 from it and the others nothing.
+    has_several_sites = question.cost.shape[1] > 1
+    cost_rank = 1 if has_several_sites else 0
+    start_price = np.partition(question.cost, cost_rank, axis=1)[:, cost_rank] * scale
+
+    # `theta` is the first step size. It shrinks after `patience` rounds without progress, down to `theta_end`.
     settings = ROOT_SETTINGS if kernel else SubgradientSettings(rounds=500, patience=12, theta=1.2, theta_end=1e-2)
     return run_subgradient_ascent(question, status, start_price, settings, upper=upper, scale=scale, kernel=kernel)
 
 
 def is_optimality_gap_closed(root: AscentResult, scale: int) -> bool:
     """Return whether the Lagrangian bound, before any branching, proves the best known sites optimal."""
-    # Costs are whole numbers, so it is enough that the scaled bound rules out a cost of `upper - 1`.
-    return root.bound >= (root.upper - 1) * scale + 1
+    # Costs are whole numbers, so if the best known plan costs 100, a better one costs at most 99. Any bound above 99
+    # rules that out. `root.bound` is already multiplied by `scale`, and `root.upper` is not.
+    next_better_cost = root.upper - 1
+    return root.bound > next_better_cost * scale
 
 
 def list_plans_with_one_site_swapped(question: MedianProblem, chosen: Ints, margin: int) -> tuple[Alternative, ...]:
     """Return up to `MAX_ALTERNATIVES` plans that differ by one site and cost at most `margin` more, cheapest first."""
     value = question.compute_total_cost(chosen)
+    # The entry [position, column] is for replacing `chosen[position]` with that column. A swap that would remove a
+    # fixed site or add a chosen one has a huge extra cost, so it is never within the margin.
     extra_costs = -compute_swap_savings(question, chosen)
-    affordable_swaps = np.argwhere(extra_costs <= margin)  # rows of (position in `chosen`, column swapped in)
-    positions, columns = affordable_swaps.T
-    cheapest_first = np.argsort(extra_costs[positions, columns], kind="stable")[:MAX_ALTERNATIVES]
+    is_affordable = extra_costs <= margin
+    affordable_swaps = np.argwhere(is_affordable)  # rows of (position, column)
+    cheapest_first = np.argsort(extra_costs[is_affordable], kind="stable")
 
     alternatives = []
-    for position, column in affordable_swaps[cheapest_first]:
+    for position, column in affordable_swaps[cheapest_first[:MAX_ALTERNATIVES]]:
         swapped_columns = chosen.copy()
         swapped_columns[position] = column
         sites = tuple(sorted(question.sites[swapped_columns].tolist()))

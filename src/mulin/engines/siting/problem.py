@@ -87,6 +87,16 @@ def validate_cost_table(cost: ArrayLike, table_name: str = "成本表") -> Ints:
     return int_table
 
 
+def _validate_weight_column(weight: ArrayLike, demand_count: int) -> Ints:
+    """Validate a flat list with one weight for each demand, and return it as a column of the shape (n, 1)."""
+    if np.ndim(weight) == 1:
+        # Like costs, weights must be whole and not negative, so they are checked as a table with one column.
+        weight_column = validate_cost_table(np.asarray(weight)[:, None], table_name="人数")
+        if len(weight_column) == demand_count:
+            return weight_column
+    raise BadCosts(f"成本表有 {demand_count} 行，人数有 {np.size(weight)} 项，数量不一致")
+
+
 def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
     """Multiply each demand's costs by its weight (None means 1 each).
 
@@ -98,13 +108,7 @@ def compute_weighted_costs(cost: ArrayLike, weight: ArrayLike | None) -> Ints:
     """
     table = validate_cost_table(cost)
     if weight is not None:
-        if np.ndim(weight) == 1:
-            weight_column = validate_cost_table(np.asarray(weight)[:, None], "人数")
-        else:
-            weight_column = np.empty((0, 0), np.int64)  # refused by the length check below
-
-        if len(weight_column) != len(table):
-            raise BadCosts(f"成本表有 {len(table)} 行，人数有 {np.size(weight)} 项，数量不一致")
+        weight_column = _validate_weight_column(weight, demand_count=len(table))
         if float(weight_column.max()) * float(table.max()) > MAX_TOTAL_COST:
             raise BadCosts("成本与人数的乘积过大，无法精确计算；请改用更大的单位")
 

@@ -6,6 +6,7 @@ exact mixed-integer programme (HiGHS) serves as many people as possible, weighte
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import product
@@ -284,20 +285,12 @@ class _ProgrammeModel:
         return scipy.sparse.csr_array((values, (rows, columns)), shape=(len(self.rows), len(self.upper_bounds)))
 
     def build_programme(self, solution: NDArray[np.int64], dual_bound: float) -> Programme:
-        """Convert the solver's value for each column into a `Programme`.
-
-        `dual_bound` is the lowest that the objective (minus the served score) can possibly be.
-        """
+        """Convert the solver's value for each column, and its bound on the objective, into a `Programme`."""
         served = {key: int(solution[column]) for key, column in self.served_columns.items() if solution[column]}
         priority = {room.code: room.priority for room in self.rooms}
         served_score = sum(people * priority[self.wishes[number].room] for (number, _site), people in served.items())
         unmet = self.wanted_score - served_score
-
-        # For example, with 100 wanted and a `dual_bound` of -92.5, at most 92.5 can be served and at least 8 are unmet.
-        most_served_score = -dual_bound
-        # HiGHS computes in floating point: a bound a hair above a whole number is that number.
-        tolerance = 1e-6 * max(1.0, self.wanted_score)
-        least_unmet = int(np.ceil(self.wanted_score - most_served_score - tolerance))
+        least_unmet = self._compute_least_unmet(dual_bound)
 
         sessions = {session for session, column in self.offered_columns.items() if solution[column]}
         offered = self._compute_open_room_areas(served, sessions)
@@ -311,26 +304,43 @@ class _ProgrammeModel:
             proven=least_unmet >= unmet,
         )
 
+    def _compute_least_unmet(self, dual_bound: float) -> int:
+        """Return the score that stays unmet in every possible plan, according to the solver.
+
+        The objective is minus the served score, and `dual_bound` is the lowest that it can be. For example, -92.5 means
+        that at most 92.5 can be served. Scores are whole numbers, so of 100 wanted at least 8 are unmet.
+        """
+        most_served_score = -dual_bound
+        # HiGHS computes in floating point, and 8.0000001 must not be rounded up to 9.
+        tolerance = 1e-6 * max(1.0, self.wanted_score)
+        return int(np.ceil(self.wanted_score - most_served_score - tolerance))
+
     def _compute_open_room_areas(
         self, served: Mapping[tuple[int, str], int], sessions: set[tuple[str, str, str]]
     ) -> OfferedAreas:
-        """Return the area of every open room, as large as its users need and no larger."""
+        """Return the area of every open room, as large as its users need and no larger.
+
+        The objective counts only the people served, so the solver may make rooms larger than needed and open empty
+        ones. The areas are therefore computed from the guests, not read from `used_area_columns`.
+        """
         guests = dict.fromkeys(sessions, 0)
         for (wish_number, site), people in served.items():
             wish = self.wishes[wish_number]
             guests[site, wish.room, wish.slot] += people
 
+        # An empty session is kept only if the room would otherwise have fewer than its required `room.sessions`. The
+        # sessions with guests come first, so they have all been counted when an empty one is reached.
         rooms_by_code = {room.code: room for room in self.rooms}
-        # A room nobody comes to stays shut, but for the sessions it must have. So count the fullest sessions first.
         session_counts: dict[str, int] = dict.fromkeys(rooms_by_code, 0)
         offered: OfferedAreas = {}
         for session in sorted(guests, key=lambda session: (-guests[session], session)):
             _site, code, _slot = session
             room = rooms_by_code[code]
-            if guests[session] or session_counts[code] < room.sessions:
+            lacks_required_sessions = session_counts[code] < room.sessions
+            if guests[session] or lacks_required_sessions:
                 session_counts[code] += 1
-                needed_m2 = -(-guests[session] * room.dm2_per_person // _TENTHS_PER_M2)  # rounded up
-                offered[session] = max(room.least_m2, needed_m2)
+                needed_tenths = guests[session] * room.dm2_per_person
+                offered[session] = max(room.least_m2, math.ceil(needed_tenths / _TENTHS_PER_M2))
 
         return offered
 

@@ -28,7 +28,8 @@ def refine_dual_prices_by_lp(
 ) -> tuple[Ints, Ints | None]:
     """Return better scaled dual prices (n,) from the linear relaxation, and the p sites that it favours.
 
-    If the relaxation is too large to solve, return the given prices and None.
+    `status` says of each site whether it is already chosen (`IN`) or undecided; the caller has removed the sites that
+    are ruled out. If the relaxation is too large to solve, return the given prices and None.
     """
     # A linear programme with every pair of demand and site would be too large. A site earns nothing from a demand whose
     # price is below the cost there, so such pairs are left out, with a margin of a quarter as prices will change.
@@ -74,21 +75,22 @@ def _solve_lp_relaxation(
     pair_count = len(demand)
     ones = np.ones(pair_count)
     pair_indexes = np.arange(pair_count)
-    pairs_of_demand = scipy.sparse.coo_array((ones, (demand, pair_indexes)), shape=(n, pair_count))
-    minus_site_of_pair = scipy.sparse.coo_array((-ones, (pair_indexes, site)), shape=(pair_count, m))
 
-    # The columns are all x, then all y, then all f.
+    # The columns are all x, then all y, then all f. Each matrix is put together from one block for each of the three.
     objective = np.concatenate([problem.cost[demand, site], np.zeros(m), problem.cost.max(axis=1)]) / unit
-    # A pair less its site's opening is at most 0, so a site serves only as far as it is open.
-    only_open_sites = scipy.sparse.block_array(
-        [[scipy.sparse.eye_array(pair_count), minus_site_of_pair, scipy.sparse.coo_array((pair_count, n))]]
-    )
-    all_served_by_p_sites = scipy.sparse.block_array(
-        [
-            [pairs_of_demand, None, scipy.sparse.eye_array(n)],  # a demand's pairs and its fallback add up to 1
-            [None, scipy.sparse.coo_array(np.ones((1, m))), None],  # the openings add up to p
-        ]
-    )
+
+    # x - y <= 0, with a row for each pair, so that a site serves only as far as it is open.
+    x_of_pair = scipy.sparse.eye_array(pair_count)
+    minus_y_of_pair = scipy.sparse.coo_array((-ones, (pair_indexes, site)), shape=(pair_count, m))
+    no_f = scipy.sparse.coo_array((pair_count, n))
+    only_open_sites = scipy.sparse.block_array([[x_of_pair, minus_y_of_pair, no_f]])
+
+    # sum of x + f = 1, with a row for each demand; then one row for sum of y = p. None is a block of zeros.
+    all_x_of_demand = scipy.sparse.coo_array((ones, (demand, pair_indexes)), shape=(n, pair_count))
+    f_of_demand = scipy.sparse.eye_array(n)
+    all_y = scipy.sparse.coo_array(np.ones((1, m)))
+    all_served_by_p_sites = scipy.sparse.block_array([[all_x_of_demand, None, f_of_demand], [None, all_y, None]])
+
     pair_bounds = [(0, None)] * pair_count
     opening_bounds = [(int(state == IN), 1) for state in status]  # a site that is already in stays fully open
     fallback_bounds = [(0, None)] * n

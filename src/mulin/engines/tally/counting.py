@@ -85,30 +85,34 @@ class _PaperEvaluator:
     def _void_struck_and_add_write_ins(self, typed: str) -> str:
         """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added.
 
-        `typed` has a mark for each printed name only; the result has one for each of `self.lines`.
+        `typed` has a mark for each printed name only; the result has one for each of `self.lines`. For example, with
+        two posts of two names each and a valid write-in under the first, "x-o-" becomes "x-oo-".
         """
-        printed_marks = iter(typed)
         marks = ""
+        remaining_typed = typed
         for post, begin, end in self.spans:
-            # The iterator carries on from post to post. `zip` reads `post.names` first and stops when they run out, so
-            # it takes no mark of the next post.
-            for name, mark in zip(post.names, printed_marks, strict=False):
+            printed_count = len(post.names)
+            typed_for_post = remaining_typed[:printed_count]
+            remaining_typed = remaining_typed[printed_count:]
+
+            printed_marks = ""
+            for name, mark in zip(post.names, typed_for_post, strict=True):
                 if name in self.ballot.struck:
-                    marks += VOID
+                    printed_marks += VOID
                 elif (post.key, name) in self.written:
                     # Writing a printed name out is a vote for it. A mark against the same name contradicts that.
-                    marks += FOR if mark in {FOR, BLANK} else UNCLEAR
+                    printed_marks += FOR if mark in {FOR, BLANK} else UNCLEAR
                 else:
-                    marks += mark
+                    printed_marks += mark
 
-            # `marks` now reaches to this post's last printed line, and its remaining lines up to `end` are write-ins.
-            write_in_count = end - len(marks)
+            line_count = end - begin
+            write_in_count = line_count - printed_count
             if self.rules.write_ins == WriteIns.AFTER_AGAINST:  # each write-in needs a vote against under this post
-                are_write_ins_valid = write_in_count <= marks.count(AGAINST, begin)
+                are_write_ins_valid = write_in_count <= printed_marks.count(AGAINST)
             else:
                 are_write_ins_valid = self.rules.write_ins == WriteIns.FREE
             write_in_mark = FOR if are_write_ins_valid else VOID
-            marks += write_in_mark * write_in_count
+            marks += printed_marks + write_in_mark * write_in_count
 
         return marks
 
@@ -128,6 +132,21 @@ class _PaperEvaluator:
 
         return spoiled
 
+    def _find_repeated_votes(self, marks: str, spoiled: set[str]) -> list[int]:
+        """Return the lines that are void because the paper votes for one person under several posts.
+
+        These are all of that person's votes, except that `Twice.HIGHER` spares the one for the highest post. A vote
+        under a post that is already `spoiled` is ignored.
+        """
+        void_indexes = []
+        for indexes in self.lines_of_same_person:  # the highest post comes first
+            voted_indexes = [
+                index for index in indexes if marks[index] == FOR and self.line_posts[index] not in spoiled
+            ]
+            if len(voted_indexes) > 1:
+                void_indexes += voted_indexes[1:] if self.rules.twice == Twice.HIGHER else voted_indexes
+        return void_indexes
+
     def evaluate_paper(self, reading: Reading) -> tuple[str, set[str]] | None:
         """Return a ballot paper's countable votes and the posts it is void for, or None if it is wholly void."""
         self.ballot.check(reading)
@@ -138,30 +157,14 @@ class _PaperEvaluator:
         if spoiled is None:
             return None
 
-        # If a paper votes for one person under several posts, `rules.twice` says what that makes void:
-        #   BALLOT  the whole paper
-        #   POSTS   each of those posts
-        #   LINES   each of those votes
-        #   HIGHER  each of those votes but the one for the highest post
-        #   BOTH    nothing; `lines_of_same_person` is then empty
-        twice = self.rules.twice
-        # A vote under a post that was spoiled above is ignored. `spoiled` grows in the loop, so a copy is tested;
-        # otherwise the result would depend on which person is looked at first.
-        already_spoiled = frozenset(spoiled)
-        for indexes in self.lines_of_same_person:
-            voted_indexes = [
-                index for index in indexes if marks[index] == FOR and self.line_posts[index] not in already_spoiled
-            ]
-            if len(voted_indexes) < 2:
-                continue
-            if twice == Twice.BALLOT:
-                return None
-
-            void_indexes = voted_indexes[1:] if twice == Twice.HIGHER else voted_indexes  # the highest post comes first
-            for index in void_indexes:
-                marks = marks[:index] + VOID + marks[index + 1 :]
-                if twice == Twice.POSTS:
+        if self.lines_of_same_person:
+            # `rules.twice` says whether a repeated vote voids the whole paper, its whole post, or only its own line.
+            for index in self._find_repeated_votes(marks, spoiled):
+                if self.rules.twice == Twice.BALLOT:
+                    return None
+                if self.rules.twice == Twice.POSTS:
                     spoiled.add(self.line_posts[index])
+                marks = marks[:index] + VOID + marks[index + 1 :]
 
         if spoiled and len(spoiled) == len(self.spans):  # void for every post
             return None
@@ -249,6 +252,9 @@ def _count_marks(
 def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
     """Sum the readings of ballot papers under the counting rules; their order does not matter.
 
+    A candidate's `void` figure is the sum of three kinds of paper, which are counted separately: those that are wholly
+    void, those that are void for the candidate's post, and those on which only the candidate's own line is void.
+
     Raises
     ------
     ValueError
@@ -262,29 +268,29 @@ def count(ballot: Ballot, rules: Rules, readings: Iterable[Reading]) -> Sums:
     [('A', 1, 0, 1, 1), ('B', 0, 1, 1, 1), ('Z', 1, 0, 1, 1)]
     """
     readings_by_write_ins: dict[tuple[tuple[str, str], ...], list[Reading]] = {}
-    papers = void = 0
+    papers = wholly_void = 0
     for reading in readings:
         papers += 1
         if reading.void:
-            void += 1
+            wholly_void += 1
         else:
             # Papers with the same write-ins have the same lines, so one evaluator serves each group.
             readings_by_write_ins.setdefault(reading.written, []).append(reading)
 
-    void_posts: Counter[str] = Counter()
-    mark_counts: Counter[tuple[str, str, str]] = Counter()
+    partly_void_by_post: Counter[str] = Counter()
+    mark_counts: Counter[tuple[str, str, str]] = Counter()  # under `VOID`, only the lines that are void on their own
     for written, group in readings_by_write_ins.items():
         evaluator = _PaperEvaluator(ballot, rules, written)
         evaluations = [evaluation for evaluation in map(evaluator.evaluate_paper, group) if evaluation]
-        void += len(group) - len(evaluations)  # a wholly void paper has no evaluation
+        wholly_void += len(group) - len(evaluations)  # a wholly void paper has no evaluation
         spoiled = Counter(post for _marks, spoiled_posts in evaluations for post in spoiled_posts)
-        void_posts += spoiled
+        partly_void_by_post += spoiled
 
         paper_marks = [marks for marks, _spoiled_posts in evaluations]
         mark_counts.update(_count_marks(evaluator.lines, paper_marks, spoiled))
 
-    void_by_post = {post.key: void_posts[post.key] + void for post in ballot.posts}
-    return _build_vote_totals(ballot, papers, void, void_by_post, mark_counts)
+    void_posts = {post.key: wholly_void + partly_void_by_post[post.key] for post in ballot.posts}
+    return _build_vote_totals(ballot, papers, void=wholly_void, void_posts=void_posts, mark_counts=mark_counts)
 
 
 def total(ballot: Ballot, tables: Iterable[Sums]) -> Sums:

@@ -27,8 +27,11 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
     """Return the run-off ballot for the seats still open, or None if all are filled.
 
     After a tie only the tied stand; for other open seats the best of the rest; for a seat kept for a woman the best
-    women. A void vote is repeated as it was. Posts that are filled stay on the ballot with no seats and no names, so
-    that rank, relatives and the woman's seat still hold.
+    women. A void vote is repeated as it was.
+
+    Posts that are filled stay on the ballot with no seats and no names, and with their winners in `held`. The next
+    count needs those winners: nobody may hold two posts, near relatives may not serve together, and the women already
+    elected count towards the number required.
 
     Of a post's `result.open_seats`, `result.tied_seats` were left open by a tie, and `result.kept_for_women` can go
     only to a woman. `rules.spare` is how many more names than seats stand; the default is 1. Fewer may be left than an
@@ -46,13 +49,14 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
     >>> second_vote(ballot, Rules(), decide(ballot, Rules(), sums, turnout)).posts
     (Post(key='member', seats=1, names=('B', 'C'), held=('A',)),)
     """
-    if result.faults:
+    is_vote_void = bool(result.faults)
+    if is_vote_void:
         return ballot
     if result.complete:
         return None
 
     contested_posts = [post.key for post in ballot.posts if post.seats]
-    lowest_post = contested_posts[-1]
+    lowest_post = contested_posts[-1]  # a ballot lists the highest post first
     posts = []
     for post in ballot.posts:
         seats = result.open_seats[post.key]
@@ -66,7 +70,8 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
             if outcome.reason in RUN_OFF_REASONS and (outcome.votes or outcome.name in post.names)
         ]
 
-        # The seat kept for a woman is under the lowest post; if a woman is among the tied, no more are added for it.
+        # The seats kept for women are under the lowest post. One for which women are tied is also in `tied_seats`.
+        # So if a woman is among the tied, no seats are set aside here and no further women are picked for them.
         womens_seats = 0
         if post.key == lowest_post and not any(name in women for name in tied_names):
             womens_seats = result.kept_for_women
