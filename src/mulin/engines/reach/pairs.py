@@ -64,26 +64,50 @@ def many_to_many(
 
     """
     limit_ms = convert_limit_to_ms(limit_s)
-    # One search is run from each of the `few`, and the `many` are looked up in its result. A walk always leads from a
-    # to b, and may take another time in the other direction. `towards` says that the walk ends at the given points,
-    # so it is true for whichever side is b.
-    starts_at_a = len(a) <= len(b)
-    few, many = (a, b) if starts_at_a else (b, a)
-    walks_towards_many = starts_at_a
-    walks_towards_few = not starts_at_a
+    # Each search starts from one point, so searching from the smaller side takes fewer. The walk is always from a to b.
+    if len(a) <= len(b):
+        a_indexes, b_indexes, walk_times = _search_walks(cost, limit_ms, few=a, many=b, towards_few=False)
+    else:
+        b_indexes, a_indexes, walk_times = _search_walks(cost, limit_ms, few=b, many=a, towards_few=True)
 
-    # One row for each way in which a point of the larger side joins the network: the point, the junction and the time.
+    # Two points on one edge reach each other without passing any junction, so the searches miss them.
+    a_costs = compute_times_to_edge_ends(cost, a)
+    b_costs = compute_times_to_edge_ends(cost, b)
+    pairs = find_pairs_on_same_edge(a, b)
+    direct_ms = compute_same_edge_times(a, a_costs, b, b_costs, pairs)
+    direct_a, direct_b = pairs
+
+    empty = np.empty(0, np.int64)
+    a_index = np.concatenate([empty, *a_indexes, direct_a])
+    b_index = np.concatenate([empty, *b_indexes, direct_b])
+    pair_ms = np.concatenate([empty, *walk_times, direct_ms])
+
+    fastest = _select_fastest_walks(a_index, b_index, pair_ms, limit_ms)
+    return Pairs((len(a), len(b)), a_index[fastest], b_index[fastest], round_up_to_seconds(pair_ms[fastest]))
+
+
+def _search_walks(
+    cost: Costs, limit_ms: int, *, few: Snap, many: Snap, towards_few: bool
+) -> tuple[list[Ints], list[Ints], list[Ints]]:
+    """Search the network once from each point of `few`, and look up the points of `many` in the result.
+
+    A walk may take longer in one direction than in the other. With `towards_few` the walks are timed from `many` to
+    `few`, and otherwise from `few` to `many`.
+
+    Return the walks within the limit as three columns: the index in `few`, the index in `many` and the milliseconds.
+    Each column is a list with one array for each search. A pair of points may have several walks.
+    """
+    # One row for each way in which a point of `many` joins the network: the point, the junction and the time.
     entry_point, entry_node, entry_ms = find_network_entry_junctions(
-        cost, many, compute_times_to_edge_ends(cost, many), towards=walks_towards_many
+        cost, many, compute_times_to_edge_ends(cost, many), towards=not towards_few
     )
 
     junction_ms = np.full(cost.net.size, BLOCKED, np.int64)
     few_indexes = []
     many_indexes = []
     walk_times = []
-    starts = list_search_start_junctions(cost, few, towards=walks_towards_few)
-    searches = search_from_each_start(cost, starts, limit_ms, towards=walks_towards_few)
-    for few_index, reached_nodes, reached_ms in searches:
+    starts = list_search_start_junctions(cost, few, towards=towards_few)
+    for few_index, reached_nodes, reached_ms in search_from_each_start(cost, starts, limit_ms, towards=towards_few):
         junction_ms[reached_nodes] = reached_ms
         walk_ms = junction_ms[entry_node] + entry_ms
         within_limit = np.flatnonzero(walk_ms <= limit_ms)
@@ -93,21 +117,7 @@ def many_to_many(
         # Reset only what this search touched, so that one array serves all searches.
         junction_ms[reached_nodes] = BLOCKED
 
-    # Two points on one edge reach each other without passing any junction, so the searches miss them.
-    a_costs = compute_times_to_edge_ends(cost, a)
-    b_costs = compute_times_to_edge_ends(cost, b)
-    pairs = find_pairs_on_same_edge(a, b)
-    direct_ms = compute_same_edge_times(a, a_costs, b, b_costs, pairs)
-    direct_a, direct_b = pairs
-
-    a_indexes, b_indexes = (few_indexes, many_indexes) if starts_at_a else (many_indexes, few_indexes)
-    empty = np.empty(0, np.int64)
-    a_index = np.concatenate([empty, *a_indexes, direct_a])
-    b_index = np.concatenate([empty, *b_indexes, direct_b])
-    pair_ms = np.concatenate([empty, *walk_times, direct_ms])
-
-    fastest = _select_fastest_walks(a_index, b_index, pair_ms, limit_ms)
-    return Pairs((len(a), len(b)), a_index[fastest], b_index[fastest], round_up_to_seconds(pair_ms[fastest]))
+    return few_indexes, many_indexes, walk_times
 
 
 def _select_fastest_walks(a_index: Ints, b_index: Ints, pair_ms: Ints, limit_ms: int) -> Ints:

@@ -133,7 +133,11 @@ def _sum_climb_cm(cost: Costs, pieces: list[SegmentSpan]) -> int:
 
 
 def _count_crossings(cost: Costs, pieces: list[SegmentSpan], segment_flags: Ints) -> int:
-    """Count the crossings at which one piece of a route ends and the next goes on, with a footpath on both sides."""
+    """Count the pedestrian crossings at which a route crosses a road.
+
+    On the map, a crossing is a point that a road shares with the footpath across it. A route along the road passes the
+    same point without crossing anything, so the point only counts if the route arrives and leaves on a footpath.
+    """
     net = cost.net
     crossings = 0
     for (seg, begin, end), (next_seg, _begin, _end) in pairwise(pieces):
@@ -184,18 +188,21 @@ def _reverse_spans(spans: list[SegmentSpan]) -> list[SegmentSpan]:
     return [(seg, end, begin) for seg, begin, end in reversed(spans)]
 
 
-def _find_fastest_arc(cost: Costs, node: int, next_node: int) -> int:
-    """Return the fastest arc from `node` to `next_node`; two junctions may be joined by several edges."""
+def _list_arcs_between(cost: Costs, node: int, next_node: int) -> Ints:
+    """Return the arcs that lead from `node` to `next_node`; two junctions may be joined by several edges."""
     topology = cost.net.topology
-    # The topology is a sparse matrix with one entry (slot) for each direction between two neighbouring junctions.
-    # Searches run backwards from the goal, so a walk is stored in the row of the junction where it ends.
+    # The topology sorts all arcs into numbered groups (slots), by where they end (row) and begin (column).
     slot = topology.get_arc_slot(row=next_node, column=node)
 
-    # `topology.arcs` lists all arcs, grouped by slot, and `topology.first` says where each slot's group begins.
+    # For example, if `topology.first` is [0, 2, 3], slot 0 has `arcs[0:2]`, slot 1 `arcs[2:3]` and slot 2 the rest.
     is_last_slot = slot + 1 >= len(topology.first)
     start = int(topology.first[slot])
     stop = len(topology.arcs) if is_last_slot else int(topology.first[slot + 1])
-    parallel_arcs = topology.arcs[start:stop]
+    return topology.arcs[start:stop]
+
+
+def _find_fastest_arc(cost: Costs, node: int, next_node: int) -> int:
+    parallel_arcs = _list_arcs_between(cost, node, next_node)
     return int(parallel_arcs[np.argmin(cost.arc_ms[parallel_arcs])])
 
 
@@ -259,18 +266,20 @@ def _trace_route_to_junction(
 
 
 def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = False) -> int:
-    """Return the milliseconds needed to walk the spans; with `towards`, to walk them towards their beginning.
+    """Return the milliseconds needed to walk the spans; with `towards`, to walk them from their end to their beginning.
 
     The two may differ, for example on a slope.
     """
     total = 0
     for seg, begin, end in pieces:
-        # For either direction, the times at the span's two ends; their difference is the time of the span.
-        ahead_ms, back_ms = cost.part(np.array([seg, seg]), np.array([begin, end]))
-        runs_from_a_to_b = end >= begin
-        is_walked_from_a_to_b = not runs_from_a_to_b if towards else runs_from_a_to_b
-        begin_ms, end_ms = ahead_ms if is_walked_from_a_to_b else back_ms
-        total += abs(int(end_ms) - int(begin_ms))
+        start_mm, finish_mm = (end, begin) if towards else (begin, end)
+        # For each spot on the segment, `cost.part` gives the time from point a to the spot, and from the spot to a.
+        (a_to_start_ms, a_to_finish_ms), (start_to_a_ms, finish_to_a_ms) = cost.part(
+            np.array([seg, seg]), np.array([start_mm, finish_mm])
+        )
+        is_walked_away_from_a = finish_mm >= start_mm
+        span_ms = a_to_finish_ms - a_to_start_ms if is_walked_away_from_a else start_to_a_ms - finish_to_a_ms
+        total += abs(int(span_ms))
     return total
 
 
@@ -444,9 +453,11 @@ def _describe_blocked_segment(cost: Costs, seg: int) -> tuple[str, str]:
     if flags & Way.NO_WHEELS and is_on_wheels:
         return "unfit", "有一段轮椅、婴儿车无法通行"
 
-    # A what-if closure does not set `Way.CLOSED`. Unlike a slope, it is gone when the costs are computed anew.
-    is_what_if_closure = costs(cost.net, cost.walker).ahead[seg] < BLOCKED
-    if flags & Way.CLOSED or is_what_if_closure:
+    # A way is closed either on the map (`Way.CLOSED`), or on trial, to see what its closure would do. A trial only
+    # blocks the segment in `cost`, so costs computed afresh from the map have it open.
+    costs_from_map = costs(cost.net, cost.walker)
+    is_closed_on_trial = costs_from_map.ahead[seg] < BLOCKED
+    if flags & Way.CLOSED or is_closed_on_trial:
         return "works", "有一段路封闭了"
     return "steep", "有一段坡太陡"
 

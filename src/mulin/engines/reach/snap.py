@@ -17,7 +17,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.reach.costs import BLOCKED, Costs
 from mulin.engines.reach.errors import BadPlace
-from mulin.engines.reach.nearest_ways import find_crossed_barriers, project_onto_segments
+from mulin.engines.reach.nearest_ways import Projections, find_crossed_barriers, project_onto_segments
 from mulin.engines.reach.network import Network
 from mulin.engines.reach.ways import Way
 
@@ -127,26 +127,20 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     share = foot.share  # how far along its segment the foot lies, from 0 to 1
     attached = metres <= max_m
 
-    # A point with a wall or water before its nearest way is detached, and then tries all the ways within `max_m`.
     across = np.zeros(len(x7), bool)
-    behind_barrier = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
-    if len(behind_barrier):
-        alternatives = project_onto_segments(net, x7[behind_barrier], y7[behind_barrier], max_m)
-        # For each alternative, the bits `Way.WALL` and `Way.WATER` of what lies between the point and that way.
-        crossed_barriers = find_crossed_barriers(net, x7[behind_barrier], y7[behind_barrier], alternatives)
-        crosses_no_water = (crossed_barriers & ~int(Way.WALL)) == 0
-        crosses_nothing = crossed_barriers == 0
-        attached[behind_barrier] = False
-        across[behind_barrier] = True
-        # The second pass overwrites the first: a way with nothing in between beats a nearer one behind a wall.
-        for is_acceptable, is_across in ((crosses_no_water, True), (crosses_nothing, False)):
-            best = alternatives.select_rows(is_acceptable).nearest()
-            moved_points = behind_barrier[best.point]  # `best.point` counts only the points in `behind_barrier`
-            segment[moved_points] = best.segment
-            metres[moved_points] = best.metres
-            share[moved_points] = best.share
-            attached[moved_points] = True
-            across[moved_points] = is_across
+    obstructed_points = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
+    if len(obstructed_points):
+        # A point with a wall or water before its nearest way stays detached, unless an acceptable way is found.
+        attached[obstructed_points] = False
+        across[obstructed_points] = True
+
+        new_foot, is_behind_wall = _find_acceptable_feet(net, x7[obstructed_points], y7[obstructed_points], max_m)
+        reattached_points = obstructed_points[new_foot.point]
+        segment[reattached_points] = new_foot.segment
+        metres[reattached_points] = new_foot.metres
+        share[reattached_points] = new_foot.share
+        attached[reattached_points] = True
+        across[reattached_points] = is_behind_wall
 
     edge = np.where(attached, net.seg_edge[segment], -1)
     return Snap(
@@ -161,6 +155,33 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     )
 
 
+def _find_acceptable_feet(net: Network, lon7: Ints, lat7: Ints, max_m: float) -> tuple[Projections, Bools]:
+    """Return each point's foot on the nearest unobstructed way within `max_m`, or else on the nearest behind a wall.
+
+    The second result says which of the feet are behind a wall. A point that has water before every way gets no foot,
+    so each foot's `point` gives the index in `lon7` of the point that it belongs to.
+    """
+    feet = project_onto_segments(net, lon7, lat7, max_m)  # one for each point and each segment near it
+    barrier_flags = find_crossed_barriers(net, lon7, lat7, feet)  # `Way.WALL`, `Way.WATER`, both or 0
+    is_unobstructed = barrier_flags == 0
+    is_behind_wall_only = barrier_flags == int(Way.WALL)
+
+    must_cross_wall = np.ones(len(lon7), bool)  # by point
+    must_cross_wall[feet.point[is_unobstructed]] = False
+
+    is_acceptable = is_unobstructed | (is_behind_wall_only & must_cross_wall[feet.point])
+    best_feet = feet.select_rows(is_acceptable).nearest()
+    return best_feet, must_cross_wall[best_feet.point]
+
+
+def _concatenate_ranges(starts: Ints, lengths: Ints) -> Ints:
+    """Join ranges of integers without a loop: starts [10, 40] and lengths [2, 3] give [10, 11, 40, 41, 42]."""
+    range_offsets = np.cumsum(lengths) - lengths  # where each range begins in the result: [0, 2]
+    place_in_range = np.arange(lengths.sum()) - np.repeat(range_offsets, lengths)  # [0, 1, 0, 1, 2]
+    joined: Ints = np.repeat(starts, lengths) + place_in_range
+    return joined
+
+
 def find_pairs_on_same_edge(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
     """Return every (home, facility) index pair whose two points lie on the same edge."""
     order = np.argsort(points.edge, kind="stable")
@@ -171,12 +192,10 @@ def find_pairs_on_same_edge(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
     past_last = np.searchsorted(edges, doors.edge, side="right")
     count = np.where(doors.edge >= 0, past_last - first, 0)
 
-    # One entry a pair: with counts [2, 0, 1], the doors are [0, 0, 2] and the places in their runs [0, 1, 0].
+    # Each door is repeated once for every point in its run.
     pair_doors = np.repeat(np.arange(len(doors)), count)
-    first_pair_of_door = np.cumsum(count) - count
-    place_in_run = np.arange(len(pair_doors)) - np.repeat(first_pair_of_door, count)
-    sorted_positions = np.repeat(first, count) + place_in_run
-    return pair_doors, order[sorted_positions]
+    pair_points = order[_concatenate_ranges(first, count)]
+    return pair_doors, pair_points
 
 
 def compute_same_edge_times(
@@ -249,24 +268,30 @@ def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
     # An unattached point borrows edge 0 for the arithmetic; its offset then blocks it.
     edge = np.where(is_attached, points.edge, 0)
     segment = np.where(is_attached, points.segment, 0)
-    # The foot divides its segment, which runs from point a (nearer to u) to point b (nearer to v).
+    # The foot lies on the segment from a to b, and any other segments of the edge lie before a and after b:
+    #     u ------ a --- foot --- b ------ v
     a_to_foot_ms, foot_to_a_ms = cost.part(segment, points.along_mm)
     foot_to_b_ms = cost.ahead[segment] - a_to_foot_ms
     b_to_foot_ms = cost.back[segment] - foot_to_a_ms
 
-    first = net.seg_start[edge]  # the edge's first segment
-    past_last = net.seg_start[edge + 1]
-    # Running sums over all segments: the difference of two is the time of the segments between them.
-    sum_ahead = cost.sum_ahead
-    sum_back = cost.sum_back
-    offset = np.where(is_attached, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
-    # Each time is that of the whole segments on the way, a part of the point's own segment, and the offset.
+    # `sum_ahead[s]` and `sum_back[s]` are the total times of all segments before segment s. They work like milestones
+    # at the start of each segment: the time between two places is the difference of their milestones.
+    at_u = net.seg_start[edge]
+    at_a = segment
+    at_b = segment + 1
+    at_v = net.seg_start[edge + 1]
+    u_to_a_ms = cost.sum_ahead[at_a] - cost.sum_ahead[at_u]
+    b_to_v_ms = cost.sum_ahead[at_v] - cost.sum_ahead[at_b]
+    a_to_u_ms = cost.sum_back[at_a] - cost.sum_back[at_u]
+    v_to_b_ms = cost.sum_back[at_v] - cost.sum_back[at_b]
+
+    offset_ms = np.where(is_attached, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
     return AccessCosts(
-        to_u=sum_back[segment] - sum_back[first] + foot_to_a_ms + offset,
-        to_v=sum_ahead[past_last] - sum_ahead[segment + 1] + foot_to_b_ms + offset,
-        from_u=sum_ahead[segment] - sum_ahead[first] + a_to_foot_ms + offset,
-        from_v=sum_back[past_last] - sum_back[segment + 1] + b_to_foot_ms + offset,
-        offset_ms=offset,
-        ahead=sum_ahead[segment] + a_to_foot_ms,
-        back=sum_back[segment] + foot_to_a_ms,
+        to_u=offset_ms + foot_to_a_ms + a_to_u_ms,
+        to_v=offset_ms + foot_to_b_ms + b_to_v_ms,
+        from_u=u_to_a_ms + a_to_foot_ms + offset_ms,
+        from_v=v_to_b_ms + b_to_foot_ms + offset_ms,
+        offset_ms=offset_ms,
+        ahead=cost.sum_ahead[at_a] + a_to_foot_ms,
+        back=cost.sum_back[at_a] + foot_to_a_ms,
     )

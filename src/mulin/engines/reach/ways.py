@@ -223,7 +223,7 @@ class RawWays:
     flags, way_id, name
         (W,) flags of `Way`, identity in the source, index into `names`.
     length_mm
-        (R,) length of the step from `refs[r]` to the next; 0 = straight line.
+        (R,) length of the segment from `refs[r]` to the next; 0 = straight line.
     names
         Street names; entry 0 is the empty name.
     hours
@@ -246,18 +246,22 @@ class RawWays:
     hours: Mapping[int, tuple[tuple[int, int], ...]] | None = None
 
     def steps(self, flags: int = 0) -> Ints:
-        """Return the positions in `refs` at which a segment begins; a step is a segment here, and not a stair.
+        """Return the positions in `refs` at which a segment, the line between two consecutive points of a way, begins.
+
+        For example, a way of three points followed by a way of two fills the positions 0 to 4, and their segments begin
+        at 0, 1 and 3. The method has nothing to do with stairs (`Way.STEPS`).
 
         Only the walkable ways are included or, if `flags` is given, only the ways that have one of those flags.
         """
+        last_position_of_each_way = self.start[1:] - 1
         starts_segment = np.ones(len(self.refs), bool)
-        starts_segment[self.start[1:] - 1] = False  # the last point of a way starts none
+        starts_segment[last_position_of_each_way] = False
 
-        is_walkable = (self.flags & BARRIERS) == 0  # by way, as are the following
-        has_given_flag = (self.flags & flags) > 0
-        is_way_wanted = has_given_flag if flags else is_walkable
+        is_way_walkable = (self.flags & BARRIERS) == 0
+        way_has_given_flag = (self.flags & flags) > 0
+        is_way_wanted = way_has_given_flag if flags else is_way_walkable
         points_per_way = np.diff(self.start)
-        is_on_wanted_way = np.repeat(is_way_wanted, points_per_way)
+        is_on_wanted_way = np.repeat(is_way_wanted, points_per_way)  # one entry for each position in `refs`
         return np.flatnonzero(starts_segment & is_on_wanted_way)
 
 
@@ -270,7 +274,7 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
         Rows with `id`, `lon7`, `lat7` and, if known, `height_cm` and `spot`.
     ways
         Rows with `points` (two or more ids) and, if known, `id`, `flags`, `name`, and `length_mm` (whole way; it is
-        spread over the steps in proportion to the straight line).
+        spread over the segments in proportion to the straight line).
 
     Raises
     ------
@@ -375,16 +379,16 @@ def compute_distance_mm(lon7: Ints, lat7: Ints, lon7_to: Ints, lat7_to: Ints) ->
 
 
 def _split_way_length_among_segments(lon7: Ints, lat7: Ints, total: int) -> list[int]:
-    """Return the length of the step from each point of a way; without a `total`, zeros, which mean straight lines."""
+    """Return the length of the segment from each point of a way; without a `total`, zeros, meaning straight lines."""
     if not total:
         return [0] * len(lon7)
 
     straight_mm = compute_distance_mm(lon7[:-1], lat7[:-1], lon7[1:], lat7[1:]).astype(float)
     if straight_mm.sum():
         running_share = np.cumsum(straight_mm) / straight_mm.sum()
-    else:  # all the points coincide, so the steps share equally
+    else:  # all the points coincide, so the segments share equally
         running_share = np.arange(1, len(lon7)) / (len(lon7) - 1)
 
     # Rounding the running totals, not the parts, makes the parts add up to the whole.
     running_mm = np.rint(np.concatenate([[0.0], running_share]) * total).astype(np.int64)
-    return [*np.diff(running_mm).tolist(), 0]  # no step leaves the last point
+    return [*np.diff(running_mm).tolist(), 0]  # no segment leaves the last point

@@ -1,7 +1,9 @@
 """What-if analysis: exact incremental updates of walking times when a facility, gate or way changes.
 
-For each need (a type of facility), a `Reach` holds every junction's walking time to its nearest facility. A junction is
-*stale* if a change has broken its route, so that its time must be found again.
+For each need (a type of facility), a `Reach` holds the facilities (`places`) and every junction's walking time to the
+nearest of them. Facilities are given as a `Snap`: a list of points, each attached to its nearest way. A junction is
+*stale* if a change has broken its route, so that its time must be found again. A *start* of a search is a junction with
+a time that it could have; the search keeps the least one, and spreads it to the neighbours.
 
 The network's `topology` is a sparse matrix with one entry, called a slot, for each junction and each of its neighbours.
 Slot `s` lies in row `rows[s]` and column `indices[s]`, and the slots of row `r` run from `indptr[r]` up to
@@ -91,8 +93,8 @@ def what_if(
     remove
         Facilities (by number) that go, by need.
     cost
-        Other costs of the same walker on the same network: from `closed`, `gate_closed`, `costs` at another hour, or
-        `link`. None leaves them.
+        The same walker's times on the same network after a change: a way or gate closed, another hour of the day, or a
+        new path added. None means that the ways stay as they are.
 
     Raises
     ------
@@ -101,9 +103,10 @@ def what_if(
 
     Notes
     -----
-    A time can only rise where the chosen way used something that went or became slower. Those junctions are found down
-    the tree of chosen ways, forgotten, and searched again from their rim; whatever became faster starts from its own
-    ends in the same search. Integer times make the result equal to a full computation bit for bit.
+    A junction's time can only rise if its route used something that is now gone or slower. Those junctions are stale:
+    their times are forgotten, and found again by a search that starts from their neighbours. The same search also
+    starts from every new facility and every arc that became faster. Times are integers, so the result is exactly that
+    of a full computation.
 
     """
     new_cost = cost or reach.cost
@@ -123,23 +126,20 @@ def what_if(
     all_nodes = []
     all_times = []
     for need_index, need in enumerate(reach.needs):
-        old_points = reach.places[need_index]
-        old_times = reach.time_ms[need_index]
-        added_points = add.get(need)
+        old_facilities = reach.places[need_index]
+        added = add.get(need)
         removed_numbers = remove.get(need, ())
-        points = _add_and_remove_facilities(old_points, added_points, removed_numbers)
-        places.append(points)
-        if points is old_points and has_same_costs:
+        facilities = _add_and_remove_facilities(old_facilities, added, removed_numbers)
+        places.append(facilities)
+        if facilities is old_facilities and has_same_costs:
             nodes = np.empty(0, np.int64)
             time = np.empty(0, np.int32)
         elif has_same_costs:
-            nodes, time = _update_times_for_new_facilities(reach, need_index, points, added_points, removed_numbers)
+            nodes, time = _update_times_for_new_facilities(reach, need_index, facilities, added, removed_numbers)
         else:
-            seeds = _find_facility_entry_junctions(new_cost, points)
-            stale_nodes = _find_junctions_needing_new_route(reach, need_index, seeds, slower)
-            faster_starts = _find_dijkstra_starts_at_faster_arcs(old_times, new_cost, stale_nodes, faster)
-            all_starts = _concatenate_dijkstra_starts(seeds, faster_starts)
-            nodes, time = _recompute_changed_walking_times(new_cost, old_times, stale_nodes, all_starts, reach.limit_ms)
+            nodes, time = _update_times_for_new_costs(
+                reach, need_index, facilities, new_cost, slower=slower, faster=faster
+            )
 
         all_nodes.append(nodes)
         all_times.append(time)
@@ -147,23 +147,41 @@ def what_if(
     return Delta(reach, new_cost, tuple(places), tuple(all_nodes), tuple(all_times))
 
 
-def _update_times_for_new_facilities(
-    reach: Reach, need_index: int, points: Snap, added_points: Snap | None, removed_numbers: Sequence[int]
+def _update_times_for_new_costs(
+    reach: Reach,
+    need_index: int,
+    facilities: Snap,
+    new_cost: Costs,
+    *,
+    slower: Iterable[tuple[int, int]],
+    faster: Iterable[tuple[int, int]],
 ) -> tuple[Ints, Times]:
-    """Return the changed junctions and times of one need whose facilities are now `points`, with costs unchanged."""
+    """Return the changed junctions and times of one need after the `slower` and `faster` arcs have changed."""
+    old_times = reach.time_ms[need_index]
+    facility_starts = _find_facility_entry_junctions(new_cost, facilities)
+    stale_nodes = _find_junctions_needing_new_route(reach, need_index, facility_starts, slower)
+    faster_starts = _find_dijkstra_starts_at_faster_arcs(old_times, new_cost, stale_nodes, faster)
+    all_starts = _concatenate_dijkstra_starts(facility_starts, faster_starts)
+    return _recompute_changed_walking_times(new_cost, old_times, stale_nodes, all_starts, reach.limit_ms)
+
+
+def _update_times_for_new_facilities(
+    reach: Reach, need_index: int, facilities: Snap, added: Snap | None, removed_numbers: Sequence[int]
+) -> tuple[Ints, Times]:
+    """Return the changed junctions and times of one need that now has these `facilities`, with costs unchanged."""
     if len(removed_numbers):  # the junctions that led to a removed facility are stale
         _parent, nearest_facility = reach.tree(need_index)
         stale_nodes = np.flatnonzero(np.isin(nearest_facility, removed_numbers))
-        seed_points = points
+        searched_facilities = facilities
     else:  # only the added facilities can change a time
         stale_nodes = np.empty(0, np.int64)
-        seed_points = points if added_points is None else added_points
+        searched_facilities = facilities if added is None else added
 
-    seeds = _find_facility_entry_junctions(reach.cost, seed_points)
-    return _recompute_changed_walking_times(reach.cost, reach.time_ms[need_index], stale_nodes, seeds, reach.limit_ms)
+    starts = _find_facility_entry_junctions(reach.cost, searched_facilities)
+    return _recompute_changed_walking_times(reach.cost, reach.time_ms[need_index], stale_nodes, starts, reach.limit_ms)
 
 
-def _add_and_remove_facilities(facilities: Snap, added_points: Snap | None, removed_numbers: Sequence[int]) -> Snap:
+def _add_and_remove_facilities(facilities: Snap, added: Snap | None, removed_numbers: Sequence[int]) -> Snap:
     if len(removed_numbers):
         unknown_numbers = [number for number in removed_numbers if not 0 <= number < len(facilities)]
         if unknown_numbers:
@@ -171,12 +189,13 @@ def _add_and_remove_facilities(facilities: Snap, added_points: Snap | None, remo
         is_kept = np.ones(len(facilities), bool)
         is_kept[list(removed_numbers)] = False
         facilities = facilities.take(np.flatnonzero(is_kept))
-    return facilities if added_points is None else facilities.joined(added_points)
+    return facilities if added is None else facilities.joined(added)
 
 
-def _find_facility_entry_junctions(cost: Costs, points: Snap) -> SearchStarts:
+def _find_facility_entry_junctions(cost: Costs, facilities: Snap) -> SearchStarts:
     """Return the junctions on each facility's edge, with the time of the walk from there to the facility."""
-    _, node, ms = find_network_entry_junctions(cost, points, compute_times_to_edge_ends(cost, points), towards=True)
+    access_costs = compute_times_to_edge_ends(cost, facilities)
+    _facility, node, ms = find_network_entry_junctions(cost, facilities, access_costs, towards=True)
     return node, ms
 
 
@@ -201,25 +220,32 @@ def _find_slower_and_faster_arcs(before: Costs, after: Costs) -> tuple[list[tupl
     )
 
 
+def _compute_least_time_by_junction(entries: SearchStarts, junction_count: int) -> Ints:
+    """Return each junction's least time in `entries`, or `UNREACHED`; junctions beyond the count are ignored."""
+    nodes, ms = entries
+    is_counted = nodes < junction_count
+    least_ms = np.full(junction_count, UNREACHED, np.int64)
+    np.minimum.at(least_ms, nodes[is_counted], ms[is_counted])
+    return least_ms
+
+
 def _find_route_ends_that_got_worse(reach: Reach, need_index: int, new_entries: SearchStarts) -> list[int]:
     """Return the last junctions of routes whose final walk to a facility is now impossible or slower.
 
-    `new_entries` are the junctions next to the facilities after the change, with their times to these.
+    `new_entries` are the final walks after the change: the junctions next to the facilities, with their times to these.
     """
-    next_junction, _facility = reach.tree(need_index)
-    time = reach.time_ms[need_index]
+    next_junction, _facility = reach.tree(need_index)  # -1 where a route goes on to no other junction
+    old_time = reach.time_ms[need_index]
+    new_final_walk_ms = _compute_least_time_by_junction(new_entries, junction_count=len(old_time))
 
-    # For each junction that existed before, the least time from it directly to a facility after the change.
-    new_nodes, new_ms = new_entries
-    existed_before = new_nodes < len(time)
-    direct_ms_after = np.full(len(time), UNREACHED, np.int64)
-    np.minimum.at(direct_ms_after, new_nodes[existed_before], new_ms[existed_before])
+    # One row for each final walk before the change. A junction next to two facilities has two rows, say of 40 s and
+    # 90 s. Its own time is then at most 40 s, and a route only used the walk whose time equals the junction's.
+    junctions, old_final_walk_ms = _find_facility_entry_junctions(reach.cost, reach.places[need_index])
+    was_last_junction = next_junction[junctions] < 0
+    was_walk_used = was_last_junction & (old_final_walk_ms == old_time[junctions])
 
-    # A junction next to a facility ended a route if it had no next junction and took its time from that facility.
-    old_nodes, old_ms = _find_facility_entry_junctions(reach.cost, reach.places[need_index])
-    was_route_end = (next_junction[old_nodes] < 0) & (old_ms == time[old_nodes])
-    is_now_farther = direct_ms_after[old_nodes] > old_ms
-    route_ends: list[int] = old_nodes[was_route_end & is_now_farther].tolist()
+    is_now_slower = new_final_walk_ms[junctions] > old_final_walk_ms
+    route_ends: list[int] = junctions[was_walk_used & is_now_slower].tolist()
     return route_ends
 
 
@@ -255,22 +281,43 @@ def _find_junctions_needing_new_route(
 def _find_dijkstra_starts_at_faster_arcs(
     time: Times, after: Costs, stale_nodes: Ints, faster: Iterable[tuple[int, int]]
 ) -> SearchStarts:
-    """Return Dijkstra start points at the ends of faster arcs from junctions whose walking time still holds."""
+    """Return a start for the junction at which each faster walk begins: its time if it takes that walk.
+
+    For example, if the walk from A to B now takes 20 s, and B is 100 s from its facility, A gets a start of 120 s.
+    That needs B's old `time` to be valid, so the walk is skipped if B is unreached, stale or new.
+    """
     new_junction_count = after.net.size - len(time)
     has_valid_time = np.concatenate([time < UNREACHED, np.zeros(new_junction_count, bool)])
     has_valid_time[stale_nodes] = False
-    arcs = [
-        (row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if has_valid_time[row]
+
+    walks = [
+        (walk_start, walk_end, after.net.topology.get_arc_slot(row=walk_end, column=walk_start))
+        for walk_end, walk_start in faster
+        if has_valid_time[walk_end]
     ]
-    arc_table = np.array(arcs, np.int64).reshape(-1, 3)  # three columns, even if there are no arcs
-    rows, columns, slots = arc_table.T
-    return columns, time[rows].astype(np.int64) + after.to_goal[slots]
+    walk_table = np.array(walks, np.int64).reshape(-1, 3)  # three columns, even if there are no walks
+    walk_starts, walk_ends, slots = walk_table.T
+    walk_ms = after.to_goal[slots]
+    return walk_starts, time[walk_ends].astype(np.int64) + walk_ms
 
 
 def _concatenate_dijkstra_starts(first_starts: SearchStarts, second_starts: SearchStarts) -> SearchStarts:
     first_nodes, first_ms = first_starts
     second_nodes, second_ms = second_starts
     return np.concatenate([first_nodes, second_nodes]), np.concatenate([first_ms, second_ms])
+
+
+def _list_slots_of_junctions(cost: Costs, nodes: Ints) -> Ints:
+    """Return the slots in the rows of these junctions, row after row.
+
+    For example, a row of 2 slots from slot 10 on and a row of 3 from slot 40 on give [10, 11, 40, 41, 42].
+    """
+    indptr = cost.net.topology.indptr
+    row_lengths = np.diff(indptr)[nodes]
+    row_offsets = np.cumsum(row_lengths) - row_lengths  # where each row begins in the result: [0, 2]
+    place_in_row = np.arange(int(row_lengths.sum())) - np.repeat(row_offsets, row_lengths)  # [0, 1, 0, 1, 2]
+    slots: Ints = np.repeat(indptr[nodes], row_lengths) + place_in_row
+    return slots
 
 
 def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, stale_nodes: Ints) -> SearchStarts:
@@ -280,17 +327,11 @@ def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, stale_nodes
     it. What remains are the starts at the border of the stale area.
     """
     topology = after.net.topology
-    # List the slots in the rows of all stale junctions. For example, rows that begin at slots 10 and 40 and have 2 and
-    # 3 slots give `arcs_before` [0, 2], `place_in_run` [0, 1, 0, 1, 2] and `slots` [10, 11, 40, 41, 42].
-    arc_counts = np.diff(topology.indptr)[stale_nodes]
-    arcs_before = np.cumsum(arc_counts) - arc_counts
-    place_in_run = np.arange(int(arc_counts.sum())) - np.repeat(arcs_before, arc_counts)
-    slots = np.repeat(topology.indptr[stale_nodes], arc_counts) + place_in_run
-
-    # The stale junction is the row here, and the walk leads from it to its neighbour, so `from_start` applies.
+    slots = _list_slots_of_junctions(after, stale_nodes)
+    junctions = topology.rows[slots].astype(np.int64)
     neighbours = topology.indices[slots]
-    ms = time[neighbours].astype(np.int64) + after.from_start[slots]
-    return np.repeat(stale_nodes, arc_counts), ms
+    junction_to_neighbour_ms = after.from_start[slots]
+    return junctions, time[neighbours].astype(np.int64) + junction_to_neighbour_ms
 
 
 def _recompute_changed_walking_times(

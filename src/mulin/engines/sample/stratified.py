@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import hashlib
+import math
 from collections.abc import Iterable, Mapping
+from fractions import Fraction
 from functools import partial
 
 
@@ -30,27 +32,42 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
     unallocated = min(total, sum(counts.values())) - sum(sizes.values())
     while unallocated > 0:
         # Each round shares out the rest among the strata that still have households left.
-        room = {stratum: counts[stratum] - sizes[stratum] for stratum in counts if counts[stratum] > sizes[stratum]}
-        population = sum(counts[stratum] for stratum in room)
-
-        # A stratum's fair share is `count * sample_size / population`, and its shortfall is that share less what it
-        # has. With 300 of 403 households and a sample of 40, the share is 29.8, so a stratum that has 2 lacks 27.8.
-        # The shortfall is kept multiplied by `population`, so that it is an exact integer.
-        sample_size = sum(sizes[stratum] for stratum in room) + unallocated
-        shortfall = {stratum: counts[stratum] * sample_size - sizes[stratum] * population for stratum in room}
-        additions = {stratum: min(room[stratum], max(0, shortfall[stratum] // population)) for stratum in room}
-        # A small stratum keeps its `least` even if that is more than its share. The others' shortfalls can then add up
-        # to more than is left.
-        additions = _cap_stratum_sample_sizes(additions, unallocated)
-        if not any(additions.values()):  # only fractions are left, so the largest remainder gets one
-            neediest = max(room, key=lambda stratum: (shortfall[stratum], counts[stratum], stratum))
-            additions = {neediest: 1}
-
-        for stratum, addition in additions.items():
+        open_counts = {stratum: count for stratum, count in counts.items() if count > sizes[stratum]}
+        for stratum, addition in _allocate_one_round(open_counts, sizes, unallocated).items():
             sizes[stratum] += addition
             unallocated -= addition
 
     return sizes
+
+
+def _compute_shortfalls(counts: Mapping[str, int], sizes: Mapping[str, int], unallocated: int) -> dict[str, Fraction]:
+    """Return by how many households each stratum of `counts` is below its fair share of the sample.
+
+    For example, with 300 of 403 households the fair share of a sample of 40 is 29.8, so a stratum with 2 lacks 27.8.
+    """
+    population = sum(counts.values())
+    sample_size = sum(sizes[stratum] for stratum in counts) + unallocated
+    fair_shares = {stratum: Fraction(count * sample_size, population) for stratum, count in counts.items()}
+    return {stratum: fair_share - sizes[stratum] for stratum, fair_share in fair_shares.items()}
+
+
+def _allocate_one_round(counts: Mapping[str, int], sizes: Mapping[str, int], unallocated: int) -> dict[str, int]:
+    """Return how many households to add to which strata: at least one, and at most `unallocated` in all."""
+    shortfalls = _compute_shortfalls(counts, sizes, unallocated)
+    additions = {}
+    for stratum, shortfall in shortfalls.items():
+        whole_households_lacking = max(0, math.floor(shortfall))
+        households_left = counts[stratum] - sizes[stratum]
+        additions[stratum] = min(whole_households_lacking, households_left)
+
+    if any(additions.values()):
+        # A small stratum keeps its `least` even if that is more than its share. The others can then lack more than is
+        # unallocated.
+        return _cap_stratum_sample_sizes(additions, unallocated)
+
+    # No stratum lacks a whole household, so the one with the largest remainder gets one.
+    neediest = max(counts, key=lambda stratum: (shortfalls[stratum], counts[stratum], stratum))
+    return {neediest: 1}
 
 
 def _cap_stratum_sample_sizes(sizes: Mapping[str, int], budget: int) -> dict[str, int]:
