@@ -116,6 +116,14 @@ class _Allocation(NamedTuple):
     kept_for_women: int  # reserved seats that stay open
 
 
+class _LevelGroup(NamedTuple):
+    """The result for candidates with equal votes: their outcomes, and the seats that they won or are tied for."""
+
+    outcomes: list[Outcome]
+    won_seats: int
+    tied_seats: int
+
+
 @dataclass(frozen=True)
 class _ElectedBody:
     """The committee being elected: its members so far, and the relatives who may not serve together."""
@@ -148,16 +156,13 @@ class _ElectedBody:
     def fill_seats(self, running: list[Outcome], seats: int) -> tuple[dict[str, Outcome], int]:
         """Fill seats in order of votes; return each candidate's outcome and the number of seats left to ties.
 
-        `running` is sorted, most votes first. Candidates with equal votes are decided together. Near relatives may not
-        serve together, so such a group needs only as many seats as it has members who could all serve. For example, if
-        A, B and C are level and A and B are relatives, they need two seats. With two seats free, C is elected and the
-        other seat waits for a vote between A and B. With one seat free, all three are tied for it.
+        `running` is sorted, most votes first. Candidates with equal votes are decided together.
         """
         outcomes: dict[str, Outcome] = {}
         names_ahead: list[str] = []  # who has more votes and is elected or tied
         free_seats = seats
-        tied_seats = 0
         last_seat_votes = 0  # the votes of the last group that got seats, which an outvoted candidate fell short of
+        tied_seats = 0
         for votes, candidates in groupby(running, key=lambda outcome: outcome.votes):
             contenders = []
             for outcome in candidates:
@@ -168,33 +173,47 @@ class _ElectedBody:
                     outcomes[outcome.name] = replace(outcome, reason=Reason.OUTVOTED, missing=missing)
                 else:
                     contenders.append(outcome)
+            if not contenders:
+                continue
 
-            contender_names = [outcome.name for outcome in contenders]
-            seats_needed = self.count_max_unrelated(contender_names)
-            for outcome in contenders:
-                if seats_needed > free_seats:
-                    reason = Reason.TIED
-                elif self.find_relative_among(outcome.name, contender_names):
-                    reason = Reason.TIED_RELATIVES
-                else:
-                    reason = Reason.ELECTED
-                outcomes[outcome.name] = replace(outcome, reason=reason)
-
-            # The contenders use up their seats even if tied; those that nobody won wait for another vote.
-            seats_used = min(seats_needed, free_seats)
-            elected_count = sum(outcomes[name].elected for name in contender_names)
-            tied_seats += seats_used - elected_count
-            free_seats -= seats_used
-            if contenders:
-                last_seat_votes = votes
-            names_ahead += contender_names
+            group = self._decide_level_group(contenders, free_seats)
+            outcomes |= {outcome.name: outcome for outcome in group.outcomes}
+            names_ahead += [outcome.name for outcome in contenders]
+            free_seats -= group.won_seats + group.tied_seats
+            tied_seats += group.tied_seats
+            last_seat_votes = votes
 
         return outcomes, tied_seats
+
+    def _decide_level_group(self, contenders: list[Outcome], free_seats: int) -> _LevelGroup:
+        """Decide between candidates with equal votes.
+
+        Near relatives may not serve together, so the group needs only as many seats as it has members who could all
+        serve. For example, if A, B and C are level and A and B are relatives, they need two seats. With two seats free,
+        C is elected and the other seat waits for a vote between A and B. With one seat free, all three are tied for it.
+        """
+        names = [outcome.name for outcome in contenders]
+        seats_needed = self.count_max_unrelated(names)
+        if seats_needed > free_seats:
+            all_tied = [replace(outcome, reason=Reason.TIED) for outcome in contenders]
+            return _LevelGroup(all_tied, won_seats=0, tied_seats=free_seats)
+
+        outcomes = []
+        for outcome in contenders:
+            has_level_relative = self.find_relative_among(outcome.name, names)
+            outcomes.append(replace(outcome, reason=Reason.TIED_RELATIVES if has_level_relative else Reason.ELECTED))
+        won_seats = sum(outcome.elected for outcome in outcomes)
+        return _LevelGroup(outcomes, won_seats, tied_seats=seats_needed - won_seats)
 
     def fill_seats_with_quota(
         self, running: list[Outcome], seats: int, women: Collection[str], reserved_seats: int
     ) -> _Allocation:
-        """Fill seats, `reserved_seats` of them with women."""
+        """Fill seats, `reserved_seats` of them with women.
+
+        For example, two seats are open, one of them reserved. The men A and B have 30 and 20 votes, and the woman C
+        has 10. C wins the reserved seat (`WOMANS_SEAT`) and A the other. B would have won without the quota, and is
+        told so (`SEAT_KEPT`).
+        """
         # The quota changes nothing if enough women are elected without it.
         without_quota, tied_seats = self.fill_seats(running, seats)
         women_without_quota = sum(outcome.elected and outcome.name in women for outcome in without_quota.values())
@@ -210,39 +229,41 @@ class _ElectedBody:
         womens_outcomes, tied_womens_seats = self.fill_seats(eligible_women, reserved_seats)
         elected_women = [name for name, outcome in womens_outcomes.items() if outcome.elected]
 
-        # Then everybody else who is not related to those elected competes for the other seats.
-        other_candidates = [
-            outcome
-            for outcome in running
-            if outcome.name not in elected_women and not self.find_relative_among(outcome.name, elected_women)
-        ]
-        other_outcomes, tied_other_seats = self.fill_seats(other_candidates, seats - reserved_seats)
-
-        # Each candidate's outcome is that of the second contest, except where the quota made a difference.
-        outcomes = dict(other_outcomes)
+        # That decides the outcomes of the winners and their relatives. Everybody else competes for the other seats.
+        outcomes: dict[str, Outcome] = {}
+        other_candidates = []
         for outcome in running:
-            name = outcome.name
-            if name in elected_women:
-                reason = Reason.ELECTED if without_quota[name].elected else Reason.WOMANS_SEAT
-                outcomes[name] = replace(outcome, reason=reason)
-                continue
-            if name not in other_outcomes:  # left out of the second contest, as a relative of an elected woman
-                relative = self.find_relative_among(name, elected_women)
-                outcomes[name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
-                continue
+            if outcome.name in elected_women:
+                reason = Reason.ELECTED if without_quota[outcome.name].elected else Reason.WOMANS_SEAT
+                outcomes[outcome.name] = replace(outcome, reason=reason)
+            elif relative := self.find_relative_among(outcome.name, elected_women):
+                outcomes[outcome.name] = replace(outcome, reason=Reason.RELATIVE, because=relative)
+            else:
+                other_candidates.append(outcome)
 
-            is_outvoted = other_outcomes[name].reason == Reason.OUTVOTED
-            is_tied_for_reserved_seat = name in womens_outcomes and womens_outcomes[name].tied
-            had_chance_without_quota = without_quota[name].elected or without_quota[name].tied
-            if is_outvoted and is_tied_for_reserved_seat:
-                outcomes[name] = womens_outcomes[name]
-            elif is_outvoted and had_chance_without_quota:
-                outcomes[name] = replace(outcome, reason=Reason.SEAT_KEPT)
+        other_outcomes, tied_other_seats = self.fill_seats(other_candidates, seats - reserved_seats)
+        for name, outcome in other_outcomes.items():
+            outcomes[name] = _explain_loss_under_quota(outcome, womens_outcomes.get(name), without_quota[name])
 
-        # The two counts describe the open seats and may overlap: a reserved seat for which women are tied is in both.
+        # A reserved seat for which women are tied counts as tied, whatever they get in the contest for the other
+        # seats. It is still open, so it counts as kept for women too.
         return _Allocation(
             outcomes, tied_other_seats + tied_womens_seats, kept_for_women=reserved_seats - len(elected_women)
         )
+
+
+def _explain_loss_under_quota(outcome: Outcome, among_women: Outcome | None, without_quota: Outcome) -> Outcome:
+    """Return an outcome of the contest for the unreserved seats, with a better reason than `OUTVOTED` if there is one.
+
+    `among_women` is the same candidate's outcome in the contest for the reserved seats, if she took part in it.
+    """
+    if outcome.reason != Reason.OUTVOTED:
+        return outcome
+    if among_women and among_women.tied:  # she may still win a reserved seat in another vote
+        return among_women
+    if without_quota.elected or without_quota.tied:
+        return replace(without_quota, reason=Reason.SEAT_KEPT)
+    return outcome
 
 
 def _rank_candidates(post: Post, sums: Sums, carried_votes: Counter[str]) -> list[Outcome]:
@@ -308,6 +329,26 @@ def _seat_earlier_winners(body: _ElectedBody, post: Post) -> list[Outcome]:
     return vacated
 
 
+def _separate_excluded_candidates(
+    ranked: list[Outcome], ballot: Ballot, body: _ElectedBody, needed: int, ineligible: Collection[str]
+) -> tuple[dict[str, Outcome], list[Outcome]]:
+    """Return the outcomes, by name, of those who cannot compete for a seat, and the candidates who can."""
+    exclusions = {
+        outcome.name: _find_candidate_exclusion_reason(outcome, ballot, body, needed, ineligible) for outcome in ranked
+    }
+    excluded = {name: exclusion for name, exclusion in exclusions.items() if exclusion}
+    running = [outcome for outcome in ranked if outcome.name not in excluded]
+    return excluded, running
+
+
+def _carry_votes_down(post_outcomes: list[Outcome], carried_votes: Counter[str]) -> None:
+    """Add the votes of those who did not win a post to `carried_votes`, so that they count under the lower posts."""
+    for outcome in post_outcomes:
+        if not outcome.elected:
+            votes_for_this_post = outcome.votes - outcome.carried
+            carried_votes[outcome.name] += votes_for_this_post
+
+
 def decide(
     ballot: Ballot,
     rules: Rules,
@@ -353,37 +394,31 @@ def decide(
     outcomes: list[Outcome] = []
     vacated: list[Outcome] = []
     carried_votes: Counter[str] = Counter()
+    tied_seats = {post.key: 0 for post in ballot.posts}
     seated = {}
     open_seats = {}
-    tied_seats = {}
     kept_for_women = 0
+    # `body` gains each post's holders in turn, so that they and their relatives cannot win a lower post.
     for rank, post in enumerate(ballot.posts):
         vacated += _seat_earlier_winners(body, post)
 
-        post_outcomes = _rank_candidates(post, sums, carried_votes)
-        tied_seats[post.key] = 0
-        if not vote_faults:  # in a void vote everybody keeps the reason `VOTE_VOID`
-            exclusions = {
-                outcome.name: _find_candidate_exclusion_reason(outcome, ballot, body, needed, ineligible)
-                for outcome in post_outcomes
-            }
-            running = [outcome for outcome in post_outcomes if exclusions[outcome.name] is None]
+        ranked = _rank_candidates(post, sums, carried_votes)
+        if vote_faults:
+            post_outcomes = ranked  # in a void vote everybody keeps the reason `VOTE_VOID`
+        else:
+            excluded, running = _separate_excluded_candidates(ranked, ballot, body, needed, ineligible)
             reserved_seats = _count_seats_to_reserve(ballot, rules, rank, body, women)
             allocation = body.fill_seats_with_quota(running, post.seats, women, reserved_seats)
-            post_outcomes = [
-                exclusions[outcome.name] or allocation.outcome_by_name[outcome.name] for outcome in post_outcomes
-            ]
+            outcome_by_name = excluded | allocation.outcome_by_name
+            post_outcomes = [outcome_by_name[outcome.name] for outcome in ranked]
             tied_seats[post.key] = allocation.tied_seats
             kept_for_women += allocation.kept_for_women
 
-        body.post_by_member.update({outcome.name: post.key for outcome in post_outcomes if outcome.elected})
-        if rules.carry_down:  # the votes for those not elected also count under the lower posts
-            for outcome in post_outcomes:
-                if not outcome.elected:
-                    votes_for_this_post = outcome.votes - outcome.carried
-                    carried_votes[outcome.name] += votes_for_this_post
-
         outcomes += post_outcomes
+        body.post_by_member.update({outcome.name: post.key for outcome in post_outcomes if outcome.elected})
+        if rules.carry_down:
+            _carry_votes_down(post_outcomes, carried_votes)
+
         seated[post.key] = tuple(name for name, key in body.post_by_member.items() if key == post.key)
         # `post.seats` are only those that this vote is to fill, and `post.held` names the winners of earlier votes.
         total_seats = post.seats + len(post.held)

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 import numpy as np
+import numpy.typing as npt
 
 from mulin.engines.text.evidence import Term, extract_influential_terms
 from mulin.engines.text.linear import TextFeatures
@@ -43,6 +44,10 @@ class _Part(NamedTuple):
     text: str
     features: TextFeatures
 
+    def compute_scores(self) -> npt.NDArray[np.float64]:
+        """Return the classifier's score for each label."""
+        return self.features.values()
+
 
 def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reasons: int = 5) -> Ranking:
     """Rank the categories for a message.
@@ -73,11 +78,14 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
         detail = ""
 
     # The title and the detail each have their own classifier, and the two scores of a category are added.
-    classifiers_and_parts = [(model.title, title), (model.detail, detail)]
-    parts = [_Part(part, classifier.extract_features(part)) for classifier, part in classifiers_and_parts if part]
+    parts = []
+    if title:
+        parts.append(_Part(title, model.title.extract_features(title)))
+    if detail:
+        parts.append(_Part(detail, model.detail.extract_features(detail)))
+
     if parts:
-        scores_of_parts = [part.features.values() for part in parts]  # each is an array with a score for every label
-        scores = np.sum(scores_of_parts, axis=0)
+        scores = np.sum([part.compute_scores() for part in parts], axis=0)
     else:
         scores = model.title.weights[-1] + model.detail.weights[-1]  # the last row of the weights is the bias
     best_first = np.argsort(-scores, kind="stable")  # indexes into `model.labels`
@@ -90,6 +98,8 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
         for label_index, evidence in zip(top_label_indexes, evidence_by_rank, strict=True)
     ]
 
+    # Training measures the lead that can be trusted, separately for each kind of message. A kind of which it had too
+    # few examples has no entry in `qualities`, and its suggestions are never sure.
     quality = model.qualities.get(classify_message_by_parts(title, detail))
     has_evidence = bool(suggestions and suggestions[0].evidence)
     sure = quality is not None and margin >= quality.margin and has_evidence

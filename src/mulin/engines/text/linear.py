@@ -82,29 +82,40 @@ class TextFeatures:
         ndarray of float64, shape (chosen, length of the text)
         """
         influence = np.zeros((len(chosen), length))
-        known_columns = self.held  # the text's m distinct n-grams that the classifier knows, ascending
-        if not len(known_columns):
+        if not len(self.held):  # the classifier knows none of the text's n-grams
             return influence
 
-        # Shape (m, chosen): how much each distinct n-gram favours a class over the mean of all classes.
-        class_advantage = self.weights[:, list(chosen)] - self.weights.mean(axis=1, keepdims=True)
-        vector_entry_per_occurrence = self.parts / self.counts  # (m,)
-        per_occurrence = (vector_entry_per_occurrence[:, None] * class_advantage).T  # (chosen, m)
-
+        support_by_feature = self._compute_support_per_occurrence(chosen)
         for columns in self.columns:  # the n-grams of one size, in reading order
             ngram_count = len(columns)
             ngram_size = length - ngram_count + 1  # a text of 5 characters has 4 n-grams of size 2
-            is_known = columns >= 0
-            # Find which of the m each n-gram is. An unknown one (-1) gets the first, and np.where then discards it.
-            columns_or_first = columns.clip(min=known_columns[0])
-            feature_indices = np.searchsorted(known_columns, columns_or_first)
-            # Shape (chosen, ngram_count): what each n-gram gives to every one of its characters.
-            per_character = np.where(is_known, per_occurrence[:, feature_indices], 0) / ngram_size
+            support_per_character = self._arrange_in_reading_order(support_by_feature, columns) / ngram_size
             # The n-gram at position i covers the characters i to i + ngram_size - 1.
             for offset in range(ngram_size):
-                influence[:, offset : offset + ngram_count] += per_character
+                influence[:, offset : offset + ngram_count] += support_per_character
 
         return influence
+
+    def _compute_support_per_occurrence(self, chosen: Sequence[int]) -> npt.NDArray[np.float64]:
+        """Return what one occurrence of each distinct n-gram adds to each chosen class, shape (chosen, m)."""
+        # How much each distinct n-gram favours a class over the mean of all classes, shape (m, chosen).
+        class_advantage = self.weights[:, list(chosen)] - self.weights.mean(axis=1, keepdims=True)
+        vector_entry_per_occurrence = self.parts / self.counts  # (m,)
+        support: npt.NDArray[np.float64] = (vector_entry_per_occurrence[:, None] * class_advantage).T
+        return support
+
+    def _arrange_in_reading_order(
+        self, support_by_feature: npt.NDArray[np.float64], columns: npt.NDArray[np.int64]
+    ) -> npt.NDArray[np.float64]:
+        """Return the support of each n-gram in `columns`, or 0 for an unknown one; shape (chosen, len(columns)).
+
+        For example, with `held` [4, 9], the `columns` [9, -1, 4] get the support of feature 1, then 0, then that of
+        feature 0.
+        """
+        # An unknown n-gram is looked up as the first feature, and its result is then replaced by 0.
+        feature_indices = np.searchsorted(self.held, columns.clip(min=self.held[0]))
+        is_known = columns >= 0
+        return np.where(is_known, support_by_feature[:, feature_indices], 0)
 
 
 @dataclass(frozen=True)
@@ -219,11 +230,14 @@ def _count_texts_by_class_and_ngram(
     counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], class_count: int
 ) -> npt.NDArray[np.float64]:
     """Return how many texts of each class hold each n-gram, shape (classes, n-grams)."""
-    # The sparse matrix stores one entry for each text and n-gram in it, text after text.
+    # `counts` has a row for each text and a column for each n-gram, and stores an entry where a text has the n-gram.
+    entries = counts.tocoo(copy=False)
+    class_of_entry = classes[entries.row]
+    ngram_of_entry = entries.col
+
+    # `bincount` counts single numbers, so each pair gets one. With 100 n-grams, class 2 and n-gram 7 become 207.
     ngram_count = counts.shape[1]
-    entries_per_text = np.diff(counts.indptr)
-    class_of_entry = np.repeat(classes, entries_per_text)
-    cell_of_entry = class_of_entry * ngram_count + counts.indices  # its position in the flattened result
+    cell_of_entry = class_of_entry * ngram_count + ngram_of_entry
     cells = np.bincount(cell_of_entry, minlength=class_count * ngram_count)
     return cells.reshape(class_count, ngram_count).astype(np.float64)
 

@@ -49,19 +49,19 @@ def build_neighbour_graph(vectors: scipy.sparse.csr_matrix, most: int, least: fl
 def _drop_unused_matrix_columns(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
     """Return the matrix with only its used columns, the most frequent first.
 
-    A cosine does not depend on the order of the columns, apart from the rounding of its sum.
+    The order of the columns decides the order in which a cosine's products are added, and so only its rounding.
     """
     # A CSR matrix lists the column of each stored entry in `indices`, so renumbering the columns only rewrites that
-    # array. For example, the indices [9, 40, 40, 7] become [2, 0, 0, 1].
+    # array. For example, the indices [9, 40, 40, 7] become [2, 0, 0, 1]:
     #
-    # First the used columns are numbered without gaps: 7, 9 and 40 become 0, 1 and 2.
+    #     used column    7   9   40
+    #     frequency      1   1   2
+    #     new column     1   2   0
     _used, used_column_of_entry, frequency = np.unique(vectors.indices, return_inverse=True, return_counts=True)
-
-    # Then each gets its place in the order of frequency: that order is [2, 0, 1], so the places are [1, 2, 0].
     most_frequent_first = np.argsort(-frequency, kind="stable")
-    place_of_used_column = np.empty(len(frequency), np.int32)
-    place_of_used_column[most_frequent_first] = np.arange(len(frequency))
-    new_indices = place_of_used_column[used_column_of_entry]
+    new_column = np.empty(len(frequency), np.int32)
+    new_column[most_frequent_first] = np.arange(len(frequency))  # the most frequent gets 0, the next 1, and so on
+    new_indices = new_column[used_column_of_entry]
 
     # The data is copied because sorting the indices moves it.
     shape = (vectors.shape[0], len(frequency))

@@ -35,7 +35,7 @@ def extract_ngrams(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, n
     Parameters
     ----------
     texts
-        Compact texts.
+        Texts that have been through `normalize_without_spaces`.
     sizes
         The n of the n-grams, each from 1 to 3.
 
@@ -144,7 +144,7 @@ class Vocabulary:
         Parameters
         ----------
         texts
-            n compact texts.
+            n texts that have been through `normalize_without_spaces`.
 
         Returns
         -------
@@ -152,6 +152,8 @@ class Vocabulary:
 
         Examples
         --------
+        Only 灯 and 路 are in both texts, and they become the columns 0 and 1. Twice 灯 counts 1 + ln(2) = 1.69.
+
         >>> words = Vocabulary.learn(["路灯坏", "路灯亮"], [1], least=2)
         >>> words.build_count_matrix(["灯灯", "亮"]).toarray().round(2).tolist()
         [[1.690000057220459, 0.0], [0.0, 0.0]]
@@ -161,10 +163,10 @@ class Vocabulary:
         columns = self.get_column_indices(grams)
         is_known = columns >= 0
 
-        # A CSR matrix takes its values row by row, with the position at which each row starts.
+        # A CSR matrix takes its values row by row, with the position at which each row starts. For example, texts with
+        # 2, 0 and 3 known n-grams give the `row_starts` [0, 2, 2, 5].
         known_per_text = np.bincount(rows[is_known], minlength=len(texts))
-        row_starts = np.zeros(len(texts) + 1, dtype=np.int64)
-        np.cumsum(known_per_text, out=row_starts[1:])
+        row_starts = np.concatenate([[0], np.cumsum(known_per_text)]).astype(np.int64)
         damped = (1 + np.log(counts[is_known])).astype(np.float32)
         return scipy.sparse.csr_matrix((damped, columns[is_known], row_starts), shape=(len(texts), self.width))
 

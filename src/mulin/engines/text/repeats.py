@@ -342,7 +342,11 @@ class RepeatIndex:
         return np.concatenate([*sorted_hits, unsorted_hits])
 
     def _sum_shared_weights(self, terms: _Terms) -> npt.NDArray[np.floating]:
-        """Return, for each stored text (row), the summed weight of the terms that it shares with a message."""
+        """Return, for each stored text (row), the summed weight of the terms that it shares with a message.
+
+        For example, two texts have the terms [5, 9] and [2, 5, 7], and the message has 5 and 7. In the joined list
+        [5, 9, 2, 5, 7] these are at the positions 0, 3 and 4, which belong to the rows 0, 1 and 1.
+        """
         if len(self._columns) - len(self._sorted_columns) > _MAX_UNSORTED_TERMS:
             self.sort_terms()
 
@@ -355,9 +359,14 @@ class RepeatIndex:
     def _weigh_hits(self, positions: npt.NDArray[np.integer], message_terms: _Terms) -> npt.NDArray[np.float64]:
         """Return what each of the stored terms at these positions adds to its text's likeness to a message.
 
-        A shared term's own weight counts once, and is lowered for each of the two texts that lacks it in its opening.
-        The stored weight already holds the term's weight and the stored text's emphasis, so the message adds only its
-        `emphasis`. Its `weights` would count the term's weight a second time.
+        That is the product of four factors:
+
+        - the term's own weight, from `_weigh_terms`
+        - its emphasis in the stored text, which is lower if it is not in that text's opening
+        - its emphasis in the message, likewise
+        - its rarity among the items
+
+        A stored weight is the product of the first two.
         """
         columns = np.frombuffer(self._columns, np.int32)[positions]
         stored_weights = np.frombuffer(self._weights, np.float32)[positions]

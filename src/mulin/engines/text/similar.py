@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from array import array
 from dataclasses import dataclass
+from typing import Any
 
 import numpy as np
+import numpy.typing as npt
 
 from mulin.engines.text.ngrams import Floats, extract_ngrams, normalize_without_spaces
 from mulin.engines.text.tfidf import (
@@ -129,31 +131,40 @@ class Index:
 
         """
         columns, weights = self._build_tfidf_vector(*self._count_hashed_ngrams(text, title))
-        slot_arrays = []  # these two lists have an entry for each of the query's n-grams that the index knows
-        known_weights = []
-        for column, weight in zip(columns, weights, strict=True):
-            if column in self._slots:
-                stored = self._slots[column]
-                slot_arrays.append(np.array([stored] if isinstance(stored, int) else stored, np.int64))
-                known_weights.append(weight)
-        if not slot_arrays:
+        known_weights = {
+            column: weight for column, weight in zip(columns, weights, strict=True) if column in self._slots
+        }
+        if not known_weights:
             return []
 
-        # A message's score is the sum, over the n-grams it shares with the query, of the two weights' product.
-        # For example, two n-grams with the query weights 0.8 and 0.6 may be stored in the slots [3, 50] and [7]. Then
-        # `slots` is [3, 50, 7], `query_weights` is [0.8, 0.8, 0.6], and `message_of_slot` is [0, 1, 0].
-        slots = np.concatenate(slot_arrays)
-        query_weights = np.repeat(known_weights, [len(ngram_slots) for ngram_slots in slot_arrays])
-        stored_weights = np.frombuffer(self._weights, np.float32)[slots]
-        message_of_slot = slots // NGRAMS_PER_MESSAGE
-        # `bincount` adds up the products of each message, so `scores` is by position.
-        scores = np.bincount(message_of_slot, weights=query_weights * stored_weights, minlength=len(self._keys))
+        scores = self._score_messages(known_weights)
 
         candidates = np.flatnonzero(scores >= least)
         best_first = np.argsort(-scores[candidates].round(9), kind="stable")  # rounded, so that near ties are ties
         best_positions = candidates[best_first][:most]
         scored_keys = ((self._keys[position], float(scores[position])) for position in best_positions.tolist())
         return [Match(key, min(score, 1.0)) for key, score in scored_keys if key is not None]
+
+    def _score_messages(self, weight_by_column: dict[int, float]) -> npt.NDArray[Any]:
+        """Return each message's cosine with a query, by position.
+
+        The cosine is the sum, over the n-grams that the two share, of the product of their weights. For example, an
+        n-gram has the weight 0.8 in the query and is stored in the slots 3 and 50. Then message 0 gains 0.8 times the
+        weight in slot 3, and message 1 gains 0.8 times that in slot 50.
+        """
+        slots_by_ngram = []
+        for column in weight_by_column:
+            stored = self._slots[column]
+            slots_by_ngram.append(np.array([stored] if isinstance(stored, int) else stored, np.int64))
+
+        # These arrays have one entry for each slot that holds an n-gram of the query.
+        slots = np.concatenate(slots_by_ngram)
+        query_weights = np.repeat(list(weight_by_column.values()), [len(found) for found in slots_by_ngram])
+        stored_weights = np.frombuffer(self._weights, np.float32)[slots]
+        message_of_slot = slots // NGRAMS_PER_MESSAGE
+
+        # `bincount` adds up the products of each message.
+        return np.bincount(message_of_slot, weights=query_weights * stored_weights, minlength=len(self._keys))
 
     def shared(self, text: str, other: str) -> list[tuple[int, int]]:
         """Return the passages of `other` that also occur in `text`, ignoring phrases common to many messages.
@@ -202,12 +213,14 @@ class Index:
         return spans
 
     def _count_hashed_ngrams(self, text: str, title: str) -> tuple[Columns, Floats]:
-        """Return a message's columns and their damped counts."""
+        """Return the columns of a message's n-grams, and their damped counts: 1 + ln(count)."""
         _, columns, damped = count_hashed_ngrams([title], [text])
         return columns, damped
 
     def _build_tfidf_vector(self, columns: Columns, damped: Floats) -> tuple[list[int], list[float]]:
+        """Return the columns and weights of a message's `NGRAMS_PER_MESSAGE` heaviest n-grams, scaled to length 1."""
         weights = damped * compute_idf_weights(self._frequency[columns], len(self._keys) + self._others)
-        rows = np.zeros(len(columns), np.int64)  # a matrix of one row
+        # `keep_top_weighted_ngrams` selects and scales for a matrix of `count` rows. This one has only row 0.
+        rows = np.zeros(len(columns), np.int64)
         vector = keep_top_weighted_ngrams(rows, columns, weights, count=1)
         return vector.indices.tolist(), vector.data.tolist()
