@@ -59,8 +59,8 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
     """Break a paragraph into lines by the rules of Chinese typography.
 
     No line begins with a closing mark or ends with an opening one; words, numbers and addresses stay whole while they
-    fit a line. Of two marks that meet, and of a mark at an edge, only the inked half counts. The last line holds a
-    single character only where another line would look torn without that.
+    fit a line. Of two marks that meet, and of a mark at an edge, only the inked half counts. If the last line would
+    hold a single character, it gets another from the line above, unless that would leave a line too short.
 
     Parameters
     ----------
@@ -202,13 +202,13 @@ def _split_into_unbreakable_text_runs(text: str, limit: int, widths: CharWidths)
         else:
             groups.append(unit)
 
-    runs: list[str] = []
+    fitting_groups: list[str] = []
     for group in groups:
         if len(group) > 1 and _measure_text_advance_width(group, "", widths) > limit:
-            runs.extend(group)  # one character at a time
+            fitting_groups.extend(group)  # one character at a time
         else:
-            runs.append(group)
-    return runs
+            fitting_groups.append(group)
+    return fitting_groups
 
 
 def split_text_at_line_limit(
@@ -276,37 +276,31 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
 
     """
     placed_blocks: list[PlacedBlock] = []
-    block_index = 0  # the next block to place
-    lines_placed = 0  # of that block
+    waiting_blocks = list(runs)
     headings_to_space = loose
     for column, column_height in enumerate(rooms):
         row = 0
-        while block_index < len(runs) and row < column_height:
-            block = runs[block_index]
-            lines_left = len(block.lines) - lines_placed
+        while waiting_blocks and row < column_height:
+            block = waiting_blocks[0]
+            line_count = len(block.lines)
             if block.kind == "head":
                 rows_above = 1 if headings_to_space > 0 and row > 0 else 0
                 # A heading needs at least two lines of text below it.
-                if row + rows_above + lines_left + 2 > column_height:
+                if row + rows_above + line_count + 2 > column_height:
                     break
                 row += rows_above
                 headings_to_space -= rows_above
 
             free_rows = column_height - row
-            if block.kind == "code" and lines_left > free_rows:  # a QR code cannot be split
+            if line_count <= free_rows:
+                part = waiting_blocks.pop(0)
+            elif block.kind == "code":  # a QR code cannot be split
                 break
-
-            if lines_left <= free_rows:  # the block, or what earlier columns left of it, ends in this column
-                part = replace(block, lines=block.lines[lines_placed:], opens=False) if lines_placed else block
-                block_index += 1
-                lines_placed = 0
-            else:  # this column takes what fits, and the next one goes on with the same block
-                opens_paragraph = block.opens and not lines_placed
-                fitting_lines = block.lines[lines_placed : lines_placed + free_rows]
-                part = replace(block, lines=fitting_lines, opens=opens_paragraph, closes=False)
-                lines_placed += free_rows
+            else:  # this column takes what fits, and the rest of the block waits for the next one
+                part = replace(block, lines=block.lines[:free_rows], closes=False)
+                waiting_blocks[0] = replace(block, lines=block.lines[free_rows:], opens=False)
 
             placed_blocks.append((column, row, part))
             row += len(part.lines)
 
-    return None if block_index < len(runs) else placed_blocks
+    return None if waiting_blocks else placed_blocks

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from mulin.engines.typeset.document import BadSheet
@@ -11,7 +12,7 @@ from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.glyphs import TextSanitizer
 from mulin.engines.typeset.newspaper import measuring
 from mulin.engines.typeset.newspaper.cells import FILLER_ROW_RANGE, GAP, CellLayouts, StoryPart
-from mulin.engines.typeset.newspaper.copyfit import LineBlock
+from mulin.engines.typeset.newspaper.copyfit import CharWidths, LineBlock
 from mulin.engines.typeset.newspaper.frames import (
     FOLIO_ROWS,
     MASTHEAD_ROWS,
@@ -28,6 +29,8 @@ from mulin.engines.typeset.newspaper.story import Filler, Story
 MOST_PAGES: Final = 16
 MOST_PIECES: Final = 200
 
+_StoryWithLines = tuple[Story, tuple[LineBlock, ...]]
+
 
 class _FitAttempt(NamedTuple):
     """The result of one attempt to place a set of stories on the pages."""
@@ -38,6 +41,63 @@ class _FitAttempt(NamedTuple):
     refused_stories: list[DroppedStory]  # those that were ruled out before the search
     search: PageAssignmentSearch
     solver: PageSolver
+
+
+@dataclass(frozen=True)
+class _IssueFitter:
+    """The settings and measurements of one issue, which stay the same in every attempt to place its stories."""
+
+    grid: Grid
+    pins: Mapping[str, int]
+    rows_by_page: list[int]
+    break_costs: HeadlineBreakCosts
+    headline_widths: CharWidths
+    has_fillers: bool
+    seed: int
+    node_budget: int
+
+    def fit_whole_stories(self, stories: Sequence[_StoryWithLines]) -> tuple[_FitAttempt, list[DroppedStory]]:
+        """Return the final attempt to place the stories, and those that are not printed.
+
+        A long story is split into parts for consecutive pages: part 0 is its beginning, and the others continue it. If
+        a continuation finds no place, the whole story is dropped and the issue is fitted again without it.
+        """
+        dropped: list[DroppedStory] = []
+        while True:
+            attempt = self._attempt_fit(stories)
+            incomplete_keys = {part.story.key for part in attempt.unplaced_parts.values() if part.part > 0}
+            if not incomplete_keys:
+                return attempt, dropped + _list_stories_left_out(attempt)
+
+            dropped += [
+                DroppedStory(key, "稿件过长，需转版接排，但后续版面不足。请删减、加版或分期刊登。")
+                for key in sorted(incomplete_keys)
+            ]
+            stories = [(story, blocks) for story, blocks in stories if story.key not in incomplete_keys]
+
+    def _attempt_fit(self, stories: Sequence[_StoryWithLines]) -> _FitAttempt:
+        pages = len(self.rows_by_page)
+        story_parts, pinned_pages, refused_stories = _split_stories_and_pin_pages(stories, self.grid, self.pins, pages)
+
+        # `cells` lays out one story at a given size, `solver` arranges one page, and `search` assigns stories to pages.
+        cells = CellLayouts(
+            self.grid,
+            story_parts,
+            self.break_costs,
+            self.headline_widths,
+            fillers=self.has_fillers,
+            rows=max(self.rows_by_page),
+        )
+        solver = PageSolver(cells, fillers=self.has_fillers)
+        search = PageAssignmentSearch(cells, solver, self.rows_by_page, pinned_pages)
+        search.run(random.Random(self.seed), self.node_budget)  # noqa: S311 - a search, not a secret
+
+        solved_pages = [search.get_solved_page(page) for page in range(pages)]
+        frames_by_page = [
+            position_stories_on_page(cells, solver, number, page) for number, page in enumerate(solved_pages)
+        ]
+        unplaced_parts = _find_unplaced_parts(story_parts, [frame for frames in frames_by_page for frame in frames])
+        return _FitAttempt(solved_pages, frames_by_page, unplaced_parts, refused_stories, search, solver)
 
 
 def fit_stories_to_pages(
@@ -100,50 +160,22 @@ def fit_stories_to_pages(
         for story in stories
     ]
     rows_by_page = [grid.rows - MASTHEAD_ROWS] + [grid.rows - FOLIO_ROWS] * (pages - 1)
-    has_fillers = bool(printable_fillers)
+    fitter = _IssueFitter(
+        grid=grid,
+        pins=pins,
+        rows_by_page=rows_by_page,
+        break_costs=break_costs,
+        headline_widths=headline_widths,
+        has_fillers=bool(printable_fillers),
+        seed=seed,
+        node_budget=node_budget,
+    )
+    attempt, dropped = fitter.fit_whole_stories(stories_with_lines)
 
-    def attempt_fit(candidates: Sequence[tuple[Story, tuple[LineBlock, ...]]]) -> _FitAttempt:
-        story_parts, pinned_pages, refused_stories = _split_stories_and_pin_pages(candidates, grid, pins, pages)
-        # `cells` lays out one story at a given size, `solver` arranges one page, and `search` assigns stories to pages.
-        cells = CellLayouts(
-            grid, story_parts, break_costs, headline_widths, fillers=has_fillers, rows=max(rows_by_page)
-        )
-        solver = PageSolver(cells, fillers=has_fillers)
-        search = PageAssignmentSearch(cells, solver, rows_by_page, pinned_pages)
-        search.run(random.Random(seed), node_budget)  # noqa: S311 - a search, not a secret
-        solved_pages = [search.get_solved_page(page) for page in range(pages)]
-        frames_by_page = [
-            position_stories_on_page(cells, solver, number, page) for number, page in enumerate(solved_pages)
-        ]
-        unplaced_parts = _find_unplaced_parts(story_parts, [frame for frames in frames_by_page for frame in frames])
-        return _FitAttempt(solved_pages, frames_by_page, unplaced_parts, refused_stories, search, solver)
-
-    # A long story whose continuation finds no place is dropped whole, and the issue is fitted again without it.
-    dropped: list[DroppedStory] = []
-    attempt = attempt_fit(stories_with_lines)
-    while incomplete_keys := {part.story.key for part in attempt.unplaced_parts.values() if part.part > 0}:
-        dropped += [
-            DroppedStory(key, "稿件过长，需转版接排，但后续版面不足。请删减、加版或分期刊登。")
-            for key in sorted(incomplete_keys)
-        ]
-        stories_with_lines = [
-            (story, blocks) for story, blocks in stories_with_lines if story.key not in incomplete_keys
-        ]
-        attempt = attempt_fit(stories_with_lines)
-
-    # The last attempt stands; add the stories that it left out.
-    dropped += attempt.refused_stories
-    for index, story_part in attempt.unplaced_parts.items():
-        reason = _explain_why_story_was_dropped(story_part.story, attempt.search.estimate_story_area(index))
-        dropped.append(DroppedStory(story_part.story.key, reason))
-
-    # A strip is the empty space at the foot of a page. A line is one row of one column, and a frame's `white` is the
-    # number of lines that stay empty inside it.
+    # A strip is the empty space at the foot of a page.
     strips = [find_empty_rows_at_page_bottom(page, grid) for page in attempt.solved_pages]
     empty_rows_by_page = [_count_unfilled_rows(strip, printable_fillers) for strip in strips]
     all_frames = [frame for frames in attempt.frames_by_page for frame in frames]
-    empty_lines = sum(empty_rows_by_page) * COLUMNS + sum(frame.white for frame in all_frames)
-    total_lines = sum(rows_by_page) * COLUMNS
     return Layout(
         grid=grid,
         pages=tuple(map(tuple, attempt.frames_by_page)),
@@ -152,10 +184,26 @@ def fit_stories_to_pages(
         dropped=tuple(dropped),
         remarks=tuple(_list_editor_warnings(all_frames, empty_rows_by_page)),
         missing=sanitizer.missing,
-        white=empty_lines,
-        room=total_lines,
+        white=_count_empty_lines(all_frames, empty_rows_by_page),
+        room=sum(rows_by_page) * COLUMNS,
         nodes=attempt.solver.nodes,
     )
+
+
+def _list_stories_left_out(attempt: _FitAttempt) -> list[DroppedStory]:
+    """Return the stories that an attempt refused before its search, then those for which the search found no room."""
+    left_out = list(attempt.refused_stories)
+    for index, story_part in attempt.unplaced_parts.items():
+        reason = _explain_why_story_was_dropped(story_part.story, attempt.search.estimate_story_area(index))
+        left_out.append(DroppedStory(story_part.story.key, reason))
+    return left_out
+
+
+def _count_empty_lines(frames: Sequence[Frame], empty_rows_by_page: Sequence[int]) -> int:
+    """Return how many lines of the issue stay empty; a line is one row of one column."""
+    at_page_feet = sum(empty_rows_by_page) * COLUMNS
+    inside_stories = sum(frame.white for frame in frames)
+    return at_page_feet + inside_stories
 
 
 def _find_unplaced_parts(story_parts: Sequence[StoryPart], frames: Sequence[Frame]) -> dict[int, StoryPart]:
@@ -169,7 +217,7 @@ def _find_unplaced_parts(story_parts: Sequence[StoryPart], frames: Sequence[Fram
 
 
 def _split_stories_and_pin_pages(
-    stories_with_lines: Sequence[tuple[Story, tuple[LineBlock, ...]]], grid: Grid, pins: Mapping[str, int], pages: int
+    stories_with_lines: Sequence[_StoryWithLines], grid: Grid, pins: Mapping[str, int], pages: int
 ) -> tuple[list[StoryPart], dict[int, int], list[DroppedStory]]:
     """Return the story parts to lay out, the pages of those pinned to one, and the stories that cannot fit."""
     story_parts: list[StoryPart] = []

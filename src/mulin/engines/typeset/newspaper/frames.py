@@ -47,11 +47,17 @@ def position_stories_on_page(cells: CellLayouts, pages: PageSolver, number: int,
 
 
 def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> Frame:
+    """Convert a story's layout within its `box` to columns and rows of the page.
+
+    From the top, the box has the headline, the text, any filler, and the `GAP` row that parts it from the next story.
+    A photo takes the top of the rightmost text columns. A table takes the place of a photo, and uses the same fields.
+    """
     plan = cells.get_cell_plan(piece, box.columns, box.rows)
     headline = cells.get_headline(piece, box.columns)
     top = box.row + headline.rows + plan.air  # `air` is extra rows given to the headline
     first_photo_column = box.columns - plan.photo_columns
 
+    # `plan.text` counts columns from the left of the box, and rows from where the text of that column begins.
     text = []
     for column, row, block in plan.text:
         rows_of_photo_above = plan.photo_rows if column >= first_photo_column else 0
@@ -81,5 +87,5 @@ def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> F
         table=table,
         text=tuple(text),
         filler=filler,
-        white=plan.white,
+        white=plan.white,  # the number of lines that stay empty
     )

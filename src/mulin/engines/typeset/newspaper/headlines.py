@@ -28,14 +28,14 @@ from mulin.engines.typeset.newspaper.copyfit import (
 from mulin.engines.typeset.newspaper.grid import Grid
 from mulin.engines.typeset.newspaper.story import Story
 
-SIZES: Final = {  # points by columns, and in how many lines at most before the print gets smaller
+SIZES: Final = {  # by the number of columns: the font sizes in points, largest first
     1: (17, 16, 15),
     2: (25, 23, 21, 19),
     3: (35, 32, 29, 26, 23),
     4: (42, 38, 34, 30, 26),
     5: (50, 46, 42, 38, 34, 30),
 }
-LINES: Final = {1: 3, 2: 2, 3: 2, 4: 2, 5: 2}
+LINES: Final = {1: 3, 2: 2, 3: 2, 4: 2, 5: 2}  # by the number of columns: the most lines that a headline usually has
 MOST_LINES: Final = 8
 LEADING: Final = 1.2
 HEADLINE_PADDING: Final = 9  # points above and below
@@ -44,7 +44,9 @@ DECK: Final = 12.5
 SMALL: Final = 8.5
 GOOD_LINE_ENDS: Final = frozenset("的了着过吗呢吧")  # after these a line may well end
 GOOD_LINE_STARTS: Final = frozenset("把被给让和与在从为向对也都就不没有还又再请您我你他她这那")
-WORDS: Final = (  # words that end in one of these
+# Words of two characters that must not be split, although the second is in `GOOD_LINE_STARTS`. For example, a line
+# may well begin with 在, but not with the 在 of 现在. The spaces keep a substring test from matching across two words.
+WORDS: Final = (
     "现在 正在 存在 所在 实在 好在 反对 针对 面对 绝对 因为 认为 成为 作为 行为 所有 还有 拥有 只有 没有 方向 申请 "
     "邀请 聘请 成就 首都 温和 其他 自从 服从 归还 偿还 不再 也没 都不 从不"
 )
@@ -66,8 +68,12 @@ class HeadlineBreakCosts:
     --------
     >>> seams = HeadlineBreakCosts(["停车难，停车位少", "大家谈停车", "车位不够"])
     >>> title = "小区停车有了新办法"
-    >>> [seams.compute_break_cost(title, gap) for gap in (3, 2, 6)]
-    [400, 60, 20]
+    >>> seams.compute_break_cost(title, 3)  # 小区停 | 车: the texts have taught that 停车 is a word
+    400
+    >>> seams.compute_break_cost(title, 2)  # 小区 | 停车: nothing is known about this place
+    60
+    >>> seams.compute_break_cost(title, 6)  # 有了 | 新办法: 了 is a good end of a line
+    20
 
     """
 
@@ -165,6 +171,8 @@ def _find_cheapest_breaks(
     # `offsets[n]` is the width of the first n characters.
     offsets = [0, *accumulate(widths[char] + space for char, space in zip(title, space_before, strict=False))]
     total_width = offsets[-1]
+    # Breaking lines can remove the spaces, and a closing mark's empty half (`HALF`) may hang in the margin. A title
+    # that is too long for all lines together even without these is given up before the search.
     least_width = total_width - sum(space_before) - HALF
     if least_width > line_width * max_lines:
         return None
@@ -176,7 +184,10 @@ def _find_cheapest_breaks(
 
     @cache
     def find_best_line_breaks(start: int, lines_left: int) -> tuple[int, int, tuple[str, ...]] | None:
-        """Return the total cost, the cost of the worst break and the lines for the title from `start` on."""
+        """Return the total cost, the cost of the worst break and the lines for the title from `start` on, or None.
+
+        Every possible end of the first line is tried, followed by the best breaks for the rest.
+        """
         if measure_line_width(start, len(title)) <= line_width:
             return 0, 0, (title[start:].strip(),)
 
@@ -195,8 +206,11 @@ def _find_cheapest_breaks(
             break_cost = seams.compute_break_cost(title, end)
             even_width = total_width // max_lines
             unevenness = abs(measure_line_width(start, end) - even_width) // _UNEVENNESS_PER_COST
+            total_cost = rest_cost + break_cost + unevenness
+            worst_break_cost = max(break_cost, rest_worst_break)
             lines = (title[start:end].strip(), *rest_lines)
-            candidate = (rest_cost + break_cost + unevenness, max(break_cost, rest_worst_break), lines)
+            candidate = (total_cost, worst_break_cost, lines)
+            # The lower total cost wins, and on a tie the milder worst break.
             best = candidate if best is None else min(best, candidate)
 
         return best
@@ -223,6 +237,17 @@ def _pick_headline_option(options: Sequence[_HeadlineOption]) -> _HeadlineOption
     return None
 
 
+def _list_sizes_and_line_counts(sizes: Sequence[int], usual_max_lines: int) -> list[tuple[int, int]]:
+    """Return the pairs of font size and most lines to try, the preferred first: fewer lines, then larger print.
+
+    Only the smallest size may take more than `usual_max_lines`. For example, the sizes 25 and 23 with two usual lines
+    give (25, 1), (23, 1), (25, 2), (23, 2), (23, 3), (23, 4) and so on.
+    """
+    usual = [(size, max_lines) for max_lines in range(1, usual_max_lines + 1) for size in sizes]
+    longer = [(sizes[-1], max_lines) for max_lines in range(usual_max_lines + 1, MOST_LINES + 1)]
+    return usual + longer
+
+
 def lay_out_headline(
     story: Story, deck: str, columns: int, *, grid: Grid, seams: HeadlineBreakCosts, widths: CharWidths, modest: int
 ) -> Headline:
@@ -234,10 +259,12 @@ def lay_out_headline(
         The piece, and the line below its title, which may be empty.
     columns
         Over how many columns it stands.
-    grid, seams, widths
-        The page, where words end, and the widths of the face.
+    grid, widths
+        The page's grid, and the widths of the font's characters.
+    seams
+        The cost of breaking the title at each place.
     modest
-        How many of the largest sizes a less important piece leaves to the others.
+        How many of the largest font sizes to skip, so that a less important story gets a smaller headline.
 
     Returns
     -------
@@ -248,12 +275,9 @@ def lay_out_headline(
     width = grid.get_span_width(columns)
     skipped_sizes = min(modest, len(SIZES[columns]) - 2)  # the two smallest always remain
     sizes = SIZES[columns][skipped_sizes:]
-    # Try every size in the usual numbers of lines, then only the smallest in more lines.
-    attempts = [(size, max_lines) for max_lines in range(1, LINES[columns] + 1) for size in sizes]
-    attempts += [(sizes[-1], max_lines) for max_lines in range(LINES[columns] + 1, MOST_LINES + 1)]
 
-    options = []
-    for size, max_lines in attempts:
+    options = []  # in order of preference
+    for size, max_lines in _list_sizes_and_line_counts(sizes, usual_max_lines=LINES[columns]):
         line_width = int(width * EM / size)  # in thousandths of an em at this size
         breaks = break_headline_into_lines(story.title, line_width, max_lines, seams, widths)
         if breaks:

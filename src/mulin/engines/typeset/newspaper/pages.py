@@ -19,6 +19,7 @@ from itertools import combinations
 from typing import Final
 
 import numpy as np
+from numpy.typing import NDArray
 
 from mulin.engines.typeset.newspaper.cells import (
     EMPTY_LINE_COST,
@@ -34,6 +35,9 @@ from mulin.engines.typeset.newspaper.grid import COLUMNS
 
 Column = tuple[int, tuple[int, ...]]
 """Width, and the pieces in it from top to bottom."""
+
+_PieceSet = int  # a bitmask of positions in a page's `pieces`: of the pieces (7, 4, 9), 0b101 stands for 7 and 9
+_Step = tuple[_PieceSet, tuple[int, ...]]  # the set before, and the pieces of the band added; none if one is left out
 
 SINGLE_STORY_BAND_COST: Final = 30
 # The costs of leaving a story out of the issue.
@@ -106,6 +110,40 @@ def _get_piece_added_by_step(pieces: tuple[int, ...], previous_placed: int, plac
     return pieces[position]
 
 
+def _compute_costs_by_share(first: CostsByHeight, second: CostsByHeight, total_height: int) -> CostsByHeight:
+    """Return the costs of sharing a height between two things, by the height that `first` gets.
+
+    For example, with a `total_height` of 10, entry 4 is `first[4] + second[6]`.
+    """
+    costs: CostsByHeight = first[: total_height + 1] + second[total_height::-1]
+    return costs
+
+
+def _build_upper_height_table(array_length: int) -> NDArray[np.int64]:
+    """Return a table whose entry [total, lower] is the height left for the upper of two stacked blocks.
+
+    For example, [10, 4] is 6. The entries are used as indexes into a `CostsByHeight`. Where there is no such stack, as
+    in [4, 10], the entry is the last index, which always holds `IMPOSSIBLE_COST`.
+    """
+    impossible_index = array_length - 1
+    heights = np.arange(array_length)
+    total_minus_lower = heights[:, None] - heights[None, :]
+    upper_heights = np.where(total_minus_lower < 0, impossible_index, total_minus_lower)
+    upper_heights[impossible_index] = impossible_index  # so that the last entry of the stack's costs is impossible too
+    return upper_heights
+
+
+def _compute_strip_costs(array_length: int, *, fillers: bool) -> NDArray[np.int64]:
+    """Return the cost of the strip at the foot of a page, by its height: empty lines, or a filler where one fits."""
+    strip_costs = COLUMNS * EMPTY_LINE_COST * np.arange(array_length, dtype=np.int64)
+    if fillers:
+        min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
+        filler_heights = np.arange(min_filler_rows, max_filler_rows + 1)
+        filler_costs = FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * filler_heights
+        strip_costs[min_filler_rows : max_filler_rows + 1] = filler_costs
+    return strip_costs
+
+
 @dataclass(frozen=True)
 class Band:
     """A horizontal band of a page: stories side by side, with its height in rows."""
@@ -136,30 +174,16 @@ class PageSolver:
         }
 
         # Every `CostsByHeight` has an entry for each height from 0 to `max_height`, and one more that always holds
-        # `IMPOSSIBLE_COST`. An index that points to this last entry stands for "no such layout".
+        # `IMPOSSIBLE_COST`.
         max_height = cells.rows + GAP
-        impossible_index = max_height + 1
-        array_length = impossible_index + 1
-
-        # `_upper_heights[total, lower]` is the height left for the upper of two stacked blocks: [10, 4] is 6. Where the
-        # lower block alone is higher than the total, as in [4, 10], it is `impossible_index`.
-        heights = np.arange(array_length)
-        total_minus_lower = heights[:, None] - heights[None, :]
-        self._upper_heights = np.where(total_minus_lower < 0, impossible_index, total_minus_lower)
-        # The last entry of a stack's costs must stay impossible too, whatever the lower block's height.
-        self._upper_heights[impossible_index] = impossible_index
+        array_length = max_height + 2
+        self._upper_heights = _build_upper_height_table(array_length)
+        self._strip = _compute_strip_costs(array_length, fillers=fillers)
 
         # Caches: by band, its least costs and those of each arrangement; by (width, pieces), the costs of a stack.
         self._bands: dict[tuple[int, ...], tuple[CostsByHeight, tuple[CostsByHeight, ...]]] = {}
         self._stacks: dict[tuple[int, tuple[int, ...]], CostsByHeight] = {}
         self._solved: dict[tuple[int, tuple[int, ...]], SolvedPage] = {}  # by (rows, pieces)
-        # The cost of the strip at the foot of a page, by its height: empty lines, or a filler box where one fits.
-        self._strip = COLUMNS * EMPTY_LINE_COST * np.arange(array_length, dtype=np.int64)
-        if fillers:
-            min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
-            filler_heights = np.arange(min_filler_rows, max_filler_rows + 1)
-            filler_costs = FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * filler_heights
-            self._strip[min_filler_rows : max_filler_rows + 1] = filler_costs
 
         self.nodes = 0  # the work done so far, which the search holds against its budget
 
@@ -219,27 +243,25 @@ class PageSolver:
         costs, predecessors = self._compute_costs_of_piece_sets(pieces)
         all_placed = (1 << len(pieces)) - 1
 
-        # The bands may end above the foot of the page, and the rows that stay empty have a cost too. Entry e of the
-        # reversed slice is the cost of bands that are `page_height - e` high, and so leave e rows empty.
-        costs_by_empty_rows = costs[all_placed][page_height::-1] + self._strip[: page_height + 1]
+        # The bands may end above the foot of the page, and the strip of rows that stay empty has a cost too.
+        costs_by_empty_rows = _compute_costs_by_share(self._strip, costs[all_placed], page_height)
         empty_rows = int(costs_by_empty_rows.argmin())
         bands, left_out = self._reconstruct_cheapest_page_layout(costs, predecessors, pieces, page_height - empty_rows)
         return SolvedPage(cost=int(costs_by_empty_rows[empty_rows]), bands=bands, left_out=left_out, strip=empty_rows)
 
     def _compute_costs_of_piece_sets(
         self, pieces: tuple[int, ...]
-    ) -> tuple[dict[int, CostsByHeight], dict[int, list[tuple[int, tuple[int, ...]]]]]:
+    ) -> tuple[dict[_PieceSet, CostsByHeight], dict[_PieceSet, list[_Step]]]:
         """Fill a page from the top in every way; return the `costs` and `predecessors` of each set of pieces reached.
 
-        A set is a bitmask of the positions in `pieces` that have been put in a band or left out. For example, with the
-        pieces (7, 4, 9), the set 0b101 stands for 7 and 9. `costs[set]` is its least cost for each height.
-        `predecessors[set]` lists the steps that lead to it, each as (set before, band); an empty band omits a story.
+        A set holds the pieces that have been dealt with. Each step adds to it, by putting some in a new band or by
+        leaving one out. `costs[set]` is its least cost for each height, and `predecessors[set]` the steps to it.
         """
         all_placed = (1 << len(pieces)) - 1
         start_costs = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
         start_costs[0] = 0
-        costs: dict[int, CostsByHeight] = {0: start_costs}
-        predecessors: dict[int, list[tuple[int, tuple[int, ...]]]] = {}
+        costs: dict[_PieceSet, CostsByHeight] = {0: start_costs}
+        predecessors: dict[_PieceSet, list[_Step]] = {}
 
         # A step only adds bits, so in rising order each set has its final costs before it is extended.
         for placed in range(all_placed):
@@ -258,9 +280,10 @@ class PageSolver:
                     )
                     predecessors.setdefault(next_placed, []).append((placed, band))
 
-            # Alternatively, leave out the first unplaced story; it is alone in the first step's band.
-            _mask, first_band = next_steps[0]
-            first_unplaced = first_band[0]
+            # Alternatively, leave out the first unplaced story.
+            first_unplaced = 0  # a position in `pieces`
+            while placed & (1 << first_unplaced):
+                first_unplaced += 1
             next_placed = placed | (1 << first_unplaced)
             new_costs = np.minimum(current_costs + self.get_omission_cost(pieces[first_unplaced]), IMPOSSIBLE_COST)
             costs[next_placed] = np.minimum(costs[next_placed], new_costs) if next_placed in costs else new_costs
@@ -270,17 +293,19 @@ class PageSolver:
 
     def _reconstruct_cheapest_page_layout(
         self,
-        costs: dict[int, CostsByHeight],
-        predecessors: dict[int, list[tuple[int, tuple[int, ...]]]],
+        costs: dict[_PieceSet, CostsByHeight],
+        predecessors: dict[_PieceSet, list[_Step]],
         pieces: tuple[int, ...],
-        row: int,
+        total_height: int,
     ) -> tuple[tuple[Band, ...], tuple[int, ...]]:
-        """Return the bands and the omitted stories of the cheapest page that ends at a row, by walking back."""
+        """Return the bands and the omitted stories of the cheapest page whose bands have this height together."""
         placed = (1 << len(pieces)) - 1
         bands: list[Band] = []
         left_out: list[int] = []
         while placed:
-            previous_placed, band, height = self._find_previous_layout_step(costs, predecessors, pieces, placed, row)
+            previous_placed, band, height = self._find_previous_layout_step(
+                costs, predecessors, pieces, placed, total_height
+            )
             if band:
                 _band_costs, costs_by_arrangement = self._get_story_row_layout_costs(band)
                 costs_at_height = [int(arrangement_costs[height]) for arrangement_costs in costs_by_arrangement]
@@ -290,35 +315,35 @@ class PageSolver:
                 left_out.append(_get_piece_added_by_step(pieces, previous_placed, placed))
 
             placed = previous_placed
-            row -= height
+            total_height -= height
 
         return tuple(reversed(bands)), tuple(left_out)
 
     def _find_previous_layout_step(
         self,
-        costs: dict[int, CostsByHeight],
-        predecessors: dict[int, list[tuple[int, tuple[int, ...]]]],
+        costs: dict[_PieceSet, CostsByHeight],
+        predecessors: dict[_PieceSet, list[_Step]],
         pieces: tuple[int, ...],
-        placed: int,
-        row: int,
-    ) -> tuple[int, tuple[int, ...], int]:
-        """Return the earlier bitmask, band and height of a step that led here; an empty band is an omitted story.
+        placed: _PieceSet,
+        total_height: int,
+    ) -> tuple[_PieceSet, tuple[int, ...], int]:
+        """Return the earlier set, band and band height of a step that led here; an empty band is an omitted story.
 
-        Only the least cost `costs[placed][row]` was kept, and not the step that gave it. So each possible step is
-        computed again, and the first that comes to exactly this cost is taken.
+        Only the least cost was kept, and not the step that gave it. So each possible step is computed again, and the
+        first that comes to exactly this cost is taken.
         """
+        least_cost = costs[placed][total_height]
         for previous_placed, band in predecessors[placed]:
             if not band:
                 omitted_piece = _get_piece_added_by_step(pieces, previous_placed, placed)
-                if costs[previous_placed][row] + self.get_omission_cost(omitted_piece) == costs[placed][row]:
+                if costs[previous_placed][total_height] + self.get_omission_cost(omitted_piece) == least_cost:
                     return previous_placed, band, 0
                 continue
 
             band_costs, _costs_by_arrangement = self._get_story_row_layout_costs(band)
-            # Entry h is the cost of a band of height h below earlier bands of height `row - h`.
-            costs_by_band_height = costs[previous_placed][row::-1] + band_costs[: row + 1]
+            costs_by_band_height = _compute_costs_by_share(band_costs, costs[previous_placed], total_height)
             height = int(costs_by_band_height.argmin())
-            if costs_by_band_height[height] == costs[placed][row]:
+            if costs_by_band_height[height] == least_cost:
                 return previous_placed, band, height
 
         raise AssertionError("a page that was reached can be walked back")
@@ -328,6 +353,6 @@ class PageSolver:
         if len(pieces) == 1:
             return (height,)
         above, below = (self._cells.get_costs_by_height(piece, width) for piece in pieces)
-        costs_by_upper_height = above[: height + 1] + below[height::-1]  # pairs h above with height - h below
+        costs_by_upper_height = _compute_costs_by_share(above, below, height)
         upper_height = int(costs_by_upper_height.argmin())
         return upper_height, height - upper_height
