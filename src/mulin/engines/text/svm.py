@@ -58,17 +58,18 @@ def fit_linear_svm(
 
     """
     example_count, feature_count = rows.shape
-    signs = np.full((example_count, count), -1, np.float32)  # y: 1 for the example's own class, -1 for the others
+    # The comments give each array's name in the module's formula, and its shape.
+    signs = np.full((example_count, count), -1, np.float32)  # y, (n, k): 1 for the example's own class, else -1
     signs[np.arange(example_count), classes] = 1
-    cost = costs[:, None].astype(np.float32)  # a column, the same for all classes
-    transposed = rows.T.tocsr()
+    cost = costs[:, None].astype(np.float32)  # c, (n, 1)
+    transposed = rows.T.tocsr()  # X', (d, n)
 
-    weights = np.zeros((feature_count, count), np.float32)
-    values = np.zeros((example_count, count), np.float32)  # the decision values, kept equal to rows @ weights
+    weights = np.zeros((feature_count, count), np.float32)  # w, (d, k)
+    values = np.zeros((example_count, count), np.float32)  # <w, x_i>, (n, k); kept equal to rows @ weights
     initial_gradient_length: npt.NDArray[np.float64] | None = None
     for _ in range(_MAX_NEWTON_STEPS):
-        # In the module's formula, `weights` is w, `cost` is c, `values` is <w, x_i> and `slack` is 1 - y_i <w, x_i>.
-        # Only the examples inside the margin add to f, so its gradient is w - 2 sum_i c_i y_i slack_i x_i over those.
+        # 1. Compute the gradient of f, and stop when it has shrunk enough for every class. Only the examples inside the
+        # margin add to f, so its gradient is w - 2 sum_i c_i y_i slack_i x_i over those.
         slack = 1 - signs * values
         is_inside_margin = slack > 0
         weighted_errors = cost * signs * np.where(is_inside_margin, slack, 0)
@@ -79,10 +80,12 @@ def fit_linear_svm(
         if (gradient_length <= tolerance * initial_gradient_length).all():
             break
 
-        # The second derivative of an example's loss by its decision value is 2 c_i inside the margin, and 0 outside.
-        # This is the 2 C of the module's Newton equation; the zeros leave only the rows A.
+        # 2. Find the step to the minimum of the parabola that fits f at these weights. The second derivative of an
+        # example's loss by its decision value is 2 c_i inside the margin, and 0 outside.
         curvature = np.where(is_inside_margin, 2 * cost, np.float32(0))
         step = _solve_newton_step(rows, transposed, gradient, curvature)
+
+        # 3. f is not exactly that parabola, so the whole step may overshoot. Take as much of it as lowers f enough.
         value_step = rows @ step
         slope = _compute_columnwise_dot_products(gradient, step)
         step_size = _find_step_size(weights, step, values, value_step, slope=slope, signs=signs, cost=cost)
@@ -132,6 +135,7 @@ def _solve_newton_step(
 ) -> Floats:
     """Solve (I + X' diag(curvature) X) step = -gradient by conjugate gradients, for all classes side by side.
 
+    Call the matrix on the left H. `residual` is what is still missing, -gradient - H @ step, and each round shrinks it.
     Each class is a column; one that has converged takes steps of size 0 while the others go on.
     """
     step = np.zeros_like(gradient)
@@ -140,6 +144,7 @@ def _solve_newton_step(
     squared_residual = _compute_columnwise_dot_products(residual, residual)
     target_residual = _RESIDUAL_TOLERANCE * squared_residual
     for _ in range(_MAX_CONJUGATE_GRADIENT_STEPS):
+        # Move along `direction` to the best point on that line. H is never built; only H @ direction is computed.
         curved_direction = direction + transposed @ (curvature * (rows @ direction))
         is_unconverged = squared_residual > target_residual
         denominator = np.maximum(_compute_columnwise_dot_products(direction, curved_direction), _MIN_DIVISOR)
@@ -151,6 +156,7 @@ def _solve_newton_step(
         if (next_residual <= target_residual).all():
             break
 
+        # The next direction is the residual plus just so much of the last direction that it undoes no earlier move.
         residual_ratio = next_residual / np.maximum(squared_residual, _MIN_DIVISOR)
         momentum = np.where(is_unconverged, residual_ratio, 0).astype(np.float32)
         direction = residual + momentum * direction

@@ -90,20 +90,23 @@ def keep_top_weighted_ngrams(rows: Columns, columns: Columns, weights: Floats, c
     csr_matrix of float32, shape (count, COLUMNS)
 
     """
-    # One sort orders by row, then heaviest first, then by column.
+    # One sort orders the entries by row, then heaviest first, then by column.
     sorted_keys = np.sort(_pack_sort_keys(rows, columns, weights))
-    sorted_rows = (sorted_keys >> _ROW_SHIFT).astype(np.int64)
+    sorted_rows = _unpack_rows(sorted_keys)
 
-    # An entry's rank is its distance from the first entry of its row. For example, `sorted_rows` of [0, 0, 0, 1, 1]
-    # give `row_starts` of [0, 3, 5] and the ranks [0, 1, 2, 0, 1].
-    row_starts = np.searchsorted(sorted_rows, np.arange(count + 1))
-    rank_in_row = np.arange(len(sorted_rows)) - row_starts[sorted_rows]
-    is_top = rank_in_row < NGRAMS_PER_MESSAGE
+    is_top = _rank_entries_within_rows(sorted_rows, count) < NGRAMS_PER_MESSAGE
     top_rows = sorted_rows[is_top]
     top_columns, top_weights = _unpack_columns_and_weights(sorted_keys[is_top])
 
     has_weight = top_weights > 0
     return _build_unit_rows(top_rows[has_weight], top_columns[has_weight], top_weights[has_weight], count)
+
+
+def _rank_entries_within_rows(sorted_rows: Columns, count: int) -> Columns:
+    """Number the entries of each row from 0. For example, the rows [0, 0, 0, 1, 1] give [0, 1, 2, 0, 1]."""
+    row_starts = np.searchsorted(sorted_rows, np.arange(count + 1))  # the position of each row's first entry
+    ranks: Columns = np.arange(len(sorted_rows)) - row_starts[sorted_rows]
+    return ranks
 
 
 def _build_unit_rows(rows: Columns, columns: Columns, weights: Floats, count: int) -> scipy.sparse.csr_matrix:
@@ -116,17 +119,28 @@ def _build_unit_rows(rows: Columns, columns: Columns, weights: Floats, count: in
     return scipy.sparse.csr_matrix((unit_weights, columns, row_starts), shape=(count, COLUMNS))
 
 
+def _encode_lightness(weights: Floats) -> npt.NDArray[np.uint64]:
+    """Return a 30-bit number for each weight, which is the smaller the heavier the weight is."""
+    # The bits of a float that is not negative, read as an integer, sort in the same order as the float.
+    float_bits = weights.astype(np.float32).view(np.uint32).astype(np.uint64)
+    # Of the 32 bits, the highest is the sign and is always 0. Dropping the lowest as well leaves 30, and changes the
+    # weight by about one part in ten million at most.
+    weight_bits = float_bits >> np.uint64(1)
+    lightness: npt.NDArray[np.uint64] = _WEIGHT_MASK - weight_bits  # the mask is the largest 30-bit number
+    return lightness
+
+
 def _pack_sort_keys(rows: Columns, columns: Columns, weights: Floats) -> npt.NDArray[np.uint64]:
     """Return one number for each entry, such that the numbers sort by row, then heaviest first, then by column."""
-    # A weight is never negative, so its 32 bits, read as an integer, sort in the same order as the float. Only 30 bits
-    # are free in the key. The highest bit is the sign, which is always 0. The shift drops the lowest bit, which changes
-    # the weight by about one part in ten million at most.
-    weight_bits = weights.astype(np.float32).view(np.uint32).astype(np.uint64) >> np.uint64(1)
-    # `_WEIGHT_MASK` is the largest 30-bit number. Subtracting from it reverses the order, so the heaviest sorts first.
-    lightness = _WEIGHT_MASK - weight_bits
     row_bits = rows.astype(np.uint64) << _ROW_SHIFT
-    keys: npt.NDArray[Any] = row_bits | (lightness << _WEIGHT_SHIFT) | columns.astype(np.uint64)
+    lightness_bits = _encode_lightness(weights) << _WEIGHT_SHIFT
+    keys: npt.NDArray[Any] = row_bits | lightness_bits | columns.astype(np.uint64)
     return keys
+
+
+def _unpack_rows(keys: npt.NDArray[np.uint64]) -> Columns:
+    """Undo `_pack_sort_keys` for the rows."""
+    return (keys >> _ROW_SHIFT).astype(np.int64)
 
 
 def _unpack_columns_and_weights(keys: npt.NDArray[np.uint64]) -> tuple[Columns, Floats]:

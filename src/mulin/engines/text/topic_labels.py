@@ -67,48 +67,53 @@ def find_shared_phrases(
     return phrases
 
 
+def _measure_phrase_varieties(texts: Sequence[str], spans_by_text: Sequence[list[tuple[int, int]]]) -> dict[str, int]:
+    """Return each phrase's variety: how many different characters precede it, or follow it if those are fewer.
+
+    A whole word such as 路灯 stands between many different characters, but the fragment 桂花 of 桂花里 is always
+    followed by 里.
+    """
+    left_neighbours: dict[str, set[str]] = {}
+    right_neighbours: dict[str, set[str]] = {}
+    for text_index, (text, spans) in enumerate(zip(texts, spans_by_text, strict=True)):
+        # The edge of a text, or of a chosen phrase (masked with newlines), is a sure boundary of a word. So it counts
+        # as a different neighbour in each text, and a word that begins every text still has variety.
+        edge = f"edge of text {text_index}"
+        for start, end in spans:
+            is_at_left_edge = start == 0 or text[start - 1] == "\n"
+            is_at_right_edge = end == len(text) or text[end] == "\n"
+            phrase = text[start:end]
+            left_neighbours.setdefault(phrase, set()).add(edge if is_at_left_edge else text[start - 1])
+            right_neighbours.setdefault(phrase, set()).add(edge if is_at_right_edge else text[end])
+
+    return {phrase: min(len(left_neighbours[phrase]), len(right_neighbours[phrase])) for phrase in left_neighbours}
+
+
 def _measure_shared_phrases(
     texts: Sequence[str], character_weights: Sequence[npt.NDArray[np.float64]]
 ) -> tuple[dict[str, float], dict[str, int]]:
-    """Return each phrase's weight summed over the texts, and the variety of those that enough texts share.
+    """Return each phrase's weight summed over the texts, and the variety of those that enough texts share."""
+    spans_by_text = [
+        list(_iter_phrase_candidates(text, weights)) for text, weights in zip(texts, character_weights, strict=True)
+    ]
 
-    The variety is the number of different characters before the phrase, or after it if that is smaller. A whole word
-    such as 路灯 stands between many different characters, but the fragment 桂花 of 桂花里 is always followed by 里.
-
-    In `texts`, the phrases that were already chosen are masked with newline characters.
-    """
-    # All four are by phrase. The weight and the count take a phrase once for each text that has it; the neighbours are
-    # collected from every occurrence.
+    # A phrase is weighed and counted once for each text that has it.
     phrase_weights: dict[str, float] = {}
     text_counts: Counter[str] = Counter()
-    left_neighbours: dict[str, set[str]] = {}
-    right_neighbours: dict[str, set[str]] = {}
-    for text_index, (text, weights) in enumerate(zip(texts, character_weights, strict=True)):
+    for text, weights, spans in zip(texts, character_weights, spans_by_text, strict=True):
         phrases_in_text: set[str] = set()
-        for start, end in _iter_phrase_candidates(text, weights):
+        for start, end in spans:
             phrase = text[start:end]
             if phrase not in phrases_in_text:
                 phrases_in_text.add(phrase)
                 phrase_weights[phrase] = phrase_weights.get(phrase, 0.0) + float(weights[start:end].sum())
-
-            # The edge of a text, or of a masked phrase, is a sure boundary of a word. It therefore counts as another
-            # neighbour in each text, so that a word which begins every text still has variety.
-            edge_marker = f"^{text_index}\n"
-            char_before = edge_marker if start == 0 or text[start - 1] == "\n" else text[start - 1]
-            char_after = edge_marker if end == len(text) or text[end] == "\n" else text[end]
-            left_neighbours.setdefault(phrase, set()).add(char_before)
-            right_neighbours.setdefault(phrase, set()).add(char_after)
-
         text_counts.update(phrases_in_text)
 
-    min_sharing_texts = min(len(texts), 2)  # a lone text shares its phrases with itself
-    min_text_count = max(min_sharing_texts, _MIN_TEXT_SHARE * len(texts))
-    varieties = {
-        phrase: min(len(left_neighbours[phrase]), len(right_neighbours[phrase]))
-        for phrase, count in text_counts.items()
-        if count >= min_text_count
-    }
-    return phrase_weights, varieties
+    # A phrase is shared if at least two texts, and a fifth of all, have it. If there is only one text, that is enough.
+    min_text_count = 1 if len(texts) == 1 else max(2, _MIN_TEXT_SHARE * len(texts))
+    varieties = _measure_phrase_varieties(texts, spans_by_text)
+    shared_varieties = {phrase: varieties[phrase] for phrase, count in text_counts.items() if count >= min_text_count}
+    return phrase_weights, shared_varieties
 
 
 def _pick_best_topic_phrase(

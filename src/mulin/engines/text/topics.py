@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -231,6 +231,29 @@ def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDAr
     return merged_into[clusters]
 
 
+def _sum_sparse_rows(rows: scipy.sparse.csr_matrix) -> tuple[npt.NDArray[np.int64], npt.NDArray[np.float64]]:
+    """Return the columns that occur in some rows, in ascending order, and the sum of each.
+
+    `rows.sum(axis=0)` would give a value for every one of the millions of hashed columns, nearly all of them 0.
+    """
+    # `rows.data` holds the stored values, and `rows.indices` the column of each.
+    columns, position_in_columns = np.unique(rows.indices.astype(np.int64), return_inverse=True)
+    sums = np.bincount(position_in_columns, weights=rows.data, minlength=len(columns)).astype(np.float64)
+    return columns, sums
+
+
+def _compute_similarities_to_centre(
+    rows: scipy.sparse.csr_matrix, columns: npt.NDArray[np.int64], centre: npt.NDArray[np.float64]
+) -> npt.NDArray[Any]:
+    """Return each row's dot product with the centre, which has a value for each of `columns`."""
+    products = rows.data * centre[np.searchsorted(columns, rows.indices)]  # one for each stored value
+
+    row_count = rows.shape[0]
+    values_per_row = np.diff(rows.indptr)
+    row_of_product = np.repeat(np.arange(row_count), values_per_row)
+    return np.bincount(row_of_product, weights=products, minlength=row_count)  # summed by row
+
+
 def _summarise_message_cluster(
     messages: Sequence[Message],
     vectors: scipy.sparse.csr_matrix,
@@ -240,18 +263,10 @@ def _summarise_message_cluster(
     people: int,
     gazetteer: Gazetteer | None,
 ) -> Topic:
-    # `rows` is a sparse matrix with one row for each member. An "entry" is one of its stored values: `rows.data` has
-    # the entries row by row, `rows.indices` their columns, and `rows.indptr` where each row's entries begin.
+    """Describe a cluster as a topic, from the messages nearest to its centre, which is the sum of their vectors."""
     rows = vectors[members]
-    entries_per_row = np.diff(rows.indptr)
-    row_of_entry = np.repeat(np.arange(len(members)), entries_per_row)
-    columns, column_of_entry = np.unique(rows.indices.astype(np.int64), return_inverse=True)
-
-    # `np.bincount(keys, weights=values)` sums the values of each key. Summed by column, the entries give the centre:
-    # the sum of the members' vectors, kept only for the `columns` that occur in them.
-    centre = np.bincount(column_of_entry, weights=rows.data, minlength=len(columns)).astype(np.float64)
-    # Multiplied by the centre and summed by row, they give each member's dot product with the centre.
-    similarities = np.bincount(row_of_entry, weights=rows.data * centre[column_of_entry], minlength=len(members))
+    columns, centre = _sum_sparse_rows(rows)
+    similarities = _compute_similarities_to_centre(rows, columns, centre)
 
     # Rounding makes ties of values that differ only by floating-point error, and ties keep the members' order.
     nearest_members = [members[index] for index in np.argsort(-similarities.round(9), kind="stable").tolist()]

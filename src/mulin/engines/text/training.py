@@ -22,9 +22,9 @@ MIN_EXAMPLES_TO_MEASURE = 50  # fewer examples of a kind give no quality figure
 MIN_EXAMPLES_FOR_MARGIN = 200  # fewer examples give no margin
 _PIECE_LENGTH = 60  # characters: the opening and the end of a message's details are much like a title
 _PIECE_SHARE = np.float32(0.3)
-_MIN_WORD_SHARE = 0.3  # of an example: a keyword's weight among very many examples
-_MAX_WORD_SHARE = 3.0  # and while there are few
-_EXAMPLES_AT_FULL_WORD_SHARE = 1000  # among so many examples, a keyword counts as one of them
+_MIN_WORD_SHARE = 0.3
+_MAX_WORD_SHARE = 3.0
+_EXAMPLES_AT_FULL_WORD_SHARE = 1000
 _FOLDS = 3
 
 
@@ -36,6 +36,15 @@ class _TrainingText(NamedTuple):
 
 def _list_training_texts(labelled_texts: Iterable[tuple[int, str]], share: np.float32) -> list[_TrainingText]:
     return [_TrainingText(text, category, share) for category, text in labelled_texts if text]
+
+
+def _compute_keyword_share(example_count: int) -> np.float32:
+    """Return how many examples a keyword is worth in training; the more examples there are, the less it is worth.
+
+    For example, it is worth 2 among 500 examples and 1 among 1,000, but never more than 3 or less than 0.3.
+    """
+    unlimited_share = _EXAMPLES_AT_FULL_WORD_SHARE / max(example_count, 1)
+    return np.float32(np.clip(unlimited_share, _MIN_WORD_SHARE, _MAX_WORD_SHARE))
 
 
 def _train_classifier(
@@ -65,12 +74,10 @@ class TrainingSet:
         example_indices = np.flatnonzero(use).tolist()
         titles = [(int(self.classes[i]), self.titles[i]) for i in example_indices]
         details = [(int(self.classes[i]), self.details[i]) for i in example_indices]
-        unlimited_word_share = _EXAMPLES_AT_FULL_WORD_SHARE / max(len(example_indices), 1)
-        word_share = np.float32(np.clip(unlimited_word_share, _MIN_WORD_SHARE, _MAX_WORD_SHARE))
         whole_texts = [
             *_list_training_texts(titles, share=np.float32(1)),
             *_list_training_texts(details, share=np.float32(1)),
-            *_list_training_texts(self.words, share=word_share),
+            *_list_training_texts(self.words, share=_compute_keyword_share(len(example_indices))),
         ]
         detail_classifier = _train_classifier(whole_texts, self.count, DETAIL)
 

@@ -35,7 +35,7 @@ class Ballot:
     """
 
     template: ClassVar[str] = "ballot"
-    room: ClassVar[int] = 24
+    room: ClassVar[int] = 24  # the longest unbroken run of text that fits a line, in full-width characters
 
     community: str
     title: str

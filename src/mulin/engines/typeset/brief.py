@@ -114,7 +114,7 @@ class Brief:
     """
 
     template: ClassVar[str] = "brief"
-    room: ClassVar[int] = 30
+    room: ClassVar[int] = 30  # the longest unbroken run of text that fits a line, in full-width characters
 
     kind: str
     number: str

@@ -57,7 +57,7 @@ class Label:
     """
 
     template: ClassVar[str] = "label"
-    room: ClassVar[int] = 12
+    room: ClassVar[int] = 12  # the longest unbroken run of text that fits a line, in full-width characters
 
     title: str
     owner: str

@@ -36,7 +36,7 @@ class SmallForm:
     """
 
     template: ClassVar[str] = "small_form"
-    room: ClassVar[int] = 18
+    room: ClassVar[int] = 18  # the longest unbroken run of text that fits a line, in full-width characters
 
     title: str
     community: str

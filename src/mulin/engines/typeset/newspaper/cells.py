@@ -140,6 +140,36 @@ def _count_headline_sizes_to_skip(story_part: StoryPart, columns: int) -> int:
     return sizes_to_skip
 
 
+def _balance_column_heights(column_heights: Sequence[int], spare_lines: int) -> list[int]:
+    """Take the spare lines off the columns one by one, from the last leftwards and round again.
+
+    For example, 4 spare lines turn the heights [10, 10, 10] into [9, 9, 8].
+    """
+    columns = len(column_heights)
+    balanced_heights = list(column_heights)
+    for spare_line in range(spare_lines):
+        balanced_heights[columns - 1 - spare_line % columns] -= 1
+    return balanced_heights
+
+
+def _place_text(story_part: StoryPart, column_heights: list[int], spare_lines: int) -> Sequence[PlacedBlock] | None:
+    """Place a story's text with a spare line above as many headings as possible; None if it does not fit."""
+    for spaced_headings in range(min(spare_lines, story_part.headings), -1, -1):
+        # The balanced heights have no line to spare, so the text overflows if a column has to end early, as it does
+        # before a heading with no room for text below it. The full heights are then tried instead.
+        balanced_heights = _balance_column_heights(column_heights, spare_lines - spaced_headings)
+        for heights in (balanced_heights, column_heights):
+            placed_blocks = flow_into_columns(story_part.runs, heights, spaced_headings)
+            if placed_blocks is not None:
+                return placed_blocks
+    return None
+
+
+def _estimate_empty_lines(story_part: StoryPart, spare_lines: int) -> int:
+    """Return how many spare lines stay empty if one goes above each heading."""
+    return max(0, spare_lines - story_part.headings)
+
+
 class CellLayouts:
     """The cached layouts of every story of an issue at every width.
 
@@ -202,10 +232,11 @@ class CellLayouts:
     def get_costs_by_height(self, index: int, columns: int) -> CostsByHeight:
         """Return a story's layout penalty at every height, for the given width."""
         if (index, columns) not in self._costs:
-            # A cell's height includes the GAP below it. The last cell of a page needs no gap, so heights run from 0 to
-            # rows + GAP. One more entry stays impossible: when `pages.py` stacks two cells, it looks that entry up in
-            # place of a negative height.
-            costs = np.full(self.rows + GAP + 2, IMPOSSIBLE_COST, dtype=np.int64)
+            # A cell's height includes the GAP below it, which may reach past the foot of the page.
+            max_height = self.rows + GAP
+            # The array has an entry for each height from 0 to `max_height`, and one more that stays impossible. The
+            # caller looks that last entry up for a cell whose height would be negative.
+            costs = np.full(max_height + 2, IMPOSSIBLE_COST, dtype=np.int64)
             for height, plan in self._get_plans_by_height(index, columns).items():
                 costs[height] = plan.cost
             self._costs[index, columns] = costs
@@ -282,89 +313,81 @@ class CellLayouts:
     ) -> CellSketch | None:
         """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler.
 
-        For example, 3 columns of 20 rows hold 60 lines. A text of 40 lines without headings leaves 20 of them, which a
-        photo across 2 columns fills at a height of 10 rows. What a photo cannot take goes to a filler, a short text in
-        a box across all columns. Any lines that are still spare go above the headings or stay empty.
+        Return None if the story does not fit, or leaves too much of the cell empty. `spare_lines` counts the lines that
+        each step leaves. The examples in the comments are for 3 columns of 20 rows, and 40 lines without headings.
         """
         photo_columns, min_photo_rows, max_photo_rows = photo_size
         usable_rows = body_rows - air
         # A photo needs some text below it, but a table may stand beside its text.
         min_text_rows = 0 if story_part.table and photo_columns < columns else LEAST_TEXT
-        lines_above_headings = story_part.headings  # each heading should have one empty line above it
-        lines_left_by_text = columns * usable_rows - story_part.lines
+        reserved_lines = story_part.headings  # if possible, one spare line is kept for the space above each heading
 
+        # 1. The text: 3 * 20 - 40 leaves 20 lines.
+        spare_lines = columns * usable_rows - story_part.lines
+
+        # 2. The photo grows into the spare lines, within its limits: across 2 columns, 20 lines are 10 rows.
         photo_rows = 0
         if photo_columns:
-            free_rows = (lines_left_by_text - lines_above_headings) // photo_columns
-            wanted_rows = max(min_photo_rows, free_rows)
+            wanted_rows = max(min_photo_rows, (spare_lines - reserved_lines) // photo_columns)
             photo_rows = min(wanted_rows, max_photo_rows, usable_rows - min_text_rows)
-        lines_left_by_photo = lines_left_by_text - photo_columns * photo_rows
-        if lines_left_by_photo < 0 or photo_rows < min_photo_rows:  # the text and the smallest photo do not both fit
+            spare_lines -= photo_columns * photo_rows
+        if spare_lines < 0 or photo_rows < min_photo_rows:  # the text and the smallest photo do not both fit
             return None
 
+        # 3. A filler is a short text in a box across all columns. Without a photo, it would get 20 // 3 = 6 rows.
         min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
-        empty_rows = (lines_left_by_photo - lines_above_headings) // columns
-        has_filler = self._fillers and empty_rows >= min_filler_rows
-        filler_rows = empty_rows if has_filler else 0
-        spare_lines = lines_left_by_photo - filler_rows * columns
+        empty_rows = (spare_lines - reserved_lines) // columns
+        filler_rows = empty_rows if self._fillers and empty_rows >= min_filler_rows else 0
+        spare_lines -= filler_rows * columns
 
-        max_spare_lines = _MAX_EMPTY_LINES_PER_COLUMN * columns + lines_above_headings
-        is_too_empty = filler_rows > max_filler_rows or spare_lines > max_spare_lines
-        leaves_too_little_text = usable_rows - filler_rows - photo_rows < min_text_rows
-        if is_too_empty or leaves_too_little_text:
+        if filler_rows > max_filler_rows:  # no filler is that tall
+            return None
+        if spare_lines - reserved_lines > _MAX_EMPTY_LINES_PER_COLUMN * columns:
+            return None
+        if usable_rows - filler_rows - photo_rows < min_text_rows:
             return None
 
-        empty_lines = max(0, spare_lines - lines_above_headings)
-        tight_headings = max(0, lines_above_headings - spare_lines)
-        cost = (
-            EMPTY_LINE_COST * empty_lines
-            + TIGHT_HEADING_COST * tight_headings
-            + APPEARANCE_COST * air
-            + self._compute_story_shape_penalty(story_part, columns, usable_rows - filler_rows, photo_columns)
-        )
+        cost = APPEARANCE_COST * air
+        cost += self._compute_story_shape_penalty(story_part, columns, usable_rows - filler_rows, photo_columns)
+        cost += self._compute_excess_photo_penalty(story_part, photo_columns, photo_rows)
+        cost += self._compute_spare_room_penalty(story_part, columns, filler_rows, spare_lines)
+        return CellSketch(cost, air, photo_columns, photo_rows, filler_rows, spare_lines)
 
-        # Only a front-page story should have a photo that is both wide and tall.
+    def _compute_excess_photo_penalty(self, story_part: StoryPart, photo_columns: int, photo_rows: int) -> int:
+        """Return the penalty for a photo that is both wide and tall, which only a front-page story should have."""
         is_lesser_story = story_part.story.priority < _FRONT_PAGE_PRIORITY
         if photo_columns > 1 and is_lesser_story and not story_part.table:
-            cost += _EXCESS_PHOTO_ROW_COST * max(0, photo_rows - MAX_PHOTO_ROWS)
+            return _EXCESS_PHOTO_ROW_COST * max(0, photo_rows - MAX_PHOTO_ROWS)
+        return 0
+
+    def _compute_spare_room_penalty(
+        self, story_part: StoryPart, columns: int, filler_rows: int, spare_lines: int
+    ) -> int:
+        """Return the penalty for empty lines, for headings without a spare line above them, and for a filler."""
+        tight_headings = max(0, story_part.headings - spare_lines)
+        cost = EMPTY_LINE_COST * _estimate_empty_lines(story_part, spare_lines) + TIGHT_HEADING_COST * tight_headings
         if filler_rows:
             cost += FILLER_BOX_COST + FILLER_LINE_COST * filler_rows * columns
-        return CellSketch(cost, air, photo_columns, photo_rows, filler_rows, spare_lines)
+        return cost
 
     def _flow_text_into_balanced_columns(
         self, story_part: StoryPart, columns: int, body_rows: int, sketch: CellSketch
     ) -> CellPlan | None:
-        """Flow the text into balanced columns; spare lines go above headings first, then to the last columns."""
+        """Turn a sketch into a plan by placing the text in its columns; None if the text does not fit."""
         cost, air, photo_columns, photo_rows, filler_rows, spare_lines = sketch
         text_rows = body_rows - air - filler_rows
         # The photo stands in the last columns, and leaves that many fewer rows of them for the text.
         first_photo_column = columns - photo_columns
         column_heights = [text_rows - (photo_rows if column >= first_photo_column else 0) for column in range(columns)]
 
-        # Try a spare line above as many headings as possible, then above fewer.
-        for spaced_headings in range(min(spare_lines, story_part.headings), -1, -1):
-            # The other spare lines shorten the columns one by one, from the last leftwards, and round again.
-            balanced_heights = list(column_heights)
-            for spare_line in range(spare_lines - spaced_headings):
-                column = columns - 1 - spare_line % columns
-                balanced_heights[column] -= 1
+        placed_blocks = _place_text(story_part, column_heights, spare_lines)
+        if placed_blocks is None:
+            return None
 
-            # The balanced heights have no line to spare, so the text overflows if a column has to end early, as it does
-            # before a heading with no room for text below it. The full heights are then tried instead.
-            for heights in (balanced_heights, column_heights):
-                placed_blocks = flow_into_columns(story_part.runs, heights, spaced_headings)
-                if placed_blocks is not None:
-                    # The lines that balancing cut off are empty on the page too, so the full heights count here.
-                    empty_lines = self._count_empty_lines(placed_blocks, column_heights)
-                    # The sketch's cost assumed that each heading takes one spare line and the rest stay empty. That
-                    # estimate is now replaced by the real number.
-                    estimated_empty_lines = max(0, spare_lines - story_part.headings)
-                    cost += EMPTY_LINE_COST * (empty_lines - estimated_empty_lines)
-                    return CellPlan(
-                        cost, air, photo_columns, photo_rows, filler_rows, empty_lines, tuple(placed_blocks)
-                    )
-
-        return None
+        # The sketch was charged for an estimate of the empty lines, which is now replaced by their real number.
+        empty_lines = self._count_empty_lines(placed_blocks, column_heights)
+        cost += EMPTY_LINE_COST * (empty_lines - _estimate_empty_lines(story_part, spare_lines))
+        return CellPlan(cost, air, photo_columns, photo_rows, filler_rows, empty_lines, tuple(placed_blocks))
 
     def _count_empty_lines(self, placed_blocks: Sequence[PlacedBlock], column_heights: Sequence[int]) -> int:
         """Return the number of lines left empty at the bottom of the columns."""
