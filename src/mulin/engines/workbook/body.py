@@ -75,7 +75,11 @@ def _read_first_text(content: dict[int, Value]) -> str:
 
 
 class _RowClassifier:
-    """A top-down scanner that sorts the rows below a header into `body`; `serials` are the serial-number columns."""
+    """A top-down scanner that sorts the rows below a header into `body`; `serials` are the serial-number columns.
+
+    `heads.rows` are the rows that hold headings. The whole header, from `heads.top` to `heads.bottom`, also includes
+    any rows of hints directly above or below them.
+    """
 
     def __init__(
         self,
@@ -159,11 +163,16 @@ class _RowClassifier:
         return self.is_ruled_table or is_lone_note
 
     def is_new_table(self, row: int) -> bool:
-        """Return whether a row looks like the header of another table."""
+        """Return whether a row looks like the header of another table.
+
+        Each of its texts must be fit for a heading, and at least three of them, and at least half, must be headings
+        that forms commonly have, such as 姓名.
+        """
         labels = list_heading_candidates(self.grid, row)
         if len(labels) != len(self.grid.list_texts(row)) or len(labels) <= 1:
             return False
-        return count_known_headings(self.grid, row, None) >= max(3, len(labels) / 2)
+        common_heading_count = count_known_headings(self.grid, row, knows=None)  # with no extra headings of our own
+        return common_heading_count >= 3 and 2 * common_heading_count >= len(labels)
 
     def classify_rows_from(self, row: int) -> int:
         """Classify the rows from the given one downwards, and return the first that is not part of the table.
@@ -185,11 +194,7 @@ class _RowClassifier:
 
             if self.is_total(row, content):
                 body.totals.append(row)
-                # A grand total below the rows ends the table; one above them, or a subtotal, does not.
-                is_subtotal = any("小计" in remove_spaces_nfkc(str(value)) for value in content.values())
-                # Empty rows without borders count too; they are in `body.free`, but do not set `has_started`.
-                has_rows_above = self.has_started or body.free
-                if has_rows_above and not is_subtotal and not self.table_continues_below(row):
+                if self._is_closing_total(row, content):
                     return row + 1
             else:
                 is_in_table = self.classify_filled_row(row, content) if content else self.classify_empty_row(row)
@@ -200,25 +205,38 @@ class _RowClassifier:
 
         return row
 
-    def classify_filled_row(self, row: int, content: dict[int, Value]) -> bool:
-        """Add a row that has content to `body` if it belongs to the table, and return whether it does."""
-        if not self.is_footer_row(row, content):
-            follows_gap = self.has_started and not self.read_content(row - 1)
-            if follows_gap and self.is_new_table(row):
-                return False
-            self.body.entries.append(row)
-            self.has_started = True
-            return True
+    def _is_closing_total(self, row: int, content: dict[int, Value]) -> bool:
+        """Return whether a total ends the table. A subtotal does not, nor does a total above the rows that it sums."""
+        is_subtotal = any("小计" in remove_spaces_nfkc(str(value)) for value in content.values())
+        has_rows_above = bool(self.body.entries or self.body.free)
+        return has_rows_above and not is_subtotal and not self.table_continues_below(row)
 
+    def classify_filled_row(self, row: int, content: dict[int, Value]) -> bool:
+        """Record a row that has content as an entry or a section's heading, and return whether the table continues."""
+        is_note_or_banner = self.is_footer_row(row, content)
+        if is_note_or_banner:
+            return self._classify_note_or_banner(row, content)
+
+        follows_gap = self.has_started and not self.read_content(row - 1)
+        if follows_gap and self.is_new_table(row):
+            return False
+
+        self.body.entries.append(row)
+        self.has_started = True
+        return True
+
+    def _classify_note_or_banner(self, row: int, content: dict[int, Value]) -> bool:
+        """Record a short banner inside the table as a section's heading, and return whether the table continues."""
         text = _read_first_text(content)
         could_be_heading = len(text) <= _MAX_HEADING_LENGTH and not _FOOTER_TEXT.match(text)
         if could_be_heading and self.is_banner(row, content) and self.table_continues_below(row):
             self.body.sections[row] = text
             return True
 
-        if self.has_started:
+        if self.has_started:  # any other text below the table's rows ends it
             return False
-        # Before the first entry, such a text may be a note inside the table.
+
+        # A note between the header and the first row is passed over, and recorded nowhere.
         return self.table_continues_below(row) or _is_instruction_row(self.grid, row, text)
 
     def classify_empty_row(self, row: int) -> bool:
@@ -333,7 +351,11 @@ class _RowClassifier:
 
 
 def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
-    """Return whether a text just below the header is an instruction for the list, not a signature line."""
+    """Return whether a text just below the header is an instruction, under which the list is to be written.
+
+    For example, a form may consist of only a header and the line 注:每人填一行. The text counts as an instruction if
+    it is no signature line and the rows below it are empty.
+    """
     if re.search(r"签|章|人\s*:", text):
         return False
     rows_below = range(row + 1, min(grid.last, row + _ROWS_BELOW_INSTRUCTION) + 1)
@@ -371,6 +393,21 @@ def _classify_all_parts(classifier: _RowClassifier) -> list[int]:
     return rows_below
 
 
+def _separate_examples_from_entries(
+    classifier: _RowClassifier, rows_below: Sequence[int], given_examples: Sequence[int] | None
+) -> None:
+    """Move the example rows from `body.entries` to `body.examples`; they are detected unless they are given."""
+    body = classifier.body
+    if given_examples is None:
+        surrounding_rows = [*range(1, classifier.heads.bottom + 1), *rows_below[:_MAX_ROWS_OF_NOTES]]
+        notes = " ".join(str(value) for row in surrounding_rows for value in classifier.grid.read_row(row).values())
+        classifier.mark_example_rows(notes)
+    else:
+        body.examples = [row for row in body.entries if row in given_examples]
+
+    body.entries = [row for row in body.entries if row not in body.examples]
+
+
 def classify_table_body_rows(
     grid: SheetView,
     heads: TableHeader,
@@ -380,23 +417,19 @@ def classify_table_body_rows(
 ) -> TableBody:
     """Classify the rows below a table's header; `examples` overrides the detection of example rows."""
     classifier = _RowClassifier(grid, heads, columns, serials)
-    body = classifier.body
+    body = classifier.body  # filled in by the steps below
+
+    # The scan takes examples and prefilled rows for entries, so they are moved out of `body.entries` afterwards.
     rows_below = _classify_all_parts(classifier)
-
     body.second_table = any(classifier.is_new_table(row) or classifier.is_repeated_header(row) for row in rows_below)
-    if examples is None:
-        surrounding_rows = [*range(1, heads.bottom + 1), *rows_below[:_MAX_ROWS_OF_NOTES]]
-        notes = " ".join(str(value) for row in surrounding_rows for value in grid.read_row(row).values())
-        classifier.mark_example_rows(notes)
-    else:
-        body.examples = [row for row in body.entries if row in examples]
-
-    body.entries = [row for row in body.entries if row not in body.examples]
+    _separate_examples_from_entries(classifier, rows_below, examples)
     classifier.mark_prefilled_rows()
     classifier.record_printed_placeholders()
 
+    # New entries go below the existing ones, so an empty row between two entries is not free.
     last_entry = max(body.entries, default=0)
     body.free = [row for row in body.free if row > last_entry and not grid.is_hidden(row)]
+
     last_row = max([last_entry, *body.free])
     has_total_at_foot = any(row >= last_row for row in body.totals)
     body.open_ended = not classifier.is_ruled_table and not rows_below and not has_total_at_foot

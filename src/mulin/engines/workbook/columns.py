@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
+from typing import NamedTuple
 
 from mulin.engines.workbook import hints
 from mulin.engines.workbook.body import TableBody
@@ -30,27 +31,42 @@ _MAX_LOOKUP_ROW = 500
 SAMPLED_ROWS = 50  # entries that are looked at
 
 
+class _HeaderCell(NamedTuple):
+    """The parts of a header cell: *出生日期(YYYYMMDD) has the heading 出生日期, the note YYYYMMDD and a star."""
+
+    heading: str
+    note: str
+    is_starred: bool
+
+
+def _has_subheading(grid: SheetView, heads: TableHeader, row: int, column: int) -> bool:
+    """Return whether a column has a heading in the header's lowest row, in a cell that begins below `row`."""
+    lowest_row = heads.rows[-1]
+    return bool(grid.read_text(lowest_row, column)) and grid.find_area(lowest_row, column).top > row
+
+
 def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int) -> str:
     """Return the text that one row of the header has for a column.
 
-    A group heading such as 紧急联系人 may stand over 姓名 and 电话 without being merged across them. It is then stored
-    only above 姓名, and the empty cell above 电话 takes it from the left.
+    A group heading may stand over several columns without being merged across them. It is then stored only in the
+    first, and the empty cells to its right inherit it. Here, B1 inherits 紧急联系人 from A1, but C1 does not:
+
+            A           B       C
+        1   紧急联系人
+        2   姓名        电话
     """
     text = grid.read_text(row, column)
     if text or row == heads.rows[-1]:
         return text
 
-    lowest_row = heads.rows[-1]
-    # Look leftwards for the text, but only across columns that have a heading of their own below this row.
+    # Every column of a group has a subheading, so the search to the left stops at the first column without one.
     for left in range(column, heads.left - 1, -1):
-        # A heading that is merged downwards from this row fills the header's height, and so belongs to no group.
-        has_lower_heading = grid.read_text(lowest_row, left) and grid.find_area(lowest_row, left).top > row
-        if not has_lower_heading:
+        if not _has_subheading(grid, heads, row, left):
             break
-        if text := grid.read_text(row, left):
+        if group_heading := grid.read_text(row, left):
             # A merged heading shows exactly which columns it covers, and this column is not among them.
             is_merged = grid.sheet.find_merge(row, left)
-            return "" if is_merged else text
+            return "" if is_merged else group_heading
 
     return ""
 
@@ -69,34 +85,44 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
     return columns
 
 
+def _list_column_headings(cells: Sequence[_HeaderCell]) -> tuple[str, ...]:
+    """Return a column's headings. A cell that is all in brackets is a note instead, unless it is the only one."""
+    if len(cells) == 1:
+        return (cells[0].heading,)
+    return tuple(cell.heading for cell in cells if not re.fullmatch(r"\(.*\)", cell.heading))
+
+
+def _join_header_notes(grid: SheetView, heads: TableHeader, number: int, cells: Sequence[_HeaderCell]) -> str:
+    """Join the notes in a column's header cells, its rows of hints, and the cells that are only a note."""
+    headings = _list_column_headings(cells)
+    notes = [cell.note for cell in cells]
+    notes += [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
+    notes += [cell.heading.strip("()") for cell in cells if cell.heading not in headings]
+    return " ".join(dict.fromkeys(filter(None, notes)))
+
+
 def _build_column(grid: SheetView, heads: TableHeader, number: int, lowest_row: int) -> Column:
     """Build one column from its header cells; `lowest_row` is the last header row with a text for it, or 0."""
-    header_texts = [_read_header_text(grid, heads, row, number) for row in heads.rows]
-    texts = list(dict.fromkeys(filter(None, header_texts)))
-    split_texts = [hints.split_column_heading_and_notes(text) for text in texts]
-    all_names = [name for name, _note, _starred in split_texts]
-
-    # A header cell that is all in brackets is a note rather than a heading, unless it is the only one.
-    names = tuple(name for name in all_names if not re.fullmatch(r"\(.*\)", name) or len(all_names) == 1)
-    notes = [note for _name, note, _starred in split_texts]
-    notes += [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
-    notes += [name.strip("()") for name in all_names if name not in names]
+    # A cell that is merged downwards gives its text in each of its rows, but counts once.
+    texts = dict.fromkeys(filter(None, (_read_header_text(grid, heads, row, number) for row in heads.rows)))
+    cells = [_HeaderCell(*hints.split_column_heading_and_notes(text)) for text in texts]
+    headings = _list_column_headings(cells)
 
     # A star or red print marks a required column.
-    is_required = any(starred for _name, _note, starred in split_texts)
+    is_required = any(cell.is_starred for cell in cells)
     if not is_required and lowest_row:
         heading_area = grid.find_area(lowest_row, number)
         is_required = bool(grid.sheet.read_style(heading_area.top, heading_area.left).red)
 
     return Column(
         number,
-        names,
+        headings,
         label=" / ".join("".join(text.split()) for text in texts),
-        hint=" ".join(dict.fromkeys(filter(None, notes))),
+        hint=_join_header_notes(grid, heads, number, cells),
         required=is_required,
         hidden=grid.widths.get(number) == 0,
-        reserved=bool(names and _SIGNATURE_OR_PHOTO_HEADING.search(names[-1])),
-        serial=len(names) == 1 and bool(_SERIAL_NUMBER_HEADING.fullmatch(names[0])),
+        reserved=bool(headings and _SIGNATURE_OR_PHOTO_HEADING.search(headings[-1])),
+        serial=len(headings) == 1 and bool(_SERIAL_NUMBER_HEADING.fullmatch(headings[0])),
     )
 
 
@@ -159,6 +185,19 @@ def _read_text_length_limit(rule: Element) -> int | None:
     return int(bound) - 1 if comparison == "lessThan" else int(bound)
 
 
+def _choose_sample_rows(heads: TableHeader, body: TableBody) -> list[int]:
+    """Return the rows whose formats and data validations stand for those of the whole table."""
+    if body.entries or body.free:  # rows that are filled in, and rows that are prepared but empty
+        return [*body.entries[:SAMPLED_ROWS], *body.free[:1]]
+
+    # The table has nothing but its header, and perhaps examples.
+    if not body.examples:
+        return [heads.bottom + 1]
+    if body.open_ended:  # no border or footer ends the list, so the first entry will go under the examples
+        return [max([heads.bottom, *body.examples]) + 1]
+    return body.examples[-1:]  # the row under the examples is already outside the table
+
+
 class _ColumnDescriber:
     def __init__(
         self, book: Workbook, grid: SheetView, heads: TableHeader, body: TableBody, notes: Sequence[str]
@@ -170,17 +209,7 @@ class _ColumnDescriber:
         self.comments = _read_cell_comments(book, grid)
         self.code_lists = _read_allowed_value_lists(book, grid)
         self.sentences = hints.split_sentences(notes)
-
-        # The sample rows, whose formats and data validations stand for those of the whole column.
-        if body.entries or body.free:  # rows that are filled in, and rows that are prepared but empty
-            self.rows = [*body.entries[:SAMPLED_ROWS], *body.free[:1]]
-        elif body.examples and not body.open_ended:
-            # An open-ended list has no borders and nothing below it, so entries simply go under the examples. In any
-            # other table, the row under the examples is outside it, so the last example is the sample.
-            self.rows = body.examples[-1:]
-        else:
-            first_row_below = max([heads.bottom, *body.examples]) + 1
-            self.rows = [first_row_below]
+        self.rows = _choose_sample_rows(heads, body)
 
     def _list_date_instructions(self, column_notes: Sequence[str]) -> list[str]:
         """Return what the notes say on writing dates, each from a word such as 格式 on."""

@@ -61,9 +61,10 @@ class CopiedRows:
             return ""
         return copy_formula(self.formulas[column].text or "", row - self.after)
 
-    def _format_row_attributes(self, row: int) -> str:
-        height = {"ht": self.heights[row], "customHeight": "1"} if row in self.heights else {}
-        return "".join(f" {name}={quoteattr(value)}" for name, value in (self.attributes | height).items())
+    def _format_row_attributes(self, height: str | None) -> str:
+        """Return the template row's attributes as XML, with another height if one is given."""
+        custom_height = {} if height is None else {"ht": height, "customHeight": "1"}
+        return "".join(f" {name}={quoteattr(value)}" for name, value in (self.attributes | custom_height).items())
 
     def serialize(self) -> str:
         """Return the copied rows as XML, with the namespace prefix that the sheet uses."""
@@ -73,35 +74,38 @@ class CopiedRows:
         return re.sub(r"<(/?)", rf"<\1{self.model.prefix}:", text)
 
     def _serialize_rows(self) -> Iterator[str]:
+        # Most rows have the template's styles and height, so that XML is prepared once for all of them.
+        template_columns = _prepare_columns(self.styles)
+        template_attributes = self._format_row_attributes(height=None)
         copiers = {column: build_formula_copier(element.text or "") for column, element in self.formulas.items()}
-        default_columns = _prepare_columns(self.styles)
-        default_attributes = self._format_row_attributes(row=0)  # no row has this number, so none has its height
-        is_special = _NEEDS_ESCAPING_OR_PRESERVING.search
+        needs_escaping = _NEEDS_ESCAPING_OR_PRESERVING.search
 
         for row, values in self.values.items():
-            number = str(row)
-            columns = _prepare_columns(self.styles | self.restyled[row]) if row in self.restyled else default_columns
-            attributes = self._format_row_attributes(row) if row in self.heights else default_attributes
-            yield f'<row r="{number}"{attributes}>'
+            row_digits = str(row)
+            columns = _prepare_columns(self.styles | self.restyled[row]) if row in self.restyled else template_columns
+            attributes = self._format_row_attributes(self.heights[row]) if row in self.heights else template_attributes
+            yield f'<row r="{row_digits}"{attributes}>'
             for column, letter, style in columns:
                 value = values.get(column)
-                if column in copiers:
+                if column in copiers:  # a formula, whose result is `value`
                     formula_text = copiers[column](row - self.after)
                     formula = self._serialize_formula(row, column, formula_text)
-                    yield _serialize_formula_result_xml(letter, number, style, value, formula)
+                    yield _serialize_formula_result_xml(letter, row_digits, style, value, formula)
                 elif value is None:
-                    yield f'<c r="{letter}{number}" {style}/>'
-                elif not isinstance(value, str):  # a number or a boolean
-                    yield _serialize_formula_result_xml(letter, number, style, value, formula="")
-                elif is_special(value):
+                    yield f'<c r="{letter}{row_digits}" {style}/>'
+                elif not isinstance(value, str):  # XLSX stores a number or boolean like a result without a formula
+                    yield _serialize_formula_result_xml(letter, row_digits, style, value, formula="")
+                elif needs_escaping(value):
                     text = f'<t xml:space="preserve">{escape(escape_cell_text(value))}</t>'
-                    yield f'<c r="{letter}{number}" {style} t="inlineStr"><is>{text}</is></c>'
+                    yield f'<c r="{letter}{row_digits}" {style} t="inlineStr"><is>{text}</is></c>'
                 else:
-                    yield f'<c r="{letter}{number}" {style} t="inlineStr"><is><t>{value}</t></is></c>'
+                    yield f'<c r="{letter}{row_digits}" {style} t="inlineStr"><is><t>{value}</t></is></c>'
 
             yield "</row>"
 
     def _serialize_formula(self, row: int, column: int, text: str) -> str:
+        # Shared formulas were turned into ordinary ones when the sheet was loaded, and lost their `ref`. A formula that
+        # still has one is therefore written as an array formula, whose `ref` is the cells that it fills.
         if cells := self.formulas[column].get("ref"):
             return f'<f t="array" ref={quoteattr(copy_formula(cells, row - self.after))}>{escape(text)}</f>'
         return f"<f>{escape(text)}</f>"
@@ -112,14 +116,14 @@ def _prepare_columns(styles: dict[int, int]) -> list[tuple[int, str, str]]:
     return [(column, format_column_letters(column), f's="{style}"') for column, style in sorted(styles.items())]
 
 
-def _serialize_formula_result_xml(letter: str, number: str, style: str, value: RawValue, formula: str) -> str:
+def _serialize_formula_result_xml(letter: str, row_digits: str, style: str, value: RawValue, formula: str) -> str:
     """Return a whole `<c>` element with a formula's XML and its result, if it has one.
 
     A plain number or boolean is stored like a result, so it is written here too, with "" as the formula.
     """
     if value is None:
-        return f'<c r="{letter}{number}" {style}>{formula}</c>'
+        return f'<c r="{letter}{row_digits}" {style}>{formula}</c>'
     kind, text = serialize_cell_value(value)
     if kind:
-        return f'<c r="{letter}{number}" {style} t="{kind}">{formula}<v>{escape(text)}</v></c>'
-    return f'<c r="{letter}{number}" {style}>{formula}<v>{text}</v></c>'
+        return f'<c r="{letter}{row_digits}" {style} t="{kind}">{formula}<v>{escape(text)}</v></c>'
+    return f'<c r="{letter}{row_digits}" {style}>{formula}<v>{text}</v></c>'

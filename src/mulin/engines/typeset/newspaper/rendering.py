@@ -30,7 +30,7 @@ from mulin.engines.typeset.newspaper.headlines import (
 )
 from mulin.engines.typeset.newspaper.layout import Box, Frame, Layout
 from mulin.engines.typeset.newspaper.measuring import ANY_LENGTH
-from mulin.engines.typeset.newspaper.story import Filler, Newspaper
+from mulin.engines.typeset.newspaper.story import Filler, Newspaper, Photo
 from mulin.engines.typeset.newspaper.table import LINE, PADDING, TABLE_FONT_SIZE, Table, WrappedTable
 from mulin.engines.typeset.qr import draw_qr_code
 from mulin.engines.typeset.rendering import PDF_STANDARD, TEMPLATES, Sheet
@@ -52,6 +52,13 @@ _FILLER_LINE_SPACING: Final = 1.5  # times the font size
 _FILLER_SIDE_PADDING: Final = 10  # points
 _FACTS_SIZE: Final = 10.5  # points; the largest font size of the masthead's facts
 _DATE_LINE_EMS: Final = 14  # room for the longest date with its weekday, such as "2026年12月31日　星期四"
+_LARGEST_NAME_SIZE: Final = 84  # points; of the paper's name in the masthead
+_LEAST_NAME_LENGTH: Final = 4  # characters; a shorter name is set no larger than one of this length
+_NAME_AREA_ROWS: Final = 6.2  # the height in which the logo and the name are centred
+_DOUBLE_RULE_ROW: Final = 6.6  # where the double rule below the name stands
+_HEADLINE_BOTTOM_MARGIN: Final = 5  # points
+_LEAST_SPACE_ABOVE_HEADLINE: Final = 2.0  # points
+_SHARE_OF_SPACE_ABOVE_HEADLINE: Final = 0.55  # of the spare height; the rest is below it
 
 
 def render_issue_pdf(paper: Newspaper, layout: Layout, *, book: FontBook | None = None) -> Sheet:
@@ -162,38 +169,20 @@ def _build_ruled_line_element(x: float, y: float, width: float, height: float, c
 
 
 def _draw_masthead(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -> Iterator[PageElement]:
+    """Draw the head of the front page: the licence line, logo, name, facts, QR code, a double rule and the teasers."""
     grid = layout.grid
     left = grid.get_column_left(0)
     top = grid.get_row_top(0)
     width = grid.get_span_width(COLUMNS)
-    pitch = grid.pitch
 
-    # The logo and the name share the first three columns, and are centred in the same height.
     name = sanitizer.make_printable(paper.name)
-    logo_inset = MARK_SIDE + 12 if paper.mark else 0
-    name_width = grid.get_span_width(3) - logo_inset
-    name_size = min(84, int(name_width / max(4, len(name))))
-    name_area_height = 6.2 * pitch
     if paper.licence:
+        # This legal line stands in the top margin. Like the imprint, it keeps its size however the page is scaled.
         licence = sanitizer.make_printable(paper.licence)
-        yield _build_text_element(left, top - 11, width, [licence], size=10 / grid.times, bold=True)
+        licence_top = top - 11
+        yield _build_text_element(left, licence_top, width, [licence], size=10 / grid.times, bold=True)
 
-    if paper.mark:
-        logo_box = {"x": left, "y": top + (name_area_height - MARK_SIDE) / 2, "w": MARK_SIDE, "h": MARK_SIDE}
-        yield {"kind": "photo", "svg": paper.mark, "alt": "社区标识"} | logo_box
-
-    name_top = top + (name_area_height - name_size) / 2
-    yield _build_text_element(
-        left + logo_inset,
-        name_top,
-        name_width,
-        [name],
-        name_size,
-        face="serif",
-        bold=True,
-        colour=paper.colour,
-        level=1,
-    )
+    yield from _draw_logo_and_name(paper, grid, name)
 
     yield from _draw_masthead_facts(paper, layout, sanitizer)
 
@@ -202,10 +191,32 @@ def _draw_masthead(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -
         qr_box = {"x": left + width - QR_SIDE, "y": top + 4, "w": QR_SIDE, "h": QR_SIDE}
         yield {"kind": "photo", "svg": qr_code.svg, "alt": "二维码：" + paper.link} | qr_box
 
-    double_rule_top = top + 6.6 * pitch
+    double_rule_top = top + _DOUBLE_RULE_ROW * grid.pitch
     yield _build_ruled_line_element(left, double_rule_top, width, height=3, colour=paper.colour)
     yield _build_ruled_line_element(left, double_rule_top + 5, width, height=0.6, colour=paper.colour)
     yield from _draw_page_teasers(paper, layout)
+
+
+def _draw_logo_and_name(paper: Newspaper, grid: Grid, name: str) -> Iterator[PageElement]:
+    """Draw the logo, if any, and the paper's name side by side in the first three columns of the masthead."""
+    left = grid.get_column_left(0)
+    top = grid.get_row_top(0)
+    area_height = _NAME_AREA_ROWS * grid.pitch
+
+    logo_svg = paper.mark
+    if logo_svg:
+        logo_box = {"x": left, "y": top + (area_height - MARK_SIDE) / 2, "w": MARK_SIDE, "h": MARK_SIDE}
+        yield {"kind": "photo", "svg": logo_svg, "alt": "社区标识"} | logo_box
+
+    gap_after_logo = 12
+    logo_inset = MARK_SIDE + gap_after_logo if logo_svg else 0
+    name_width = grid.get_span_width(3) - logo_inset
+    size_that_fills_width = int(name_width / max(_LEAST_NAME_LENGTH, len(name)))
+    size = min(_LARGEST_NAME_SIZE, size_that_fills_width)
+    name_top = top + (area_height - size) / 2
+    yield _build_text_element(
+        left + logo_inset, name_top, name_width, [name], size, face="serif", bold=True, colour=paper.colour, level=1
+    )
 
 
 def _draw_masthead_facts(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -> Iterator[PageElement]:
@@ -304,11 +315,12 @@ def _draw_page_header(paper: Newspaper, layout: Layout, number: int, sanitizer: 
 def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
     yield from _draw_story_headline(grid, frame, colour)
 
-    picture_box = frame.photo  # where the story's photo or table stands
-    if picture_box:
-        yield from _draw_photo(grid, frame, picture_box)
-        if frame.table:
-            yield from _draw_table(grid, picture_box, frame.table, frame.story.table, colour)
+    # A story has a photo, a table or neither. `frame.photo` is the box on the page for whichever it has.
+    picture_box = frame.photo
+    if picture_box and frame.story.photo is not None:
+        yield from _draw_photo(grid, frame.story.photo, picture_box, frame.caption)
+    if picture_box and frame.table:
+        yield from _draw_table(grid, picture_box, wrapped=frame.table, source_table=frame.story.table, colour=colour)
 
     yield from _draw_story_text(grid, frame, colour)
 
@@ -319,9 +331,11 @@ def _draw_story_headline(grid: Grid, frame: Frame, colour: str) -> Iterator[Page
     box = frame.box
     x = grid.get_column_left(box.column)
     width = grid.get_span_width(box.columns)
-    rows_above_text = headline.rows + frame.air  # `air` are the rows that the fit added
-    spare_height = rows_above_text * grid.pitch - headline.height - 5
-    y = grid.get_row_top(box.row) + max(2.0, spare_height * 0.55)
+    extra_rows = frame.air  # 0 or 1; the layout may give the headline an extra row so that the story fills its box
+    available_height = (headline.rows + extra_rows) * grid.pitch
+    spare_height = available_height - headline.height - _HEADLINE_BOTTOM_MARGIN
+    space_above = max(_LEAST_SPACE_ABOVE_HEADLINE, spare_height * _SHARE_OF_SPACE_ABOVE_HEADLINE)
+    y = grid.get_row_top(box.row) + space_above
     is_wide = box.columns >= 3
     align = "center" if is_wide else "left"
     face = "serif" if is_wide else "sans"
@@ -358,15 +372,11 @@ def _draw_story_text(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElem
         yield {"kind": block.kind, "indent": indent, "closes": block.closes, "colour": colour} | placement
 
 
-def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
-    photo = frame.story.photo
-    if photo is None:
-        return
-
+def _draw_photo(grid: Grid, photo: Photo, box: Box, caption: Sequence[str]) -> Iterator[PageElement]:
     x = grid.get_column_left(box.column)
     y = grid.get_row_top(box.row)
     width = grid.get_span_width(box.columns)
-    height = box.rows * grid.pitch - len(frame.caption) * CAPTION - 9
+    height = box.rows * grid.pitch - len(caption) * CAPTION - 9
     yield {
         "kind": "photo",
         "x": x,
@@ -376,52 +386,58 @@ def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
         "svg": photo.crop_to_svg(width * grid.times, height * grid.times),
         "alt": photo.alt,
     }
-    yield _build_text_element(x, y + height + 4, width, frame.caption, SMALL, colour=SOFT, leading=0.35)
+    yield _build_text_element(x, y + height + 4, width, caption, SMALL, colour=SOFT, leading=0.35)
+
+
+def _choose_cell_colour_and_bold(tone: str, *, is_heading_row: bool, is_last_column: bool) -> tuple[str, bool]:
+    """Return how a table's cell is printed; a row's tone, "good" or "late", highlights its last cell."""
+    if is_heading_row:
+        return SOFT, True
+    if is_last_column and tone:
+        return TONES[tone], True
+    return INK, False
 
 
 def _draw_table(
-    grid: Grid, box: Box, table: WrappedTable, source_table: Table | None, colour: str
+    grid: Grid, box: Box, wrapped: WrappedTable, source_table: Table | None, colour: str
 ) -> Iterator[PageElement]:
-    """Draw a story's table with hairlines between the rows, which share any spare height."""
-    x = grid.get_column_left(box.column)
-    y = grid.get_row_top(box.row) + 2
+    """Draw a story's table with hairlines between the rows, which share any spare height.
+
+    `wrapped` has the cells broken into lines, with the heading row first. `source_table` is the table as the story
+    gives it, and supplies each column's alignment and each row's tone ("good", "late" or "" for none).
+    """
+    table_left = grid.get_column_left(box.column)
+    row_top = grid.get_row_top(box.row) + 2
     width = grid.get_span_width(box.columns)
-    extra_row_height = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
-    body_tones: Sequence[str] = [""] * len(table.rows)
+    extra_row_height = (box.rows * grid.pitch - PADDING - sum(wrapped.heights)) / len(wrapped.rows)
+    body_tones: Sequence[str] = [""] * len(wrapped.rows)
     if source_table and source_table.tones:
         body_tones = source_table.tones
     tones = ["", *body_tones]  # the heading row has none
 
-    yield _build_ruled_line_element(x, y - 2, width, height=1.2, colour=colour)
-    for row_index, (cells, height) in enumerate(zip(table.rows, table.heights, strict=True)):
+    yield _build_ruled_line_element(table_left, row_top - 2, width, height=1.2, colour=colour)
+    for row_index, (cells, height) in enumerate(zip(wrapped.rows, wrapped.heights, strict=True)):
         is_heading_row = row_index == 0
-        for column_index, (lines, (left, cell_width)) in enumerate(zip(cells, table.edges, strict=True)):
-            is_last_column = column_index == len(cells) - 1
-            if is_heading_row:
-                text_colour = SOFT
-            elif is_last_column:
-                text_colour = TONES[tones[row_index]]
-            else:
-                text_colour = INK
-
-            bold = is_heading_row or (is_last_column and bool(tones[row_index]))
-            align = source_table.columns[column_index].align if source_table else "left"
-            top = y + (PADDING + extra_row_height) / 2
+        text_top = row_top + (PADDING + extra_row_height) / 2
+        for column_index, (lines, (cell_offset, cell_width)) in enumerate(zip(cells, wrapped.edges, strict=True)):
+            text_colour, bold = _choose_cell_colour_and_bold(
+                tones[row_index], is_heading_row=is_heading_row, is_last_column=column_index == len(cells) - 1
+            )
             yield _build_text_element(
-                x + left,
-                top,
+                table_left + cell_offset,
+                text_top,
                 cell_width,
                 lines,
                 TABLE_FONT_SIZE,
                 leading=LINE / TABLE_FONT_SIZE - 1,
                 colour=text_colour,
                 bold=bold,
-                align=align,
+                align=source_table.columns[column_index].align if source_table else "left",
             )
 
-        y += height + extra_row_height
+        row_top += height + extra_row_height
         rule_colour = colour if is_heading_row else HAIRLINE_COLOUR
-        yield _build_ruled_line_element(x, y, width, HAIRLINE, rule_colour)
+        yield _build_ruled_line_element(table_left, row_top, width, HAIRLINE, rule_colour)
 
 
 def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, link: str) -> Iterator[PageElement]:

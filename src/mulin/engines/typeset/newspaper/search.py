@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Mapping, Sequence
+from itertools import cycle
 from typing import Final
 
 from mulin.engines.typeset.newspaper.cells import CellLayouts, CostsByHeight
@@ -63,12 +64,8 @@ class PageAssignmentSearch:
         """Deal the sections out over the inner pages in turn; in an issue of one page all are on that page."""
         stories = [story_part.story for story_part in self.cells.items]
         sections = dict.fromkeys(story.section for story in stories if story.section)  # each once, in order
-        inner_page_count = max(1, len(self._rows) - 1)
-        first_inner_page = 1
-        return {
-            section: (first_inner_page + index % inner_page_count) % len(self._rows)
-            for index, section in enumerate(sections)
-        }
+        inner_pages = range(1, len(self._rows))
+        return dict(zip(sections, cycle(inner_pages or [_FRONT_PAGE])))
 
     def estimate_story_area(self, piece: int) -> int:
         """Return the area, in lines of one column, that a story takes at its best size with headline and photo."""
