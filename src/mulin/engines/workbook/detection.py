@@ -15,7 +15,7 @@ import re
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from mulin.engines.workbook import hints, parts
 from mulin.engines.workbook.body import TableBody, classify_table_body_rows, is_placeholder_value
@@ -58,8 +58,9 @@ LONGEST_DOCUMENT = 200  # rows of a sheet for one person
 
 def _find_form_title(fields: Sequence[FormCell]) -> str:
     """Return the first short text that sounds like a form's name (…表, …册), or else the first short text."""
-    outer_texts = [" ".join(cell.text.split()) for cell in fields if not cell.framed or cell is fields[0]]
-    texts = [_ATTACHMENT_PREFIX.sub("", text) for text in outer_texts]
+    # A title stands outside the table's frame, or is the very first cell, as when it is merged across the top row.
+    possible_titles = [" ".join(cell.text.split()) for cell in fields if not cell.framed or cell is fields[0]]
+    texts = [_ATTACHMENT_PREFIX.sub("", text) for text in possible_titles]
     candidates = [text for text in texts if 0 < len(text) <= _MAX_TITLE_LENGTH and not re.search("[:：。]", text)]
 
     first_candidate = candidates[0] if candidates else ""
@@ -109,7 +110,14 @@ def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
     if heads is None:
         return len(locations) > 1
 
-    # The label and the position of each bordered cell that is the answer to a single label.
+    answer_cells = _list_simple_answer_cells(locations)
+    if _is_header_row_of_labels(grid, heads, answer_cells):
+        return True
+    return _asks_for_details_downwards(grid, heads, answer_cells)
+
+
+def _list_simple_answer_cells(locations: Sequence[BlankLocation]) -> list[tuple[str, Area]]:
+    """Return the label and the position of each bordered cell that is the answer to a single label."""
     answer_cells: list[tuple[str, Area]] = []
     for location in locations:
         blank = location.blank
@@ -118,22 +126,35 @@ def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
         has_single_label = len(blank.heads) == 1  # unlike 姓名 under 代办人
         if not is_in_inner_table and cell.framed and has_single_label:
             answer_cells.append((blank.heading, cell.area))
+    return answer_cells
 
-    # The supposed header reads 姓名 | __ | 性别 | __, with an answer cell for each text, and more follow in other rows.
+
+def _is_header_row_of_labels(grid: SheetView, heads: TableHeader, answer_cells: Sequence[tuple[str, Area]]) -> bool:
+    """Return whether each text of the supposed header has an answer cell, and another row has some too.
+
+    | 姓名 | __ | 性别 | __ |    <- taken for the header
+    | 电话 | __ | 住址 | __ |
+    """
     answer_rows = [area.top for _label, area in answer_cells]
     count_in_header_row = answer_rows.count(heads.top)
     has_blank_for_each_heading = count_in_header_row == len(grid.list_texts(heads.top))
-    if has_blank_for_each_heading and count_in_header_row > 1 and len(set(answer_rows)) > 1:
-        return True
+    return has_blank_for_each_heading and count_in_header_row > 1 and len(set(answer_rows)) > 1
 
-    # Or personal details are asked for one below the other, as in 姓名 | __ above 住址 | __, each label on the left of
-    # its cell. The first must come no later than the row below the supposed header.
+
+def _asks_for_details_downwards(grid: SheetView, heads: TableHeader, answer_cells: Sequence[tuple[str, Area]]) -> bool:
+    """Return whether several rows ask for a personal detail, each with its label on the left of the answer cell.
+
+    | 姓名 | __ |
+    | 住址 | __ |
+    """
     detail_rows = [
         area.top
         for label, area in answer_cells
         if _PERSONAL_DETAIL_LABEL.fullmatch(label) and area.left > 1 and grid.read_text(area.top, area.left - 1)
     ]
-    return len(set(detail_rows)) > 1 and detail_rows[0] <= heads.bottom + 1
+    # If the details begin further down, there is room for a table's body above them, and the header is believed.
+    first_body_row = heads.bottom + 1
+    return len(set(detail_rows)) > 1 and detail_rows[0] <= first_body_row
 
 
 def list_fillable_fields_outside_table(grid: SheetView, layout: Layout) -> list[BlankLocation]:
@@ -277,53 +298,79 @@ def _spell_out_numbered_rows(rows: list[Row], columns: Sequence[Column], first_l
     ]
 
 
-def _read_statistics_table(
-    grid: SheetView, body: TableBody, columns: Sequence[Column], label_columns: Sequence[int], unit_column: int
-) -> tuple[list[Row], list[Row], list[Column]]:
-    """Return a statistics table's labelled rows, totals and columns; side-by-side halves get separate rows.
+class _Half(NamedTuple):
+    """The column numbers of one half of a statistics table. A table that does not repeat is a single half."""
 
-    For example, 指标 | 数量 | 指标 | 数量 in columns 1 to 4 has two halves, with `offsets` [0, 2] and `ends` [3, 5].
-    Each row of the sheet then gives two rows, one with the figure in column 2 and one with that in column 4.
+    label_columns: list[int]
+    unit_column: int  # 0 if there is none
+    value_columns: range  # those whose cells go into `Row.values`
+
+
+def _find_halves(
+    grid: SheetView, body: TableBody, columns: Sequence[Column], label_columns: Sequence[int], unit_column: int
+) -> list[_Half]:
+    """Return a statistics table's halves from left to right; `label_columns` and `unit_column` are the first one's.
+
+    A layout's columns include the labels of the first half only, so the values of a later half are only its figures.
+    For example, in 指标 | 数量 | 指标 | 数量 the first half has its labels in column 1 and its values in 1 and 2.
+    The second has its labels in column 3 and its values in column 4.
     """
     last_text_column = max([*label_columns, unit_column])
-    # Each half lies `offset` columns to the right of the first, and ends where the next begins. Most tables have one.
+    # Each half lies `offset` columns to the right of the first, and ends where the next begins.
     offsets = parts.find_statistics_table_repeat_offsets(grid, body, columns, label_columns, last_text_column)
     ends = [*(columns[0].number + offset for offset in offsets[1:]), columns[-1].number + 1]
 
-    entry_numbers = body.entries
-    total_numbers = body.totals
-    has_halves = len(offsets) > 1
-    if has_halves:
-        # A row may be a total in only one of the halves, so total rows are labelled like any other.
-        entry_numbers = sorted([*body.entries, *body.totals])
-        total_numbers = []
-
-    rows: list[Row] = []
+    halves = []
     for offset, end in zip(offsets, ends, strict=True):
         half_label_columns = [column + offset for column in label_columns]
         half_unit_column = unit_column + offset if unit_column else 0
-        start = max(half_label_columns) + 1 if offset else 1  # only the first half keeps its labels among its values
+        is_first_half = offset == 0
+        first_value_column = 1 if is_first_half else max(half_label_columns) + 1
+        halves.append(_Half(half_label_columns, half_unit_column, value_columns=range(first_value_column, end)))
+    return halves
 
-        # A later half is cut to its figures, so only the first half's label columns can remain to be passed over.
-        half_rows = [
-            parts.copy_row_with_selected_columns(_read_table_row_values(grid, number, columns), range(start, end))
-            for number in entry_numbers
-        ]
-        half_rows = _treat_all_zero_table_as_empty(grid, half_rows, last_label_column=max(label_columns))
-        half_rows = _label_statistics_table_rows(grid, body, half_rows, half_label_columns, half_unit_column)
-        if has_halves:  # one half may be shorter than the other
-            half_rows = [row for row in half_rows if grid.read_text(row.number, half_label_columns[0])]
-        rows += half_rows
-    rows = _spell_out_numbered_rows(rows, columns, label_columns[0])
 
-    totals = []
-    for number in total_numbers:
-        total = _read_table_row_values(grid, number, columns)
-        figure_columns = tuple(column for column in total.open if column > last_text_column)
-        totals.append(replace(total, heads=("合计",), open=figure_columns))
+def _read_rows_of_half(
+    grid: SheetView, body: TableBody, columns: Sequence[Column], half: _Half, row_numbers: Sequence[int]
+) -> list[Row]:
+    """Read and label one half's share of the given rows of the sheet."""
+    whole_rows = [_read_table_row_values(grid, number, columns) for number in row_numbers]
+    rows = [parts.copy_row_with_selected_columns(row, half.value_columns) for row in whole_rows]
+    rows = _treat_all_zero_table_as_empty(grid, rows, last_label_column=max(half.label_columns))
+    return _label_statistics_table_rows(grid, body, rows, half.label_columns, half.unit_column)
 
-    repeated_label_columns = {column + offset for column in label_columns for offset in offsets[1:]}
-    return rows, totals, [column for column in columns if column.number not in repeated_label_columns]
+
+def _read_statistics_table(
+    grid: SheetView, body: TableBody, columns: Sequence[Column], label_columns: Sequence[int], unit_column: int
+) -> tuple[list[Row], list[Row], list[Column]]:
+    """Return a statistics table's labelled rows, totals and columns.
+
+    In a table with several halves, each row of the sheet gives one `Row` for each half that has a label in it.
+    """
+    halves = _find_halves(grid, body, columns, label_columns, unit_column)
+    if len(halves) == 1:
+        rows = _read_rows_of_half(grid, body, columns, halves[0], body.entries)
+        last_text_column = max([*label_columns, unit_column])
+        totals = [_read_statistics_total(grid, number, columns, last_text_column) for number in body.totals]
+    else:
+        # A row may be a total in only one of the halves, so total rows are labelled like any other.
+        row_numbers = sorted([*body.entries, *body.totals])
+        totals = []
+        rows = []
+        for half in halves:
+            half_rows = _read_rows_of_half(grid, body, columns, half, row_numbers)
+            rows += [row for row in half_rows if grid.read_text(row.number, half.label_columns[0])]
+
+    repeated_label_columns = {column for half in halves[1:] for column in half.label_columns}
+    kept_columns = [column for column in columns if column.number not in repeated_label_columns]
+    return _spell_out_numbered_rows(rows, columns, label_columns[0]), totals, kept_columns
+
+
+def _read_statistics_total(grid: SheetView, number: int, columns: Sequence[Column], last_text_column: int) -> Row:
+    """Read a total row, in which only the cells to the right of the labels and units are open for filling."""
+    total = _read_table_row_values(grid, number, columns)
+    figure_columns = tuple(column for column in total.open if column > last_text_column)
+    return replace(total, heads=("合计",), open=figure_columns)
 
 
 def _guess_table_kind(columns: Sequence[Column]) -> TableKind:
@@ -352,28 +399,31 @@ def _read_table_layout(
 
     # Side-by-side lists and panels only say where new entries go in an empty list. A table that has entries is read
     # one row of the sheet at a time, across all of its columns.
-    columns = header_columns if body.entries else list_columns
-    rows = [_read_table_row_values(grid, number, columns) for number in body.entries]
-    totals = [_read_table_row_values(grid, number, columns) for number in body.totals]
-    label_columns, unit_column = _find_row_label_columns(grid, heads, body, columns)
-    wanted_kind = chosen_kind or _guess_table_kind(columns)
+    all_columns = header_columns if body.entries else list_columns
+    label_columns, unit_column = _find_row_label_columns(grid, heads, body, all_columns)
+    wanted_kind = chosen_kind or _guess_table_kind(all_columns)
 
     kind: TableKind
     table_parts: tuple[Part, ...]
-    if not rows:
-        kind = "blank"
-        table_parts = side_by_side_lists or parts.find_table_sections(body)
-    elif not label_columns or wanted_kind != "counts":
-        kind = "rows"
-        table_parts = parts.find_table_sections(body)
-    else:
+    if body.entries and label_columns and wanted_kind == "counts":
         kind = "counts"
         table_parts = ()
-        # A statistics table is read anew, with labels and by halves.
-        rows, totals, columns = _read_statistics_table(grid, body, columns, label_columns, unit_column)
+        rows, totals, columns = _read_statistics_table(grid, body, all_columns, label_columns, unit_column)
+    else:
+        columns = all_columns
+        rows = [_read_table_row_values(grid, number, columns) for number in body.entries]
+        totals = [_read_table_row_values(grid, number, columns) for number in body.totals]
+        if rows:
+            kind = "rows"
+            table_parts = parts.find_table_sections(body)
+        else:
+            kind = "blank"
+            table_parts = side_by_side_lists or parts.find_table_sections(body)
 
-    # A panel is given by its distance in columns from the first, so (0,) is a table with a single panel.
+    # A panel is given by its distance in columns from the first. For example, 序号 | 姓名 | 序号 | 姓名 has the panels
+    # (0, 2), and the layout lists only the first panel's two columns.
     panels = (0,) if rows else parts.find_repeated_column_group_offsets(columns)
+    columns_per_panel = len(columns) // len(panels)
 
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
@@ -385,7 +435,7 @@ def _read_table_layout(
         sheets=tuple(sheet.name for sheet in book.sheets if not sheet.hidden),
         kind=kind,
         head_rows=(heads.top, heads.bottom),
-        columns=tuple(columns[: len(columns) // len(panels)]),  # those of the first panel
+        columns=tuple(columns[:columns_per_panel]),
         rows=tuple(rows),
         free_rows=tuple(body.free),
         example_rows=tuple(body.examples),
@@ -505,20 +555,26 @@ def _detect_word_tables(
     book = Workbook(build_workbook_of_tables(sheets))
     # If the document asks for one person's name, its tables are mostly part of that person's form and not lists.
     has_own_name = asks_for_one_name(document, sheets.values())
+    # Giving the header rows of a document's only table says that it is a list or count table, whatever it looks like.
+    is_chosen_by_header = len(sheets) == 1 and answers["head_rows"]
+
     layouts: dict[str, Layout] = {}
     for name, word_sheet in sheets.items():
         is_first_found = not layouts
         answers_apply = (name == sheet) if sheet else is_first_found
-        with suppress(BadWorkbookError):
+        with suppress(BadWorkbookError):  # a table that cannot be read, with or without the answers, is left out
             layout = detect_sheet_layout(book, name, knows=answers["knows"])
             if not isinstance(layout, Layout):
                 continue
-
-            is_chosen_by_header = len(sheets) == 1 and answers["head_rows"]
             if is_chosen_by_header or is_table_of_rows(layout, word_sheet, has_own_name=has_own_name):
-                corrected = detect_sheet_layout(book, name, **answers) if answers_apply else layout
-                layouts[name] = corrected if isinstance(corrected, Layout) else layout
+                layouts[name] = _correct_layout(book, name, layout, answers) if answers_apply else layout
     return layouts
+
+
+def _correct_layout(book: Workbook, sheet: str, layout: Layout, answers: dict[str, Any]) -> Layout:
+    """Detect a table again with the user's answers; keep `layout` if that gives a form for one person instead."""
+    corrected = detect_sheet_layout(book, sheet, **answers)
+    return corrected if isinstance(corrected, Layout) else layout
 
 
 def _detect_word_form(package: OfficePackage, sheet: str | None, **answers: Any) -> Layout | Document:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import NamedTuple
 
 from mulin.engines.workbook.grid import MAX_COLUMNS_READ, SheetView, looks_like_data_not_heading
@@ -138,15 +138,20 @@ def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | No
 
 
 def _is_title_above(upper_texts: dict[Area, str], lower_texts: dict[Area, str]) -> bool:
-    """Return whether a row is a title: one text that spans half of the row below, or starts at or before it."""
+    """Return whether the upper row is a title over the lower row, rather than a heading over a few of its columns.
+
+    A title is the only text in its row. It is about half as wide as the lower row or wider, or it begins at the
+    table's left edge, as a title that was not merged across the columns does.
+    """
     if len(upper_texts) != 1:
         return False
 
     [title_area] = upper_texts
-    left = min(area.left for area in lower_texts)
-    right = max(area.right for area in lower_texts)
-    spans_half = 2 * (title_area.right - title_area.left) >= right - left
-    return spans_half or title_area.left <= left
+    table_left = min(area.left for area in lower_texts)
+    table_right = max(area.right for area in lower_texts)
+    title_span = title_area.right - title_area.left
+    table_span = table_right - table_left
+    return title_span >= table_span / 2 or title_area.left <= table_left
 
 
 def _header_continues_below(grid: SheetView, row: int) -> bool:
@@ -162,26 +167,30 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
     new_texts = {area: text for area, text in lower_texts.items() if area.top > row}  # not merged down from above
     upper_headings = list_heading_candidates(grid, row)
 
-    # A tall cell with no other heading beside it and no text beginning below may be just a title two rows high.
+    # A cell that is merged over both rows (姓名 above) joins them. On its own, though, it may be a title two rows high.
     heading_spans_both_rows = any(area.bottom > row for area in upper_headings)
     has_other_texts = bool(new_texts) or len(upper_headings) > 1
     if heading_spans_both_rows and has_other_texts:
         return True
 
-    # Otherwise the upper row must hold nothing but headings, and it takes at least two texts to divide one of them.
     upper_is_all_headings = upper_headings and len(upper_headings) == len(upper_texts)
-    if not upper_is_all_headings or len(new_texts) < 2:
-        return False
-    if any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(text)) for text in upper_texts.values()):
+    if not upper_is_all_headings or not _can_be_subheadings(new_texts.values()):
         return False
 
-    lower_has_data = any(
-        looks_like_data_not_heading(text) and not _NUMBER_RANGE.fullmatch(text) for text in new_texts.values()
-    )
-    if lower_has_data or _is_title_above(upper_texts, lower_texts):
+    has_surrounding_label = any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(text)) for text in upper_texts.values())
+    if has_surrounding_label or _is_title_above(upper_texts, lower_texts):
         return False
-
     return _divides_upper_row(grid, row, upper_texts, new_texts)
+
+
+def _can_be_subheadings(texts: Collection[str]) -> bool:
+    """Return whether texts could divide a heading: there are at least two, and none is data.
+
+    A range such as 60-69 does not count as data, because age bands are used as sub-headings.
+    """
+    if len(texts) < 2:
+        return False
+    return not any(looks_like_data_not_heading(text) and not _NUMBER_RANGE.fullmatch(text) for text in texts)
 
 
 def _divides_upper_row(grid: SheetView, row: int, upper_texts: dict[Area, str], new_texts: dict[Area, str]) -> bool:
@@ -267,7 +276,9 @@ def find_table_header(grid: SheetView, knows: HeadingPredicate | None, start: in
     while bottom - top + 1 < _MAX_HEADER_HEIGHT and _header_continues_below(grid, bottom):
         bottom += 1
 
+    # The header is sure if it has two known headings, or if the table's borders begin with it: its own last row has
+    # borders, and the row above it has none. With borders above too, it might be a row in the middle of a table.
     known_count = sum(count_known_headings(grid, row, knows) for row in range(top, bottom + 1))
     columns = [area.left for area in grid.list_texts(bottom)]
-    is_framed = grid.is_ruled(bottom, columns) and (top == 1 or not grid.is_ruled(top - 1, columns))
-    return build_table_header(grid, top, bottom, sure=known_count >= 2 or is_framed)
+    begins_frame = grid.is_ruled(bottom, columns) and (top == 1 or not grid.is_ruled(top - 1, columns))
+    return build_table_header(grid, top, bottom, sure=known_count >= 2 or begins_frame)

@@ -51,7 +51,10 @@ _UNIT_WORD = re.compile(r"周岁|岁|[位字年月日个人元级]$|位|字以|[
 _SENTENCE_END = re.compile(r"[。\n]|;(?!\s*\d+[-=]?\w{1,6}(?:[;。]|$))")
 DATE_HEADING = re.compile(r"日期|时间|年月|生日|期限|时限|出生(?!地)")
 TICK = re.compile(r"[打划画填][“\"]?[√✓✔勾钩]|勾选")
+# A unit of measure. Units with a slash between them, as in 元/月, look like a list of choices but are none.
 NO_CHOICE = re.compile(r"^(?:[元人户个家次岁年月日天位字]|周岁|万元|平方米|公斤)$")
+# The "1或2" of "填1或2,1为男,2为女": codes that are only enumerated, before the list that explains them.
+_CODES_BEFORE_LIST = re.compile(r"\d+(?:[或、/]\d+)+(?=[,;:]\s*\d)")
 
 
 def remove_spaces_nfkc(text: str) -> str:
@@ -125,7 +128,7 @@ def parse_numbered_choice_list(text: str) -> list[tuple[str, str, str]]:
     if len(word_first_pairs) > 1:
         return [(code, "=", word) for word, code in word_first_pairs]
 
-    text = re.sub(r"\d+(?:[或、/]\d+)+(?=[,;:]\s*\d)", "", text)  # 填1或2, before the list says what they mean
+    text = _CODES_BEFORE_LIST.sub("", text)
     choices = [
         (code, separator, word) for code, separator, word in _CODE_THEN_WORD.findall(text) if not _UNIT_WORD.match(word)
     ]
@@ -149,22 +152,27 @@ def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str
     """
     if coded_choices := parse_numbered_choice_list(hint):
         _code, separator, _word = coded_choices[0]
-        asks_for_codes = re.search("代码|编码|数字|序号", hint)
-        if separator == "-" and not asks_for_codes:  # "1-男" is then entered whole
+        asks_for_codes = re.search("代码|编码|数字|序号", hint)  # the hint says "code" or "number"
+        # With a hyphen, as in "1-男", the code is taken to be part of the value, unless the hint asks for codes.
+        if separator == "-" and not asks_for_codes:
             return tuple(f"{code}-{word}" for code, _, word in coded_choices), {}
         return tuple(word for _, _, word in coded_choices), {word: code for code, _, word in coded_choices}
 
-    # Otherwise look in each clause for a list of words, as in "请填写是或否".
+    return _find_word_list(hint), {}
+
+
+def _find_word_list(hint: str) -> tuple[str, ...]:
+    """Return the words of the first clause that lists choices without codes: 是 and 否 for "必填,请填写是或否"."""
     unquoted_hint = re.sub('[“”"]', "", hint)
     for clause in re.split(r"[ ,;。]", unquoted_hint):
-        text_after_instruction = re.sub(r"^.*(?:填写?|选择|可选|:)", "", clause)
+        text_after_instruction = re.sub(r"^.*(?:填写?|选择|可选|:)", "", clause)  # 请填写是或否 becomes 是或否
         words = re.split("[/、或]", text_after_instruction)
         is_word_list = len(words) > 1 and all(re.fullmatch(r"[\u4e00-\u9fff]{1,8}", word) for word in words)
+        # 如 (such as), 含 and 包括 (including) and 等 (etc.) mark examples, and 到 (to) marks a range.
         is_example_or_range = re.search("^如|^含|包括|等$|到", clause)
         if is_word_list and not is_example_or_range and not any(map(NO_CHOICE.match, words)):
-            return tuple(words), {}
-
-    return (), {}
+            return tuple(words)
+    return ()
 
 
 def infer_date_pattern(text: str) -> str:

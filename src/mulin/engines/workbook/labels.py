@@ -106,16 +106,24 @@ def _is_reserved_for_signing(text: str, slot: TextSlot, labels: Sequence[str], o
     return bool(follows_signature or is_unlabelled_after_seal or has_seal_in_label)
 
 
+def _list_blank_heads(headings: Sequence[str], slot: TextSlot) -> tuple[list[str], str]:
+    """Return the headings of the groups that a blank is in, and its own heading, which is the last of `headings`.
+
+    A title such as 申请人基本情况 is left out, because a blank is about the form's own person unless a group names
+    somebody else.
+    """
+    if not headings:
+        return [], "日期" if slot.kind == "date" else ""
+    *group_heads, own_head = headings
+    return [head for head in group_heads if not _OWN_DETAILS_TITLE.fullmatch(head)], own_head
+
+
 def _build_fillable_field_location(
     fields: tuple[FormCell, ...], slot: TextSlot, labels: Sequence[str], line: int = 0
 ) -> BlankLocation:
     """Build a blank from its labels, the outermost first; `line` is its row in a nested table of several rows."""
     split_labels = [split_column_heading_and_notes(label) for label in labels if label.strip()]
-    headings = [heading for heading, _notes, _starred in split_labels]
-    if not headings:
-        headings = ["日期" if slot.kind == "date" else ""]
-    *group_heads, own_head = headings
-    heads = [*(head for head in group_heads if not _OWN_DETAILS_TITLE.fullmatch(head)), own_head]
+    group_heads, own_head = _list_blank_heads([heading for heading, _notes, _starred in split_labels], slot)
     text = fields[0].text
     hint = " ".join(notes for _heading, notes, _starred in split_labels if notes)
 
@@ -126,9 +134,9 @@ def _build_fillable_field_location(
     unit_match = _UNIT_AFTER_BLANK.match(text, slot.end)
     blank = Blank(
         key=f"{fields[0].key}@{slot.start}",
-        heads=tuple(dict.fromkeys(heads)),
+        heads=tuple(dict.fromkeys([*group_heads, own_head])),
         kind=slot.kind,
-        choices=tuple(word for word, _ in slot.boxes),
+        choices=tuple(box_label for box_label, _position in slot.boxes),
         hint=hint,
         reserved=_is_reserved_for_signing(text, slot, labels, own_head),
         line=line,
@@ -140,11 +148,20 @@ def _build_fillable_field_location(
 
 
 def _read_section_title(field: FormCell) -> str:
-    """Return the text of a label that stands alone in its row if it heads a section, or else an empty string."""
+    """Return the text of a label that stands alone in its row if it heads a section, or else an empty string.
+
+    Inside the table, a lone label has a row to itself and no answer cell, so it is taken for a title. A paragraph
+    outside must name another person (监护人情况) or be numbered (二、家庭情况).
+    """
     looks_like_title = field.framed or _OTHER_PERSON.search(field.text) or _NUMBERED_TITLE.match(field.text)
+    # A text that ends in 表 (form) names the whole form, and one that ends in a colon asks for an answer.
     if looks_like_title and not remove_spaces_nfkc(field.text).endswith(("表", ":")):
         return field.text
     return ""
+
+
+def _has_colon(field: FormCell) -> bool:
+    return ":" in remove_spaces_nfkc(field.text)
 
 
 def _list_cells_for_answer(field: FormCell, following_cells: Sequence[FormCell]) -> tuple[FormCell, ...]:
@@ -177,6 +194,20 @@ class _BlankFinder:
             cell.framed and not cell.text.strip(" \n\u30001234567890") for cell in row_cells
         )
 
+    def _update_section(self, lone_label: FormCell) -> None:
+        """End the current section at a label that is alone in its row, and begin a new one if it reads like a title.
+
+        A paragraph such as "姓名：" does neither: it is simply the next thing to fill in.
+        """
+        is_paragraph_to_fill_in = _has_colon(lone_label) and not lone_label.framed
+        if not is_paragraph_to_fill_in:
+            self.section = _read_section_title(lone_label)
+
+    def _is_subtable_header(self, row: int, row_cells: list[FormCell]) -> bool:
+        """Return whether a row is several labels in table cells, with an empty row below them."""
+        is_row_of_labels = len(row_cells) > 1 and all(cell.key in self.label_keys and cell.framed for cell in row_cells)
+        return is_row_of_labels and self.is_empty_table_row(row + 1)
+
     def find_blanks_in_row(self, row: int) -> Iterator[BlankLocation]:
         """Yield a row's blanks; a row that is a section's title or a nested table's header is remembered instead.
 
@@ -193,21 +224,13 @@ class _BlankFinder:
         self.subtable_heads = {}
         self.subtable_line = 0
 
-        # A label that is alone in its row ends the current section, and begins a new one if it reads like a title.
-        # A paragraph such as "姓名：" does neither: it is simply the next thing to fill in.
-        if len(cells) == 1 and cells[0].key in self.label_keys:
-            lone_label = cells[0]
-            has_colon = ":" in remove_spaces_nfkc(lone_label.text)
-            is_paragraph_to_fill_in = has_colon and not lone_label.framed
-            if not is_paragraph_to_fill_in:
-                self.section = _read_section_title(lone_label)
-            if not has_colon:  # without a colon there is nothing to fill in after it
+        is_lone_label = len(cells) == 1 and cells[0].key in self.label_keys
+        if is_lone_label:
+            self._update_section(cells[0])
+            if not _has_colon(cells[0]):  # there is nothing to fill in after it
                 return
 
-        is_row_of_labels = len(cells_starting_here) > 1 and all(
-            cell.key in self.label_keys and cell.framed for cell in cells_starting_here
-        )
-        if is_row_of_labels and self.is_empty_table_row(row + 1):
+        if self._is_subtable_header(row, cells_starting_here):
             self.subtable_heads = {(cell.area.left, cell.area.right): cell.text for cell in cells_starting_here}
             return
 
