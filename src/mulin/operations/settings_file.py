@@ -17,12 +17,15 @@ FILE_HEADER = "# Settings of Mulin. They hold its secret key. More in deploy/mul
 
 
 def get_settings_path() -> Path:
-    """Return the settings file's path, existing or not; an environment-configured installation has its own."""
+    """Return the settings file's path, whether the file exists or not."""
     if configured_path := os.environ.get("MULIN_SETTINGS"):
         return Path(configured_path)
-    local_path = Path(".mulin", NAME)
     if home := os.environ.get("MULIN_HOME"):
         return Path(home, NAME)
+
+    # Without MULIN_HOME, an installation's home is ./.mulin. If environment variables describe the installation, only
+    # that home is looked in, so that the settings of another installation in the user's folder are not mixed in.
+    local_path = Path(".mulin", NAME)
     is_configured_by_environment = os.environ.get("MULIN_MODE") or os.environ.get("MULIN_SECRET_KEY")
     if is_configured_by_environment or os.access(local_path, os.F_OK):
         return local_path

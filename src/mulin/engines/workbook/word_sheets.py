@@ -96,7 +96,11 @@ def _find_title_index(paragraphs: Sequence[WordPassage]) -> int:
 
 
 def list_word_sheets(package: OfficePackage) -> dict[str, WordSheet]:
-    """Return a document's tables by the names 表1, 表2; a paragraph between two belongs to the next from its title."""
+    """Return a document's tables, each with the paragraphs around it, under the names 表1, 表2 and so on.
+
+    The paragraphs between two tables are divided at the first one that looks like a title. That one and those after it
+    belong to the second table, and those before it to the first. Without a title, all of them belong to the first.
+    """
     sheets: list[WordSheet] = []
     paragraphs: list[WordPassage] = []
     for block in list_word_blocks(package):

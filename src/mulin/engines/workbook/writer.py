@@ -214,30 +214,34 @@ class FormWriter:
     def fill_blanks(self, places: Sequence[BlankLocation], values: Mapping[str, Answer]) -> None:
         """Write values into a spreadsheet form's fill-in lines and labelled cells.
 
-        `values` is keyed by blank, that is, by thing to fill in. A blank usually lies in one cell, but may take a row
-        of cells with one character each. One cell may also hold several blanks, as in 填报人：____ 电话：____.
+        `values` is keyed by blank, that is, by thing to fill in. Each of the `places` gives a blank and its cells:
+        usually one, but there may be a row of cells for one character each. One cell may also hold several blanks, as
+        in 填报人：____ 电话：____.
         """
         edits_by_cell, problems = plan_edits_to_fill_form(places, values)
         self.problems += problems
-        for location in places:
-            for cell in location.fields:
-                if cell.key in edits_by_cell:
-                    edits = edits_by_cell.pop(cell.key)  # those of all its blanks, so that it is written only once
-                    text = apply_text_edits(cell.text, edits)
-                    fills_whole_cell = len(location.fields) == 1 and not cell.text.strip()
-                    value = values.get(location.blank.key)
-                    self._write_blank(cell.area.top, cell.area.left, text, value, fills_whole_cell=fills_whole_cell)
+        for blank, cells, _slot in places:
+            for cell in cells:
+                if cell.key not in edits_by_cell:
+                    continue
 
-    def _write_blank(self, row: int, column: int, text: str, value: Answer, *, fills_whole_cell: bool) -> None:
-        """Write a cell's filled-in text; a date or a figure that has the cell to itself is written as such instead."""
+                # A cell's edits fill all of its blanks at once. Taking them out makes sure that it is written once.
+                text = apply_text_edits(cell.text, edits_by_cell.pop(cell.key))
+                is_blank_a_whole_empty_cell = len(cells) == 1 and not cell.text.strip()
+                if is_blank_a_whole_empty_cell:
+                    self._write_blank(cell.area.top, cell.area.left, text, values.get(blank.key))
+                else:
+                    self.write(cell.area.top, cell.area.left, text)
+
+    def _write_blank(self, row: int, column: int, text: str, value: Answer) -> None:
+        """Write an answer that has a cell to itself: as a date or a number where it can be one, or else as `text`."""
         is_date = isinstance(value, date) and self.sheet.read_style(row, column).date
         is_short_number = isinstance(value, int | Decimal) and -LONGEST_NUMBER < value < LONGEST_NUMBER
         is_figure = is_short_number and not isinstance(value, bool)
-        keeps_type = fills_whole_cell and (is_date or is_figure)
-        cell_value = value if keeps_type else text
+        cell_value = value if is_date or is_figure else text
 
         was_written = self.write(row, column, cell_value)  # type: ignore[arg-type]
-        if was_written and fills_whole_cell:
+        if was_written:
             self.fit_text(row, column, text)
 
     def save(self) -> Saved:

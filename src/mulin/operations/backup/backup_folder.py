@@ -124,9 +124,11 @@ class BackupFolder:
     def list_complete_sets(self) -> list[Path]:
         """List finished backup sets, oldest data first; sets of an earlier installation come before all others.
 
-        A set's rank compares how many entries its register (the audit log) has, and only then `sequence`, the order
-        in which the sets were made. The two differ after an old backup was restored: the next set is made last,
-        but holds older data.
+        The age of a set's data is its `rank`: the longer its audit logs, the newer the data. Between sets with equally
+        long logs, `rank.sequence` decides, which is the order in which they were made.
+
+        For example, Monday's set has 100 log entries and Tuesday's 120. If Monday's is then restored, and a set with
+        105 entries is made on Wednesday, the order is Monday, Wednesday, Tuesday.
         """
         ranked_sets = self._rank_backup_sets()
         if not ranked_sets:
@@ -146,7 +148,7 @@ class BackupFolder:
         return sorted(ranked_sets, key=get_sort_key)
 
     def find_last_made_set(self) -> Path | None:
-        """Return the backup set made last, which is also the newest unless an older state was restored."""
+        """Return the backup set made last; after a restore, an earlier set may hold newer data."""
         sequences = {path: rank.sequence for path, (_installation, rank) in self._rank_backup_sets().items()}
         return max(sequences, key=lambda path: (sequences[path], path.name), default=None)
 

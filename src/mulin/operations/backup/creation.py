@@ -19,6 +19,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
+from uuid import UUID
 
 import pyrage
 from django.conf import settings
@@ -164,6 +165,48 @@ def _write_part(
     return BackupPart(name, size, sha256)
 
 
+def _write_database_parts(
+    folder: Path,
+    snapshot: Snapshot,
+    public_key: pyrage.x25519.Recipient | None,
+    *,
+    text_keys: dict[UUID, bytes],
+    salt: bytes,
+) -> list[BackupPart]:
+    """Write the personal texts, each encrypted with its own text key and the `salt`, and the rest of the database."""
+    age_suffix = ".age" if public_key else ""
+    columns = snapshot.columns(SEALED)
+    sealed_texts = gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, text_keys, salt))
+    dump_name = snapshot.suffix  # "data.sqlite3.gz" or "data.pgdump"
+    dump = snapshot.data()
+    return [
+        _write_part(folder, f"sealed.jsonl.gz{age_suffix}", sealed_texts, public_key),
+        _write_part(folder, f"{dump_name}{age_suffix}", dump, public_key),
+    ]
+
+
+def _write_secret_keys_part(folder: Path) -> BackupPart:
+    """Write the secret keys, which are encrypted with the recovery key and never with the public key."""
+    secret_keys = recovery_key.encrypt_secret_keys([settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS)])
+    return _write_part(folder, recovery_key.PART, [secret_keys], public_key=None)
+
+
+def _write_file_list_part(folder: Path, files: Iterable[_StoredFile]) -> BackupPart:
+    """Write the list of a set's files. It is not encrypted, since the next backup reads it to reuse unchanged files."""
+    file_list = "".join(f"{json.dumps(file)}\n" for file in files).encode()
+    return _write_part(folder, "files.jsonl", [file_list], public_key=None)
+
+
+def _list_tables_or_refuse(snapshot: Snapshot) -> Sequence[str]:
+    """Return the names of the database's tables; raise `Unusable` if it has not been migrated."""
+    tables = snapshot.tables()
+    # Any migrated database has these. EXCLUDED_TABLES are the tables whose rows the database dump leaves out.
+    required_tables = {*EXCLUDED_TABLES, "records_chain", "django_migrations"}
+    if not required_tables <= set(tables):
+        raise Unusable("数据库为空，请先运行 mulin migrate。 The database is empty: run mulin migrate first.")
+    return tables
+
+
 def _write_backup_set(
     partial_folder: Path,
     snapshot: Snapshot,
@@ -175,14 +218,10 @@ def _write_backup_set(
 ) -> tuple[Manifest, Path]:
     """Write a set's parts, files and manifest into its folder; return the manifest and the path of its keys file."""
     start_time = time.monotonic()
-    suffix = ".age" if public_key else ""
-    tables = snapshot.tables()
-    # Any migrated database has these. EXCLUDED_TABLES are the tables whose rows the database dump leaves out.
-    required_tables = {*EXCLUDED_TABLES, "records_chain", "django_migrations"}
-    if not required_tables <= set(tables):
-        raise Unusable("数据库为空，请先运行 mulin migrate。 The database is empty: run mulin migrate first.")
+    age_suffix = ".age" if public_key else ""
+    tables = _list_tables_or_refuse(snapshot)
 
-    nonce = secrets.token_bytes(16)
+    salt = secrets.token_bytes(16)  # for encrypting this set's personal texts; a restore reads it from the manifest
     text_keys = keys_file.read_personal_text_keys(snapshot)
     row_counts = count_table_rows(snapshot, tables)
     chain_heads = read_hash_chain_heads(snapshot)
@@ -190,28 +229,19 @@ def _write_backup_set(
     migrations = [list(row) for row in snapshot.rows("SELECT app, name FROM django_migrations ORDER BY id")]
 
     # The keys of the personal texts go into a file outside the set. It gets its real name at the end.
-    keys_path = shelf.keys / f"{name}.keys{suffix}"
-    partial_keys_path = shelf.keys / f".making-{name}.keys{suffix}"
+    keys_path = shelf.keys / f"{name}.keys{age_suffix}"
+    partial_keys_path = shelf.keys / f".making-{name}.keys{age_suffix}"
     sequence = shelf.next_sequence(now)  # higher than that of every earlier set, even if the clock was set back
     header = {"made_at": now.isoformat(), "first": first_entry_hash, "heads": chain_heads, "sequence": sequence}
     write_backup_part(partial_keys_path, keys_file.stream_keys_file(snapshot, text_keys, header), public_key)
 
     attachment_paths = {str(path) for (path,) in snapshot.rows("SELECT path FROM records_attachment")}
 
-    # The parts: the personal texts, the database, the secret keys (under the recovery key) and the list of files.
-    columns = snapshot.columns(SEALED)
-    sealed_texts = gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, text_keys, nonce))
-    dump_name = snapshot.suffix  # "data.sqlite3.gz" or "data.pgdump"
-    sources = [(f"sealed.jsonl.gz{suffix}", sealed_texts), (f"{dump_name}{suffix}", snapshot.data())]
-    parts = [_write_part(partial_folder, part_name, chunks, public_key) for part_name, chunks in sources]
-
-    secret_keys = recovery_key.encrypt_secret_keys([settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS)])
-    parts.append(_write_part(partial_folder, recovery_key.PART, [secret_keys], public_key=None))
-
+    parts = _write_database_parts(partial_folder, snapshot, public_key, text_keys=text_keys, salt=salt)
+    parts.append(_write_secret_keys_part(partial_folder))
     files = list(_back_up_files(partial_folder, shelf, public_key))
-    file_list = "".join(f"{json.dumps(file)}\n" for file in files).encode()
-    parts.append(_write_part(partial_folder, "files.jsonl", [file_list], public_key=None))
-    backed_up_paths = {file.name.removesuffix(suffix) for file in files}
+    parts.append(_write_file_list_part(partial_folder, files))
+    backed_up_paths = {file.name.removesuffix(age_suffix) for file in files}
 
     set_manifest = Manifest(
         version=__version__,
@@ -224,7 +254,7 @@ def _write_backup_set(
         migrations=migrations,
         secret=manifest.fingerprint_secret_key(settings.SECRET_KEY),
         recipient=str(public_key or ""),
-        nonce=nonce.hex(),
+        nonce=salt.hex(),
         seconds_ms=int(1000 * (time.monotonic() - start_time)),
         files=len(files),
         size=sum(part.size for part in parts) + sum(int(file.size) for file in files),

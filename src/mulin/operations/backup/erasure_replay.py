@@ -96,24 +96,34 @@ def _repeat_withdrawals(keys: KeysFile, keyless_uuids: set[UUID], now: datetime)
 
 
 def _reapply_personal_text_erasures(keys: KeysFile, now: datetime) -> int:
-    """Repeat withdrawals of reports, and erase personal texts whose key is gone but that are not marked erased."""
+    """Repeat the withdrawals of reports and the erasures of personal texts; return the number of items.
+
+    Each personal text (`Sealed`) has its own key, which is deleted when the text is erased. A restore takes the texts
+    from the backup, but their keys from the newest keys file. A text that has no key and is not marked as erased
+    (`shredded_at`) was therefore erased after the backup was made.
+    """
     uuids_with_key = set(SealKey.objects.values_list("sealed__uuid", flat=True))
     keyless_uuids = set(Sealed.objects.filter(shredded_at=None).values_list("uuid", flat=True)) - uuids_with_key
-    withdrawn_voices = _repeat_withdrawals(keys, keyless_uuids, now)
 
+    withdrawn_voices = _repeat_withdrawals(keys, keyless_uuids, now)  # this erases some of the keyless texts
+    _erase_remaining_texts(keyless_uuids, now)
+
+    # A report that was withdrawn and lost its text counts once, as one of the keyless texts.
+    withdrawals_that_kept_text = sum(voice.words.uuid not in keyless_uuids for voice in withdrawn_voices)
+    return len(keyless_uuids) + withdrawals_that_kept_text
+
+
+def _erase_remaining_texts(uuids: set[UUID], now: datetime) -> None:
+    """Erase those of the given personal texts that are not marked as erased yet, and record that in the register."""
     texts_to_erase = {
         sealed_text.uuid: sealed_text
-        for sealed_text in _fetch_rows_by_uuids(Sealed.objects.filter(shredded_at=None), keyless_uuids)
+        for sealed_text in _fetch_rows_by_uuids(Sealed.objects.filter(shredded_at=None), uuids)
     }
     with write_to_register(by=SYSTEM_VIEWER, now=now) as writer:
         for thread, text_uuids in _group_personal_texts_by_thread(set(texts_to_erase)).items():
             writer.add_entry(thread, "redacted", {"sealed": sorted(str(uuid) for uuid in text_uuids)})
         for sealed_text in texts_to_erase.values():
             erase_sealed_text(sealed_text, now=now)
-
-    # A withdrawal whose words were erased too is already counted among the texts.
-    withdrawn_with_words_count = sum(voice.words.uuid not in keyless_uuids for voice in withdrawn_voices)
-    return len(keyless_uuids) + withdrawn_with_words_count
 
 
 def _group_personal_texts_by_thread(uuids: set[UUID]) -> dict[Thread, set[UUID]]:

@@ -119,15 +119,19 @@ def _plan_restored_secret_keys(plan: RestorePlan, backup: BackupKeys) -> None:
     # The setup checklist asks the administrator to confirm that the recovery key is kept safe, and stores the secret
     # key's fingerprint as `kept_key`. Whoever has just supplied the key need not be asked again.
     plan.choices["kept_key"] = backup.manifest.secret
-    present_key, *former_keys = backup.secret_keys
+
+    backup_key, *backup_fallbacks = backup.secret_keys
     environment_key = os.environ.get("MULIN_SECRET_KEY")
-    if present_key == environment_key:
+    if backup_key == environment_key:
         return
 
-    stored_key = settings_file.read_settings_file(plan.settings_path).get("MULIN_SECRET_KEY")
-    plan.is_key_overridden = environment_key is not None and environment_key != stored_key
-    plan.new_settings["MULIN_SECRET_KEY"] = present_key
-    plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(former_keys)
+    plan.new_settings["MULIN_SECRET_KEY"] = backup_key
+    plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(backup_fallbacks)
+
+    # At start-up, the settings file's variables are copied into the environment, unless they are already set there.
+    # If the two keys differ, the environment's came from elsewhere, and will also win over the key planned above.
+    key_in_file = settings_file.read_settings_file(plan.settings_path).get("MULIN_SECRET_KEY")
+    plan.is_key_overridden = environment_key is not None and environment_key != key_in_file
 
 
 def _plan_further_backups(plan: RestorePlan, backup: BackupKeys) -> None:

@@ -32,11 +32,16 @@ def parse_typed_folder(typed: str) -> Path:
 
 
 def _require_no_other_installation(folder: Path) -> None:
+    """Refuse a folder that holds the backups of another Mulin installation.
+
+    An installation is identified by the hash of the first entry in its audit log, which each set's manifest records.
+    """
     own_installation = Entry.objects.filter(seq=1).values_list("hash", flat=True).first()
-    sort_keys = [
-        order.read_sort_key_from_manifest(path / MANIFEST) for path in BackupFolder(folder).list_complete_sets()
-    ]
-    installations = {installation for installation, _rank in sort_keys}
+    installations = set()
+    for set_folder in BackupFolder(folder).list_complete_sets():
+        installation, _rank = order.read_sort_key_from_manifest(set_folder / MANIFEST)
+        installations.add(installation)
+
     if installations - {"", own_installation}:  # "" stands for an unreadable manifest
         raise Refusal(_("%(folder)s 中已有另一套睦邻的备份，不能覆盖。请更换磁盘或文件夹。") % {"folder": folder})
 
