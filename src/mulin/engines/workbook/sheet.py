@@ -81,7 +81,9 @@ def clear_cell(element: Element) -> None:
 class Sheet:
     """A worksheet with its rows and cells indexed by number.
 
-    Rows added by `add_copies` are not in the XML but in `copies`, so most methods first ask whether a row is a copy.
+    XML elements cost about ten times as much as plain values. So the rows added by `add_copies` are kept as plain
+    values in `copies` until the file is saved, and most methods first ask whether a row is a copy.
+
     In the XML, the attribute `r` is a row's number or a cell's reference, `s` its style index and `t` its type.
     """
 
@@ -101,7 +103,8 @@ class Sheet:
         ]
         self._merges: dict[int, list[Area]] = {}
         self.copies: CopiedRows | None = None
-        self._copied: dict[int, dict[int, RawValue]] = {}  # the values of `copies`, by row
+        # The same dict as `copies.values`, or empty without copies. Every copied row is a key, even one without values.
+        self._copied: dict[int, dict[int, RawValue]] = {}
         self.index_cells()
         self._expand_shared_formulas()
 

@@ -30,7 +30,7 @@ _LINE_TO_WRITE_ON = re.compile(
     r"[_＿]{2,}|(?:^|(?<=[县区市道镇乡]))[^\S\n]{3,}(?=(?:街道|社区|镇|乡|村)(?:\s|$|[（(居]))"
 )
 _NAME_AFTER_LINE = re.compile(r"[（(][^（()）]{1,8}[)）]|街道|社区|网格|乡镇|[省市县区镇乡村]")  # "（姓名）", "社区"
-# A label that introduces running text, not a value: "填表说明", "注意事项".
+# A label that introduces running text, not a value: "填表说明", "注意事项", "逻辑关系" (how the figures add up).
 _LABEL_OF_PROSE = re.compile(r"(?:注|说明|如下|附件\d*|要求|须知|提示|承诺|声明|事项|材料|关系式?)$")
 _END_OF_BOX_LABEL = re.compile(r"[（(_＿：:]|\s{3,}")
 Answer = Value | Sequence[str]
@@ -69,44 +69,66 @@ def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], 
     return tuple(zip(labels, positions, strict=True))
 
 
+def _name_line_by_text_before(
+    text: str, line: re.Match[str], label: str, *, start: int, end: int, is_word_before_taken: bool
+) -> str:
+    """Name a line by the word directly before it, or by the span's label if there is no such word.
+
+    `is_word_before_taken` says that the word already names the previous line, as 街道 does in "住址：____街道____".
+    The label, 住址, then names the line if it ends the span. Otherwise ("住址：____街道____号楼") it gets no name.
+    """
+    word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
+    if not word_before:
+        return label
+    if not is_word_before_taken:
+        return word_before[0]
+
+    is_last_in_span = not text[line.end() : end].strip(" \u3000，。；,;")
+    return label if is_last_in_span else ""
+
+
 def _find_fillable_lines(
     text: str, label: str, start: int, end: int, dates: Sequence[re.Match[str]]
 ) -> Iterator[TextSlot]:
-    """Yield the lines to write on in a span, each named by the word after it, the word before it, or the label.
+    """Yield the lines to write on in a span, except those that are part of one of the `dates`.
 
-    The word after a line names it only if it is a kind of place or in brackets, as in "____社区" and "____（姓名）".
-    Otherwise the word before it does, as in "联系人____". A line that is part of one of the `dates` is skipped.
+    The word after a line names it if it is a kind of place or in brackets, as in "____社区" and "____（姓名）".
+    Otherwise the text before it does, as in "联系人____". A line without a name is still a slot, with an empty label.
     """
-    previous_name_end: int | None = None  # where the word after the previous line ends, if it named that line
+    previous_word_after: re.Match[str] | None = None
     for line in _LINE_TO_WRITE_ON.finditer(text, start, end):
         if any(day.start() <= line.start() < day.end() for day in dates):
             continue
 
         word_after = _NAME_AFTER_LINE.match(text, line.end())
-        word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
-        is_word_before_taken = line.start() == previous_name_end
-        if word_after:
+        if text.startswith(("年", "月", "日"), line.end()):
+            name = ""  # the line in "出生____年" asks for only a part of a date
+        elif word_after:
             name = word_after[0].strip("（()）")
-        elif not word_before:
-            name = label
-        elif is_word_before_taken:
-            # In "住址：____街道____", 街道 names the first line, and the second takes the rest of the label's answer.
-            # In "住址：____街道____号楼", the second line asks for some narrower part, so it gets no name.
-            is_last_in_span = not text[line.end() : end].strip(" \u3000，。；,;")
-            name = label if is_last_in_span else ""
         else:
-            name = word_before[0]
-        previous_name_end = word_after.end() if word_after else None
+            follows_previous_name = previous_word_after is not None and previous_word_after.end() == line.start()
+            name = _name_line_by_text_before(
+                text, line, label, start=start, end=end, is_word_before_taken=follows_previous_name
+            )
 
-        # The line in "出生____年" asks for only a part of a date, so it gets no name either.
-        is_part_of_date = text.startswith(("年", "月", "日"), line.end())
-        yield TextSlot(line.start(), line.end(), "" if is_part_of_date else name, "text")
+        yield TextSlot(line.start(), line.end(), name, "text")
+        previous_word_after = word_after
+
+
+def _introduces_prose(label: str) -> bool:
+    """Return whether a label is followed by running text, such as instructions, and asks for no answer.
+
+    Whatever follows 与 is ignored, because 与户主关系 (relation to the head of the household) ends like 逻辑关系 but
+    does ask for an answer.
+    """
+    return _LABEL_OF_PROSE.search(re.sub("与.*", "", label)) is not None
 
 
 def _find_gap_after_label(text: str, label: str, start: int, end: int) -> int | None:
     """Return where the gap for a label's answer ends, or None if no gap directly follows the colon at `start`.
 
-    The gap is an empty rest of the line, as in "姓名：____", or else a wide run of spaces before other text.
+    The gap is an empty rest of the line, perhaps before a unit or a hint, as in "姓名：____" and "金额：____元". Or
+    else it is a run of eight or more spaces before other text.
     """
     newline = text.find("\n", start, end)
     line_end = end if newline < 0 else newline
@@ -116,8 +138,7 @@ def _find_gap_after_label(text: str, label: str, start: int, end: int) -> int | 
     if not gap and not asks_for_date:
         gap = _WIDE_GAP.match(text, start, line_end)
 
-    is_prose = _LABEL_OF_PROSE.search(re.sub("与.*", "", label))  # 与户主关系 ends in 关系, but asks for a value
-    if label and gap and not is_prose:
+    if label and gap and not _introduces_prose(label):
         return gap.end(1)  # in both patterns, group 1 is the gap itself
     return None
 
@@ -129,24 +150,28 @@ def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int
         return
 
     dates = list(_EMPTY_DATE.finditer(text, start, end))
-    rest_start = start
-    rest_label = label
     gap_end = _find_gap_after_label(text, label, start, end)
-    if gap_end is not None:
-        yield TextSlot(start, gap_end, label, "text")
-        # The gap has used up the label. Only that of a signature or seal also names the date that follows it.
-        is_signature = re.search("签|章", label)
-        rest_start = gap_end
-        rest_label = label if is_signature else ""
+    if gap_end is None:
+        yield from _find_lines_and_dates(text, label, start, end, dates)
+        return
 
-    yield from _find_fillable_lines(text, rest_label, rest_start, end, dates)
+    yield TextSlot(start, gap_end, label, "text")
+    # The gap has used up the label, so it names nothing further. The label of a signature or seal is an exception: it
+    # also names the lines and the date that follow.
+    is_signature = re.search("签|章", label)
+    yield from _find_lines_and_dates(text, label if is_signature else "", gap_end, end, dates)
+
+
+def _find_lines_and_dates(
+    text: str, label: str, start: int, end: int, dates: Sequence[re.Match[str]]
+) -> Iterator[TextSlot]:
+    """Yield the lines of a span, and then its dates. Without a label, a date is named by the word before it."""
+    yield from _find_fillable_lines(text, label, start, end, dates)
 
     for day in dates:
-        word_before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[rest_start : day.start()])
-        date_label = rest_label
-        if not rest_label and word_before:
-            date_label = word_before[1]
-        yield TextSlot(day.start(), day.end(), date_label, "date")
+        word_before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[start : day.start()])
+        name = word_before[1] if word_before and not label else label
+        yield TextSlot(day.start(), day.end(), name, "date")
 
 
 def find_fillable_text_spans(text: str) -> list[TextSlot]:
@@ -248,6 +273,18 @@ def apply_text_edits(text: str, edits: Sequence[TextEdit]) -> str:
     return text
 
 
+def _locate_span_among_spaces(text: str, start: int, end: int) -> tuple[int, int]:
+    """Convert a span of the text without its spaces to the same span of the text as written.
+
+    For example, in "9 月 花" the span (1, 2) is 月 and becomes (2, 3). An empty span stands directly after the
+    character before it, so (1, 1) stays (1, 1), before the space.
+    """
+    positions = [position for position, char in enumerate(text) if not char.isspace()]
+    written_end = positions[end - 1] + 1 if end > 0 else 0
+    written_start = written_end if start == end else positions[start]
+    return written_start, written_end
+
+
 def replace_words(text: str, old: str, new: str) -> str:
     """Return a text in which `old` has become `new`, whatever spaces it has there; "" if it does not hold `old`.
 
@@ -257,9 +294,7 @@ def replace_words(text: str, old: str, new: str) -> str:
     '附件2 2026 年 10 月 花名册'
 
     """
-    # The texts are compared without their spaces. `positions` leads back to the text as written: for "9 月" it is
-    # [0, 2], because the second character that is no space stands at index 2.
-    positions = [position for position, char in enumerate(text) if not char.isspace()]
+    # The texts are compared without their spaces.
     old_chars = "".join(old.split())
     new_chars = "".join(new.split())
     offset = "".join(text.split()).find(old_chars)
@@ -271,12 +306,7 @@ def replace_words(text: str, old: str, new: str) -> str:
         if kind == "equal":
             continue
 
-        # The edit ends directly after the last character that it replaces, so that the spaces after it are kept.
-        # An insertion goes directly after the character before it, or to the very start if there is none.
-        last_char = offset + end - 1  # its index in the text without spaces
-        edit_end = positions[last_char] + 1 if last_char >= 0 else 0
-        is_insertion = start == end
-        edit_start = edit_end if is_insertion else positions[offset + start]
+        edit_start, edit_end = _locate_span_among_spaces(text, offset + start, offset + end)
         edits.append(TextEdit(edit_start, edit_end, new_chars[new_start:new_end]))
 
     return apply_text_edits(text, edits)

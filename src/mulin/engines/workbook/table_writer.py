@@ -85,6 +85,19 @@ class TableWriter(FormWriter):
             groups = [[row for row in self.kept if part.top <= row <= part.bottom] for part in self.layout.parts]
 
         moves = removal.plan_row_moves(groups, removed)  # from old row number to new, for the removed rows too
+        self._empty_and_move_rows(removed, moves)
+
+        # `kept` and `groups` list the rows that the entries occupy, not the entries. In the example, `kept` was
+        # [3, 4, 5] and becomes [3, 4], because the emptied row has arrived at 5.
+        freed_rows = sorted(moves[row] for row in removed)
+        self.kept = [row for row in self.kept if row not in freed_rows]
+        for row in freed_rows:
+            self.reset_freed_row(row)
+        self.free = sorted([*self.free, *freed_rows])
+        self.renumber_entries(groups)
+
+    def _empty_and_move_rows(self, removed: Collection[int], moves: dict[int, int]) -> None:
+        """Empty the removed rows and carry out `moves`. Every row number here is an old one, except `moves[row]`."""
         staying_rows_by_merge = removal.find_surviving_merges(self.sheet, moves, removed)
         removal.require_movable_rows(self.book.package, self.sheet, moves)
 
@@ -106,15 +119,6 @@ class TableWriter(FormWriter):
         removal.move_merges(self.sheet, moves, staying_rows_by_merge)
         for row, column, value in inherited_values:
             self.write(moves[row], column, value)
-
-        # The rows have only changed places among themselves. So the entries now fill the same row numbers as before,
-        # less those at which the emptied rows have arrived.
-        freed_rows = sorted(moves[row] for row in removed)
-        self.kept = [row for row in self.kept if row not in freed_rows]
-        for row in freed_rows:
-            self.reset_freed_row(row)
-        self.free = sorted([*self.free, *freed_rows])
-        self.renumber_entries(groups)
 
     def clear_entry(self, row: int) -> None:
         """Empty a row, with the formulas that were typed into it and are not its column's own."""
@@ -197,7 +201,11 @@ class TableWriter(FormWriter):
         return value is None or is_placeholder_value(value)
 
     def remove_examples(self) -> None:
-        """Make a form's example rows available for data, or clear and hide them if the row numbering forbids it."""
+        """Clear a form's example rows, and either make them free for entries or hide them.
+
+        They become free only if the list has no entries that stay, and its serial numbers can be rewritten. An example
+        row with a locked cell in a writable column is left as it is.
+        """
         layout = self.layout
         has_fixed_numbers = any(column.serial and not column.writable for column in layout.columns)
         model_row = self._find_model_row()
@@ -312,21 +320,24 @@ class TableWriter(FormWriter):
         if rows_left_in_range < count and not self.sheet.protected:
             self.add_free_rows(first=last + 1, count=rows_left_in_range)
             self.insert_rows(after=range_end, count=count - rows_left_in_range)
-            return
+        else:
+            self._add_copied_rows(last, count)
 
-        # Otherwise the new rows are copies of the last one. But a list without any rows ends with its headings, which
-        # are no model for an entry; then the empty row below them is taken as it is, and the others are copies of it.
-        model_row = last
-        copy_count = count
-        is_last_row_in_list = last in {*self.kept, *self.free}
-        if not is_last_row_in_list:
-            model_row = last + 1
-            copy_count = count - 1
-            self.add_free_rows(first=model_row, count=1)
+    def _add_copied_rows(self, last: int, count: int) -> None:
+        """Add `count` free rows below row `last`, which look like the list's last row."""
+        if last in {*self.kept, *self.free}:
+            self._copy_row(last, count)
+        else:
+            # Row `last` is no model for an entry; for example, a list without rows ends with its headings. So the empty
+            # row below it is the first new row, and the others are copies of that.
+            self.add_free_rows(first=last + 1, count=1)
+            self._copy_row(last + 1, count - 1)
 
-        if copy_count:
-            self.sheet.add_copies(model_row, copy_count)
-            self.add_free_rows(first=model_row + 1, count=copy_count)
+    def _copy_row(self, row: int, count: int) -> None:
+        """Add `count` copies of a row directly below it, as free rows."""
+        if count:
+            self.sheet.add_copies(row, count)
+            self.add_free_rows(first=row + 1, count=count)
 
     def _find_end_of_ranges(self, last_row: int, columns: list[int]) -> int:
         """Return the first row, from `last_row` on, in which a drop-down of these columns or an Excel table ends."""
@@ -342,43 +353,58 @@ class TableWriter(FormWriter):
     def write_parts(self, rows: Sequence[Values], parts: Sequence[int]) -> None:
         """Write each row into its section or panel of the table, numbering each of those from 1.
 
-        `parts` gives, for each of `rows`, the index of its part in the layout.
-
-        `ensure_free_rows` and `write_rows` work on the writer's own state, so that is narrowed to one part at a time.
-        `free` and `kept` are not restored afterwards, because no further rows are written into this file.
+        `parts` gives, for each of `rows`, the index of its part in the layout. `free` and `kept` are left as for the
+        last part, because no further rows are written into this file.
         """
-        full_layout = self.layout
-        free_rows = self.free
-        kept_rows = self.kept
+        entries_by_part = [
+            (part, [values for values, index in zip(rows, parts, strict=True) if index == number])
+            for number, part in enumerate(self.layout.parts)
+        ]
+        is_side_by_side = any(part.panel for part in self.layout.parts)
+        self.added = self._write_panels(entries_by_part) if is_side_by_side else self._write_sections(entries_by_part)
+
+    def _write_panels(self, entries_by_part: Sequence[tuple[Part, list[Values]]]) -> int:
+        """Write parts that stand side by side, and return how many rows were inserted.
+
+        The panels use different columns of the same rows. So a row that was free for the first panel, or was inserted
+        for it, is still free for the second.
+        """
+        self.kept = []  # new serial numbers continue from the `kept` rows, but each panel is numbered from 1
         rows_added = 0
-        is_side_by_side = any(part.panel for part in full_layout.parts)
-        for number, part in enumerate(full_layout.parts):
-            part_rows = [values for values, index in zip(rows, parts, strict=True) if index == number]
-            self.layout = dataclasses.replace(full_layout, panels=(part.panel,), example_rows=())
-            if is_side_by_side:
-                # The panels share the same free rows. New serial numbers continue from the `kept` rows, so those are
-                # dropped to number each panel from 1.
-                self.kept = []
-            else:  # the rows inserted into earlier parts have moved this one down
-                self.free = [row + rows_added for row in free_rows if part.top <= row <= part.bottom]
-                self.kept = [row + rows_added for row in kept_rows if part.top <= row <= part.bottom]
+        for part, entries in entries_by_part:
+            rows_added += self._write_part(part, entries, can_add_rows=True)
+        return rows_added
 
-            can_add_rows = bool(self.free or self.kept or is_side_by_side)  # a section without rows has none to copy
-            rows_added += self._write_part(part, part_rows, can_add_rows=can_add_rows)
+    def _write_sections(self, entries_by_part: Sequence[tuple[Part, list[Values]]]) -> int:
+        """Write parts that stand one below the other, and return how many rows were inserted.
 
-        self.layout = full_layout
-        self.added = rows_added
+        Each section uses only its own rows, which the rows inserted above it have moved down. For example, if a section
+        had the free rows 10 and 11, and the one above it grew by 3 rows, then its free rows are now 13 and 14.
+        """
+        original_free = self.free
+        original_kept = self.kept
+        rows_added = 0
+        for part, entries in entries_by_part:
+            self.free = [row + rows_added for row in original_free if part.top <= row <= part.bottom]
+            self.kept = [row + rows_added for row in original_kept if part.top <= row <= part.bottom]
+            has_row_to_copy = bool(self.free or self.kept)
+            rows_added += self._write_part(part, entries, can_add_rows=has_row_to_copy)
+        return rows_added
 
     def _write_part(self, part: Part, rows: Sequence[Values], *, can_add_rows: bool) -> int:
-        """Write rows into the part to which the writer has been narrowed, and return how many rows were inserted."""
+        """Write rows into the `free` rows of one part's panel, and return how many rows were inserted."""
+        # `ensure_free_rows` and `write_rows` use every panel of `self.layout`, so they are shown only this part's.
+        full_layout = self.layout
+        self.layout = dataclasses.replace(full_layout, panels=(part.panel,), example_rows=())
         self.added = 0
         self.renumbered = True
         if can_add_rows:
             self.ensure_free_rows(len(rows))
+        written_count = self.write_rows(rows, start=0)
+        self.layout = full_layout
 
         # Rows are left over only if the sheet could not be extended, which is reported as "locked". A plain list would
         # go on in a further copy of the form, but here that would repeat the other parts.
-        written_count = self.write_rows(rows, start=0)
         if written_count < len(rows):
             first_column = self.layout.columns[0].number + part.panel
             raise CellRefusedError("locked", format_cell_reference(part.top, first_column))
@@ -400,14 +426,16 @@ class TableWriter(FormWriter):
         places = [(row, panel) for panel in self.layout.panels for row in self.free]  # down one panel, then the next
         last_serial = self._find_last_serial()
         count = min(len(places), len(rows) - start)
-        # A further copy continues the numbering of the earlier ones. A protected sheet keeps its printed numbers
-        # instead, as their cells may be locked.
+
+        # A form may have serial numbers printed in its free rows. They no longer fit if entries or examples were
+        # cleared or removed (`renumbered`), if rows were inserted (`added`), or in a further copy, which continues the
+        # numbering. A further copy of a protected sheet keeps them, as their cells may be locked.
         continues_numbering = start > 0 and not self.sheet.protected
         must_renumber = self.renumbered or bool(self.added) or continues_numbering
 
         # The places that stay empty are visited too, because their printed serial numbers may have to change.
         for position, (row, panel) in enumerate(places):
-            index = start + position  # in `rows`; `write` uses it only to say which row a problem is about
+            index = start + position  # in `rows`
             has_entry = position < count
             values = rows[index] if has_entry else {}
             for column in self.serials:

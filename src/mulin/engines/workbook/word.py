@@ -91,9 +91,13 @@ class WordPassage:
                     self.text += "_" * len(text) if is_line else text
 
     def edit(self, edits: Sequence[TextEdit]) -> None:
-        """Apply text edits; new text takes the format of the run that it replaces or follows."""
+        """Apply text edits; new text takes the format of the run that it replaces or follows.
+
+        `text` and `_nodes` keep the positions from before the edits. So the edits are applied from the end, which
+        leaves the positions of the earlier ones valid.
+        """
         edited_nodes = []
-        for start, end, text in sorted(edits, reverse=True):  # from the end, so that the earlier positions stay valid
+        for start, end, text in sorted(edits, reverse=True):
             overlapping_nodes = [
                 (node_start, node)
                 for node_start, node_end, node in self._nodes
@@ -107,20 +111,11 @@ class WordPassage:
                     continue
 
             text_nodes = [(node_start, node) for node_start, node in overlapping_nodes if node.tag == f"{W}t"]
-            if not text_nodes:
+            if not text_nodes:  # such as for an insertion between two nodes, or into an empty paragraph
                 text_nodes = [self._find_text_node_at(start)]
 
-            # Word may have split the span over several nodes. Each loses its share of it, and the first gets the new
-            # text. For example, replacing "bc" by "X" in the nodes "ab" and "cd" leaves "aX" and "d".
-            for number, (node_start, node) in enumerate(text_nodes):
-                _clear_docx_placeholder_text(node)
-                old_text = node.text or ""
-                inserted_text = text if number == 0 else ""
-                text_before = old_text[: max(0, start - node_start)]
-                text_after = old_text[max(0, end - node_start) :]
-                node.text = text_before + inserted_text + text_after
-                node.attrib.update(PRESERVE)
-                edited_nodes.append(node)
+            _replace_span_in_nodes(text_nodes, start, end, text)
+            edited_nodes += [node for _node_start, node in text_nodes]
 
         for node in edited_nodes:
             _convert_newlines_to_breaks(node)
@@ -166,6 +161,22 @@ class WordPassage:
             paragraph.insert(index, run)
 
         return position, etree.SubElement(run, f"{W}t")
+
+
+def _replace_span_in_nodes(text_nodes: Sequence[tuple[int, Element]], start: int, end: int, text: str) -> None:
+    """Replace a span of a passage in the text nodes that hold it, each given with its own start in the passage.
+
+    Each node loses its share of the span, and the first gets the new text. For example, replacing "bc" by "X" in the
+    nodes "ab" and "cd" leaves "aX" and "d".
+    """
+    for number, (node_start, node) in enumerate(text_nodes):
+        _clear_docx_placeholder_text(node)
+        old_text = node.text or ""
+        start_in_node = max(0, start - node_start)
+        end_in_node = max(0, end - node_start)
+        inserted_text = text if number == 0 else ""
+        node.text = old_text[:start_in_node] + inserted_text + old_text[end_in_node:]
+        node.attrib.update(PRESERVE)
 
 
 def _copy_run_properties(properties: Element | None, run: Element) -> None:
@@ -231,9 +242,11 @@ class WordFile:
         try:
             self._read_paragraphs_and_tables(package.parse(package.main).find(f"{W}body"))
         except (ValueError, TypeError) as error:
+            # Despite its name, "not-xlsx" is the reason for any malformed file, Word's as well as Excel's.
             raise BadWorkbookError("not-xlsx") from error
 
     def _add_paragraphs_as_form_cell(self, paragraphs: list[Element], left: int, right: int, *, framed: bool) -> None:
+        """Add paragraphs as one cell of the form; `framed` is true for a table's cell, and false outside a table."""
         key = f"p{len(self.fields) + 1}"
         self.passages[key] = WordPassage(paragraphs)
         self.fields.append(FormCell(key, Area(self._row, left, self._row, right), self.passages[key].text, framed))

@@ -34,43 +34,49 @@ def asks_for_one_name(document: Document, sheets: Iterable[WordSheet]) -> bool:
     return False
 
 
+def _is_single_blank_row_a_list(layout: Layout, sheet: WordSheet, row_number: int) -> bool:
+    """Return whether headings over one empty row are a list, and not labels over one person's answers.
+
+    They are if nothing but totals follows that row in the table, and the table is marked as a list.
+    """
+    table_bottom = sheet.table_top + len(sheet.table.rows) - 1
+    only_totals_follow = table_bottom - row_number == len(layout.total_rows)
+    return only_totals_follow and _is_marked_as_list(layout)
+
+
+def _is_marked_as_list(layout: Layout) -> bool:
+    """Return whether a table has a column of serial numbers, or a title such as 名单 (list of names)."""
+    return any(column.serial for column in layout.columns) or _LIST_TITLE.search(layout.title) is not None
+
+
+def _has_headings_near_top(layout: Layout, sheet: WordSheet) -> bool:
+    """Return whether the headings begin in one of the table's first three rows.
+
+    The sheet's rows begin with the paragraphs above the table, so the table's first row is `sheet.table_top`.
+    """
+    first_head_row, _last_head_row = layout.head_rows
+    rows_above_headings = first_head_row - sheet.table_top
+    return 0 <= rows_above_headings <= _MAX_ROWS_ABOVE_HEADINGS
+
+
 def is_table_of_rows(layout: Layout, sheet: WordSheet, *, has_own_name: bool) -> bool:
     """Return whether a table that was read as `layout` is one of like rows, and not part of one person's form.
 
     `has_own_name` says that the document asks for one person's name. A layout's kind is "counts" for a count table and
     "blank" for a list with no entries yet.
-
-    Rows are numbered as in the sheet, which begins with the paragraphs above the table; `sheet.table_top` is the
-    table's first row. Below the headings come rows that are empty (`free_rows`), show a sample entry (`example_rows`)
-    or are filled in (`rows`), and perhaps `total_rows`.
     """
-    is_titled_list = _LIST_TITLE.search(layout.title) is not None
-    is_numbered = any(column.serial for column in layout.columns)
+    # Below the headings, a row is empty (`free_rows`), shows a sample entry (`example_rows`) or is filled in (`rows`).
     row_numbers = [*layout.free_rows, *layout.example_rows, *(row.number for row in layout.rows)]
-    if not row_numbers:
+    if not row_numbers or not _has_headings_near_top(layout, sheet):
         return False
 
-    first_head_row, _last_head_row = layout.head_rows
-    rows_above_headings = first_head_row - sheet.table_top
-    if not 0 <= rows_above_headings <= _MAX_ROWS_ABOVE_HEADINGS:
-        return False
-
-    if layout.kind == "counts":
-        return not has_own_name and _holds_figures(layout)
-
-    # Headings over one empty row may just as well be labels over one person's answers. So this case has a test of its
-    # own, in place of `has_own_name`: the row must end the table, apart from totals, and a column of serial numbers or
-    # a title such as 名单 must show that it is a list.
-    has_single_blank_row = layout.kind == "blank" and len(row_numbers) == 1
-    if has_single_blank_row:
-        table_bottom = sheet.table_top + len(sheet.table.rows) - 1
-        rows_below_blank_row = table_bottom - row_numbers[0]
-        ends_table = rows_below_blank_row == len(layout.total_rows)
-        return ends_table and (is_numbered or is_titled_list)
-
+    if layout.kind == "blank" and len(row_numbers) == 1:
+        return _is_single_blank_row_a_list(layout, sheet, row_numbers[0])
     if has_own_name:
         return False
-    return layout.kind == "blank" or is_numbered or is_titled_list or _has_like_rows(layout, sheet)
+    if layout.kind == "counts":
+        return _holds_figures(layout)
+    return layout.kind == "blank" or _is_marked_as_list(layout) or _has_like_rows(layout, sheet)
 
 
 def _holds_figures(layout: Layout) -> bool:
