@@ -121,19 +121,30 @@ def _expand_css_is_pseudo_class(selector: str) -> list[str]:
     return [expanded for choice in choices for expanded in _expand_css_is_pseudo_class(before + choice + after)]
 
 
+def _apply_scope_to_selector(selector: str, scope: _Scope) -> str:
+    """Limit a selector to the scope's text size, and give it the specificity of the scope's layer.
+
+    For example, at size "l" and weight 1, `.a::before` becomes `[data-size="l"] .a:not(#_)::before`.
+    """
+    element, colons, pseudo = selector.partition("::")
+    if scope.size:
+        # `data-size` is an attribute of the root element, so a selector of the root is extended, not nested.
+        on_root = element.startswith(("[data-size", "[data-density", ":root"))
+        combinator = "" if on_root else " "
+        element = f'[data-size="{scope.size}"]{combinator}{element}'
+    return element + ":not(#_)" * scope.weight + colons + pseudo
+
+
 def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope: _Scope) -> str:
-    """Format a CSS rule, separating newer selectors: one unknown selector makes a browser drop the list."""
+    """Format a CSS rule within a scope.
+
+    A browser drops a whole rule if it does not know one of its selectors. So the rule is repeated for each group of
+    selectors that need the same newer features.
+    """
     groups: dict[tuple[str, ...], list[str]] = {}
     for selector in selectors:
-        element, colons, pseudo = selector.partition("::")
-        if scope.size:
-            # `data-size` is an attribute of the root element, so a selector of the root is extended, not nested.
-            on_root = element.startswith(("[data-size", "[data-density", ":root"))
-            combinator = "" if on_root else " "
-            element = f'[data-size="{scope.size}"]{combinator}{element}'
-        weighted_selector = element + ":not(#_)" * scope.weight + colons + pseudo
         newer_features = tuple(NEWER_SELECTOR.findall(selector))
-        groups.setdefault(newer_features, []).append(weighted_selector)
+        groups.setdefault(newer_features, []).append(_apply_scope_to_selector(selector, scope))
 
     body = ";".join(f"{name}:{value}" for name, value in declarations)
     return "".join(_wrap_in_braces(",".join(group), body) for group in groups.values())
@@ -234,16 +245,23 @@ def _build_css_min_max_fallback(selectors: list[str], name: str, value: str, sco
         @media (max-width:613px){[data-size="xl"] .a{width:100%}}
     """
     fixed_length_rule = _format_css_rule(selectors, [(name, _replace_css_min_max_with_length(value))], scope)
+    return fixed_length_rule + _build_narrow_screen_rules(selectors, name, value, scope)
 
-    narrow_screen_rules = ""
-    match find_css_function(value, r"\bmin"):
-        case (before, ["100%", length], after):
-            # This rule stays plain source CSS, because `_convert_to_media_queries` formats it for each text size.
-            full_width_source = _wrap_in_braces(",".join(selectors), f"{name}:{before}100%{after}")
-            narrower_than_length = f"(max-width:{_replace_css_min_max_with_length(length)})"
-            narrow_screen_rules = _convert_to_media_queries(narrower_than_length, full_width_source, scope)
 
-    return fixed_length_rule + narrow_screen_rules
+def _build_narrow_screen_rules(selectors: list[str], name: str, value: str, scope: _Scope) -> str:
+    """Return the rules that turn `min(100%, length)` into 100% on screens too narrow for the length, or else ""."""
+    call = find_css_function(value, r"\bmin")
+    if call is None:
+        return ""
+
+    text_before, arguments, text_after = call
+    if len(arguments) != 2 or arguments[0] != "100%":
+        return ""
+
+    length = _replace_css_min_max_with_length(arguments[1])
+    # `_convert_to_media_queries` takes source CSS, so the rule is written as it would stand in the style sheet.
+    full_width_rule = _wrap_in_braces(",".join(selectors), f"{name}:{text_before}100%{text_after}")
+    return _convert_to_media_queries(f"(max-width:{length})", full_width_rule, scope)
 
 
 def _replace_flex_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:

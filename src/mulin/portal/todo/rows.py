@@ -48,20 +48,22 @@ ICONS = {  # by the first part of a kind's name
 }
 
 
+def _is_claimed_or_worked_on(hand: task_assignment.Assignee) -> bool:
+    """Return whether somebody claimed a task, was assigned it or worked on it.
+
+    Any other task falls to somebody by default, such as the head of its place, and then `hand.head` is set.
+    """
+    return not hand.head
+
+
 @dataclass
 class TaskItem:
     """A task with its assignee; `add_place_and_resident_to_tasks` adds the resident, the place and the community.
 
-    `hand` is the assignee. Its flags tell on which of five grounds that person was chosen:
-
-    Ground                                            Flags             Set only if that person is the viewer
-    claimed the task, or was assigned it              taken             is_viewer
-    last worked on it                                 (none)            worked
-    looks after its grid, a part of a community       head, grid        is_viewer
-    heads its place; a colleague could not do it      head, passed_on   is_viewer
-    heads its place; there is no such colleague       head              (none)
-
-    So `head` means that the task fell to the assignee by default. Only on the last ground is it in nobody's name.
+    `hand` is the assignee. That is whoever claimed the task or was assigned it (`hand.taken`), or else whoever last
+    worked on it. Failing those, the task falls by default to the worker of its grid, a part of a community
+    (`hand.grid`), or to the head of its place. The head has it in their own name only if it was passed on from a
+    colleague who could not do it (`hand.passed_on`); otherwise it is nobody's yet.
     """
 
     task: records_tasks.Task
@@ -109,14 +111,17 @@ class TaskItem:
     @property
     def is_mine(self) -> bool:
         """Return whether the viewer claimed the task, was assigned it, runs its grid or last worked on it."""
-        return self.hand.is_viewer or self.hand.worked
+        is_in_viewers_name = self.hand.is_viewer
+        viewer_last_worked_on_it = self.hand.worked
+        return is_in_viewers_name or viewer_last_worked_on_it
 
     @property
     def awaits_viewer(self) -> bool:
         """Return whether the task is the viewer's, or is nobody's yet and not one that the viewer only supervises."""
         if self.is_mine:
             return True
-        return not self.has_handler and not self.hand.supervised
+        falls_to_subordinate = self.hand.supervised  # the assignee works at a lower level than the viewer
+        return not self.has_handler and not falls_to_subordinate
 
     @property
     def is_late(self) -> bool:
@@ -131,8 +136,7 @@ class TaskItem:
     @property
     def has_handler(self) -> bool:
         """Return whether the task is in somebody's name, and not merely the responsibility of its place's head."""
-        is_claimed_or_worked_on = not self.hand.head
-        return self.hand.grid or self.hand.passed_on or is_claimed_or_worked_on
+        return self.hand.grid or self.hand.passed_on or _is_claimed_or_worked_on(self.hand)
 
     @property
     def handover_note(self) -> str:
@@ -299,20 +303,15 @@ class TaskRow:
 
     @property
     def is_begun(self) -> bool:
-        """Return whether somebody has claimed or worked on one of the row's tasks.
-
-        `hand.head` is set on every task that nobody has claimed or worked on. `hand.worked` would not do here, as it
-        tells only of the viewer's own work.
-        """
-        return not all(item.hand.head for item in self.items)
+        """Return whether somebody has claimed or worked on one of the row's tasks."""
+        return any(_is_claimed_or_worked_on(item.hand) for item in self.items)
 
     @property
     def can_be_claimed(self) -> bool:
         """Return whether the viewer may claim one of the row's tasks."""
         for item in self.items:
-            fell_to_assignee_by_default = item.hand.head  # false if somebody has already worked on the task
             is_already_viewers = item.hand.is_viewer  # it lies in the viewer's grid, or was passed on to them
-            if item.is_unclaimed and fell_to_assignee_by_default and not is_already_viewers:
+            if item.is_unclaimed and not _is_claimed_or_worked_on(item.hand) and not is_already_viewers:
                 return True
         return False
 
