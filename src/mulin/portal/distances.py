@@ -131,9 +131,10 @@ def _find_indicator_action_link(request: Request, text: IndicatorText, place: Pl
     """Return the URL and label of the first of an indicator's links that the viewer may open, or None.
 
     A link's `name` is a URL name, and its `verb` is the permission that it requires, or "" if it is for everybody.
-    If some buildings fail the indicator, a link for everybody is replaced by a link to the list of buildings.
+    A link that requires a permission always leads to its own page. A link for everybody is replaced by a link to the
+    list of buildings if some buildings fail the indicator.
     """
-    action_links = text.definition.doors
+    action_links = text.definition.doors  # here "doors" are links to pages, not homes
     for link in action_links:
         if not get_feature_switches().is_enabled_for(link.name, request.viewer, place.path):
             continue

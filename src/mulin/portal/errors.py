@@ -86,8 +86,12 @@ def build_form_resubmit_context(request: HttpRequest) -> Facts:
     """Build the context with which an error page can resubmit the same form in one click.
 
     There is no button if the CSRF check fails: another site's form would pass for the visitor's own.
+
+    "typed" holds the texts that the page shows again. Without a button it is the only key, and it keeps short values
+    too, since the visitor has to enter them again. With a button, "fields" resubmits those, so "typed" omits them.
     """
-    # The check is run by hand; the view that it is given is a placeholder and is never called.
+    # The middleware's two steps are run by hand: `process_request` reads the CSRF cookie, and `process_view` checks
+    # the posted token. The view that they are given is a placeholder and is never called.
     csrf_check = _SilentCsrfCheck(handle_server_error)
     csrf_check.process_request(request)
     if request.method != "POST":

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from mulin.core.imports.plan import ImportPlan, RowProblem
     from mulin.core.imports.questions import ImportDraft
     from mulin.core.imports.registry import ImportType
-    from mulin.core.imports.rejected_rows import RejectedRowsFile
     from mulin.core.imports.remembered_choices import RememberedChoices
     from mulin.core.places.models import Place
     from mulin.core.spreadsheet import Sheet
@@ -113,6 +112,10 @@ def run_list_import_command(args: argparse.Namespace) -> int:
 def _resolve_column_mapping(
     args: argparse.Namespace, fields: Any, head: tuple[str, ...], remembered: RememberedChoices
 ) -> dict[str, int]:
+    """Return the column index by field code: guessed from the headings, then as remembered, then as `--map` says.
+
+    `remembered.columns` has only the fields for which the user once chose a column, or chose None for no column.
+    """
     from mulin.core.spreadsheet.fields import find_ambiguous_fields
     from mulin.operations.import_commands.console import describe_remembered_columns
 
@@ -130,11 +133,12 @@ def _resolve_column_mapping(
         if column not in head:
             raise BadTable(f"未找到“{column}”列。文件中的列：{'、'.join(filter(None, head))}")
 
-        # A field that had this column only by a remembered choice gives it up.
+        # `--map` overrides an earlier choice of this column for another field. A guessed field keeps the column too.
         displaced = {code for code, index in mapping.items() if head[index] == column and code in remembered.columns}
         mapping = {code: index for code, index in mapping.items() if code not in displaced}
         mapping[field_code] = head.index(column)
 
+    # A field that fits several headings is not guessed. The user must choose its column or choose none, now or earlier.
     for field_code, columns in find_ambiguous_fields(fields, head).items():
         is_left_unread = f"{field_code}=" in args.map
         is_decided = field_code in mapping or field_code in remembered.columns or is_left_unread
@@ -267,7 +271,6 @@ def _import_list_file(args: argparse.Namespace) -> int:
     from mulin.core.gate import SYSTEM
     from mulin.core.imports import rejected_rows
     from mulin.core.imports.lists import with_coordinate_system
-    from mulin.core.imports.quantities import list_quantity_columns
     from mulin.core.imports.registry import IMPORT_TYPES
     from mulin.core.imports.value_descriptions import build_parsed_preview
     from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, convert_to_spreadsheet, read_spreadsheet
@@ -297,33 +300,24 @@ def _import_list_file(args: argparse.Namespace) -> int:
         )
 
     _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
-
-    # These choices are written into the file of rejected rows, so that it is read in the same way once corrected.
-    choices_for_rejects = rejected_rows.collect_choices_for_rejects_file(original_sheet.head, draft, coordinates)
-    # Rows that share a merged amount in one of these columns are rejected together.
-    quantity_columns = [column for _code, column, _measure in list_quantity_columns(draft)]
-
-    def build_rejects_file(problems: list[RowProblem]) -> RejectedRowsFile:
-        return rejected_rows.build_rejected_rows_file(
-            data, original_sheet, problems, choices=choices_for_rejects, quantities=quantity_columns
-        )
-
-    def write_errors() -> None:
-        _write_errors_file(args, plan, build_rejects_file)
-
-    return _print_import_result(args, plan, import_record, write_errors)
+    _print_notes_and_problems(plan)
+    if plan.problems and args.errors:
+        if args.good_rows:
+            errors_file = _build_rejects_file(data, original_sheet, draft, plan.problems, coordinates)
+        else:
+            errors_file = _build_problems_csv(plan.problems)
+        args.errors.write_bytes(errors_file)
+    return _print_import_result(args, plan, import_record)
 
 
-def _print_import_result(
-    args: argparse.Namespace, plan: ImportPlan, import_record: Import | None, write_errors: Callable[[], None]
-) -> int:
-    """Print the result of an import and return the exit status."""
+def _print_notes_and_problems(plan: ImportPlan) -> None:
     sys.stdout.writelines(f"{note}\n" for note in plan.notes)
     for problem in plan.problems[:MAX_PRINTED_PROBLEMS]:
         sys.stdout.write(f"第 {problem.line} 行 {problem.column}：{problem.what}\n")
 
-    if plan.problems and args.errors:
-        write_errors()
+
+def _print_import_result(args: argparse.Namespace, plan: ImportPlan, import_record: Import | None) -> int:
+    """Print the result of an import and return the exit status."""
     if plan.problems and import_record is None:
         sys.stdout.write(f"有 {len(plan.problems)} 处需要修改，未导入任何数据。\n")
         return 1
@@ -343,17 +337,30 @@ def _print_import_result(
     return 1 if plan.problems else 0
 
 
-def _write_errors_file(
-    args: argparse.Namespace, plan: ImportPlan, build: Callable[[list[RowProblem]], RejectedRowsFile]
-) -> None:
-    """Write the rejected rows for correction if `--good-rows` was given; otherwise write every error by line."""
+def _build_rejects_file(
+    data: bytes, original_sheet: Sheet, draft: ImportDraft, problems: list[RowProblem], coordinates: str
+) -> bytes:
+    """Return a file of the rejected rows, to be corrected and imported again.
+
+    The rows are taken from `original_sheet`, as the user wrote them; `draft.sheet` has the answers applied.
+    """
+    from mulin.core.imports import rejected_rows
+    from mulin.core.imports.quantities import list_quantity_columns
+
+    # The chosen columns and the answers are written into the file, so that it is read in the same way once corrected.
+    choices = rejected_rows.collect_choices_for_rejects_file(original_sheet.head, draft, coordinates)
+    # Rows that share a merged amount in one of these columns are rejected together.
+    quantity_columns = [column for _code, column, _measure in list_quantity_columns(draft)]
+    rejects_file = rejected_rows.build_rejected_rows_file(
+        data, original_sheet, problems, choices=choices, quantities=quantity_columns
+    )
+    return rejects_file.data
+
+
+def _build_problems_csv(problems: list[RowProblem]) -> bytes:
     from mulin.core.exports.spreadsheets import build_csv
 
-    if args.good_rows:
-        args.errors.write_bytes(build(plan.problems).data)
-    else:
-        rows = [("行", "列", "问题"), *((problem.line, problem.column, problem.what) for problem in plan.problems)]
-        args.errors.write_bytes(build_csv(rows))
+    return build_csv([("行", "列", "问题"), *((problem.line, problem.column, problem.what) for problem in problems)])
 
 
 def run_undo_import_command(args: argparse.Namespace) -> int:

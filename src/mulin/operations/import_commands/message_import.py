@@ -19,7 +19,8 @@ from mulin.core.imports import history, rejected_rows, remembered_choices
 from mulin.core.imports.lists import import_list, prepare_import_draft
 from mulin.core.imports.models import Import
 from mulin.core.imports.plan import FIRST_ROWS, ImportPlan
-from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.registry import IMPORT_TYPES, ImportType
 from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.places.models import Place
 from mulin.core.spreadsheet import ALL_BYTES, BadTable, Sheet, read_spreadsheet
@@ -139,58 +140,90 @@ def import_messages_file(
     data = path.read_bytes()
     original_table = _read_messages_table(data, sheet, limit)
 
-    # Settle the columns and the answers, from the options and from the last file with these headings.
+    # The draft is the table once its columns are mapped and the import's questions about it are answered.
     kind = IMPORT_TYPES["voices"]
     head = original_table.head
     remembered = _load_earlier_choices(kind.code, original_table, by, afresh=afresh)
     given_answers = console.parse_answer_options(answers)
     columns = resolve_message_columns(head, chosen, remembered)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(remembered, head))
-
     draft = prepare_import_draft(
         kind, original_table, columns, by=by, community=place, given=given_answers, remembered=remembered.answers
     )
-    console.validate_given_answers(draft, given_answers, other_sheets=other_sheets)
-    sys.stdout.writelines(f"{line}\n" for line in console.describe_import_questions(draft))
-    console.require_all_answered(draft)
+    _report_and_require_answers(draft, given_answers, other_sheets=other_sheets)
 
-    # This import's choices are kept twice: in its record for the next file with these headings, and in the file of
-    # rejects so that its rows are read in the same way once corrected.
-    choices_to_remember = remembered.with_latest_choices(head, columns, draft)
-    choices_for_rejects = rejected_rows.collect_choices_for_rejects_file(head, draft) if draft.answers else {}
-
-    # From here on, the table and its columns are the draft's, with the answers applied.
-    table = draft.sheet
-    mapping = draft.mapped
-    notes = [*table.told, *kind.remarks(table, mapping)]  # `told`: what was skipped or chosen in reading the file
-    outcome = MessageImportResult(unread_columns=draft.unread_columns, notes=notes, choices=choices_for_rejects)
-
-    # A dry run checks every row; a real one checks the first rows here, only to show how values were read.
-    rows_to_check = table if dry else table.slice_rows(0, FIRST_ROWS)
-    plan = kind.make(by=by, now=now, community=place).check(rows_to_check, mapping)
-    readings = build_parsed_preview(kind.code, draft, plan)
-    if not dry:
-        readings = replace(readings, figures=[])  # totals of the first rows alone would mislead
-    outcome.notes += console.describe_parsed_values(readings)
+    choices_to_remember = remembered.with_latest_choices(head, columns, draft)  # for the next file with these headings
+    outcome = _build_empty_result(kind, draft, head)
     if dry:
-        _add_batch_result(outcome, plan, table)
+        _check_all_rows(outcome, kind, draft, place=place, by=by, now=now)
         return outcome
 
+    outcome.notes += _describe_first_rows(kind, draft, place=place, by=by, now=now)
     import_record = history.create_import_record(
         kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices_to_remember
     )
     # Marked done at once, so that the batches of an interrupted run can be undone too.
     history.mark_import_done(import_record)
     outcome.source = import_record
+    _import_in_batches(outcome, kind, draft, place=place, by=by, now=now)
+    return outcome
+
+
+def _report_and_require_answers(draft: ImportDraft, given_answers: dict[str, str], *, other_sheets: bool) -> None:
+    """Print the import's questions; raise `BadTable` if an answer is invalid or a question is still open."""
+    console.validate_given_answers(draft, given_answers, other_sheets=other_sheets)
+    sys.stdout.writelines(f"{line}\n" for line in console.describe_import_questions(draft))
+    console.require_all_answered(draft)
+
+
+def _build_empty_result(kind: ImportType, draft: ImportDraft, original_head: tuple[str, ...]) -> MessageImportResult:
+    """Return a result with what is known about the file before any row is counted."""
+    # These are written into the file of rejects, so that its rows are read in the same way once corrected.
+    choices = rejected_rows.collect_choices_for_rejects_file(original_head, draft) if draft.answers else {}
+    # `told` says what was skipped or chosen in reading the file.
+    notes = [*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)]
+    return MessageImportResult(unread_columns=draft.unread_columns, notes=notes, choices=choices)
+
+
+def _check_all_rows(
+    outcome: MessageImportResult, kind: ImportType, draft: ImportDraft, *, place: Place, by: Viewer, now: datetime
+) -> None:
+    """Add to `outcome` what importing the rows would do, without storing anything."""
+    importer = kind.make(by=by, now=now, community=place)
+    plan = importer.check(draft.sheet, draft.mapped)
+    outcome.notes += console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan))
+    _add_batch_result(outcome, plan, draft.sheet)
+
+
+def _describe_first_rows(kind: ImportType, draft: ImportDraft, *, place: Place, by: Viewer, now: datetime) -> list[str]:
+    """Return notes that show the user how the values in the first rows were read."""
+    first_rows = draft.sheet.slice_rows(0, FIRST_ROWS)
+    importer = kind.make(by=by, now=now, community=place)
+    preview = build_parsed_preview(kind.code, draft, importer.check(first_rows, draft.mapped))
+    preview_without_totals = replace(preview, figures=[])  # totals of the first rows alone would mislead
+    return list(console.describe_parsed_values(preview_without_totals))
+
+
+def _import_in_batches(
+    outcome: MessageImportResult, kind: ImportType, draft: ImportDraft, *, place: Place, by: Viewer, now: datetime
+) -> None:
+    """Store the rows under the import record `outcome.source`, and add each batch's result to `outcome`."""
+    table = draft.sheet
     for start in range(0, len(table.lines), BATCH):
         batch = table.slice_rows(start, start + BATCH)
         batch_plan = import_list(
-            kind, batch, mapping, by=by, now=now, community=place, leave_out=True, source=import_record, whole=table
+            kind,
+            batch,
+            draft.mapped,
+            by=by,
+            now=now,
+            community=place,
+            leave_out=True,  # skip the invalid rows and store the others
+            source=outcome.source,
+            whole=table,  # lets the importer look at all rows, not only at this batch
         )
         _add_batch_result(outcome, batch_plan, batch)
         _print_progress(outcome)
-
-    return outcome
 
 
 def _add_batch_result(outcome: MessageImportResult, plan: ImportPlan, batch: Sheet) -> None:

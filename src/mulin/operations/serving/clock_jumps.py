@@ -16,6 +16,16 @@ JUMP_THRESHOLD = timedelta(days=1)
 TRUST_AGAIN_AFTER = timedelta(days=1)  # then the clock is believed: a paused virtual machine loses uptime
 
 
+def _find_starting_time(now: datetime) -> datetime:
+    """Return the time from which the first comparison starts.
+
+    A machine with a flat clock battery starts in the past. The real time cannot be earlier than the last entry of the
+    register (the audit log), so that entry's time is taken if it is later than `now`.
+    """
+    last_entry_time = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
+    return max(now, last_entry_time) if last_entry_time else now
+
+
 class ClockJumpDetector:
     """A detector of clock jumps, which compares the wall clock with the machine's uptime."""
 
@@ -31,23 +41,21 @@ class ClockJumpDetector:
         If it gains more than JUMP_THRESHOLD, it is distrusted until it is corrected or TRUST_AGAIN_AFTER has passed.
         """
         if self.last is None:
-            # A machine with a flat clock battery starts in the past. The real time cannot be earlier than the
-            # register's last entry, so the comparison starts from there.
-            last_entry_time = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
-            starting_time = max(now, last_entry_time) if last_entry_time else now
-            self.last = starting_time, uptime
+            self.last = _find_starting_time(now), uptime
 
         last_time, last_uptime = self.last
         expected_time = last_time + timedelta(seconds=uptime - last_uptime)
         is_ahead = now - expected_time > JUMP_THRESHOLD
-        is_new_jump = is_ahead and not self.jumped
-        if is_new_jump:
-            self.uptime_at_jump = uptime
+        if is_ahead:
+            is_new_jump = not self.jumped
+            if is_new_jump:
+                self.uptime_at_jump = uptime
 
-        time_since_jump = timedelta(seconds=uptime - self.uptime_at_jump)
-        if is_ahead and time_since_jump < TRUST_AGAIN_AFTER:
-            self.jumped = True
-            return False
+            time_since_jump = timedelta(seconds=uptime - self.uptime_at_jump)
+            if time_since_jump < TRUST_AGAIN_AFTER:
+                # `last` is left as it is, so the next call still compares with the time before the jump.
+                self.jumped = True
+                return False
 
         self.jumped = False
         # If the clock is behind, `expected_time` is kept, so that putting the clock right does not look like a jump.
