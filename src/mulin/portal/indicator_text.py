@@ -249,7 +249,11 @@ class IndicatorText:
             yield _("代填的回答中为 %(noted)s%%，其余回答中为 %(own)s%%。") % percentages
 
     def _list_recount_notes(self, stored_figures: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
-        """Yield the sentences on a later recount that gave another figure for this place."""
+        """Yield the sentences on a later recount that gave another figure for this place.
+
+        Stored figures stay as they are when the records behind them change. A later recount that differs is kept
+        beside them as `again`, and its `erased` says that somebody's personal data was erased between the two counts.
+        """
         recount = stored_figures.again
         if not recount:
             return

@@ -1,4 +1,12 @@
-"""The list of individual tasks behind the to-do page (待办), and claiming and assigning them."""
+"""The list of individual tasks behind the to-do page (待办), and claiming and assigning them.
+
+Even a task that nobody has claimed has an assignee, `item.hand`. Its flags say how that person was chosen:
+
+- `taken`: they claimed the task, or were assigned it.
+- `head`: the task fell to them by default, as the head of its place.
+- `head` and `grid`: it fell to them by default, as the worker of its grid (a part of a community).
+- none of these: they were the last to work on it.
+"""
 
 from __future__ import annotations
 
@@ -75,7 +83,7 @@ def get_all_tasks_tab_label(viewer: Viewer) -> str:
 
 
 def _list_claimable_tokens(viewer: Viewer, now: datetime, *, view: str, kind_name: str) -> list[str]:
-    """Return the tokens of a view's unclaimed tasks of one kind whose assignee is only responsible by default."""
+    """Return the tokens of a view's tasks of one kind that are unclaimed and fell to their assignee by default."""
     view_items = filter_tasks_by_named_preset(list_task_items(viewer, now), view)
     kind_items = [item for item in view_items if item.task.kind.name == kind_name]
     return [item.token for item in kind_items if item.is_unclaimed and item.hand.head]
@@ -131,16 +139,54 @@ def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem
 
 def _build_assignee_cell(item: TaskItem) -> Cell:
     assignee = item.hand
+    # `has_handler` is false only if the task lies with the head of its place and was not passed on from a colleague.
     if item.has_handler and item.handover_note:
         return Cell(assignee.name, note=item.handover_note)
     if assignee.grid:
         return Cell(assignee.name, note=_("网格员，未认领"))
-    if assignee.head:  # responsible only by default
+    if assignee.head:
         head_note = _("%(name)s负责") % {"name": assignee.name} if assignee.name else ""
         return Cell(_("未认领"), note=head_note)
     if assignee.taken:
         return Cell(assignee.name, note="")
-    return Cell(assignee.name, note=_("上一步经办"))
+    return Cell(assignee.name, note=_("上一步经办"))  # the last to work on it
+
+
+def _build_task_link_cell(item: TaskItem) -> Cell:
+    tags = ((_("紧急"), "urgent"),) if item.task.kind.urgent else ()
+    return Cell(item.label, href=item.task.url, tags=tags)
+
+
+def _build_assign_button_cell(viewer: Viewer, item: TaskItem) -> Cell:
+    url = build_assignment_url(item, viewer)
+    return Cell(_("指派"), href=url, style="button") if url else Cell()
+
+
+def _add_details_to_shown_tasks(viewer: Viewer, now: datetime, shown: list[TaskItem]) -> list[TaskItem]:
+    """Look up the places and residents of the tasks on one page of the list."""
+    # Residents are only looked up for the `named` tasks. This list names the resident in every row.
+    add_place_and_resident_to_tasks(shown, viewer, now, named=shown)
+    return shown
+
+
+def _build_bulk_actions(request: Request, now: datetime) -> dict[str, BulkAction]:
+    viewer = request.viewer
+    bulk_actions = {
+        "take": BulkAction(_("认领"), partial(_build_bulk_claim_action, viewer, now, taking=True)),
+        "leave": BulkAction(_("取消认领"), partial(_build_bulk_claim_action, viewer, now, taking=False)),
+    }
+    if viewer.can_somewhere(ASSIGN):
+        bulk_actions["assign"] = BulkAction(_("指派"), partial(build_assignment_action, request, now))
+    return bulk_actions
+
+
+def _build_task_list_tabs(viewer: Viewer, items: list[TaskItem], *, is_staff: bool) -> list[ListTab]:
+    def build_tab(label: str, view: str) -> ListTab:
+        href = f"?view={view}" if view else "?"
+        return ListTab(label, href, count=len(filter_tasks_by_named_preset(items, view)))
+
+    tabs = [build_tab(_("我的"), view="mine")] if is_staff else []
+    return [*tabs, build_tab(get_all_tasks_tab_label(viewer), view=""), build_tab(_("逾期"), view="late")]
 
 
 def _filter_by_any_view(items: Iterable[TaskItem], views: Sequence[str]) -> list[TaskItem]:
@@ -182,51 +228,27 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
     items = list_task_items(viewer, now)
     is_staff = bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
-
-    def add_details_to_shown_tasks(shown: list[TaskItem]) -> list[TaskItem]:
-        add_place_and_resident_to_tasks(shown, viewer, now, named=shown)
-        return shown
-
-    def build_task_link_cell(item: TaskItem) -> Cell:
-        tags = ((_("紧急"), "urgent"),) if item.task.kind.urgent else ()
-        return Cell(item.label, href=item.task.url, tags=tags)
-
-    def build_assign_cell(item: TaskItem) -> Cell:
-        url = build_assignment_url(item, viewer)
-        return Cell(_("指派"), href=url, style="button") if url else Cell()
-
-    bulk_actions = {
-        "take": BulkAction(_("认领"), partial(_build_bulk_claim_action, viewer, now, taking=True)),
-        "leave": BulkAction(_("取消认领"), partial(_build_bulk_claim_action, viewer, now, taking=False)),
-    }
-    if viewer.can_somewhere(ASSIGN):
-        bulk_actions["assign"] = BulkAction(_("指派"), partial(build_assignment_action, request, now))
-
-    def build_tab(label: str, view: str) -> ListTab:
-        href = f"?view={view}" if view else "?"
-        return ListTab(label, href, count=len(filter_tasks_by_named_preset(items, view)))
-
-    list_tabs = [build_tab(_("我的"), view="mine")] if is_staff else []
-    list_tabs += [build_tab(get_all_tasks_tab_label(viewer), view=""), build_tab(_("逾期"), view="late")]
+    bulk_actions = _build_bulk_actions(request, now)
+    list_tabs = _build_task_list_tabs(viewer, items, is_staff=is_staff)
 
     listing = Listing(
         title=_("待办明细"),
         parent=Link(_("待办"), reverse("desk")),
         links=[Link(_("请假代岗"), reverse("access:away"))] if is_staff else [],
         rows=items,
-        prepare=add_details_to_shown_tasks,
+        prepare=partial(_add_details_to_shown_tasks, viewer, now),
         views=list_tabs,
         filters=[*_build_task_list_filters(request, items), grids.build_filter()],
         columns=[
-            Column(_("待办"), build_task_link_cell),
+            Column(_("待办"), _build_task_link_cell),
             Column(_("对象 / 地点"), lambda item: Cell(item.whom, note=item.where) if item.whom else item.where),
             Column(_("社区"), "community", sort="community_path", shown=works_in_several_communities(viewer)),
             grids.build_column(),
             Column(_("时限"), "deadline", sort="task__due"),
             Column(_("经办人"), _build_assignee_cell, sort="hand__name", shown=is_staff),
-            Column(_("操作"), build_assign_cell, shown="assign" in bulk_actions),
+            Column(_("操作"), partial(_build_assign_button_cell, viewer), shown="assign" in bulk_actions),
         ],
-        key="token" if is_staff else "",
+        key="token" if is_staff else "",  # identifies a ticked row; without it the list offers no bulk actions
         bulk=bulk_actions,
         urgent=lambda item: item.task.kind.urgent,
         export=None,  # each app exports its own rows, under its own rules of disclosure

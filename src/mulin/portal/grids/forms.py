@@ -104,6 +104,7 @@ class GridForm(TokenForm):
         return label
 
     def _suggest_unused_grid_name(self) -> str:
+        # The `name_key` of a numbered name is the bare number: 第3网格 and 第三网格 both have the key "3".
         taken_keys = set(Grid.objects.filter(community=self.community).values_list("name_key", flat=True))
         # Of n + 1 numbers, at least one is not among the n taken.
         free_number = next(number for number in range(1, len(taken_keys) + 2) if str(number) not in taken_keys)

@@ -97,22 +97,29 @@ def _measure_unknown_words_fit(question: Reading, listing: Listing) -> float:
     return matched_length / sum(map(len, question.unknown))
 
 
+def _weigh_matched_subjects(question: Reading, listing: Listing) -> float:
+    """Return how many of a question's subjects a listing has, or a lesser weight if only their words are in its name.
+
+    For example, the listing 居住证明 has a subject of its own, which the question 开证明 does not share. But the
+    question's word 证明 is part of that name, so the listing gets `PART_OF_NAME_WEIGHT`.
+    """
+    if shared_subjects := question.subjects & listing.subjects:
+        return len(shared_subjects)
+
+    # The `keywords` are the words that were typed for the subjects, and the `unknown` words.
+    subject_words = [word for word in question.keywords if len(word) > 1 and word not in question.unknown]
+    return PART_OF_NAME_WEIGHT if _has_words_in_name(listing, subject_words) else 0
+
+
 def _measure_fit(question: Reading, listing: Listing) -> float:
     """Return the share of a question that a listing covers, from 0 to 1."""
     unknown_fit = _measure_unknown_words_fit(question, listing)
     if not question.subjects:
         return unknown_fit
 
-    matched_subject_weight: float = len(question.subjects & listing.subjects)
-    if not matched_subject_weight:
-        # The listing may still have the subject's word inside a name: 开证明 has another subject than 居住证明, but
-        # its 证明 is part of that name. `keywords` holds the subjects' words as they were typed, and the unknown words.
-        subject_words = [word for word in question.keywords if len(word) > 1 and word not in question.unknown]
-        matched_subject_weight = PART_OF_NAME_WEIGHT if _has_words_in_name(listing, subject_words) else 0
-
     # A weighted mean: each subject weighs 1, and the unknown words together weigh less.
     unknown_weight = UNKNOWN_WORD_WEIGHT if question.unknown else 0
-    matched_weight = matched_subject_weight + unknown_weight * unknown_fit
+    matched_weight = _weigh_matched_subjects(question, listing) + unknown_weight * unknown_fit
     total_weight = len(question.subjects) + unknown_weight
     return matched_weight / total_weight
 
@@ -243,21 +250,36 @@ def _list_by_subject(subjects: set[str], listings: Sequence[Listing]) -> list[Li
     ]
 
 
+def _list_responsible_bodies(
+    question: Reading, text: str, paths: Sequence[str], listings: Sequence[Listing], now: datetime
+) -> list[Listing]:
+    """Return the bodies that see to a question's subjects. There are two sources for this.
+
+    The tables of everyday words give a subject's usual `handlers`, such as the police for a certificate of no criminal
+    record. The routes say to which body residents' reports of a whole category are sent. They are coarser, so they are
+    only used if the tables name nobody, or only the property company.
+    """
+    usual_handlers = {handler for subject in question.subjects for handler in SUBJECTS[subject].handlers}
+    usual_bodies = _list_by_subject(usual_handlers, listings)
+    if any(handler != PROPERTY for handler in usual_handlers):
+        return usual_bodies
+
+    category = _choose_category(question, text)
+    if not category:
+        return usual_bodies
+
+    routed_bodies = _list_routed_bodies(category, paths, listings, now)
+    return list(dict.fromkeys([*routed_bodies, *usual_bodies]))
+
+
 def _list_whom_to_ask(
     question: Reading, text: str, paths: Sequence[str], listings: Sequence[Listing], now: datetime
 ) -> list[Listing]:
-    """Return who is responsible for a question's subject: by the routes of reports, by custom, or else the
-    committee.
-    """
-    handlers = {handler for subject in question.subjects for handler in SUBJECTS[subject].handlers}
-    responsible_bodies = _list_by_subject(handlers, listings)
+    """Return the bodies responsible for a question at the places in `paths`.
 
-    # A route covers a whole category, and would send a question about gas to the waterworks.
-    has_no_specialist = handlers <= {PROPERTY}  # by custom it is for nobody, or for the property company alone
-    category = _choose_category(question, text) if has_no_specialist else ""
-    if category:
-        routed_bodies = _list_routed_bodies(category, paths, listings, now)
-        responsible_bodies = list(dict.fromkeys([*routed_bodies, *responsible_bodies]))
+    A place that none of them serves gets its community's committee. The last resort is the sub-district's office.
+    """
+    responsible_bodies = _list_responsible_bodies(question, text, paths, listings, now)
 
     unserved_paths = [path for path in paths if not any(_serves(listing, path) for listing in responsible_bodies)]
     unserved_communities = {get_community_path(path) for path in unserved_paths}

@@ -287,19 +287,21 @@ def _search_with_retries(
     words: str,
     question: Reading,
 ) -> tuple[list[SectionResults], str]:
-    """Search for the words as typed, else once more in a looser form; return the results and the words used."""
+    """Search for the words as typed, else once more in a looser form; return the results and the words used.
+
+    The looser form of a question is its keywords, without words such as 怎么办. Other words are cut into shorter ones.
+    """
     if results := _search_all_sections(staff_sections, sources, request, words):
         return results, words
 
-    is_question = bool(question.keywords) and question.is_question
-    looser_words = _loosen_search_words(words, keywords=question.keywords if is_question else ())
+    question_keywords = question.keywords if question.is_question else ()
+    looser_words = _loosen_search_words(words, question_keywords)
     if _is_same_search(looser_words, words):
         return [], words
 
     # A question's bare keywords also occur in unrelated texts. Staff see every hit; other visitors only the likely.
     results = _search_all_sections(staff_sections, sources, request, looser_words)
-    is_staff = bool(staff_sections)
-    if is_question and not is_staff:
+    if question_keywords and not staff_sections:  # only staff have `staff_sections`
         results = _keep_hits_about_the_words(results)
     return results, looser_words
 
@@ -360,20 +362,21 @@ def _parse_page_number(text: str) -> int:
     return min(max(int(text), 1), MAX_PAGES)
 
 
-def _find_answer(
-    viewer: Viewer, words: str, question: Reading, *, home: str, is_staff: bool, has_results: bool
-) -> Answer | None:
-    """Return the directory's answer to show with the search results, or None if there is no call for one."""
-    # Staff mostly look for a person or a record, and get an answer only when they ask a question.
-    is_subject_not_found = question.subjects and not has_results
-    if is_staff and not (question.intents or is_subject_not_found):
-        return None
+def _does_staff_search_need_answer(question: Reading, *, has_results: bool) -> bool:
+    """Return whether staff, who mostly look for a person or a record, are shown the directory's answer."""
+    if question.intents:  # they ask for something, as in 物业电话
+        return True
+    return bool(question.subjects) and not has_results  # they typed a known subject, such as 居住证, and found nothing
 
+
+def _find_answer(viewer: Viewer, words: str, question: Reading, *, home: str, has_results: bool) -> Answer:
+    """Return the directory's answer to show with the search results; it has no cards if there is nothing to show."""
     answer = answer_question(words, viewer=viewer, home=home, now=timezone.now())
+
+    # Somebody who only looked up a word or a name, and found it, does not need to be told whom to ask.
     asks_about_subject = question.subjects and question.is_question
-    if answer.is_referral and has_results and not asks_about_subject:
-        # The visitor looked up a word or a name and found it, and needs nobody to ask. The answer is empty rather
-        # than None, so that the caller still adds the notices on the question's subject.
+    is_successful_lookup = has_results and not asks_about_subject
+    if answer.is_referral and is_successful_lookup:
         return Answer(question)
     return answer
 
@@ -413,14 +416,15 @@ def show_search_results(request: Request) -> HttpResponse:
     page_number = _parse_page_number(request.GET.get("page", ""))
     start = (page_number - 1) * RESULTS_PER_PAGE
 
+    # `home` is not always a community: for staff of the whole sub-district it is the sub-district's path.
     home = _get_visitor_community_path(request)
     community = next((candidate for candidate in list_cached_communities() if candidate.path == home), None)
 
     # Only a search of all kinds is retried with other words, and only it gets an answer from the directory.
-    searched_words = words
+    words_last_tried = words
     answer = None
-    searchable_words = normal(words)
-    if not searchable_words:
+    normalized_words = normal(words)
+    if not normalized_words:
         results = []
     elif chosen_section:
         results = [_run_staff_search_for_section(chosen_section, viewer, words, start, RESULTS_PER_PAGE)]
@@ -428,20 +432,20 @@ def show_search_results(request: Request) -> HttpResponse:
         results = _search_sources_into_result_sections(chosen_sources, request, words, start, RESULTS_PER_PAGE)
     else:
         question = parse_everyday_words(words)
-        results, searched_words = _search_with_retries(staff_sections, sources, request, words, question)
+        results, words_last_tried = _search_with_retries(staff_sections, sources, request, words, question)
         community_path = community.path if community else ""
-        answer = _find_answer(
-            viewer, words, question, home=community_path, is_staff=is_staff, has_results=bool(results)
-        )
-        if answer and not is_staff:
+        if not is_staff:
+            answer = _find_answer(viewer, words, question, home=community_path, has_results=bool(results))
             results = _fit_results_to_answer(results, answer, request, words)
+        elif _does_staff_search_need_answer(question, has_results=bool(results)):
+            answer = _find_answer(viewer, words, question, home=community_path, has_results=bool(results))
 
     has_answer = bool(answer and answer.cards)
-    found_nothing = searchable_words and not (results or has_answer)
+    found_nothing = normalized_words and not (results or has_answer)
     may_choose_community = not is_staff and _offers_choice_of_community(request, answer)
     context = {
         "words": words,
-        "meant": searched_words,
+        "meant": words_last_tried,
         "none": found_nothing,
         "answer": answer,
         "advice": None if is_staff else _find_danger_advice(words, home),
