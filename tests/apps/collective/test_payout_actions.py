@@ -63,7 +63,8 @@ def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded
     paid_plan = decide_plan(create_plan(funded, 400_00, reserve=10_00))
     payouts.record_payout_payment(payout=paid_plan, on=iso("2026-04-16"), **as_system_on("2026-04-16"))
 
-    # 1,000 yuan, less the 100 and 200 that wait and the 390 that were paid out.
+    # A plan that waits holds its whole sum. A paid plan holds nothing: its 400 - 10 = 390 have left the account, and
+    # its reserve is still part of the balance. So 1,000 - 100 - 200 - 390 = 310 yuan are free.
     with pytest.raises(Refusal, match=r"结余仅 310\.00 元"):
         payouts.create_payout_plan(
             books=funded.books, title="再分", fen=310_01, pay_on=iso("2026-05-01"), **as_system_on("2026-05-01")

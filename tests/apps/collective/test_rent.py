@@ -258,6 +258,8 @@ def test_arrears_become_public_after_a_month(today, due_by):
     assert rent.get_public_arrears_cutoff(iso(today)) == iso(due_by)
 
 
+# `area` is in hundredths of a square metre. For example, 10,000 yuan for 50 m² are 200 yuan a square metre, and 220
+# after the rise of 10 %.
 @pytest.mark.parametrize(
     ("area", "day", "expected"),
     [

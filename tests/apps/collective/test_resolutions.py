@@ -123,7 +123,11 @@ class Secretary:
         self.client = signed_in("gh-colleague", "secretary", self.place)
 
     def follow(self, address):
-        """Return where the page's filled button leads."""
+        """Check that the page names the next step, and return where its filled button leads.
+
+        The sentence about the next step is `turn` in the template context. It is usually shown after the label 下一步
+        ("next step"), but meeting and resolution pages leave the label out when the step is to wait.
+        """
         page = self.client.get(address)
         assert "下一步" in page.text or page.context["turn"], address
         return page.context["action_menu"].primary.href

@@ -62,23 +62,21 @@ def count_dues_by_day(terms: rent.RentTerms) -> Counter[date]:
     months = 12 if is_paid_at_once else terms.months
 
     dues = Counter[date]()
-    yearly = terms.yearly
-    charged_this_year = 0
+    yearly_rent = terms.yearly
     for order, (first, next_start) in enumerate(pairwise(list_period_starts(terms, months))):
-        year, month = divmod(order * months, 12)
-        if month == 0:
-            charged_this_year = 0
-            if year and year % terms.rise_years == 0:
-                yearly = round_half_up(yearly * (1 + Fraction(terms.rise, HUNDRED_PERCENT)))
+        years_passed, months_into_year = divmod(order * months, 12)
+        starts_on_anniversary = years_passed > 0 and months_into_year == 0
+        if starts_on_anniversary and years_passed % terms.rise_years == 0:
+            yearly_rent = round_half_up(yearly_rent * (1 + Fraction(terms.rise, HUNDRED_PERCENT)))
 
         # A year's periods must add up to its rent exactly, so the running total is rounded down and each period gets
         # the difference. For example, 103 fen a year are paid in quarters of 25, 26, 26 and 26.
-        due_by_end_of_period = floor(Fraction(yearly * (month + months), 12))
-        period_rent = due_by_end_of_period - charged_this_year
-        charged_this_year += period_rent
+        total_before_period = yearly_rent * months_into_year // 12
+        total_after_period = yearly_rent * (months_into_year + months) // 12
+        period_rent = total_after_period - total_before_period
 
-        # A lease "from 1 May to 1 May" means whole years, so its last day does not begin another period. A period that
-        # began earlier is charged up to and including that day.
+        # The lease's last day is charged like any other, unless a period would begin on it. For example, a yearly lease
+        # from 1 May to 1 May pays for one year, and a lease to 2 May pays for one year and two days.
         if first < terms.ends_on:
             period_days = (next_start - first).days
             days_used = min(period_days, (terms.ends_on - first).days + 1)
@@ -135,10 +133,12 @@ def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, figures, c
         today = first + offset * DAY
         total_due += dues[today]
 
-        # `owed` is the rent that has fallen due and is not paid. A payment in advance lowers it only on its due day,
-        # and any other payment lowers it at once.
+        # `owed` is the rent that has fallen due and is not paid. Today's rent is added to it, less what was paid for it
+        # in advance. `paid_by_due_day` holds only the payments made up to yesterday at this point.
         paid_in_advance_for_today = paid_by_due_day[today]
         owed += dues[today] - paid_in_advance_for_today
+
+        # Today's payments lower `owed` if their rent has fallen due. The others count when their due day comes.
         for due_on, amount in payments.get(today, ()):
             paid_by_due_day[due_on] += amount
             total_paid += amount
@@ -238,30 +238,32 @@ def test_a_rent_is_read_with_the_period_and_unit_of_its_heading(text, head, year
 @pytest.mark.parametrize(
     ("parse", "text"),
     [
-        (parse_area_in_hundredths, "3.5"),
-        (parse_area_in_hundredths, "两三亩"),
-        (parse_area_in_hundredths, "3-5亩"),
-        (parse_area_in_hundredths, "12,5亩"),
-        (parse_area_in_hundredths, "1 200平方米"),
-        (parse_fen, "1.200"),
-        (parse_fen, "-5"),
-        (parse_fen, "1234,56"),
-        (parse_fen, "1e5"),
-        (measures.parse_percent_increase, "0.05"),
+        (parse_area_in_hundredths, "3.5"),  # mu or square metres
+        (parse_area_in_hundredths, "两三亩"),  # "two or three mu"
+        (parse_area_in_hundredths, "3-5亩"),  # a range
+        (parse_area_in_hundredths, "12,5亩"),  # 12.5 or 125
+        (parse_area_in_hundredths, "1 200平方米"),  # one number or two
+        (parse_fen, "1.200"),  # 1.2 or 1,200
+        (parse_fen, "-5"),  # a sum cannot be negative
+        (parse_fen, "1234,56"),  # 1,234.56 or 123,456
+        (parse_fen, "1e5"),  # exponents are not read
+        (measures.parse_percent_increase, "0.05"),  # 5 % or 0.05 %
+        # 每隔三年 is read as every three years, but people use 每隔一年 for both every year and every other year.
         (measures.parse_percent_increase, "每隔一年5%"),
-        (measures.parse_percent_increase, "每两三年5%"),
-        (measures.parse_percent_increase, "第三年起3%"),
-        (measures.parse_percent_increase, "每年3%-5%"),
-        (measures.parse_percent_increase, "每月1%"),
-        (measures.parse_shares, "-1"),
-        (measures.parse_rent_increase, "每两三年500元"),
-        (measures.parse_rent_increase, "每月100元"),
-        (measures.parse_rent_increase, "每年500"),
+        (measures.parse_percent_increase, "每两三年5%"),  # "every two or three years"
+        (measures.parse_percent_increase, "第三年起3%"),  # "from the third year on", once or every year
+        (measures.parse_percent_increase, "每年3%-5%"),  # a range
+        (measures.parse_percent_increase, "每月1%"),  # monthly, but rises are counted in years
+        (measures.parse_shares, "-1"),  # shares cannot be negative
+        (measures.parse_rent_increase, "每两三年500元"),  # "every two or three years"
+        (measures.parse_rent_increase, "每月100元"),  # monthly, but rises are counted in years
+        (measures.parse_rent_increase, "每年500"),  # neither 元 nor %
+        # These say only how the tenant was not chosen: "not by open tender" and "not through the platform".
         (collective_terms.parse_tenant_selection, "非公开招标"),
         (collective_terms.parse_tenant_selection, "未通过平台"),
     ],
 )
-def test_what_could_mean_two_things_is_refused(parse, text):
+def test_ambiguous_or_invalid_text_is_refused(parse, text):
     with pytest.raises(Refusal):
         parse(text)
 

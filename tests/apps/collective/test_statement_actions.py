@@ -56,6 +56,10 @@ def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
 
 
 def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun_holds(db):
+    """A money line of `large_fen` or more must be posted within `large_days`.
+
+    A contract of at most `small_fen` in total and `small_years` in length needs no meeting's resolution.
+    """
     with pytest.raises(Refusal, match="不能早于今天"):
         books.create_local_finance_thresholds(starts_on=iso("2026-02-28"), source="县里", **as_system_on("2026-03-01"))
 
@@ -64,7 +68,12 @@ def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun
             starts_on=iso(day), large_days=large_days, source="县里", **as_system_on("2026-03-01")
         )
 
-    large_days_by_day = {"2026-02-28": 5, "2026-03-01": 8, "2026-05-31": 8, "2026-06-01": 9}
+    large_days_by_day = {
+        "2026-02-28": 5,  # no rule has begun, so the default holds
+        "2026-03-01": 8,  # of two rules that begin on one day, the one entered later holds
+        "2026-05-31": 8,
+        "2026-06-01": 9,
+    }
     for day, large_days in large_days_by_day.items():
         assert LocalRule.get_in_force(iso(day)).large_days == large_days, day
 
@@ -100,16 +109,22 @@ def test_changing_how_often_the_account_is_posted_leaves_an_ended_period_owed(co
 
 
 def test_later_lines_up_to_its_last_day_are_corrections_of_a_statement(coop):
-    for fen, day in ((1, "2026-03-31"), (20, "2026-04-01"), (300, "2026-07-01"), (4000, "2026-06-30")):
-        coop.record_money("subsidy", fen, day)
+    coop.record_money("subsidy", 1, "2026-03-31")  # before the period, so it is in the opening balance
+    coop.record_money("subsidy", 20, "2026-04-01")  # on the first day
+    coop.record_money("subsidy", 300, "2026-07-01")  # after the period, so it is left out
+    coop.record_money("subsidy", 4000, "2026-06-30")  # on the last day
     statement = coop.create_statement("2026-04-01", "2026-06-30", on="2026-07-02")
-    for kind, fen, day in (("subsidy", 50_00, "2026-02-01"), ("tax", 6_00, "2026-06-30"), ("tax", 7, "2026-07-01")):
-        coop.record_money(kind, fen, day)
+
+    # These are entered after the statement was made. A subsidy is income and a tax is spending.
+    coop.record_money("subsidy", 50_00, "2026-02-01")  # before the period: a correction
+    coop.record_money("tax", 6_00, "2026-06-30")  # on the last day: a correction
+    coop.record_money("tax", 7, "2026-07-01")  # after the period: no correction
 
     assert [line.fen for line in queries.list_statement_lines(statement)] == [20, 4000]
     assert [line.fen for line in queries.list_statement_corrections(statement)] == [50_00, 6_00]
     notice = paper.build_account_notice(statement, iso("2026-07-03"), link="")
-    assert "更正后结余 84.21 元" in repr(notice)  # 0.01 + 0.20 + 40, corrected by + 50 - 6
+    # The statement closed with 0.01 + 0.20 + 40 = 40.21 yuan, and 40.21 + 50 - 6 = 84.21.
+    assert "更正后结余 84.21 元" in repr(notice)
 
 
 def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):

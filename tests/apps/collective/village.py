@@ -129,7 +129,10 @@ class Village:
         return self.create_lease(asset, ground="before", **terms)
 
     def open_meeting(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
-        """A meeting about the row, ready for signing in; gives what its actions take."""
+        """Call a meeting to vote on `row`, which is a draft `Contract`, `Amendment` or `Payout`.
+
+        The meeting is ready for signing in. Return the keyword arguments that the actions on it take.
+        """
         arguments = as_system(ago + 16)  # called and posted 16 days before it sits
         number = resolutions.propose_draft_to_meeting(row=row, procedure=procedure, **arguments).thread.number
         starts_at: datetime = as_system(ago)["now"]

@@ -215,11 +215,16 @@ def test_places_of_a_course(s: Scene) -> None:
     # She may not sign up somebody else.
     do(sign_ups.sign_up_party, party=["没登记的人"], allowed=RUNNERS)
     do(sign_up_deadline.change_sign_up_deadline, closes_at=at_day_hour(1, 16))
+
+    # One of the two seats is kept, so the unregistered person and Li enter a draw for the only public seat.
     course.sign_up(s.world.li)
     course.draw()
 
     s.now = at_day_hour(2, 9)
     do(lottery.record_lottery_result_posted)
+
+    # That seat is now taken, so Wang joins the waiting list. Raising the seats to nine gets her an offer, which the
+    # worker tells her of and accepts for her.
     (code,) = do(sign_ups.sign_up_parties, parties=[[wang]])
     do(lottery.change_activity_seat_counts, places=9, kept=1)
     do(waiting_list_offers.record_seat_offer_notified, code=code)
