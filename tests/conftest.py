@@ -71,15 +71,16 @@ def _duty_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
 def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
     """Start each test with every optional feature ("practice") switched on.
 
-    A process caches the switches in `state._memory`. A feature is on unless it was switched off, so an empty cache that
-    never expires has them all on. Switching a feature in a test expires the cache, and the switches are read again.
+    A feature is on unless it was switched off, so an empty cache of switches (`state._memory`) has them all on. The
+    cache is reloaded from the database when its `version` is out of date or the time `until` has passed, and these
+    patches prevent both. A test can still switch a feature, because doing so sets `until` to 0.
     """
     from mulin.core.practices import state  # settings first
 
-    monkeypatch.setattr(state, "SECONDS", float("inf"))  # the lifetime of the cache once it has been read again
-    # The version tells a process that another one has switched a feature. Here it stays at that of the cache.
+    empty_cache = state._SwitchCache(version=0, until=float("inf"))
+    monkeypatch.setattr(state, "SECONDS", float("inf"))  # after a reload, `until` is this many seconds ahead
     monkeypatch.setattr(state, "_read_feature_switch_version", lambda: 0)
-    monkeypatch.setattr(state, "_memory", state._SwitchCache(version=0, until=float("inf")))
+    monkeypatch.setattr(state, "_memory", empty_cache)
 
 
 @pytest.fixture(scope="session")
@@ -110,7 +111,10 @@ def django_db_setup(
     from tests import schema_dump, snapshot  # settings first
 
     with django_db_blocker.unblock():
-        if not request.getfixturevalue("_database_from_cache"):
+        # `django_db_keepdb` has already run this fixture; only its result is read here. On PostgreSQL that is always
+        # True. On SQLite it is False if the cache was empty, in which case Django has just run the migrations.
+        tables_came_from_cache = request.getfixturevalue("_database_from_cache")
+        if not tables_came_from_cache:
             schema_dump.cache_sqlite_tables()
         empty_snapshot = snapshot.take_snapshot()
     with pytest.MonkeyPatch.context() as patch:

@@ -161,7 +161,11 @@ def _write_media_files(files: dict[Path, bytes]) -> None:
 
 
 def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
-    """Record what the function writes, and replay that on later calls."""
+    """Record what the function writes, and replay that on later calls.
+
+    `tracker.position` is the recording that the database matches. It is None while rows are being written, by `build`
+    or by a replay. Either way it ends up as this call's recording, from which the next prebuilt call goes on.
+    """
 
     @wraps(build)
     def build_or_replay(*args: Arguments.args, **kwargs: Arguments.kwargs) -> Result:
@@ -177,10 +181,11 @@ def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
         key = (build, minute, _describe_settings(), *plain_arguments)
 
         if key in recordings:
-            tracker.replay(recordings[key])
-            _write_media_files(recordings[key].files)
-            tracker.position = recordings[key]
-            return pickle.loads(recordings[key].result)  # noqa: S301 - written below
+            recording = recordings[key]
+            tracker.replay(recording)  # like any write, this sets `tracker.position` to None
+            _write_media_files(recording.files)
+            tracker.position = recording
+            return pickle.loads(recording.result)  # noqa: S301 - written below
 
         recording = Recording()
         # Without a position, a prebuilt function that this one calls simply runs, and so joins this recording.

@@ -107,9 +107,14 @@ def create_database_from_cache() -> bool:
 
 
 def create_home_tables(home: Path, url: str = "", schema: str = "") -> None:
-    """Give a new home its tables: at that PostgreSQL address, or in its folder once `django_db_setup` has made them."""
+    """Create the folder `home` of a new installation, and give its database the cached tables.
+
+    With a `url`, the database is that PostgreSQL one, and the tables go into `schema` if one is named. Without, it is
+    an SQLite file in `home`. That file is copied from the cache, so `django_db_setup` must have filled the cache.
+    """
     home.mkdir(exist_ok=True)
-    if not url:
+    uses_sqlite = not url
+    if uses_sqlite:
         shutil.copyfile(_get_cache_path("sqlite"), home / "mulin.sqlite3")
         return
     _load_postgres_tables(url, server_url=url)

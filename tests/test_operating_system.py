@@ -54,7 +54,8 @@ def test_only_three_modules_use_what_windows_lacks() -> None:
         path.relative_to(SOURCE).as_posix() for path in list_modules() if list_unix_uses(path.read_text("utf-8"))
     }
 
-    # compiled.py asks for the system first, and Windows never imports the last.
+    # Windows never reaches these uses: compiled.py gives up unless `os.name` is "posix", and gunicorn_server.py is
+    # imported only to start Gunicorn, which is not the server on Windows.
     assert unix_modules == {"operating_system.py", "compiled.py", "operations/serving/gunicorn_server.py"}
 
 

@@ -47,9 +47,11 @@ def pages_table(model, roles, **checks):
 
 
 def add_readers_from_elsewhere(town):
-    """Let staff of the other community read rows here: as the resident, as the resident's helper, and as steward."""
+    """Make three people who work in the other community able to read some rows here, without working on them."""
+    # A login that is linked to a resident may read what that resident may.
     town.link_resident("other_worker", town.resident)
     town.link_resident("other_secretary", town.people["helper"])
+    # The steward here may already read the people here. As the secretary there, she also gets a secretary's verbs.
     town.add_role("local_steward", "secretary", town.there)
 
 
@@ -280,7 +282,11 @@ def test_who_may_open_the_working_pages_of_a_public_meeting(town):
     preview=passes_checks("surveys:preview", "thread.number"),
 )
 def test_who_may_open_the_pages_of_a_survey(town):
-    """The worker may open the survey's desk; running surveys in another community grants nothing more."""
+    """These pages need the verb "survey.run" at the survey's place. Secretaries have that verb, and workers do not.
+
+    The worker here can see the survey, because she collects its answers. Once she is also the secretary there, she has
+    the verb somewhere, so only the view's own check keeps her out.
+    """
     town.add_role("worker", "secretary", town.there)
     return {"here": town.make(Survey, state="open", thread=town.make(Thread, public=True))}
 

@@ -1,4 +1,11 @@
-"""No policy, purpose or verb is without a table, and the tables notice a wrong answer."""
+"""No policy, purpose or verb is without a table, and the tables notice a wrong answer.
+
+Each protected model has a policy, which the source consults through `gate`. A question to it is a pair of a kind and a
+word. ("visible", "export") asks which rows a viewer sees for the purpose "export", and ("may", "answer") whether a
+viewer may do the verb "answer" to a row.
+
+A table belongs to a test in a `test_policies*.py`. For some questions and rows, it lists the roles that must get a yes.
+"""
 
 from __future__ import annotations
 
@@ -66,6 +73,8 @@ def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(table_questio
     asked_questions = {(call.kind, call.word, call.model) for call in calls}
     assert ("visible", "export", Visit) in asked_questions
     assert ("may", "answer", Matter) in asked_questions
+    # `find_gate_calls` searches for the function names in `SIGNATURES`, such as "gate.has_permission". It would miss
+    # the calls of a function that has been renamed, so each name must still exist.
     assert all(name.removeprefix("gate.") in vars(gate) for name in SIGNATURES)
 
     def list_candidate_models(module: str) -> list[type[Model]]:

@@ -115,7 +115,9 @@ class Line:
         """
         open_ways = [way for way in self.ways if way.is_open_to(name, viewer)]
         misses = {}
-        # To be refused, the viewer has to lack one verb of every way that is open to them.
+        # To be refused, the viewer has to lack one verb of every way that is open to them. If no way is open, `product`
+        # gives one empty tuple, so the viewer is tried with every verb. If an open way needs no verbs, the viewer
+        # cannot be refused, and `product` gives nothing.
         for lacking_verbs in product(*(way.verbs for way in open_ways)):
             lacking_names = {verb.name for verb in lacking_verbs}
             other_grants = [grant for grant in EVERY_VERB if grant.verb not in lacking_names]
@@ -125,7 +127,12 @@ class Line:
 
 
 def _list_misplaced_grants(verbs: tuple[Verb, ...]) -> list[Grant]:
-    """Return grants of these verbs in the communities where holding them satisfies none of the verbs."""
+    """Return grants of these verbs in the wrong communities, where holding them is not enough.
+
+    For example, "care.work" is needed `HERE`, so it is granted `ELSEWHERE`; "care.work at street" is granted in both.
+    A name that occurs twice is granted only where that is wrong for both uses. Thus "care.work" together with
+    "care.work elsewhere" is granted nowhere.
+    """
     grants = []
     for verb_name in {verb.name for verb in verbs}:
         needed_places = [verb.where for verb in verbs if verb.name == verb_name]

@@ -75,7 +75,9 @@ class Scene:
         }
         self.faults: list[str] = []  # every disagreement between an action and its line
 
-        # Each action has to be called at all, and also while each party of its line is there.
+        # The calls that the scenario still has to make; `do` removes them, and `unplayed` reports those that are left.
+        # (action, NO_PARTY) is removed by a call of the action with the table's line. (action, "helper") is removed
+        # only if the party "helper" has been added by then, and so tries that call too.
         self._unplayed: set[tuple[Action, str]] = set()
         for action, text in table.items():
             self._unplayed |= {(action, party) for party in (NO_PARTY, *Line(text).parties)}

@@ -1,4 +1,12 @@
-"""Every action has a line in a `test_action_permissions.py`, and the lines of unchecked ones are true."""
+"""Every action has a line in a `test_action_permissions.py`, and the lines of unchecked ones are true.
+
+An action's line says who may call it. For an action that checks its caller, the line is a text such as
+"care.work or helper" in the `table` of a test. Any other action is in the module's `UNCHECKED`, with one of these:
+
+- `Open(reason)`: everybody may call the action.
+- `Step(caller)`: the action `caller` checks first and then calls this one. If that call is not made in the module of
+  `caller`, `through` is the module that makes it.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +33,7 @@ def get_module_name(path: Path, root: Path) -> str:
 
 
 def is_action(function: ast.FunctionDef) -> bool:
-    """Whether it is public and takes the keyword `by: Viewer`; one that yields is a block or rows for a table."""
+    """Whether it is public and takes the keyword `by: Viewer`. Context managers and generators are not actions."""
     if function.name.startswith("_"):
         return False
     if function.returns and ast.unparse(function.returns).startswith(LAZY_RETURN_TYPES):

@@ -5,11 +5,12 @@ other people, rolling each try back, and then makes it as `by`. The test fails i
 line does not allow or refuses somebody whom it does, or if an action of the table is never called.
 
 In a line, a word with a dot is a permission, and any other word is a person whom `s.party` has given that name.
-"a or b but not c or d" allows a and b, and refuses both c and d whatever permissions they hold. A permission is needed
-in the community of the row, unless "at street", "elsewhere" or "anywhere" follows it. Where the rule depends on the
-arguments, `allowed=` gives the line for that one call.
+"a or b but not c or d" allows a and b, and refuses both c and d whatever permissions they hold; "a and b" needs both.
+A permission is needed in the community of the row, unless "at street", "elsewhere" (in the other community) or
+"anywhere" follows it. Where the rule depends on the arguments, `allowed=` gives the line for that one call.
 
 `s.worker` works in the community `s.world.gh`, and not in `s.world.yx`; `s.clerk` works for the whole street.
+`s.system` holds the `by` and `now` of a call that only prepares the scene. `s.wait` moves `s.now` and returns it.
 `UNCHECKED` lists the actions that check nobody, each with an action that checks and then calls it.
 """
 
@@ -157,6 +158,7 @@ def test_who_may_pair_and_part(s: Scene) -> None:
     pair = propose_one_pair(s)
     do(pairing.answer_proposed_pair, pair=pair, side="helper", yes=True)
     do(pairing.answer_proposed_pair, pair=pair, side="home", yes=True, allowed="care.work or household but not helper")
+    # `undo_pair_end` takes no side: it acts for the side that ended the pair.
     do(pair_ending.end_pair, pair=pair, side="home")
     do(pair_resuming.undo_pair_end, pair=pair)
     do(pair_ending.end_pair, pair=pair, side="helper", allowed=HELPERS_SIDE)
@@ -239,9 +241,8 @@ def test_who_may_record_the_week_on_paper_and_absences(s: Scene) -> None:
     pair = pair_household_and_helper(s)
     agreed_visit = weekly_visits.AgreedVisit(pair, s.now + timedelta(days=1), "company")
     (visit,) = do(weekly_visits.plan_weekly_visits, agreed=[agreed_visit])
-    slip = weekly_visits.VisitSlip(
-        visit, began=visit.starts_at, ended=s.wait(days=1, hours=1), outcome="nobody", signed=False
-    )
+    ended_at = s.wait(days=1, hours=1)
+    slip = weekly_visits.VisitSlip(visit, began=visit.starts_at, ended=ended_at, outcome="nobody", signed=False)
     do(weekly_visits.record_paper_visit_reports, slips=[slip])
     do(follow_ups.take_over_follow_up, row=FollowUp.objects.get())
     do(follow_ups.record_follow_up_result, row=FollowUp.objects.get(), result="spoke")
@@ -250,6 +251,7 @@ def test_who_may_record_the_week_on_paper_and_absences(s: Scene) -> None:
     do(wrong_person.reassign_visit, visit=visit, helper=other_helper.person, person=s.world.wang)
     distant_person = add_neighbour(s.world, "银杏里的阿婆", community="YX")
     record_need(distant_person, s.clerk)
+    # Reassigning needs the permission both where the visit is and where the new resident lives.
     two_places = {"allowed": "care.work and care.work elsewhere", "by": s.clerk}
     do(wrong_person.reassign_visit, visit=visit, helper=other_helper.person, person=distant_person, **two_places)
 
