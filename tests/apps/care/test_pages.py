@@ -136,7 +136,7 @@ def test_pages_send_no_query_per_row(world: World) -> None:
             assert client.get(path).status_code == 200
 
 
-def test_helper_no_longer_sees_a_resident_who_has_died(world: World) -> None:
+def test_helper_no_longer_sees_a_resident_who_has_moved_away(world: World) -> None:
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     (pair,) = pair_everybody(world)
@@ -144,7 +144,8 @@ def test_helper_no_longer_sees_a_resident_who_has_died(world: World) -> None:
 
     assert world.wang.name in helper_client.get("/help/").content.decode()
 
-    signed_in("gh-worker", "worker", world.gh).post(f"/desk/people/{world.wang.uuid}/left/", {"on": "2026-03-02"})
+    desk = signed_in("gh-worker", "worker", world.gh)
+    desk.post(f"/desk/people/{world.wang.uuid}/left/", {"on": "2026-03-02"})  # the day on which she moved away
     pair.refresh_from_db()
     assert pair.state == "ended"
     assert world.wang.name not in helper_client.get("/help/").content.decode()

@@ -130,6 +130,13 @@ def is_found_by_door_code(viewer, pair):
     my_ended_pairs=make_own_pairs_query("ended"),
 )
 def test_a_pair_is_read_by_both_its_sides_only_while_it_is_active(town):
+    """A proposed helper, here `neighbour`, is asked to agree before learning who the resident is.
+
+    They therefore cannot read the pair, and get it only for the purpose "asked", whose page shows no names.
+    The queries are the lists on the pages: `arranged` is the staff's, `whom_i_help` the helper's, `my_helpers` the
+    resident's, and `my_ended_pairs` that of both sides. `at_door` is true if the code on the resident's door leads the
+    viewer to the pair.
+    """
     return {
         "active": town.pairs["helper"],
         "proposed": town.add_pair(town.people["neighbour"], town.resident, "proposed"),
@@ -185,27 +192,31 @@ def make_own_visits_query(part):
     agreed=lambda viewer: weekly_visits.select_upcoming_visits(viewer, NOW),
 )
 def test_a_visit_is_read_by_resident_and_active_helper_but_not_confirmed_by_its_recorder(town):
-    """The purpose "confirm" shows a visit that awaits confirmation to everybody whose job it is to confirm visits.
+    """A visit in the state "ended" has been made and awaits confirmation.
 
-    Nobody may confirm a visit that they recorded or began, so the list `to_confirm` then leaves the viewer's own out.
+    The purpose "confirm" shows such a visit to everybody whose job it is to confirm visits. `to_confirm` is the same
+    list without the visits that the viewer recorded or began. `mine_to_confirm` lists such visits for the resident.
+
+    `made_by_me` lists a helper's past visits, but only while the pair is active, so the two former helpers get none.
+    `agreed` is the staff's list of planned visits.
     """
 
     def plan(pair, start=NOW + HOUR, **more):
         return town.make(Visit, pair=pair, planned_at=start - HOUR, starts_at=start, ends_at=start + HOUR, **more)
 
-    def past_visit(role, state, recorder="somebody", began_by="somebody", **more):
+    def past_visit(helper_role, state, recorder="somebody", began_by="somebody", **more):
         more |= {"began_at": NOW - 4 * HOUR, "ended_at": NOW - 3 * HOUR, "recorder": recorder, "began_by": began_by}
-        return plan(town.pairs[role], NOW - 4 * HOUR, state=state, **more)
+        return plan(town.pairs[helper_role], NOW - 4 * HOUR, state=state, **more)
 
     confirmed = {"confirmer": "another", "confirmed_at": NOW}
     return {
         "planned": plan(town.pairs["helper"]),
         "planned there": plan(town.add_pair(town.people["helper"], town.add_person(at=town.there), "active")),
-        "ended": past_visit("helper", "ended"),
-        "written down by the worker": past_visit("helper", "ended", recorder=str(town.people["worker"].uuid)),
-        "begun by the secretary": past_visit("helper", "ended", began_by=str(town.people["secretary"].uuid)),
-        "by the former helper": past_visit("former_helper", "confirmed", **confirmed),
-        "by the helper who left": past_visit("moved_away", "confirmed", **confirmed),
+        "ended": past_visit("helper", state="ended"),
+        "written down by the worker": past_visit("helper", state="ended", recorder=str(town.people["worker"].uuid)),
+        "begun by the secretary": past_visit("helper", state="ended", began_by=str(town.people["secretary"].uuid)),
+        "by the former helper": past_visit("former_helper", state="confirmed", **confirmed),
+        "by the helper who left": past_visit("moved_away", state="confirmed", **confirmed),
     }
 
 

@@ -29,6 +29,8 @@ def test_the_next_visit_is_due_by_the_rhythm_or_tomorrow_if_nobody_was_met() -> 
     assert compute_next_visit_due(TODAY, 30, "nobody") == day("2026-03-03")
 
 
+# A `ReadyPair` is a pair of helper and resident that both have agreed to and that has yet to begin. `active` maps each
+# helper's id to the ids of their running pairs, and `capacity` to the most pairs that they take.
 def test_pairs_begin_in_their_order_until_the_helper_is_full() -> None:
     ready_pairs = [ReadyPair(1, helper=7), ReadyPair(2, helper=7), ReadyPair(3, helper=7)]
     active = {7: {10}}  # helper 7 already has pair 10
@@ -40,13 +42,17 @@ def test_pairs_begin_in_their_order_until_the_helper_is_full() -> None:
 
 
 def test_a_place_is_free_only_if_the_pair_that_frees_it_can_begin() -> None:
-    freeing_pair = ReadyPair(1, helper=8, replaced_pair_ids=frozenset({10}))
-    waiting_pair = ReadyPair(2, helper=7)
-    ready_pairs = [freeing_pair, waiting_pair]
-    active = {7: {10}, 8: {20}}  # helper 7 has pair 10, and helper 8 has pair 20
+    """Ann takes one pair and has one. She has room for her new pair only if Bob's new pair replaces her old one."""
+    ann, bob = 7, 8
+    anns_old_pair_id, bobs_old_pair_id = 10, 20
+    active = {ann: {anns_old_pair_id}, bob: {bobs_old_pair_id}}
+    bobs_new_pair = ReadyPair(1, helper=bob, replaced_pair_ids=frozenset({anns_old_pair_id}))
+    anns_new_pair = ReadyPair(2, helper=ann)
+    ready_pairs = [bobs_new_pair, anns_new_pair]
 
-    assert list_pairs_within_capacity(ready_pairs, active, capacity={7: 1, 8: 2}) == [freeing_pair, waiting_pair]
-    assert list_pairs_within_capacity(ready_pairs, active, capacity={7: 1, 8: 1}) == []
+    assert list_pairs_within_capacity(ready_pairs, active, capacity={ann: 1, bob: 2}) == [bobs_new_pair, anns_new_pair]
+    # If Bob is full too, his new pair cannot begin, and so Ann stays full.
+    assert list_pairs_within_capacity(ready_pairs, active, capacity={ann: 1, bob: 1}) == []
 
 
 @pytest.mark.parametrize(

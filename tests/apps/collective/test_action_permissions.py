@@ -63,18 +63,20 @@ def test_who_may_keep_books_and_assets(s: Scene) -> None:
     open_here = partial(
         s.do, books.open_account_books, place=s.world.gh, kind="collective", name="桂花合作社", by=s.secretary
     )
+    # Books belong to a group. The first call has to create the group 桂花合作社, which takes "places.edit" as well.
+    # The second call finds that group, so "collective.keep" is enough.
     account_books = open_here()
-    open_here(allowed=KEEPER)  # its group is there by now
+    open_here(allowed=KEEPER)
     s.do(books.create_local_finance_thresholds, starts_on=s.today, source="区里的办法", small_fen=100000, by=s.clerk)
     do = partial(s.do, books=account_books, by=s.secretary)
     do(books.set_account_posting_interval, months=1)
     do(books.record_income_and_spending, sums=[money.MoneyLineInput("opening", 100000, s.today, incoming=True)])
     do(books.reverse_money_line, line=str(money.list_money_lines(account_books.thread).get().uuid), why="记错了")
-    shop = Asset(name="店面", kind=Asset.Kind.POND)
-    do(assets.save_assets, rows=[shop])
+    asset = Asset(name="店面", kind=Asset.Kind.POND)
+    do(assets.save_assets, rows=[asset])
     do(assets.add_or_update_asset, said={"code": "Z2", "name": "东鱼塘", "where": "村东", "kind": Asset.Kind.POND})
-    do(assets.set_asset_state, assets=[shop], state="", note="还在")
-    do(assets.undo_asset_import, rows=[shop])
+    do(assets.set_asset_state, assets=[asset], state="", note="还在")  # an empty `state` keeps the present one
+    do(assets.undo_asset_import, rows=[asset])
     statement = do(statements.create_account_statement, first=s.today, last=s.today)
     s.do(
         statements.record_statement_posting,
@@ -195,19 +197,19 @@ def test_who_may_handle_members_and_payouts(s: Scene) -> None:
         Stake(person=person, name=person.name, shares=100, starts_on=s.today, why="股改")
         for person in (s.world.wang, s.world.li, s.person("荷大"), s.person("荷二"))
     ]
-    own_stake, deceased_stake, duplicate_stake, mistaken_stake = stakes
+    own_stake, ended_stake, duplicate_stake, mistaken_stake = stakes
 
     do(members.admit_members, books=account_books, rows=stakes)
     do(members.set_bank_account, stake=own_stake, account="62220000111122")
     do(members.set_member_household, stake=own_stake, household="7")
 
-    # Only a stake that belongs to a household can be left to it, and `deceased_stake` belongs to none.
-    elder = Stake(name="荷老", household="7", shares=100, starts_on=s.today, why="股改")
-    members.admit_members(books=account_books, rows=[elder], **s.system)
-    do(members.leave_deceased_stake_to_household, stake=elder, on=s.today, why="章程")
+    # When a member dies, their stake can stay with their household. That needs a stake with a `household`.
+    household_stake = Stake(name="荷老", household="7", shares=100, starts_on=s.today, why="股改")
+    members.admit_members(books=account_books, rows=[household_stake], **s.system)
+    do(members.leave_deceased_stake_to_household, stake=household_stake, on=s.today, why="章程")
 
     do(members.change_member_shares, stake=own_stake, shares=200, why="继承")
-    do(members.end_membership, stake=deceased_stake, on=s.today, reason="died", why="去世")
+    do(members.end_membership, stake=ended_stake, on=s.today, reason="died", why="去世")
     do(members.delete_mistaken_stakes, books=account_books, rows=[duplicate_stake])
     do(members.remove_mistaken_member, stake=mistaken_stake)
     do(statements.create_member_statement, books=account_books)
@@ -216,10 +218,13 @@ def test_who_may_handle_members_and_payouts(s: Scene) -> None:
         books=account_books, sums=[money.MoneyLineInput("opening", 100000, s.today, incoming=True)], **s.system
     )
     payout = do(payouts.create_payout_plan, books=account_books, title="分红", fen=50000, pay_on=s.today)
-    # Skips the assembly, whose actions have their own tables.
+    # A payout can be paid only after the members' assembly has passed it, which divides it among the stakes.
+    # This block divides it directly, without an assembly.
     with books_transaction(account_books, payout, **s.system) as locked:
         payouts.allocate_payout_portions(locked, payout)
         payout.save()
     do(payouts.record_payout_payment, payout=payout, on=s.today)
-    do(payouts.record_returned_payments, payout=payout, payments=[str(own_stake.uuid)], on=s.today, why="银行退回")
+    # Each household gets one payment, which is identified by the uuid of the household's first stake.
+    payment_key = str(own_stake.uuid)
+    do(payouts.record_returned_payments, payout=payout, payments=[payment_key], on=s.today, why="银行退回")
     do(payouts.withdraw_payout, payout=payout, why="记错了")

@@ -118,6 +118,8 @@ def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop
     # The asset can be let again for the same days.
     coop.create_lease("2026-07-01", "2027-06-30", of=list(contract.assets.all()))
 
+    # Calling a lease off erases its rent. Once its start is a month past, only a meeting may do that, even if the
+    # cancellation is dated before the start. This lease began on 15 May, and the cancellation is entered on 15 June.
     running_lease = coop.create_lease("2026-05-15")
     with pytest.raises(Refusal, match="须经会议表决"):
         settlements.cancel_contract_before_start(
@@ -149,6 +151,7 @@ def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send_form
     status = send_form(contract, "arrears", fen="5000", why="旧账第 3 页")
     assert status == 302
 
+    # The page shows only arrears that were due at least a month ago. Today is 15 June, so it says "as of 15 May".
     owed = "欠租 5,000.00 元（截至2026年5月15日）；2026年1月10日以前的租金未在此登记，旧账结转欠租 5,000.00 元"
     assert owed in read_contract_page(contract)
 

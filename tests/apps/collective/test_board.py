@@ -1,4 +1,10 @@
-"""The sums of the public board, and on which days a lease stands on it."""
+"""The sums of the public board, and on which days a lease stands on it.
+
+Money is in fen and areas are in hundredths of a square metre, so 12_000_00 is 12,000 yuan. Unless told otherwise,
+`coop.create_lease()` lets a new shop of 50 square metres from 1 January to 31 December 2026 for 12,000 yuan a year,
+due quarterly. A lease's "price" is its yearly rent per square metre. `coop.pay(contract, due, fen)` pays towards the
+rent that is due on the day `due`. `coop` is in the community `world.gh`; `world.yx` is another one of `world.street`.
+"""
 
 from __future__ import annotations
 
@@ -63,12 +69,13 @@ def test_arrears_are_on_the_board_from_a_month_after_their_due_day(coop):
 
 
 def test_a_lease_is_shown_with_the_rent_and_price_of_the_day(coop):
-    contract = coop.create_lease(last="2035-12-31", rise=1000)  # a rise of 10 %, on an area of 50
+    contract = coop.create_lease(last="2035-12-31", rise=1000)  # ten years, with a rise of 10 % a year
     first_year = board.load_lease_summary(contract, iso("2026-12-31"))
     second_year = board.load_lease_summary(contract, iso("2027-01-01"))
 
-    assert (first_year["yearly"], first_year["price"]) == (12_000_00, 240_00)
-    assert (second_year["yearly"], second_year["price"]) == (13_200_00, 264_00)
+    assert (first_year["yearly"], first_year["price"]) == (12_000_00, 240_00)  # 12,000 / 50 = 240
+    assert (second_year["yearly"], second_year["price"]) == (13_200_00, 264_00)  # 13,200 / 50 = 264
+    # A lease is "long" from ten years on, and "too_long" beyond twenty.
     assert (first_year["long"], first_year["too_long"]) == (True, False)
 
     lease_without_area = coop.create_lease(of=[coop.add_asset(area=0)])
@@ -97,6 +104,8 @@ def test_a_lease_dropped_after_more_than_a_week_stays_for_a_hundred_days(coop):
 
 
 def test_prices_are_compared_within_the_community_once_it_has_two_other_leases(coop, world):
+    """A summary counts in "others" the leases that it is compared with, and gives their median price as "usual"."""
+
     def load_price_comparison():
         day = iso("2026-06-01")
         own_summary = board.load_lease_summary(contract, day)
@@ -106,16 +115,17 @@ def test_prices_are_compared_within_the_community_once_it_has_two_other_leases(c
 
         return {"others": own_summary["others"], "usual": own_summary["usual"]}
 
-    # Every shop has an area of 50; the usual price is the median of the other leases' rent per unit of area.
     contract = coop.create_lease(yearly=50_00)
     assert load_price_comparison() == {"others": 0, "usual": 0}
 
-    Cooperative(world.yx).create_lease(yearly=45_000_00)
-    coop.create_lease(yearly=5000_00)
-    assert load_price_comparison() == {"others": 2, "usual": 500_00}  # of 900 and 100
+    # The own community has only one other lease, so the lease of the other community is compared too.
+    Cooperative(world.yx).create_lease(yearly=45_000_00)  # price: 45,000 / 50 = 900
+    coop.create_lease(yearly=5000_00)  # price: 5,000 / 50 = 100
+    assert load_price_comparison() == {"others": 2, "usual": 500_00}  # the median of 900 and 100
 
-    coop.create_lease(yearly=10_000_00)
-    assert load_price_comparison() == {"others": 2, "usual": 150_00}  # of 100 and 200
+    # Now the own community has two, so the lease of the other community is left out.
+    coop.create_lease(yearly=10_000_00)  # price: 10,000 / 50 = 200
+    assert load_price_comparison() == {"others": 2, "usual": 150_00}  # the median of 100 and 200
 
 
 def test_prices_are_compared_with_running_leases_of_the_same_kind(coop):

@@ -38,6 +38,7 @@ LEASE = {
     "owed": 0,
     "paid": 0,
 }
+# The two funds, `reserve` and `welfare`, are taken off first. 90,000.03 - 7,000 - 3,000 = 80,000.03 yuan are shared.
 PAYOUT = Payout(
     title="年度分配",
     fen=90_000_03,
@@ -46,8 +47,8 @@ PAYOUT = Payout(
     pay_on=date(2026, 7, 1),
     decided_on=date(2026, 6, 1),
     members=4,
-    shares=3550,
-    odd=3,
+    shares=3550,  # 35.5 shares in all
+    odd=3,  # the fen that are left over when each member's portion is rounded down
 )
 
 
@@ -116,6 +117,7 @@ def test_the_rent_is_said_with_its_rise(rise, years, expected_text):
 def test_the_account_reads_from_top_to_bottom_with_all_arrears_beside_it():
     account = {"opening": 100_00, "came": [["rent", 30_00]], "went": [["tax", 5_50]], "closing": 124_50}
     totals = board_text.list_account_totals(account | {"leases": [{"owed": 7_00}, {"owed": 0}, {"owed": 1_25}]})
+    # The lines are the opening balance, income, spending, the closing balance, and the arrears of 7.00 + 1.25.
     assert [text for _name, text in totals] == ["100.00 元", "30.00 元", "−5.50 元", "124.50 元", "8.25 元"]
 
 
@@ -126,12 +128,12 @@ def test_a_plan_takes_both_funds_off_first():
 
 def test_the_proof_adds_up_to_what_is_shared():
     assert [text for _name, text in board_text.describe_payout_arithmetic(PAYOUT)] == [
-        "2026年6月1日",
-        "4",
-        "80,000.03 元 ÷ 35.5 股 = 2,253.521971… 元",
-        "80,000.00 元",
-        "0.03 元",
-        "80,000.03 元",
+        "2026年6月1日",  # `decided_on`
+        "4",  # `members`
+        "80,000.03 元 ÷ 35.5 股 = 2,253.521971… 元",  # what one share gets
+        "80,000.00 元",  # the sum of the portions, each rounded down
+        "0.03 元",  # `odd`
+        "80,000.03 元",  # the total: 80,000.00 + 0.03
     ]
 
 

@@ -42,6 +42,11 @@ def get_rent_owed(contract, day):
     ],
 )
 def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, paid_through, expected):
+    """Tracking starts on `paid_through`, or without one today, 20 August. Rent due on or after that day is tracked.
+
+    `paid_through` may be the last or the first day of a period. With quarterly rent, 31 March and 1 April both make
+    the rent due on 1 April the first that is tracked.
+    """
     contract = build_unsaved_contract("2025-01-01", "2027-12-31", months=months)
     paid_through_day = iso(paid_through) if paid_through else None
     start = contracts.compute_rent_tracking_start(contract, paid_through_day, iso("2026-08-20"))
@@ -301,12 +306,14 @@ def test_an_early_end_charges_the_last_period_by_its_days(coop):
 
 
 def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
-    contract = coop.create_lease()
+    contract = coop.create_lease()  # 3,000 yuan a quarter
+    # Only the second quarter is paid, and in full. The early end then cuts it to 13 days, so it is overpaid.
     coop.pay(contract, "2026-04-01", 3000_00)
     end_contract_early(contract, last="2026-04-13", today="2026-04-13")
     (summary,) = board.list_public_board_leases(coop.books, iso("2026-08-01"))
 
-    assert (summary["owed"], summary["paid"]) == (3000_00, 3000_00)
+    assert summary["owed"] == 3000_00  # the whole first quarter: the overpayment is not set off against it
+    assert summary["paid"] == 3000_00  # the payment for the second quarter
 
 
 def test_keeper_voids_their_own_lease_only_within_a_week_of_listing_it(coop, world):
