@@ -1,13 +1,15 @@
 """From the draft through the resolution to the rent and the wall.
 
 Money is in fen. The books of `village` were opened 200 days ago with 100,000 yuan. Its assets include the factory Z01
-of 1,200 square metres, the shops Z02 to Z04 of 50 each, the field Z06 and a rice transplanter (插秧机). Its members are
-荷大 and 荷二 at one door, and 塘三 and a child at another. `keeper` is the bookkeeper's signed-in client.
+of 1,200 square metres, the shops Z02 to Z04 of 50 each, the field Z06, a rice transplanter (插秧机) and the old school
+Z10. Its members are 荷大 and 荷二 at one door, and 塘三 and a child at another. `keeper` is the bookkeeper's signed-in
+client.
 
 `village.create_lease(code)` drafts a lease of that asset, 150 days ago unless `ago` is given. By default it lets to
 荷香商店 for three years from 100 days ago, at 12,000 yuan a year, due at the start of each quarter of the term.
 `village.record_earlier_lease(code)` instead lists a signed lease that began 400 days ago, before the books.
-`village.pass_resolution(contract)` returns the number of a resolution that came into force 120 days ago.
+`village.pass_resolution(contract)` returns the number of a resolution that came into force 120 days ago. Its meeting is
+called 156 days ago, so a lease that goes to that meeting is drafted with `ago=160`.
 `sign_village_contract(contract)` records a signing 110 days ago.
 """
 
@@ -102,7 +104,8 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     assert posting_response.status_code == 302
 
     statement = Statement.objects.get()
-    assert json.loads(statement.thread.entries.last().payload)["sha256"] == statement.sha256
+    posting_entry = statement.thread.entries.last()  # the public log records the hash of the content that was posted
+    assert json.loads(posting_entry.payload)["sha256"] == statement.sha256
 
     # The statement's page, the board and the paper for the wall say the same.
     contract.refresh_from_db()
@@ -124,8 +127,10 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
             assert expected_text in published_text
 
     assert "由他的表弟代交" in read_public_page(contract)
-    assert Client().get(f"/photo/{contract.paper.uuid}/").status_code == 404
-    assert contract.thread.number in Client().get(f"/say/?about={contract.thread.number}").text
+    signed_copy_url = f"/photo/{contract.paper.uuid}/"
+    assert Client().get(signed_copy_url).status_code == 404  # only staff may see the signed copy
+    residents_form_url = f"/say/?about={contract.thread.number}"  # where a resident raises a matter about the lease
+    assert contract.thread.number in Client().get(residents_form_url).text
     assert Client().get(f"{statement_url}wall.pdf").content.startswith(b"%PDF")
 
     anonymous_response = Client().post(contract_url, rent_data)
@@ -134,10 +139,13 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
 
 @verified
 def test_late_rent_is_shown_to_the_keeper_at_once_and_publicly_after_a_month(village, keeper):
-    cutoff = rent.get_public_arrears_cutoff(day())
-    yearly_terms = {"months": 12, "counts_from": day(ago=60)}  # the second rent is due twelve months on
-    overdue_lease = village.record_earlier_lease("Z02", starts_on=add_months(cutoff, -12), **yearly_terms)
-    recently_due_lease = village.record_earlier_lease("Z03", starts_on=add_months(day(ago=5), -12), **yearly_terms)
+    one_month_ago = rent.get_public_arrears_cutoff(day())
+    five_days_ago = day(ago=5)
+    # Rent that fell due before `counts_from` is not tracked, so each lease owes only the rent of its second year.
+    # That fell due one month ago for the first lease, and five days ago for the second.
+    yearly_terms = {"months": 12, "counts_from": day(ago=60)}
+    overdue_lease = village.record_earlier_lease("Z02", starts_on=add_months(one_month_ago, -12), **yearly_terms)
+    recently_due_lease = village.record_earlier_lease("Z03", starts_on=add_months(five_days_ago, -12), **yearly_terms)
 
     assert "欠租 12,000.00" in read_public_page(overdue_lease)
     assert "欠" not in read_public_page(recently_due_lease)
@@ -212,13 +220,25 @@ def test_a_board_member_rents_only_after_standing_aside(village):
 
 
 def test_another_bodys_resolution_allows_nothing(village):
+    """Only the collective's members or their delegates may approve its lease. The assembly of all villagers may not."""
     contract = village.create_lease("Z02", ago=160)
     start = as_system(ago=140)["now"]
-    sitting = Sitting(
-        village.place, "village_assembly", "resident", listed=3, start=start, about=contract.thread.number
+    assembly = Sitting(
+        village.place,
+        procedure="village_assembly",
+        capacity="resident",
+        listed=3,  # the voters on its roll, who attend as residents
+        start=start,
+        about=contract.thread.number,  # the lease is the only item on the agenda
     )
-    meetings.classify_agenda_item(order=1, subject="everyday", **sitting.how)
-    village.vote_on_resolution(sitting.how, sitting.open().seats, motions.format_draft_motion(contract))
+    meeting_arguments = assembly.how  # the meeting's number, the actor and the time
+    # The item is classed as an everyday matter, which this assembly has the power to decide.
+    meetings.classify_agenda_item(order=1, subject="everyday", **meeting_arguments)
+
+    # All three voters sign in and vote for the lease, and their resolution is put in force.
+    seats = assembly.open().seats
+    village.vote_on_resolution(meeting_arguments, seats, motions.format_draft_motion(contract))
+
     with pytest.raises(Refusal, match="生效决议"):
         sign_village_contract(contract)
 
@@ -283,14 +303,16 @@ def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(vil
 
 
 @verified
-def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(village, world):
+def test_an_estate_lets_its_parking_by_the_owners_meeting_and_shows_no_payouts(village, world):
+    """The homeowners of an estate hold no shares, so their page has no section for payouts (收益分配)."""
     estate = add_place(parent=world.gh, kind="compound", code="A", name="桂花新村", **as_system())
+    # The helpers of `village` act on these three attributes, which are pointed at the estate and its community.
     village.place = world.gh
-    village.doer = world.committee
+    village.doer = world.committee  # the body that has to carry out a resolution
     village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **as_system(ago=200))
     village.import_list("assets", "编号,名称,类别\nP1,一号车位,车位\n")
     contract = village.create_lease("P1", ago=160)
-    village.pass_resolution(contract, "owners_major")
+    village.pass_resolution(contract, procedure="owners_major")  # the homeowners' meeting for major matters
     sign_village_contract(contract)
 
     assert "收益分配" not in read_public_page(village.books, at="collective")
@@ -325,13 +347,14 @@ def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
 
 
 def test_verify_finds_what_was_changed_behind_the_register(village):
+    """The register is the log of all changes. A row that differs from it is reported where it was logged."""
     contract = village.record_earlier_lease("Z02")
     Contract.objects.update(yearly=1)
     Asset.objects.filter(code="Z10").delete()
 
     assert {finding.where for finding in checks.run_integrity_checks()} == {
-        contract.thread.number,
-        village.books.thread.number,
+        contract.thread.number,  # the changed rent
+        village.books.thread.number,  # the deleted asset, as assets are logged under their books
     }
 
 

@@ -1,6 +1,6 @@
 """The keeper's forms, sent as a browser sends them.
 
-`day(30)` is 30 days ago and `day(-30)` is 30 days ahead. A page has several forms, and the posted `do` names one.
+`day(ago=30)` is 30 days ago and `day_ahead(30)` is in 30 days. A page has several forms, and the posted `do` names one.
 `village` already has books, called 荷塘村合作社, which were opened 200 days ago with 100,000 yuan.
 """
 
@@ -26,6 +26,10 @@ from tests.browsing import Page
 from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.usefixtures("_verified")
+
+
+def day_ahead(days):
+    return day(ago=-days)
 
 
 def send_form(client, url, do, **typed):
@@ -64,9 +68,16 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     )
 
     # An earlier lease is entered and ended; a new one is drafted, proposed and dropped.
-    terms = {"assets": [yard.uuid], "tenant": "晒谷队", "yearly": "3650", "months": 12, "found": "agreed"}
+    terms = {
+        "assets": [yard.uuid],
+        "tenant": "晒谷队",
+        "yearly": "3650",
+        "months": 12,  # between two payments of rent
+        "found": "agreed",  # the tenant was found by negotiation
+    }
+    # The ground "before" says that the lease was signed in the past, with no resolution on record.
     old_contract_url = send_form(
-        keeper, desk_url, "earlier", ground="before", starts_on=day(300), ends_on=day(-400), **terms
+        keeper, desk_url, "earlier", ground="before", starts_on=day(ago=300), ends_on=day_ahead(400), **terms
     )
     send_form(keeper, old_contract_url, "paper", paper=build_named_file(PAPER, "a.pdf"))
     send_form(keeper, old_contract_url, "end", on=day(), why="退租")
@@ -74,11 +85,11 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     # `like` fills a new draft from the old lease. It starts the day after that ends, with the yard's box ticked.
     old_contract_number = old_contract_url.split("/")[2]
     copy_page = keeper.get(desk_url, {"do": "draft", "like": old_contract_number})
-    assert copy_page.context["form"].initial["starts_on"] == day(-1)
+    assert copy_page.context["form"].initial["starts_on"] == day_ahead(1)
     assert "checked" in copy_page.text
 
     new_contract_url = send_form(
-        keeper, desk_url, "draft", starts_on=day(-40), ends_on=day(-400), rise="每年3%", **terms
+        keeper, desk_url, "draft", starts_on=day_ahead(40), ends_on=day_ahead(400), rise="每年3%", **terms
     )
     meeting_url = send_form(keeper, new_contract_url, "propose", procedure="member_delegates")
     assert "每年递增 3%" in read_meeting_material(meeting_url)
@@ -88,7 +99,7 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     assert list(Contract.objects.order_by("pk").values_list("state", flat=True)) == ["signed", "dropped"]
 
     # The meeting's material for a payout plan shows the balance: the opening 100,000 and the subsidy of 12,000.
-    plan_url = send_form(keeper, desk_url, "plan", title="分配", fen="1万", pay_on=day(-60))
+    plan_url = send_form(keeper, desk_url, "plan", title="分配", fen="1万", pay_on=day_ahead(60))
     meeting_url = send_form(keeper, plan_url, "propose", procedure="member_delegates")
     assert "112,000.00" in read_meeting_material(meeting_url)
 
@@ -103,7 +114,7 @@ def test_the_keeper_gets_through_every_form(village, keeper):
 
     # The subsidy reaches the figures and the news.
     income_figure = figures.find_quotable_figure("collective.income")
-    assert income_figure.ask(village.place.path, day(300), day()) == 12_000
+    assert income_figure.ask(village.place.path, day(ago=300), day()) == 12_000
 
     statement = statements.create_account_statement(books=village.books, first=day(), last=day(), **as_system())
     statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **as_system())
@@ -125,8 +136,14 @@ def test_two_changes_of_the_local_rules_are_both_kept(village):
 
 
 def test_the_room_takes_a_proxy(village, keeper):
-    number = village.open_meeting(village.create_lease("Z02", ago=30), ago=0)["number"]
+    """荷大 signs in at a meeting, and then stands proxy for 荷二, who is of the same household.
+
+    Both are recorded in the capacity "stakeholder", which means a member of the collective.
+    """
+    agenda_matter = village.create_lease("Z02", ago=30)  # drafted 30 days ago
+    number = village.open_meeting(agenda_matter, ago=0)["number"]  # the members' meeting about it sits today
     room = f"/desk/meetings/{number}/room/"
+    # `act` identifies a submission, so that one that is sent twice is recognised.
     keeper.post(f"{room}come/", {"who": "荷大", "act": uuid4()})
 
     assert "委托参会" in keeper.get(room).text
@@ -137,7 +154,7 @@ def test_the_room_takes_a_proxy(village, keeper):
 
 def test_board_sends_no_query_per_contract(village):
     for code in ("Z01", "Z02", "Z03", "Z05"):
-        village.record_earlier_lease(code, counts_from=day(200))
+        village.record_earlier_lease(code, counts_from=day(ago=200))
     with no_query_per_row():
         assert Client().get(f"/collective/{village.books.thread.number}/").status_code == 200
 

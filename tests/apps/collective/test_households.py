@@ -134,8 +134,8 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
             [("1", False), ("1", True)],
             id="first-row-names-the-second-as-payee",
         ),
-        # 不在册 after a name means "do not link to the resident of that name". With no household to tell them apart,
-        # the first row is still taken for the member 荷大 and his 10 shares, so only 甲一 is added.
+        # 荷大 is a member already and is recognised by his name, so only 甲一 is added, without a household.
+        # The suffix 不在册 ("not a registered resident") does not make a row count as another member.
         pytest.param("姓名,股数\n荷大 不在册,10\n甲一 不在册,1", [("", False)], id="no-households"),
     ],
 )
@@ -230,11 +230,12 @@ def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, ke
     assert payout.state == "paid"
     assert read_yuan_paid_out() == 7000
 
-    # The bank returns one household's 2,000 yuan, which are then owed to its new account.
+    # The bank returns the 2,000 yuan of 柳大山's household, which are then owed again.
     submit("returned", payments=[keys["柳大山"]], why="银行退回")
     assert payout.state == "decided"
     assert read_yuan_paid_out() == 5000
 
+    # A member who gives a bank account becomes the household's payee, so his daughter now receives the sum.
     members.set_bank_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **as_system())
     assert read_bank_transfers(payout) == {"柳远芳": ("6200000000005678", 2000)}
 

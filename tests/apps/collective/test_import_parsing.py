@@ -83,6 +83,10 @@ def test_the_kind_of_an_asset_is_its_last_word():
 
 @verified
 def test_a_second_form_does_not_overwrite_the_first(village):
+    """A row agrees if a stored asset has its number and name, and clashes if its number is stored under another name.
+
+    If a sheet has clashes, and at least as many as agreeing rows, it is taken for another form with its own numbering.
+    """
     first_form = f"{FORM}1,房屋,旧砖瓦厂,850\n2,水面,村后鱼塘,200\n"
     second_form = f"{FORM}1,房屋,办公楼,600\n"
 
@@ -99,8 +103,8 @@ def test_a_second_form_does_not_overwrite_the_first(village):
     assert list_added_assets("name", "fen") == [("旧砖瓦厂", 850_00), ("村后鱼塘", 200_00), ("办公楼", 700_00)]
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
 
-    # Number 1 has a new name here and only one row agrees with a stored asset, so this is taken for a third form.
-    # 礼堂 is added. 村后鱼塘 is refused, because a row of another form may not change a stored asset (200 to 9 yuan).
+    # Row 1 clashes and row 2 agrees, so this is taken for a third form, and 礼堂 is added as a new asset.
+    # 村后鱼塘 is refused, because a row of another form may not change a stored asset's value (200 to 9 yuan).
     counts, [problem] = import_with_problems("assets", f"{FORM}1,房屋,礼堂,5\n2,水面,村后鱼塘,9\n")
     assert counts == Counts(new=1)
     assert "与此同名" in problem
@@ -140,14 +144,18 @@ def test_one_form_may_rename_and_renumber_its_assets(village):
 
 
 def test_the_states_inventory_form_is_read(village):
+    """The heading takes two rows, with merged cells. Its column 数量或建筑面积 means "quantity or floor area".
+
+    A figure there is read as an area for a building, and is ignored as a mere quantity for a machine.
+    """
     rows = (
         ["固定资产清查登记表"],
         ["荷塘村合作社", None, None, None, "单位：元、个、台、㎡"],
         ["编号", "类别", "名称", "坐落或置放位置", "使用情况", None, "账面数", None, "核实数"],
         [None, None, None, None, "自用", "闲置", "数量或建筑面积", "原值", "数量或建筑面积"],
         [None, "(1)", "(2)", "(3)", "(4)", "(5)", "(6)", "(7)", "(8)"],
-        [1, "房屋建筑", "南街厂房", "南街1号", None, "√", 1250, 900000, 1250],
-        [2, "机器设备", "水泵", "河边", "√", None, 3, 4300, 3],
+        [1, "房屋建筑", "南街厂房", "南街1号", None, "√", 1250, 900000, 1250],  # a building, ticked under 闲置 (idle)
+        [2, "机器设备", "水泵", "河边", "√", None, 3, 4300, 3],  # three pumps, ticked under 自用 (used)
         ["合计", None, None, None, None, None, 1253, 904300, 1253],
     )
     workbook = build_xlsx(*rows, change=merge_cells("A3:A4", "B3:B4", "C3:C4", "D3:D4", "E3:F3", "G3:H3"))
@@ -239,10 +247,20 @@ def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
 
 @verified
 def test_an_ended_contract_owes_no_rent_and_leaves_its_asset_free(village):
+    """A contract that a sheet calls terminated (已解除) stays "signed" and ends on its day of termination (解除日期).
+
+    Without that day, nobody knows until when rent was owed. The contract then keeps its dates and is "dropped" (void).
+    """
     head = f"{LEASES},合同状态,解除日期\n"
-    ended_answer = {"state:合同状态:已解除": "ended"}
-    text = f"{head}东鱼塘,禹记,{TERM},900,已解除,\n东鱼塘,别家,{TERM},950,履行中,\n"
-    text += f"机动地,禹记,{TERM},800,已解除,2022-06-30\n"
+    # The import asks what to do with the rows that say 已解除 in the column 合同状态.
+    terminated_rows_question = "state:合同状态:已解除"
+    ended_answer = {terminated_rows_question: "ended"}
+    text = (
+        f"{head}"
+        f"东鱼塘,禹记,{TERM},900,已解除,\n"  # terminated, with no day given
+        f"东鱼塘,别家,{TERM},950,履行中,\n"  # running, on the same pond
+        f"机动地,禹记,{TERM},800,已解除,2022-06-30\n"  # terminated on that day
+    )
 
     draft = import_runner.prepare_draft("contracts", text)
     assert [question.key for question in draft.open_questions] == list(ended_answer)
@@ -323,8 +341,9 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
 def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys):
     """The exit status is 0 on success, 1 for a list without rows, and 2 while a question is open.
 
-    An import that stores its rows remembers the chosen unit. That applies to a later sheet with the same headings and
-    the same evidence about the unit: here, either the same title or none.
+    An import that stores its rows remembers the chosen unit for later sheets with the same headings and the same title
+    (or none). The command applies a remembered 元 without asking. It shows no preview before it stores the rows, so it
+    asks again if the remembered unit is 万元 and the sheet's default is 元.
     """
     parser = argparse.ArgumentParser()
     path = tmp_path / "表.csv"
@@ -364,7 +383,7 @@ def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys)
     status, _output = run(sheet_with_wrong_total, "--unit", "万元", "--answer", "total:原值=rows")
     assert status == 0
 
-    # 万元 is now remembered for a sheet without a title. As it is not the default, the command asks for it again.
+    # The last run chose 万元 for a sheet without a title, whose default is 元, so the command asks again.
     status, output = run(f"{head}丁楼,房屋,8000\n")
     assert status == 2
     assert "上次导入同类表格时选的是“万元”" in output

@@ -25,7 +25,13 @@ from tests.apps.collective.village import ASSETS, as_system, build_named_file
 
 pytestmark = pytest.mark.usefixtures("_verified")
 HEAD = "标的,承租方,起始日期,终止日期,月租金,付款方式,递增,已交至\n"
-LEASE = "一号店面、Z03,荷香商店,2020.5.1,2045.4.30,1500,半年付,每三年递增5%,2024-10-31\n"
+LEASE = (
+    "一号店面、Z03,"  # the assets, one by name and one by code
+    "荷香商店,2020.5.1,2045.4.30,"  # the tenant, the first day and the last day
+    "1500,半年付,"  # the monthly rent, paid every half year
+    "每三年递增5%,"  # it rises by 5% every three years
+    "2024-10-31\n"  # the day through which it has been paid
+)
 
 
 def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(village):
@@ -108,12 +114,12 @@ def test_earlier_contracts_come_in_as_they_are_once(village):
 
     first_import = village.source
     contract = Contract.objects.get()
-    assert contract.ground == "before"
+    assert contract.ground == "before"  # signed in the past, with no resolution on record
     assert contract.yearly == 18_000_00  # 1,500 yuan a month
-    assert contract.months == 6
-    assert contract.rise == 500
+    assert contract.months == 6  # between two payments
+    assert contract.rise == 500  # 5%, in hundredths of a percent
     assert contract.area == 100_00  # two shops of 50 square metres
-    assert str(contract.next_due) == "2024-11-01"
+    assert str(contract.next_due) == "2024-11-01"  # the first day that has not been paid for
 
     with_other_rent = LEASE.replace("1500", "15")
     with_other_tenant = LEASE.replace("荷香商店", "别家")

@@ -79,14 +79,19 @@ class Recount:
                 self.paid[iso(due_day)] += line["fen"] if line["in"] else -line["fen"]
 
     def walk_periods(self):
-        """Yield the first day and the rent of each period."""
+        """Yield the first day and the rent of each period.
+
+        A period's rent is its part of the yearly rent that holds on its first day. For example, a lease at 1,200 a
+        year, paid half-yearly, rises by 10% a year and is amended to 1,000 from its second period on. Its first four
+        periods cost 600, 500, 550 and 550.
+        """
         terms = self.terms
         first = iso(self.terms["starts_on"])
         last = iso(self.terms["ends_on"])
         step = terms["months"]
-        # The yearly rents that have begun so far, by the order in which their amendments were made; 0 is the contract
-        # itself. The highest order holds, even if an amendment of a lower order begins on a later day.
-        rents = {0: terms["yearly"]}
+        # The yearly rent of the contract itself (order 0) and of each amendment that has begun, by the amendment's
+        # `order`. The one made last holds, even if one made earlier begins on a later day.
+        yearly_by_order = {0: terms["yearly"]}
         for months_passed in range(0, LONGER_THAN_ANY_LEASE_MONTHS, step):
             begins = add_calendar_months(first, months_passed)
             next_begins = add_calendar_months(first, months_passed + step)
@@ -99,15 +104,20 @@ class Recount:
             is_day_of_rise = not is_first_period and months_passed % (12 * terms["rise_years"]) == 0
             if is_day_of_rise:
                 rise = 1 + Fraction(terms["rise"], 10_000)
-                rents = {order: round_half_up(fen * rise) + terms["rise_fen"] for order, fen in rents.items()}
+                yearly_by_order = {
+                    order: round_half_up(fen * rise) + terms["rise_fen"] for order, fen in yearly_by_order.items()
+                }
 
             for order, change in self.changes.items():
-                if change["kind"] == "terms" and change.get("first") == str(begins):
-                    rents[order] = change["fen"]
+                sets_rent_from_this_period = change["kind"] == "terms" and change.get("first") == str(begins)
+                if sets_rent_from_this_period:
+                    yearly_by_order[order] = change["fen"]
+
+            latest_order = max(yearly_by_order)
+            yearly = yearly_by_order[latest_order]
 
             # A year's periods must add up to its rent exactly, so the running total is rounded down and each period
             # gets the difference. For example, 103 fen a year are paid in quarters of 25, 26, 26 and 26.
-            yearly = rents[max(rents)]
             months_into_year = months_passed % 12
             total_before_period = yearly * months_into_year // 12
             total_after_period = yearly * (months_into_year + step) // 12
@@ -157,6 +167,7 @@ def revoke_random_amendment(contract, rng, acting_arguments):
 
 
 def take_step(contract, rng, today):
+    """Try one random change to the lease with random arguments. A change that is refused is skipped."""
     acting_arguments = as_system_on(str(today))
     days = [instalment.day for instalment in queries.list_contract_instalments(contract)] or [today]
     due = rng.choice(days)
@@ -174,10 +185,19 @@ def take_step(contract, rng, today):
         ends_on = rng.choice([None, end_day])
         amend_contract(contract, acting_arguments, kind="terms", first=due, fen=fen, ends_on=ends_on)
 
-    payment = {"contract": contract, "due": due, "through": days[-1], "fen": fen, "on": today, **acting_arguments}
-    pay = partial(rent_payments.record_rent_payment, **payment)
+    # A payment is spread over the unpaid instalments from `due` up to `through`, which is the last due day here.
+    pay = partial(
+        rent_payments.record_rent_payment,
+        contract=contract,
+        due=due,
+        through=days[-1],
+        fen=fen,
+        on=today,
+        **acting_arguments,
+    )
     terminate = partial(contracts.terminate_contract, on=end_day, **common_arguments)
-    refund = partial(settlements.refund_rent, fen=1 + fen // 20, on=today, **common_arguments)
+    small_fen = 1 + fen // 20  # a refund is refused unless it lies between 1 fen and the rent that was overpaid
+    refund = partial(settlements.refund_rent, fen=small_fen, on=today, **common_arguments)
     frequent_steps = [pay] * 4 + [terminate] * 3 + [refund] * 3
     rare_steps = [
         partial(settlements.cancel_contract_before_start, on=today, **common_arguments),

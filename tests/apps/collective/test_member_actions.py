@@ -150,12 +150,16 @@ def test_first_day_of_a_membership_is_corrected_but_not_into_the_previous_member
         correct(earlier_stake, "2026-01-21")
 
     members.change_member_shares(stake=stake, shares=250, why="继承", **as_system_on("2026-03-31"))
-    with pytest.raises(Changed):  # the new row begins where the old one ends
-        correct(Stake.objects.get(shares=250), "2026-03-01")
+    # A change of shares ends the `Stake` and continues it in a new row. The first day of that row is not among its
+    # correctable dates, and a request for such a date raises `Changed`, as if it came from an outdated form.
+    continuing_stake = Stake.objects.get(shares=250)
+    with pytest.raises(Changed):
+        correct(continuing_stake, "2026-03-01")
     assert not list_collective_findings()
 
 
 def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
+    """The row that continues it depends on that day, so it is not a correctable date, and `Changed` is raised."""
     stake = coop.add_member("荷大")
     members.change_member_shares(stake=stake, shares=250, why="继承", **as_system_on("2026-03-31"))
     with pytest.raises(Changed):
