@@ -232,10 +232,13 @@ def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(w
     response = client.post(f"{url}?late=1", form_data, follow=True)
 
     assert "已录入 1 张回条" in response.text
-    assert list(Visit.objects.order_by("pk").values_list("state", "lapsed")) == [
-        ("confirmed", False),
-        ("cancelled", False),
-    ]
+    # `lapsed` marks a visit that was cancelled only because its slip had not come, and the late slip clears the mark.
+    lapsed_visit.refresh_from_db()
+    cancelled_visit.refresh_from_db()
+    assert Visit.objects.count() == 2
+    assert (lapsed_visit.state, lapsed_visit.lapsed) == ("confirmed", False)
+    assert (cancelled_visit.state, cancelled_visit.lapsed) == ("cancelled", False)
+    # The time bank records each confirmed visit as a `Help` with the visit's uuid.
     assert Help.objects.get().uuid == lapsed_visit.uuid
 
 

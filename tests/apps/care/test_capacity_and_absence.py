@@ -174,7 +174,9 @@ def test_nobody_agrees_to_stand_in_after_the_last_day(world: World, pair: Pair) 
 
 def test_household_is_told_only_the_current_days_of_an_absence(world: World, pair: Pair) -> None:
     as_worker = {"by": world.worker, "now": NOON}
-    deliver_pending_notifications(world.wang, NOON)
+    deliver_pending_notifications(world.wang, NOON)  # leaves nothing pending from the start of the pair
+
+    # The absence is recorded, and then its first day is changed. The second message replaces the first.
     for first in (FIRST, date(2026, 3, 20)):
         absence.record_helper_absence(helper=pair.helper, first_on=first, last_on=LAST, **as_worker)
 
@@ -182,11 +184,14 @@ def test_household_is_told_only_the_current_days_of_an_absence(world: World, pai
 
     assert text.startswith("请假时间有变：")
     assert "3月20日" in text
+    # The message expires with the absence, and day 33 is the day after LAST.
     assert list_pending_texts(world.wang, later(days=33)) == []
 
+    # Resuming paused visits withdraws the pair's pending messages, so the absence has to be announced again.
     follow_up_outcomes.pause_visits(person=world.wang, until=FIRST, **as_worker)
     follow_up_outcomes.resume_visits(person=world.wang, **as_worker)
     assert "3月20日" in list_pending_texts(world.wang, NOON)[-1]
 
+    # Once the absence is cancelled, she hears only that the visits go on.
     absence.cancel_helper_absence(helper=pair.helper, **as_worker)
     assert list_pending_texts(world.wang, NOON) == ["李志强会继续上门看望您。"]

@@ -194,6 +194,7 @@ def test_pair_is_soon_overdue_three_days_before_and_overdue_after_its_due_day(wo
 
 
 def test_reported_problem_is_listed_until_followed_up_or_a_later_visit_is_fine(world: World) -> None:
+    """Two outcomes report a problem here: "worse" (than last time) and "thing" (the community has to act)."""
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     (pair,) = pair_everybody(world)
@@ -225,6 +226,7 @@ def test_reported_problem_is_listed_until_followed_up_or_a_later_visit_is_fine(w
 
 
 def test_a_forgotten_visit_did_not_take_place_and_earns_nothing(world: World, confirmed_help: list[HelpGiven]) -> None:
+    """A visit can be ended for 12 hours after it began. Later than that, ending it is refused and it is cancelled."""
     record_need(world.wang, world.worker)
     enlist_as_helper(world.li, world.worker)
     (pair,) = pair_everybody(world)
@@ -304,7 +306,8 @@ def test_every_proposed_pair_has_a_next_best_even_when_all_helpers_are_full(worl
     proposal = pairing.load_pairing_proposal(run)
 
     assert len(proposal.lines) == 12
-    # `more` is the extra walk of the next-best helper, in seconds.
+    # `more` is the extra walk of the next-best helper, in seconds. For a helper who is full, the pairing engine adds a
+    # large penalty to that figure. The proposal must not pass the penalty off as a walk, and stores -1 instead.
     assert all(line.more <= 3600 for line in proposal.lines), "no walk is that long"
     assert all(new_pair.next_best for new_pair in build_pairing_run_context(run, proposal)["new"])
 

@@ -2,6 +2,7 @@
 
 王桂芳 (`world.wang`) lives at door 3-201 and has the telephone 00000001001; 李志强 (`world.li`) is her neighbour.
 `world.clerk` is the login "office-1". Emergency access is also called "breaking the glass", hence the URL "care:glass".
+`NOON` is 12:00 on 2 March 2026, and `later` counts from it. A contact has one day to get in touch when asked.
 """
 
 from __future__ import annotations
@@ -146,7 +147,9 @@ def test_resident_of_another_community_cannot_ask_a_contact(world: World) -> Non
 def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(world: World) -> None:
     record_need(world.wang, world.worker, expires_on=NOON.date() + timedelta(days=360))
     enlist_as_helper(world.li, world.worker)
-    notices.record_pair_notified_in_person(pair_everybody(world)[0], world.worker, NOON)
+    pair = pair_everybody(world)[0]  # 李志强 becomes the helper of 王桂芳
+    # Both are told of their new pair now, so that those messages are not in the list of calls that is checked below.
+    notices.record_pair_notified_in_person(pair, world.worker, NOON)
     outside_worker = signed_in("yx-worker", "worker", world.yx)
     signed_in("office-1", "office", world.street)  # stores the clerk's role, by which the reviewers are found
     form_data = {"community": world.gh.pk, "door": "3-201", "name": "王桂芳", "reason": "silent"}
@@ -159,7 +162,7 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
     response = outside_worker.post(reverse("care:glass"), form_data)
     page = outside_worker.get(response.url).content.decode()
     assert "00000001001" in page
-    assert "李志强" in page
+    assert "李志强" in page  # the record names her helper, with his telephone number
 
     logged_looks = Look.objects.filter(purpose="紧急查看").values_list("subject", "field")
     assert set(logged_looks) == {(world.wang.uuid, "care"), (world.li.uuid, "phone")}
@@ -174,6 +177,8 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
         emergency.review_emergency_access(emergency=emergency_access, by=world.worker, now=timezone.now())
     assert contacts.select_emergency_accesses_to_review(world.clerk).get() == emergency_access
 
+    # The clerk is the reviewer and has to be told by telephone. The message therefore appears in the list of calls
+    # to be made in the street, which is read here as the clerk.
     recipients = list(notifications.list_recipients_to_call_or_visit(world.clerk))
     (line,) = notifications.build_recipient_rows(recipients)
     assert "紧急调阅了一户" in line.texts[0].text
@@ -181,7 +186,7 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
 
     emergency.review_emergency_access(emergency=emergency_access, by=world.clerk, now=timezone.now())
     assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()
-    assert not notifications.list_recipients_to_call_or_visit(world.clerk).exists(), "nobody has to ring her any more"
+    assert not notifications.list_recipients_to_call_or_visit(world.clerk).exists(), "the clerk needs no call any more"
 
     # When the day is over the record closes, but the office still sees that it was opened.
     Emergency.objects.update(until=timezone.now() - timedelta(seconds=1))
@@ -218,7 +223,7 @@ def test_helpers_photo_is_shown_only_to_the_households_they_visit(
     enlist_url = reverse("care:enlist", args=[world.li.uuid])
 
     response = desk.post(enlist_url, {**form_data, "photo": BytesIO(build_portrait())})
-    assert response.status_code == 422, "she was not asked"
+    assert response.status_code == 422, "the helper has not agreed to the photo"
     assert not Helper.objects.exists()
 
     response = desk.post(enlist_url, {**form_data, "photo": BytesIO(build_portrait()), "agreed": "on"})
@@ -236,6 +241,8 @@ def test_helpers_photo_is_shown_only_to_the_households_they_visit(
     assert household_client.get(photo_url).status_code == 200
     assert other_client.get(photo_url).status_code == 404
     assert Client().get(photo_url).status_code == 302
+
+    # The household's printed door card includes the helper's photo. This checks only that the card renders with it.
     assert desk.get(reverse("care:door", args=[world.wang.uuid])).content.startswith(b"%PDF-")
 
     # When the helper leaves, the photo is deleted.
@@ -269,6 +276,7 @@ def test_contacts_photo_needs_consent_and_can_be_deleted(
     assert client.get(address).status_code == 200
 
     desk = signed_in("gh-worker", "worker", world.gh)
+    # A household's printed door card includes the contact's photo. This checks only that the card renders with it.
     assert desk.get(reverse("care:door", args=[world.wang.uuid])).content.startswith(b"%PDF-")
 
     with django_capture_on_commit_callbacks(execute=True):

@@ -1,6 +1,9 @@
 """Pairs that exist already, and visits and hours that were never booked.
 
-In `street` it is 28 December 2026. Two of its residents are named 王建国, at the doors 401 and 402.
+In `street` it is 28 December 2026. Two of its residents are named 王建国, at the doors 401 and 402;
+`street.people["王建国"]` is the one at 402.
+
+`page.send(...)` posts the page's form and returns the next page; `page.submit(...)` also asserts that it was accepted.
 `page.choose(label)` gives the form value that ticks the box with that label and no other box of its field.
 """
 

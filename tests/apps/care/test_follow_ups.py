@@ -1,8 +1,11 @@
 """Dangers, denials and ended pairs reach a named worker the same day, and both sides hear what concerns them.
 
-In `pair`, 李志强 (`world.li`) is the helper who visits 王桂芳 (`world.wang`). `NOON` is 12:00 on 2 March 2026, and
-`days=` counts from it. Unless told otherwise, `plan_hour_visit` and `complete_visit` use 12:00 to 13:00 on 3 March.
-`record_departure` records that a resident has gone; moving away and dying end a pair in the same way.
+In `pair`, 李志强 (`world.li`) is the helper who visits 王桂芳 (`world.wang`); he has room for one household.
+`world.worker` is the login "gh-worker", who assessed her, and `world.colleague` is "gh-colleague".
+
+`NOON` is 12:00 on 2 March 2026, and `days=` counts from it. Unless told otherwise, `plan_hour_visit` and
+`complete_visit` use 12:00 to 13:00 on 3 March. `record_departure` records that a resident has gone; moving away and
+dying end a pair in the same way.
 """
 
 from __future__ import annotations
@@ -47,17 +50,20 @@ def test_household_is_told_of_a_planned_visit_and_of_its_cancellation(world: Wor
 
 
 def get_task_owner(task: Task, world: World) -> str:
-    (assignee,) = task_assignment.find_task_assignees([task], world.worker, task.due).values()
-    return assignee.name if assignee.taken else ""
+    """Return the name of the worker who was assigned the task or claimed it, or "" if there is none."""
+    (assignee,) = task_assignment.find_task_assignees([task], viewer=world.worker, today=task.due).values()
+    is_assigned_or_claimed = assignee.taken  # false for somebody who is only responsible by default
+    return assignee.name if is_assigned_or_claimed else ""
 
 
 @pytest.mark.parametrize("outcome", ["danger", "nobody"])
 def test_danger_task_stays_open_until_somebody_finishes_it(world: World, pair: Pair, outcome: str) -> None:
+    """A visit that found "danger", or met "nobody" at the door, raises a task that a later good visit does not end."""
     complete_visit(pair, world.worker, outcome)
     complete_visit(pair, world.worker, "well", days=2)
     (task,) = list_tasks_of_kind(world.worker, "care.danger")
 
-    # The task is due on the day of the visit that raised it.
+    # The task is due on the day of the visit that raised it, and is assigned to the worker who assessed the household.
     assert (task.due, task.kind.urgent) == (date(2026, 3, 3), True)
     assert get_task_owner(task, world) == "gh-worker"
     assert not list_tasks_of_kind(world.stranger, "care.danger")
@@ -174,10 +180,11 @@ def test_a_death_entered_twice_is_undone_whole(world: World, pair: Pair) -> None
 def test_undone_death_is_announced_even_if_the_helper_has_another_household(world: World) -> None:
     record_departure(person=world.wang, by=world.worker, now=NOON)
     record_need(add_neighbour(world, "赵阿婆"), world.worker)
-    pair_everybody(world)
+    pair_everybody(world)  # gives 李志强's only place to 赵阿婆
     undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
 
     assert all("王桂芳仍住在本社区" in read_pending_news(resident) for resident in (world.li, world.wang))
+    # He is full, so the old pair cannot resume, and the worker has the task of finding 王桂芳 another helper.
     assert list_tasks_of_kind(world.worker, "care.alone")
 
 

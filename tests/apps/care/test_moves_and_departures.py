@@ -112,7 +112,8 @@ def test_return_is_recorded_through_the_page(world: World) -> None:
 
     assert "撤销迁出或去世登记" in desk.get(url).content.decode()
 
-    # The form offers her former door by its stored name. The English title, "Building 3-201", names no door.
+    # On an English page too, the form must be filled in with her door's Chinese name and not with its translation.
+    # The fixture's names have spaces ("3 幢 201") and are not translated. "3幢201" would become "Building 3-201".
     Place.objects.filter(pk=world.wang.place_id).update(name="3幢201")
     desk.cookies["language"] = "en"
     english_page = desk.get(f"{url}back/").content.decode()
@@ -134,7 +135,7 @@ def test_return_is_recorded_through_the_page(world: World) -> None:
 
     reload_rows(world.wang)
     assert world.wang.left_on is None
-    assert world.wang.place.title == "3 幢 202"
+    assert world.wang.place.title == "3 幢 202"  # the fixture's name for door 3-202
 
     strangers_response = signed_in("yx-worker", "worker", world.yx).post(f"{url}back/", {"do": "mistake"})
     assert strangers_response.status_code == 404
