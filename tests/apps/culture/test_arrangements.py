@@ -268,6 +268,8 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
             words=ActivityDescription("手机课"), leader=GuestDetails(name), **course.build_arguments(hour=11)
         )
 
+    # Li's departure queues the message that a leader is sought. Each change of leader then replaces the undelivered
+    # message about the leader, so only the last is left. It names nobody, because a leader's name is not public.
     record_departure(person=world.li, by=world.worker, now=at_day_hour(0, 10))
     name_leader("马兰")
     name_leader("周青")
@@ -275,6 +277,7 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
         "“手机课”：老师或带队人已调整，活动已安排妥当。"
     ]
 
+    # Entering the same name again is no change.
     name_leader("周青")
     assert list_pending_texts(world.wang, at_day_hour(0, 12)) == []
 
@@ -352,8 +355,12 @@ def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
 
 
 def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(world, fair):
+    """A part is left behind only if its own time was last set before the festival left that day."""
     festival, banquet = fair
     move_activity_to(festival, day=10)
+
+    # Both are arranged after the festival has moved: the banquet gets a new hour on day 3, and a rehearsal is announced
+    # for day 4.
     move_activity_to(banquet, day=3, hour=10)
     Class(world.gh, day=1, kind="outing", parent=festival.row, words=ActivityDescription("彩排"))
 

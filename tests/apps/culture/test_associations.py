@@ -195,10 +195,13 @@ def test_existing_group_is_taken_over_only_once(world: World) -> None:
 
 
 def test_the_year_is_counted_posted_and_printed(world: World, choir: Association) -> None:
+    """An association's annual account covers its own money lines and the occasions and money of its activities."""
     add_members(world, choir, 9)
     record_filing(world, choir)
-    thread = Thread.objects.create(number="x", kind="activity", state="open", opened_at=NOON, changed_at=NOON)
-    practice = Activity.objects.create(thread=thread, kind="practice", title="排练", place=world.gh, group=choir.group)
+    practice_thread = Thread.objects.create(number="x", kind="activity", state="open", opened_at=NOON, changed_at=NOON)
+    practice = Activity.objects.create(
+        thread=practice_thread, kind="practice", title="排练", place=world.gh, group=choir.group
+    )
 
     # An occasion counts as held if it was not cancelled and its attendance was recorded, which sets `rolled_at`.
     # Only the first two count in 2026. Each lasts 90 minutes and 5 people came, of whom Wang and Li are known by name.
@@ -226,17 +229,18 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
             ]
         )
 
-    # Of the expenses only one counts: the others are reversed, only planned, or next year's.
-    as_worker: dict[str, Any] = {"by": world.worker, "now": later(days=320)}
-    year_end = date(2026, 12, 31)
+    as_worker: dict[str, Any] = {"by": world.worker, "now": later(days=320)}  # in January 2027
+    grant = money.MoneyLineInput("grant", 500_00, date(2026, 12, 31), incoming=True)
     expense = money.MoneyLineInput("goods", 70_00, date(2026, 5, 1), incoming=False)
-    _grant, duplicate_line = money.record_money_lines(
-        choir.thread, [money.MoneyLineInput("grant", 500_00, year_end, incoming=True), expense], **as_worker
-    )
+    planned_expense = replace(expense, planned=True)
+    next_years_expense = replace(expense, day=date(2027, 1, 1))
+
+    # Of the choir's own lines only the grant counts, because the expense is reversed.
+    _grant_line, duplicate_line = money.record_money_lines(choir.thread, [grant, expense], **as_worker)
     money.reverse_money_line(choir.thread, str(duplicate_line.uuid), why="重了", **as_worker)
-    money.record_money_lines(
-        thread, [expense, replace(expense, planned=True), replace(expense, day=date(2027, 1, 1))], **as_worker
-    )
+
+    # Of the practice's lines only the first counts in 2026.
+    money.record_money_lines(practice_thread, [expense, planned_expense, next_years_expense], **as_worker)
 
     assert get_task_due_dates(world.worker, days=320)["culture.account"] == date(2027, 3, 31)
 
@@ -258,7 +262,8 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
     assert "culture.account" not in get_task_due_dates(world.worker, days=320)
     assert Client().get(f"/associations/{choir.number}/2026.pdf").content.startswith(b"%PDF")
 
-    # It cannot be suspended while occasions lie ahead. At NOON all five do, and one of them is cancelled, leaving 4.
+    # An association cannot be suspended while it has coming occasions. Back at NOON all five are still to come, and
+    # one of them is cancelled, which leaves 4.
     with pytest.raises(Refusal, match="还有 4 场"):
         actions.suspend_or_close_association(number=choir.number, why="歇歇", for_good=False, by=world.worker, now=NOON)
 
@@ -290,7 +295,8 @@ def test_counter_reports_all_unknown_names_and_the_public_page_hides_members(wor
 
 
 def test_erasing_the_leader_removes_the_leaders_phone_from_the_association(world: World, choir: Association) -> None:
-    world.li.phone = "13800001234"
+    """Erasure clears the phone of every association that shows the person's number, however it is spaced."""
+    world.li.phone = "13800001234"  # `store.erase` reads this instance, so it need not be saved
     actions.update_association(
         number=choir.number, about=replace(CHOIR, phone="138 0000 1234"), by=world.worker, now=NOON
     )
@@ -299,5 +305,5 @@ def test_erasing_the_leader_removes_the_leaders_phone_from_the_association(world
     assert store
 
     erasure = store.erase(world.li, world.clerk, NOON)
-    assert erasure.gone == 1
+    assert erasure.gone == 1  # the number of associations whose phone was cleared
     assert not Association.objects.get().group.phone

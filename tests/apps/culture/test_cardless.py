@@ -256,7 +256,9 @@ def test_the_receipt_accepts_an_offered_place(world):
     course = Class(world.gh, seats=2)
     phone = Client()
     wangs_code, _lis_code = course.sign_up(world.wang, world.li)
-    course.close()
+    course.close()  # everybody fits, so Wang and Li get the two seats without a draw
+
+    # The latecomer joins the waiting list, and is offered the seat that Wang gives up.
     receipt = sign_up_cardless(course, days=1, hour=18)
     url = f"/activities/{course.number}/receipt/"
     sign_ups.cancel_sign_up(code=wangs_code, **course.build_arguments(days=2))
@@ -292,14 +294,28 @@ def test_bulk_review_confirms_only_where_name_door_and_phone_match(world, worker
 
     # `rest` is the answer for all unanswered sign-ups. As "guest" it skips the three that may be residents'.
     worker.post(url, read_form(worker.get(url)) | {"rest": "guest"})
-    assert [sign_up.unchecked for sign_up in course_sign_ups.all()] == [False, True, True, True, False]
+    assert [sign_up.unchecked for sign_up in course_sign_ups.all()] == [
+        False,  # Wang
+        True,  # wrong phone
+        True,  # wrong door
+        True,  # no phone on record
+        False,  # the stranger
+    ]
 
-    # The field `who<code>` confirms the sign-up with the wrong phone as Li's. Declining the rest hits the third and
-    # the fourth, but spares a sign-up that came after the form was opened.
+    # The field `who<code>` confirms one sign-up as a resident's. Declining the rest spares a sign-up that came after
+    # the form was opened.
     stale_form = read_form(worker.get(url))
     sign_up_cardless(course, name="后来的")
-    worker.post(url, stale_form | {f"who{course_sign_ups[1].code}": world.li.uuid, "rest": "decline"})
-    assert list_sign_up_states(course) == ["entered", "entered", "declined", "declined", "entered", "entered"]
+    wrong_phone_code = course_sign_ups[1].code
+    worker.post(url, stale_form | {f"who{wrong_phone_code}": world.li.uuid, "rest": "decline"})
+    assert list_sign_up_states(course) == [
+        "entered",  # Wang
+        "entered",  # wrong phone, now confirmed as Li
+        "declined",  # wrong door
+        "declined",  # no phone on record
+        "entered",  # the stranger, confirmed as a guest
+        "entered",  # the latecomer
+    ]
     assert course_sign_ups[1].person == world.li
     assert signed_in("yx-worker", "worker", world.yx).get(url).status_code == 404
 
@@ -344,6 +360,11 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
 
 
 def test_hours_wait_for_the_check_even_when_the_leader_has_signed(world):
+    """`signed=True` says that the leader signed the paper roll, which confirms the hours of residents who helped.
+
+    That covers Li, but Wang is a guest until she is checked. A worker first has the task "culture.check" (check the
+    sign-ups), and only after it the task "culture.hours" (confirm the remaining helpers' hours).
+    """
     (leader,) = add_neighbours(world.door, 1)
     course = Class(world.gh, kind="shift", helpers=4, leader=leader)
     sign_up_cardless(course, order=1, **WANG)

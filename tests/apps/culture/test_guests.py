@@ -1,4 +1,9 @@
-"""Guests on sign-up lists and as teachers, and residents whom a relative signed up."""
+"""Guests on sign-up lists and as teachers, and residents whom a relative signed up.
+
+A guest is a `Person` who is not a resident. `world.wang` (王桂芳) and `world.li` (李志强) are residents; 马兰 is not.
+A `Class` is an activity that is announced today and first meets on day 3. Its `dates` are numbered by `order` from 1.
+`build_arguments(days=1, hour=18)` gives an action the activity's number, an actor and the time 18:00 tomorrow.
+"""
 
 from __future__ import annotations
 
@@ -69,10 +74,12 @@ def test_a_name_with_a_telephone_is_a_guest_who_is_known_the_next_time(world, de
 
 def test_guest_is_notified_of_an_offered_place_and_of_a_cancelled_date(world, desk):
     course = Class(world.gh, seats=1, dates=2)
-    (first_code,) = course.sign_up(world.wang)
-    course.close()
+    (wangs_code,) = course.sign_up(world.wang)
+    course.close()  # sign-up closes at 17:00 tomorrow, and Wang gets the only seat
+
+    # Whoever signs up after that joins the waiting list, so the guest is offered the seat when Wang cancels.
     sign_ups.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.build_arguments(days=1, hour=18))
-    sign_ups.cancel_sign_up(code=first_code, **course.build_arguments(days=1, hour=19))
+    sign_ups.cancel_sign_up(code=wangs_code, **course.build_arguments(days=1, hour=19))
     dates.cancel_activity_occasion(order=2, why="停电", **course.build_arguments(days=1, hour=20))
     guest_notices = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
 
@@ -165,10 +172,16 @@ def test_a_namesake_at_the_counter_is_asked_whether_the_name_on_the_list_is_hers
 
 
 def test_a_bare_name_of_an_older_version_becomes_its_resident_or_a_guest(world, desk, course):
+    # Older versions stored a companion as a name without a `person`. Wang gets two such companions: they share her
+    # sign-up `code` and are not the `first` of the party.
     (code,) = course.sign_up(world.wang)
     legacy_fields = {"activity": course.row, "code": code, "first": False, "state": "in", "signed_at": at_day_hour(0)}
     SignUp.objects.bulk_create(SignUp(name=name, **legacy_fields) for name in ("李志强", "马兰"))
+
+    # Signing up the resident Li at the desk links him to the row with his name, and adds no row.
     post_sign_up(desk, course, who="李志强")
+
+    # The periodic job creates a guest for the remaining name, 马兰. Its second run must not create another.
     for _twice in range(2):
         run_minute_tick(at_day_hour(0, 12))
 
@@ -185,6 +198,8 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
     course.record_attendance(course.list_sign_ups("in"))
     (certificate,) = attendance.issue_course_certificates(**course.build_arguments(days=4))
     resident = add_person(name="马兰", place=world.door, by=world.worker, now=at_day_hour(5))
+
+    # When a guest and a resident are merged, the resident's record survives, whichever is passed as `keep`.
     merged_person = merge_people(keep=guest, other=resident, by=world.worker, now=at_day_hour(5))
     certificate.refresh_from_db()
 

@@ -1,5 +1,7 @@
-"""A lesson's recording: chunked upload, conversion with and without ffmpeg, publishing to the proxy, and
-withdrawal.
+"""A lesson's recording: chunked upload, conversion with and without ffmpeg, publishing, and withdrawal.
+
+The proxy is the web server in front of Django. It serves published films from the folder `settings.MULIN_FILMS`.
+Without that setting, readers get only a lesson's text and sound.
 """
 
 from __future__ import annotations
@@ -155,7 +157,9 @@ def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: st
 def test_without_a_proxy_only_text_and_ranged_audio_are_served(
     world: World, number: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    gc.collect()  # an unread download from the all-URLs test may still hold the semaphore
+    # A download of a whole file holds the semaphore `_downloads` until it is closed or garbage-collected. One that an
+    # earlier test left open is collected first, because it would otherwise release this test's new semaphore.
+    gc.collect()
     monkeypatch.setattr("mulin.apps.culture.views.lessons._downloads", threading.BoundedSemaphore(1))
     upload_recording(world, number, build_mp4(b"avc1"))
     upload_recording(world, number, MP3)
