@@ -194,6 +194,7 @@ def test_moving_back_after_a_real_departure_does_not_restore_the_sign_up(world, 
 @pytest.mark.parametrize("filled", [False, True])
 def test_returner_gets_the_shift_back_unless_it_was_filled(world, people, filled):
     returner, stand_in = people[:2]
+    # The class wants one volunteer at each date, and `returner` takes that shift at the first date (`order=1`).
     course = Class(world.gh, helpers=1, leader=world.li)
     sign_ups.sign_up_helpers(order=1, people=[returner], **course.build_arguments())
     mark_departed(world, returner)
@@ -206,11 +207,12 @@ def test_returner_gets_the_shift_back_unless_it_was_filled(world, people, filled
 
     helper = SignUp.objects.get(state="in").person
     if filled:
-        assert len(messages) == 1
+        assert len(messages) == 1  # the warning that the shift could not be restored
         assert helper == stand_in
     else:
         assert messages == []
         assert helper == returner
+    # Either way, the undo withdraws the leader's notice to find a replacement, which had not been delivered yet.
     assert read_pending_notices(world.li) == ""
 
 

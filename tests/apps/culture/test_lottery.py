@@ -68,7 +68,9 @@ def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
 def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people):
     course = Class(world.gh, seats=3)
     course.sign_up(*people[:2])
-    for person in people[2:4]:  # the tick has not come yet
+    # A sign-up after the deadline first closes the list, if the periodic tick has not done so yet. The two entrants
+    # fit, so they are in without a draw. The first latecomer takes the third seat, and the second waits.
+    for person in people[2:4]:
         sign_ups.sign_up_party(party=[person], **course.build_arguments(days=1, hour=18))
 
     assert [sign_up.person for sign_up in course.list_sign_ups("in")] == people[:3]

@@ -129,10 +129,11 @@ def test_places_and_closing_time_follow_from_the_smallest_room_and_the_first_dat
         build_occasion_plan("2027-03-10 09:00", room=big_room),
     )
 
-    # Signing up ends three days before the first date.
+    # By default, signing up ends at 17:00 three days before the first date, and the smallest room limits the places.
     assert (course.places, course.kept, course.closes_at, course.stage) == (12, 0, moment("2027-03-07 17:00"), "open")
 
-    # At such short notice there is no draw, which is the stage "fits".
+    # The latest default deadline is 17:00 on the day before, and it must be at least six hours away. At 11:01 it no
+    # longer is. Without a deadline, the room sets no number of places and there is no draw, which is the stage "fits".
     course_tomorrow = announce_on_dates(
         world, build_occasion_plan("2027-03-02 09:00", room=small_room), now="2027-03-01 11:01"
     )

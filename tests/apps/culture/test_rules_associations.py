@@ -99,7 +99,10 @@ def test_check_character_follows_from_the_first_17_characters_of_a_credit_code()
 
 def test_credit_code_has_18_characters_a_valid_check_character_and_begins_with_five() -> None:
     assert associations.parse_credit_code(" ５0000000-00000000 0t") == "50000000000000000T"
-    for text in ("5000000000000000T", "500000000000000000T", "5O000000000000000T"):
+    too_short = "5000000000000000T"  # 17 characters
+    too_long = "500000000000000000T"  # 19 characters
+    with_letter_o = "5O000000000000000T"  # I, O, S, V and Z do not occur in a code
+    for text in (too_short, too_long, with_letter_o):
         assert refusal_of(associations.parse_credit_code, text).startswith("统一社会信用代码应为 18 位")
     assert refusal_of(associations.parse_credit_code, "50000000000000000U").startswith("代码有误")
     assert refusal_of(associations.parse_credit_code, "91350100M000100Y43").startswith("该代码不是民政部门核发的")

@@ -244,6 +244,12 @@ def test_which_numbers_of_places_can_be_set(world: World) -> None:
 
 
 def test_absence_resets_only_the_losses_up_to_the_last_missed_day(world: World) -> None:
+    """Each lost draw gives a person an extra chance in later ones, but staying away from a course forfeits them.
+
+    She has stayed away once the roll of every date has been taken and she is on none. That forfeits the losses of
+    the lists that closed up to the day of the course's last date.
+    """
+
     def sign_up_wang(activity: Activity, **columns: object) -> None:
         SignUp.objects.create(activity=activity, person=world.wang, code="1000", signed_at=moment(NOW), **columns)
 
@@ -260,9 +266,9 @@ def test_absence_resets_only_the_losses_up_to_the_last_missed_day(world: World) 
     assert count_losses() == 4
 
     attendance.record_attendance(order=1, came=[world.li], **afterwards)
-    assert count_losses() == 4
+    assert count_losses() == 4  # she may still have come to the second date
 
-    # She has now missed both dates, so the losses up to 17 March no longer count.
+    # She has now missed both dates, so only the two losses of 18 March still count.
     attendance.record_attendance(order=2, came=[world.li], **afterwards)
     assert count_losses() == 2
 
@@ -372,6 +378,8 @@ def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(worl
 def test_hours_are_confirmed_from_the_end_within_a_week_and_count_from_signing_up(world: World) -> None:
     stall = announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
     try_sign_up_helpers(stall, world.wang, now="2027-03-10 09:30")
+    # `signed` says that the leader signed the paper roll. That confirms the helpers' hours, but only if the roll is
+    # entered once the shift has ended. This one is a minute early, so a worker still has to confirm them.
     attendance.record_attendance(
         order=1, came=[world.wang], signed=True, **build_action_arguments(stall, "2027-03-10 10:59")
     )
@@ -415,5 +423,6 @@ def test_paper_sign_up_entered_after_the_shift_counts_the_whole_shift(world: Wor
     assert undated_response.status_code == 422
     assert dated_response.status_code == 302
 
+    # The leader signed the paper roll and the shift has ended, so the hours need no further confirming.
     attendance.record_attendance(order=1, came=[world.wang], signed=True, **afterwards)
     assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:00"), moment("2027-03-10 11:00"))

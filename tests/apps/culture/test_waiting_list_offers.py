@@ -136,12 +136,17 @@ def test_lost_offer_notification_is_created_again(world):
 
 
 def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
+    """Kept places are reserved for people who cannot sign up themselves.
+
+    Those still unused at noon on the last working day before the first date are offered to the waiting list.
+    """
     outing = Outing(world, "2027-03-15", kept=3)  # a Monday, so the last working day before it is the 12th
 
     assert outing.list_states("2027-03-12 11:59") == ["waiting", "waiting"]
     assert outing.list_states("2027-03-12 12:00") == ["offered", "offered"]
-    assert Activity.objects.get().kept == 1
+    assert Activity.objects.get().kept == 1  # 3 kept places less the 2 that were offered
 
+    # `kept=True` asks for a kept place, so Wang takes the last one.
     sign_ups.sign_up_party(party=[world.wang], kept=True, **outing.build_arguments("2027-03-12 13:00"))
     assert not list(checks.run_integrity_checks())
 
@@ -177,7 +182,8 @@ def course(world):
     [
         ("2027-04-19", "2027-04-17 17:00"),  # the deadline still lies before the new date, so it stays
         ("2027-03-20", "2027-03-17 17:00"),  # it moves to three days before the new date
-        ("2027-03-02", "2027-03-01 23:00"),  # 17:00 today is under six hours away, so it moves to 23:00
+        # 17:00 on the day before is under six hours away. The deadline then falls back to 23:00 on the day before.
+        ("2027-03-02", "2027-03-01 23:00"),
     ],
 )
 def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, day, closes):

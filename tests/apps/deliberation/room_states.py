@@ -39,13 +39,17 @@ def count_hands(yes: int, no: int = 0, abstain: int = 0) -> ChannelCount:
 
 
 class Rules:
-    """Applies entries to a meeting room's state; `at` is in minutes after the opening, and `n` is a seat's number."""
+    """A meeting and the state of its room, to which the methods apply acts through the real rules.
+
+    `self.meeting` is the open meeting, and `self.room` holds the speeches and motions so far. `at` is in minutes after
+    the opening, and `n` is a seat's number, counted from 1.
+    """
 
     def __init__(
         self, members: int = 6, entitled: int = 6, procedure: Procedure | None = COUNCIL, **meeting_fields: Any
     ) -> None:
         seats = {
-            make_seat_id(seat_number): Seat("member", "", OPENED - timedelta(minutes=5))
+            make_seat_id(seat_number): Seat(capacity="member", office="", came_at=OPENED - timedelta(minutes=5))
             for seat_number in range(1, members + 1)
         }
         self.meeting = MeetingState(
@@ -62,12 +66,12 @@ class Rules:
             **meeting_fields,
         )
         self.room = Room()
-        self.said = 0
+        self.act_count = 0
 
     def apply_act(self, verb: str, at: float, act: str = "", late: float = 0, **facts: Any) -> str:
         """Apply an act that is entered `late` minutes after it happened; return its id."""
-        self.said += 1
-        act_id = act or f"act-{self.said}"
+        self.act_count += 1
+        act_id = act or f"act-{self.act_count}"
         moment = OPENED + timedelta(minutes=at)
         payload = {"act": act_id, "at": moment.isoformat(), **facts}
         entry = EntryData(verb, "login:x", "", moment + timedelta(minutes=late), payload)
