@@ -1,8 +1,9 @@
 """Each person has one seat; a vote count is checked against attendance, corrected, or taken again.
 
-The `evening` is a council meeting that was due to begin an hour ago (`evening.began`). Its roll lists six members, the
-first of whom is 陆春梅. Two residents are not on the roll: 王桂芳 (`town.wang`) at door 3-201 and 李志强 (`town.li`)
-at 3-202. `evening.keeper` is the browser of the secretary, whose username is "gh-colleague".
+The `evening` is a council meeting that was due to begin an hour ago (`evening.began`). Its one item is titled 第1件事.
+Its roll lists six members (`evening.people`), the first of whom is 陆春梅. Two residents are not on the roll: 王桂芳
+(`town.wang`) at door 3-201 and 李志强 (`town.li`) at 3-202. `evening.keeper` is the browser of the secretary, whose
+username is "gh-colleague".
 
 `post_act` posts one act of the meeting room page and returns the JSON reply, which has "said" on success and "error"
 on refusal. A refusal may offer "choices"; the act is then sent again with the key of one as `pick`. `who` is a name,
@@ -193,9 +194,10 @@ def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Eveni
 
 def test_mover_and_recused_member_cannot_record_the_count(evening: Evening) -> None:
     bring_motion_to_vote(evening)
-    evening.post_act("aside", item=1, who="3")
+    evening.post_act("aside", item=1, who="3")  # seat 3 is recused from the item, which leaves five voters
     mover, _seconder, recused_member, _fourth_member, other_member, *_rest = evening.people
     for person, is_refused in ((mover, True), (recused_member, True), (other_member, False)):
+        # The secretary records the count. Linking her login to `person` makes that person the recorder.
         Login.objects.filter(username="gh-colleague").update(person=person)
         error = evening.post_act("count", item=1, hand_yes=5).get("error", "")
         assert ("其他工作人员" in error) == is_refused
@@ -265,6 +267,7 @@ def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Eve
     assert response.status_code == 302
     assert Motion.objects.get().state == "void"
     assert Resolution.objects.get().state == "revoked"
+    # The item is now on the agenda of a new meeting. Its state "wanted" means that it has no date yet.
     assert AgendaItem.objects.get(meeting__state="wanted").title == "第1件事"
     assert not list_integrity_findings()
 
@@ -283,8 +286,9 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
     assert read_button_notes() == doors
 
     reply = evening.post_act("come", who="王桂芳")
+    # A choice's note is the person's role on the roll, a space, and the door.
     split_notes = [choice["note"].split(" ", maxsplit=1) for choice in reply["choices"]]
-    assert [door for _first_word, door in split_notes] == doors
+    assert [door for _role, door in split_notes] == doors
 
     record_departure(person=namesake, by=SYSTEM, now=timezone.now())
     assert read_button_notes() == [doors[0], "居民档案显示已不在此居住"]

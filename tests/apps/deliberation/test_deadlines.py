@@ -17,7 +17,7 @@ from tests.core.street_setup import NOW, build, later
 pytestmark = pytest.mark.django_db
 
 MEETING_DAY = date(2026, 11, 24)  # the day of `NOW`
-POSTING_END = date(2026, 12, 11)  # of `posted_resolution`
+POSTING_END = date(2026, 12, 11)  # a posting lasts 15 days, and `posted_resolution` is posted on 26 November
 
 
 @pytest.fixture
@@ -87,6 +87,7 @@ def test_minutes_and_posting_are_due_in_a_week_and_signatures_a_week_after_the_m
 
 
 def test_duty_cannot_be_due_before_the_earliest_end_of_the_posting(town, resolution_number):
+    """The resolution is not posted yet. The earliest end is 15 days after the meeting on 24 November: 9 December."""
     acting = as_system_on(date(2026, 11, 25))
 
     with pytest.raises(Refusal, match="公示最早于12月9日期满"):

@@ -76,13 +76,13 @@ def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
     main_motion = rules.move(1, "装道闸", at=1)
     rules.apply_act("motion_seconded", at=1, motion=main_motion, seat=make_seat_id(2))
     amendment = rules.move(3, "装道闸，三轮车免费", at=2, amends=main_motion)
-    with expect_refusal("还有修正"):
+    with expect_refusal("还有修正"):  # the amendment must be voted on before the main motion
         rules.apply_act("debate_closed", at=3, motion=main_motion)
 
-    with expect_refusal("前一个"):
+    with expect_refusal("前一个"):  # only one amendment may be pending at a time
         rules.move(4, "装道闸，都免费", at=3, amends=main_motion)
 
-    with expect_refusal("正在审议的"):
+    with expect_refusal("正在审议的"):  # an amendment cannot itself be amended
         rules.move(4, "再改", at=3, amends=amendment)
 
     rules.apply_act("motion_seconded", at=3, motion=amendment, seat=make_seat_id(4))
@@ -91,6 +91,7 @@ def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
 
     assert rules.room.motions[main_motion].text == "装道闸，三轮车免费"
 
+    # "motion_amended" is the mover's own rewording. It needs no vote, but is possible only until the debate is closed.
     rules.apply_act("motion_amended", at=6, motion=main_motion, text="装道闸，三轮车和来客免费")
     rules.apply_act("debate_closed", at=7, motion=main_motion)
     with expect_refusal("正在审议"):
@@ -181,22 +182,25 @@ def test_ballots_and_hands_together_cannot_exceed_those_present() -> None:
 
 
 def test_departure_recorded_late_invalidates_the_vote_until_it_is_retaken() -> None:
-    rules = Rules(members=5, entitled=6)
+    rules = Rules(members=5, entitled=6)  # five of the six are present, and the quorum is four
     motion = rules.prepare_motion()
     rules.count_motion(motion, count_hands(yes=5), at=10)
 
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
+    # Two turn out to have left a minute before the vote. The remaining three were no quorum.
     rules.record_leaving(5, at=9)
     rules.record_leaving(4, at=9)
     assert "19:09 起不足法定人数" in vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
+    # One of the two had stayed after all. Four are a quorum, but cannot have cast five votes.
     rules.update_seat(4, left_at=None)
     assert "多于在场" in vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
 
     with expect_refusal("多于在场"):
         rules.count_motion(motion, count_hands(yes=5), at=20)
 
+    # The invalid vote is taken again among the four. That count is valid, so no further one is accepted.
     retaken_motion = rules.count_motion(motion, count_hands(yes=2, no=2), at=20)
     assert retaken_motion.state == "failed"
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])

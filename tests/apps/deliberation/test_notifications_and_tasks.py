@@ -166,6 +166,10 @@ def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
 
 
 def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
+    """When a resolution comes into force, a duty about a matter normally becomes a commitment on that matter.
+
+    If work on the matter has ended by then, the duty becomes a task of its own for the unit instead.
+    """
     now = timezone.now()
     unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     due = to_local_date(now) + timedelta(days=40)
@@ -173,6 +177,7 @@ def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
         number=story.waiting, owner=story.unit, what="补漆", matter=story.matter, due=due, by=SYSTEM, now=now
     )
     post_second_resolution(story, now)
+    # The unit delivers the matter's only commitment, which ends the work on it.
     unit_actions.deliver_commitment(
         number=story.matter,
         commitment=Commitment.objects.get().uuid,
@@ -262,16 +267,19 @@ def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given
     now = timezone.now()
     post_second_resolution(story, now)
     resolution = Resolution.objects.get(state="posted")
+    original_last_day = resolution.posted_until
     notices_before = set(
         Notification.objects.filter(about=story.waiting, done_at=None).values_list("number", "stale_at")
     )
 
-    assert {stale_at for _number, stale_at in notices_before} == {end_of_day(resolution.posted_until)}
+    # A notice that is still undelivered at `stale_at` expires. These expire when the posting ends.
+    assert {stale_at for _number, stale_at in notices_before} == {end_of_day(original_last_day)}
 
+    # The posting is moved back by a day. The key names the first (0) register entry with the verb "resolution_posted".
     correct_record_dates(
         row=resolution, days={"resolution_posted_0": now - timedelta(days=1)}, by=story.keeper, now=now
     )
-    corrected_last_day = resolution.posted_until - timedelta(days=1)
+    corrected_last_day = original_last_day - timedelta(days=1)
     pending_notices = Notification.objects.filter(about=story.waiting, done_at=None)
     assert sorted(notice.number for notice in pending_notices) == sorted(number for number, _stale_at in notices_before)
     expected_text = f"张贴日期已更正：张贴在北门，公示至{corrected_last_day.month}月{corrected_last_day.day}日"

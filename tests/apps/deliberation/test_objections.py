@@ -150,11 +150,14 @@ def test_erasure_takes_her_words_and_leaves_the_answer(action_args: dict[str, An
 def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_assembly(story: Story) -> None:
     now = timezone.now()
     request_meeting(number=story.matter, title="车位", place_path=story.place.path, now=now)
-    sitting = Sitting(story.place, "assembly", "resident", listed=3, start=now, about=story.matter)
+    # An assembly of three residents, with one item about the matter. `sitting.how` holds the keyword arguments
+    # `number`, `by` and `now` for actions on that meeting.
+    sitting = Sitting(story.place, procedure="assembly", capacity="resident", listed=3, start=now, about=story.matter)
+    # Unless it is classified as "everyday", an assembly's item must first have been discussed by the Party body.
     classify_agenda_item(order=1, subject="everyday", **sitting.how)
-    number = sitting.open().resolve()
+    resolution_number = sitting.open().resolve()
     sitting.close()
-    arguments: dict[str, Any] = sitting.how | {"number": number}
+    arguments: dict[str, Any] = sitting.how | {"number": resolution_number}
     actions.add_resolution_duty(owner=story.unit, what="重画", due=now.date() + timedelta(days=30), **arguments)
     actions.post_resolution(where="公开栏", **arguments)
     actions.object_to_resolution(text="太贵", channel="paper", **arguments)

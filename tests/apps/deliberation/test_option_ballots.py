@@ -1,6 +1,9 @@
 """Ranking spending options by paper ballots, and the motion that the result suggests.
 
-A ballot ("slip") is typed as a line with the numbers of the options that were ticked, and "x" is a void one.
+A ballot is typed as a line with the numbers of the options that were ticked; "0" is a blank one and "x" a void one.
+The act "slips" enters new ballots, one a line. The act "slip" corrects the ballot whose number is given as `slip`.
+`evening` is an open meeting with five voters. `submit_form` posts an act as a form and returns the page of a refusal;
+`post_act` posts it as the page's script does and returns JSON, which has "said" on success and "error" on refusal.
 """
 
 from __future__ import annotations
@@ -36,20 +39,21 @@ def evening(db: None) -> Evening:
 
 
 @pytest.mark.parametrize(
-    ("typed", "top", "slip"),
+    ("typed", "option_count", "expected_ballot"),
     [
         ("31", 9, (1, 3)), ("１，３。", 9, (1, 3)), ("①③", 20, (1, 3)), ("一三", 20, (1, 3)), ("13", 20, (13,)),
         ("十二 3", 20, (3, 12)), ("0", 3, ()), ("X", 3, "void"),
     ],
 )  # fmt: skip
-def test_typed_ballot_is_parsed(typed: str, top: int, slip: object) -> None:
-    assert parse_option_ballot(typed, top) == slip
+def test_typed_ballot_is_parsed(typed: str, option_count: int, expected_ballot: object) -> None:
+    """With fewer than ten options each digit is a tick, so "31" is 1 and 3. With twenty, "13" is option 13."""
+    assert parse_option_ballot(typed, option_count) == expected_ballot
 
 
 @pytest.mark.parametrize("typed", ["1-3", "4", "10", "十二", "长凳", "。"])
 def test_ambiguous_ballot_is_refused(typed: str) -> None:
     with pytest.raises(Refusal, match="无法识别"):
-        parse_option_ballot(typed, 3)
+        parse_option_ballot(typed, option_count=3)
 
 
 def test_option_ballots_lead_to_a_motion_and_a_published_result(evening: Evening) -> None:
@@ -123,19 +127,20 @@ def test_mistakes_in_options_and_ballots_are_refused_or_corrected(evening: Eveni
     refusal_page = evening.submit_form("slips", item=1, text="11")
     assert "重复的序号" in refusal_page
 
-    # Five ballots sent twice count once, and there is no sixth voter.
-    act = uuid4()
+    # An act that is sent twice with the same id counts once. These five ballots leave no room for a sixth.
+    act_id = uuid4()
     for _again in range(2):
-        reply = evening.post_act("slips", act=act, item=1, text="1\n1\n1\n2\n2")
-        assert reply["said"] == "第 5 张：2"
+        reply = evening.post_act("slips", act=act_id, item=1, text="1\n1\n1\n2\n2")
+        assert reply["said"] == "第 5 张：2"  # the reply repeats the last ballot: number 5 ticks option 2
     refusal_page = evening.submit_form("slips", item=1, text="3")
     assert "多于有表决权的 5 人" in refusal_page
     refusal_page = evening.submit_form("slip", item=1, slip=6, text="1")
     assert "第 6 张不存在" in refusal_page
 
-    # Deleting a ballot makes room for another.
+    # Deleting (删) ballot 3, a tick for the bench, leaves the bench and the lamp tied at two ticks each.
     evening.submit_form("slip", item=1, slip=3, text="删")
     assert "“长凳”、“路灯”票数相同" in evening.get_page()
+    # It also makes room for another ballot. The deleted one keeps its number, so the new one is number 6.
     reply = evening.post_act("slips", item=1, text="2")
     assert reply["said"] == "第 6 张：2"
 
@@ -146,5 +151,6 @@ def test_mistakes_in_options_and_ballots_are_refused_or_corrected(evening: Eveni
     before_reset = timezone.now()
     evening.submit_form("options", **OPTIONS_FORM, anew="1")
     assert "收回" not in evening.get_page()
+    # `at` is when the act happened. A ballot from before the reset refers to the old options, so it is refused.
     reply = evening.post_act("slips", item=1, text="1", at=before_reset.isoformat())
     assert "已重新设置" in reply["error"]

@@ -128,7 +128,8 @@ def test_resolution_is_posted_only_when_every_opinion_of_the_hearing_is_answered
     now = timezone.now()
     by = story.keeper
 
-    # A hearing on the resolution's matter leaves two opinions.
+    # The resolution `story.waiting` was passed on `story.matter`. Unanswered opinions on that matter block its posting,
+    # even those given at another meeting. This hearing leaves two.
     hearing = meetings.create_meeting(kind="hearing", title="停车听证", place=story.place, by=SYSTEM, now=now)
     number = hearing.thread.number
     meetings.add_agenda_item(number=number, title="停车", about=story.matter, by=SYSTEM, now=now)
@@ -169,7 +170,8 @@ def test_resolution_is_posted_only_when_every_opinion_of_the_hearing_is_answered
     response = keeper.post(f"{resolution_url}post/", {"where": "公开栏", "photo": wall_photo})
     assert response.status_code == 302
     assert "已张贴的决议照片" in get_page_text(f"/resolutions/{story.waiting}/")
-    assert "?do=force" not in get_page_text(resolution_url, keeper), "its days are not over"
+    # "?do=force" is the link that puts the resolution in force. It is offered only once the posting period is over.
+    assert "?do=force" not in get_page_text(resolution_url, keeper), "the posting period has only just begun"
     assert list(checks.run_integrity_checks()) == []
 
 

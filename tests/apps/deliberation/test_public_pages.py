@@ -37,21 +37,22 @@ def get_page_text(address: str, browser: Client | None = None) -> str:
     return response.content.decode()
 
 
-def test_meeting_page_shows_speeches_votes_and_duties_without_names(story: Story) -> None:
+def test_meeting_page_shows_speeches_votes_and_duties_without_naming_residents(story: Story) -> None:
     text = get_page_text(f"/meetings/{story.council}/")
+    # In `story`, 7 voted for each motion, 2 against, and 1 abstained. More than half of the 10 present is 6.
     figures = f"应到 {PEOPLE} 人。在场有表决权的 10 人：赞成 7 票，反对 2 票，弃权 1 票；通过需 6 票赞成，通过。"
     expected_texts = (
-        FOR,
-        AGAINST,
+        FOR,  # a speech in favour
+        AGAINST,  # a speech against
         MOTION,
         figures,
-        "划车位线",
-        "¥8,600.00",
-        "已逾期",
-        "留待下次",
-        "沈主任",
-        "未到会",
-        "那天要值班",
+        "划车位线",  # a duty of `story.resolution`
+        "¥8,600.00",  # that duty's budget
+        "已逾期",  # "overdue"
+        "留待下次",  # "postponed", of the second item
+        "沈主任",  # the chair, who holds an office and is therefore named
+        "未到会",  # "did not attend", of the invited property company
+        "那天要值班",  # the reason that the company gave
     )
 
     assert [word for word in expected_texts if word not in text] == []
