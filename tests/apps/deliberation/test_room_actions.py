@@ -213,10 +213,12 @@ def test_the_nightly_check_sees_what_was_changed(town, keeper, talk, tamper):
 
 
 def test_follow_up_meeting_takes_up_the_matters_of_this_one(town, keeper, talk):
+    """A follow-up meeting takes up the matters that came out of this one, unless another meeting already has them."""
     wang_seat = sign_in(talk, keeper, town.wang)
     for words in ("北门没有灯", "垃圾没人收"):
         actions.record_meeting_remark(number=talk, words=words, seat=wang_seat, by=keeper, now=at(1))
 
+    # A remark counts only once it is opened as a matter, which happens to the first remark and not to the second.
     matter_number = Remark.objects.earliest("pk").number
     matters.open_matter(
         number=matter_number,
@@ -227,6 +229,7 @@ def test_follow_up_meeting_takes_up_the_matters_of_this_one(town, keeper, talk):
         by=town.worker,
         now=at(60),
     )
+    # A request that is repeated with the same `key` returns the same meeting and creates no second one.
     for _time in range(2):
         follow_up = actions.create_follow_up_meeting(
             number=talk, kind="council", title="北门的灯怎么装", key="once", by=keeper, now=at(70)
@@ -238,6 +241,8 @@ def test_follow_up_meeting_takes_up_the_matters_of_this_one(town, keeper, talk):
     assert [step.meeting.thread.number for step in series.steps.order_by("pk")] == [talk, follow_up.thread.number]
 
     assert_integrity()
+
+    # The only matter now waits for `follow_up`, so nothing is left for another meeting.
     with pytest.raises(Refusal, match="没有需要继续审议的事项"):
         actions.create_follow_up_meeting(number=talk, kind="council", title="又一次", by=keeper, now=at(80))
 

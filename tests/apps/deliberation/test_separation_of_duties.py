@@ -3,6 +3,9 @@
 In `story`, 王桂芳 raised a matter, and a council resolved on two duties for the property company (`story.unit`). One
 of them is the company's open commitment in that matter. The council was attended by ten members (`story.seats`) and
 by its chair, 沈主任.
+
+The fixture also creates the staff logins "gh-worker", "gh-colleague", "yx-worker" and "callback", and the company's
+login "unit-gh-property". Staff may enter a company's acceptance, commitment or delivery on its behalf.
 """
 
 from __future__ import annotations
@@ -78,8 +81,8 @@ def test_staff_who_entered_the_delivery_cannot_enter_the_evaluation(story: Story
 
 
 def test_staff_who_entered_the_acceptance_cannot_enter_the_evaluation(story: Story) -> None:
-    # A first round, in which no staff answer for the unit, ends as unsolved. That escalates the matter, so the unit's
-    # page lists it as escalated, and it can be accepted anew.
+    # A first round, in which no staff answer for the unit, ends as unsolved. That escalates the matter, so that it can
+    # be accepted anew.
     now = timezone.now()
     unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     deliver_commitment(story, unit)
@@ -87,6 +90,7 @@ def test_staff_who_entered_the_acceptance_cannot_enter_the_evaluation(story: Sto
         voice=story.matter, how="phone", by=build_staff_viewer("callback"), now=now, **(SOLVED | {"solved": False})
     )
 
+    # The unit's own page confirms the escalation.
     unit_client = signed_in("unit-gh-property", None, story.place)
     assert "已提级办理的事项" in unit_client.get("/unit/").content.decode()
 

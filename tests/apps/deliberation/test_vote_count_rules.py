@@ -1,4 +1,9 @@
-"""Who counts towards a vote, and the limits on option ballots."""
+"""Who counts towards a vote, and the limits on option ballots.
+
+The meeting opens at `OPENED`, which is 19:00 local time, and `at` counts the minutes from then. Its procedure is
+`COUNCIL`, which applies from 2000-01-01. Under it a vote needs two thirds of those entitled to be present, and a motion
+needs more than half of the votes.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +29,12 @@ def build_room_with_one_recusal(**options):
 @pytest.mark.parametrize(
     ("base", "item", "yes", "conflicted", "passed", "needed", "base_count"),
     [
+        # The base is those present. One of the 8 stands aside on item 1, so 4 of 7 are needed.
         ("present", 1, 4, 1, True, 4, 7),
         ("present", 1, 3, 1, False, 4, 7),
+        # Nobody stands aside on item 2, so 5 of 8 are needed.
         ("present", 2, 4, 0, False, 5, 8),
+        # The base is all who are entitled, including the absent and those who stand aside, so 5 of 9 are needed.
         ("entitled", 1, 5, 1, True, 5, 9),
         ("entitled", 1, 4, 1, False, 5, 9),
     ],
@@ -34,6 +42,7 @@ def build_room_with_one_recusal(**options):
 def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(
     *, base, item, yes, conflicted, passed, needed, base_count
 ):
+    """`yes` hands are raised on `item` under the rule `base`. The other four parameters are the expected results."""
     meeting = build_room_with_one_recusal(procedure=replace(COUNCIL, base=base)).meeting
     vote = vote_counts.compute_motion_vote_result(meeting, item, OPENED, (count_hands(yes),))
 
@@ -43,7 +52,7 @@ def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(
         entitled=9,
         present=8,
         conflicted=conflicted,
-        procedure="council@2000-01-01",
+        procedure="council@2000-01-01",  # the code of `COUNCIL` and the day from which it applies
         passed=passed,
         needed=needed,
         of=base_count,
@@ -58,9 +67,11 @@ def test_two_thirds_are_counted_without_those_who_stand_aside():
     rules.record_leaving(seat_number=1, at=5)
     rules.record_leaving(seat_number=2, at=10)
 
+    # Two thirds of 9 are 6. At 19:09, the 8 who came less 1 who left and 1 who stands aside are just enough.
     vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=9), (count_hands(6),))
     assert vote.counted == 6
 
+    # At 19:10 a second member leaves, so only 5 count.
     with pytest.raises(Refusal, match="19:10 起不足法定人数：应到 9 人，在场 6 人，其中回避 1 人，至少需 6 人"):
         vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=10), (count_hands(5),))
 
@@ -83,9 +94,10 @@ def test_motion_result_mentions_non_voters_and_every_replaced_count():
     voided, corrected, final = (
         vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count,)) for count in counts
     )
-    motion = Motion(
-        item=1, text="装道闸", mover="", moved_at=OPENED, vote=final, earlier=((voided, ""), (corrected, "抄错了。"))
-    )
+    # Each earlier count is kept with the reason for its correction. One that was voided because the number of those
+    # present was wrong has "" in place of a reason.
+    earlier_counts = ((voided, ""), (corrected, "抄错了。"))
+    motion = Motion(item=1, text="装道闸", mover="", moved_at=OPENED, vote=final, earlier=earlier_counts)
 
     assert vote_counts.describe_motion_result(meeting, motion) == (
         "在场有表决权的 7 人：赞成 4 票，反对 2 票，弃权 0 票；通过需 4 票赞成，通过。 另有 1 人在场未表决。 "

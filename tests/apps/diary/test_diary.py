@@ -3,6 +3,9 @@
 A `DiaryEntry` is a worker's private note, and a `DiaryThing` is one issue in it with the way it was `settled`. A voice
 is a resident's report. An `Entry` is a row of the public register, to which saving a note writes nothing.
 
+A `Resolution` says how an issue is settled. The way "watched" means that the worker checks on it by `due_on`. Such an
+issue is a due item until it is marked done, and so is a follow-up, which is a day for coming back to a whole entry.
+
 A version of a note is known by its `written_at`, and `replaces` lists the versions that the sending device had seen.
 `world.wang` is 王桂芳, who lives at `world.door` (3-201).
 """
@@ -191,6 +194,7 @@ def test_a_door_nobody_knows_is_kept_as_it_was_typed_and_makes_no_place(world: W
 
 
 def test_a_line_of_keywords_finds_its_door_and_who_is_meant_there(world: World) -> None:
+    """With the door field empty, an address at the start of the text is used, but only if it is a known door."""
     text = "3幢201王奶奶 水管漏 已联系物业"
     entry = entries.save_diary_entry(note=build_note(world, text, door=""), by=world.worker, now=NOON)
 
@@ -392,15 +396,19 @@ def test_open_follow_ups_go_with_a_handing_over_and_the_successor_can_finish_the
     today = to_local_date(NOON)
     entries.set_follow_up_date(uuid=entry.uuid, on=today, by=world.worker, now=NOON)
     watch = partial(entries.record_diary_issue_resolution, uuid=entry.uuid, by=world.worker)
-    watch(settled=entries.Resolution("watched", "催物业", due_on=today), now=NOON)
+    watch(settled=entries.Resolution("watched", what="催物业", due_on=today), now=NOON)
     hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
-    watch(settled=entries.Resolution("watched", "交接以后写的", due_on=today), now=later(minutes=2))
+    watch(settled=entries.Resolution("watched", what="交接以后写的", due_on=today), now=later(minutes=2))
 
+    # The successor gets the issue from before the handover, and the follow-up, which is a due item without a `thing`.
     due_items = queries.load_due_diary_items(queries.select_open_diary_items(world.colleague), today=today)
-    due_texts = [due_item.thing.what if due_item.thing else "跟进" for due_item in due_items]
-    assert sorted(due_texts) == ["催物业", "跟进"]
+    due_issues = [due_item.thing.what for due_item in due_items if due_item.thing]
+    due_follow_ups = [due_item for due_item in due_items if not due_item.thing]
+    assert due_issues == ["催物业"]
+    assert len(due_follow_ups) == 1
     assert not queries.select_open_diary_items(world.clerk)
 
+    # With `thing=None`, it is the entry's follow-up that is marked done.
     entries.mark_diary_item_done(uuid=entry.uuid, thing=None, by=world.colleague, now=later(minutes=3))
     assert not queries.select_open_follow_ups(world.worker)
 

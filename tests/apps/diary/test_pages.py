@@ -61,10 +61,12 @@ def test_a_page_asks_the_database_as_often_for_sixty_entries_as_for_five(world: 
 
 def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:
     fill_diary(world, 30)
-    today = date(2000, 1, 1)
+    before_all_due_days = date(2000, 1, 1)
+    after_all_due_days = date(3000, 1, 1)
     worker = signed_in("gh-worker", "worker", world.gh)
+    # The view paginates only the keys of the due items (dates and ids), so the items themselves are loaded here.
     key_pages = [list(worker.get(f"/desk/diary/due/?page={page_number}").context["page"]) for page_number in (1, 2, 3)]
-    pages = [queries.load_due_diary_items(page, today=today) for page in key_pages]
+    pages = [queries.load_due_diary_items(keys, today=before_all_due_days) for keys in key_pages]
 
     assert [len(page) for page in pages] == [20, 20, 5]  # 30 things and 15 follow-ups
 
@@ -78,5 +80,5 @@ def test_what_is_due_is_cut_into_pages_by_the_database(world: World) -> None:
     assert sum("LIMIT 20 OFFSET 20" in query["sql"] for query in captured_queries) == 1
 
     # How many are open, and how many of them are overdue.
-    assert queries.count_open_diary_items(world.worker, today=date(3000, 1, 1)) == (45, 45)
-    assert queries.count_open_diary_items(world.worker, today=today) == (45, 0)
+    assert queries.count_open_diary_items(world.worker, today=after_all_due_days) == (45, 45)
+    assert queries.count_open_diary_items(world.worker, today=before_all_due_days) == (45, 0)

@@ -152,12 +152,13 @@ def test_copy_for_one_person_names_nobody_else_and_is_logged(world: World, recen
 
     assert copy_url in client.get(f"/desk/diary/{recent_entry.uuid}/").content.decode()
 
+    # The page offers the entries that are tagged with her (`recent_entry`) or have her name in them (`withheld_entry`).
     selection_page = client.get(copy_url).content.decode()
     assert str(withheld_entry.uuid) in selection_page
     assert "去年的事" not in selection_page
 
     boxes = lxml.html.fromstring(selection_page).xpath("//input[@name='entry']")
-    assert [box.checked for box in boxes] == [False, False]  # a matching name alone hands nothing out
+    assert [box.checked for box in boxes] == [False, False]  # the author has to tick each entry that she is to get
 
     text = read_pdf_text(client.post(copy_url, {"entry": [str(recent_entry.uuid)]}))
     assert "某人说王桂芳家灯不亮" in text

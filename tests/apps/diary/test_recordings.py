@@ -36,6 +36,7 @@ def test_only_the_author_hears_a_note(world: World, kept_as: str) -> None:
     assert (response.status_code, response["Content-Type"]) == (206, kept_as)
     assert signed_in("gh-colleague", "secretary", world.gh).get(url).status_code == 404
 
+    # Redacting any person from an entry deletes its whole recording, whether or not she is mentioned in it.
     redact_person_from_entry(DiaryEntry.objects.get(), world.wang)
     assert worker.get(url).status_code == 404
 

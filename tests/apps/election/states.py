@@ -53,9 +53,19 @@ def post_notice(state: ElectionState, kind: str, on: str = DAY, today: str = DAY
 
 
 def nominate_candidates(state: ElectionState, keys, posts="member", *, checked=True, **overrides) -> ElectionState:
-    """One candidate for each key; the women are W and X."""
+    """Nominate one candidate for each key, and record the check of their eligibility unless `checked` is false.
+
+    The women are W and X. Some rules open an election with a recommendation round, a vote that elects nobody. Until it
+    is counted (`state.recommending`), a check cannot be recorded, so the candidates stay unchecked.
+    """
     for key in keys:
-        facts = {"woman": key in "WX", "kin": [], "proposer": "party", "proposers": 0, "digest": key} | overrides
+        facts = {
+            "woman": key in "WX",
+            "kin": [],  # the other candidates of the same family
+            "proposer": "party",  # nominated by the Party organisation and not by voters
+            "proposers": 0,  # how many voters signed the nomination
+            "digest": key,  # stands in for the hash of the candidate's name and statement
+        } | overrides
         state = apply_entry(state, "candidate_nominated", key=key, posts=posts.split(), **facts)
         if checked and not state.recommending:
             state = apply_entry(state, "candidate_checked", key=key)
@@ -116,12 +126,17 @@ def add_tables(state: ElectionState, *sizes: int | None) -> ElectionState:
 
 
 def build_pile(state: ElectionState, papers, numbers=(1,)) -> dict:
+    """Count the papers and return the totals as a "pile" for the entry that announces the result.
+
+    A pile holds the published totals of one counting table, or of several pooled. `numbers` are those tables' numbers.
+    """
     readings = [tally.Reading(paper) if isinstance(paper, str) else paper for paper in papers]
     totals = tally.count(state.running_vote.ballot, state.rules.counting, readings)
     return voting.serialize_table_group_totals(TableGroupTotals(numbers, totals))
 
 
 def announce_result(state: ElectionState, papers, written=()) -> ElectionState:
+    """Count all papers at one table and announce the result. `written` has a dict for each write-in candidate."""
     state = add_tables(state, len(papers))
     return apply_entry(state, "result_announced", piles=[build_pile(state, papers)], written=list(written))
 
