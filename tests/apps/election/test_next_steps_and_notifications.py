@@ -48,6 +48,7 @@ def list_notices(person):
 
 
 def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world):
+    """The candidate `world.wang` is 王桂芳 of `world.door`. A login without a resident's record is matched by name."""
     poll = Poll(world.committee).list_representatives(listed=3, came=0).nominate(world.wang)
     add_person(name="王小军", place=world.door, by=SYSTEM, now=poll.now)
     meeting_args = {"number": poll.row.meeting.thread.number, "now": poll.now}
@@ -130,17 +131,20 @@ def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
     poll.post_notice("day").post_notice("candidates")
     assert schedule.list_overdue_notices(poll.state, poll.today) == []
 
+    # A nomination makes the posted notice of the candidates out of date, so it is due again.
     poll.nominate("丁一")
     office = signed_in("office-1", "office", world.street)
     manage_url = reverse("election:keep", args=[poll.number])
     assert "待张贴：候选人公告。" in office.get(manage_url).text
 
+    # The voter list (选民名单) must be posted 20 days before the election.
     page = office.get(manage_url, {"do": "notice"}).text
     last_day_for_list = poll.state.day - timedelta(days=20)
     assert f"选民名单（最迟 {format_short_date(last_day_for_list)}）" in page
 
 
 def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world):
+    # Boxes are numbered from 1 as they are added, so the mobile one is box 2.
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_ballot_box(voter=town.lines[0], box=2, **town.how)
@@ -157,6 +161,7 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
     office = signed_in("office-1", "office", world.street)
     day_url = reverse("election:day", args=[town.number])
 
+    # `open` records the figures of an opened ballot box, such as the ballots `issued`. A second call corrects them.
     town.open(issued=3, box=2, seal="2")
     assert "发出张数多于领票人数" not in office.get(day_url).text
 
@@ -220,20 +225,23 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_from_the_count(world):
+def test_a_written_in_runoff_candidate_is_told_and_checked_and_her_son_may_not_count(world):
     poll = Poll(world.committee, "residents").register(many=2, hung=None)  # two voters; their list is not posted yet
     name = "阿依古丽·买买提"
     son = add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
     write_in = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
     voters.register_voters(people=[write_in], ground="hukou", **poll.how)
 
-    # One of three ballots writes her in, and a seat stays open.
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     poll.post_notice("list", days_ago=20).nominate_seven().print_ballots()
     ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
     poll.open(issued=3, seal="7")
     ballot_boxes.begin_ballot_count(mixed=True, **poll.how)  # `mixed` confirms that the ballots were shuffled
-    poll.count(["o-ooo--", "o-ooo--", Reading("o-ooo--", written=(("member", name),))])
+
+    # One seat stays open, and the best of those not elected stand for it again. She is the best with a single vote,
+    # because 陈六 and 黄七 have none.
+    ballot_with_her_name = Reading("o-ooo--", written=(("member", name),))
+    poll.count(["o-ooo--", "o-ooo--", ballot_with_her_name])
     results.announce_vote_result(**poll.how)
 
     assert "仍是下一次投票的候选人" in list_notices(write_in)[-1]
@@ -252,7 +260,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     response = office.post(candidate_url, {"do": "check", "checker": "选举委员会"})
     assert response.status_code == 302
 
-    # Nor may her son count.
+    # Nor may her son be among the four who staff a counting table. He takes the first place in the usual `CREW`.
     poll.print_ballots()
     with pytest.raises(Refusal, match="同住"):
         poll.create_table(crew=(son, *CREW[1:]))

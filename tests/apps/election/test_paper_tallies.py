@@ -3,6 +3,10 @@
 In `hall` 41 representatives elect one head and four members. `nominate_seven` (the names of `SEVEN`) puts up 丁一 and
 王二 for head, and 冯三, 刘四, 李五, 陈六 and 黄七 for member. A marked ballot has one character for each name, in that
 order: "o" for, "-" blank. So "o-ooo--" is for 丁一, 冯三, 刘四 and 李五, and leaves one member's seat open.
+
+Ballots are counted at tables, where two typists ("first" and "second") enter the same figures. `hall.add_up` sets up
+a table that counts on paper and enters its sums. `hall.count` sets up one that types each ballot, and closes it.
+`hall.type` types ballots as one typist of the latest table.
 """
 
 from __future__ import annotations
@@ -101,7 +105,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         posted_urls.append(url)
         return response["Location"]
 
-    # Open the election.
+    # Form 1 opens the election.
     opening = {"group": world.committee.uuid, "code": "villagers", "room": "礼堂", "deputies": 1, "members": 3}
     record_url = send(secretary, reverse("election:new"), starts_at=f"{today}T00:00", **opening)
 
@@ -116,13 +120,14 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
 
         return href
 
-    # Post the list of voters.
+    # Forms 2 and 3 register the voters and record that their list was posted, which must be at least 20 days before
+    # the election. `also` names other notices that were posted with it.
     register_url = follow("编制选民名单")
     send(secretary, f"{register_url}?place={world.gh.path}", ground="hukou", everybody="on")
     posting = {"on": today - timedelta(days=25), "where": "公开栏"}
     send(secretary, follow("登记公告张贴"), kind="list", also=["committee", "day"], **posting)
 
-    # Nominate eight candidates in one form.
+    # Form 4 nominates eight candidates.
     candidates_page = secretary.get(follow("确定候选人")).text
     label, _href = read_filled_button(candidates_page)
     assert label == "批量登记提名"
@@ -135,7 +140,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     sexes = {f"{field}_woman": "no" for field in nomination_fields} | {"member1_woman": "yes"}
     send(secretary, nomination_url, proposer="party", checker="选举委员会", **names, **sexes)
 
-    # Vote at one box.
+    # Forms 5 to 10 hold the vote at one box.
     send(secretary, follow("新增投票站或流动票箱"), name="礼堂")
     send(secretary, f"{record_url}?do=notice", kind="candidates", also=["audit", "meeting", "voting"], **posting)
     send(secretary, follow("确定选票"), printed=210)
@@ -143,22 +148,24 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     send(secretary, follow("登记开箱票数"), box=1, seal="A1", issued=182, spoiled=0, left=28, returned=180)
     send(secretary, follow("确认票数"))
 
-    # Set up a table that counts on paper, and enter its tally sheet.
+    # Form 11 sets up a table that counts on paper. `declared` confirms that none of its crew is a candidate's near
+    # relative. Forms 12 to 16 are the typists': each signs in and enters the sheet, and one corrects a typing error.
     crew = {seat_role: f"{name} 不在册" for seat_role, name in zip(Seat.Role.values, CREW, strict=True)}
     send(secretary, follow("设置计票桌"), on_paper="yes", declared="on", **crew)
     tables_page = secretary.get(follow("查看计票进度")).text
     code_by_role = dict(re.findall(r'data-code="(\w+)">([^<]+)', tables_page))  # as in data-code="first">CODE<
     enter_tally_sheet_twice(send, code_by_role)
 
-    # Announce the result, which needs a photo of the sheet, and hand over.
+    # Forms 17 to 19 announce the result, which needs a photo of the sheet, install the winners and hand over.
     response_without_photo = secretary.post(follow("公布票数"), {"key": uuid4().hex})
     assert response_without_photo.status_code == 422
     send(secretary, follow("公布票数"), sheet1=SimpleUploadedFile("sheet.png", make_photo()))
     send(secretary, follow("确认新班子上任"), where="公开栏")
     send(secretary, follow("登记工作移交"), on=today)
 
-    assert len(posted_urls) == 19  # one of them corrects a typing error
+    assert len(posted_urls) == 19
     assert Election.objects.get().voters.count() == 200
+    # These had the most `yes_votes` for their posts in `enter_tally_sheet_twice`.
     assert [str(office) for office in Office.objects.order_by("pk")] == [
         "主任 丁一",
         "副主任 刘四",
@@ -171,7 +178,8 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     public_url = record_url.removeprefix("/desk")
     public_page = compact_markup(Client().get(public_url).text)
     assert "纸面画“正”字" in public_page
-    assert "反对 5 · 弃权 122 · 无效 3" in public_page  # 王二: 180 - 50 for - 5 against - 3 void
+    # 2 ballots are void and 1 is spoiled for head, which makes 3. For 王二, 180 - 50 for - 5 against - 3 = 122 abstain.
+    assert "反对 5 · 弃权 122 · 无效 3" in public_page
     photo_url = re.search(r'href="([^"]+)">第 1 桌计票单', public_page)[1]
     assert Client().get(photo_url).status_code == 200
     assert list(checks.run_integrity_checks()) == []
@@ -213,7 +221,8 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
 
     results.announce_vote_result(photos={1: make_photo()}, **hall.how)
 
-    # The first table's figures, plus 10 each for the first, third, fourth and fifth name.
+    # On paper:  20, 10, 30, 20, 20, 10, 10
+    # Typed:     10,  0, 10, 10, 10,  0,  0
     assert [line.yes for line in hall.state.votes[0].sums.lines] == [30, 10, 40, 30, 30, 10, 10]
     assert "第 1 桌纸面画“正”字" in count.list_vote_reports(hall.file)[0].method
     assert list(checks.run_integrity_checks()) == []
@@ -227,10 +236,13 @@ def test_reopened_table_needs_both_entries_again(hall):
     hall.nominate_seven().print_ballots().open(issued=41).add_up(SUMS)
     with pytest.raises(Refusal, match="已完成计票"):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
+
+    # A table on paper closes as soon as both typists' sums agree. Reopening it discards both entries, so the first
+    # typist's new entry alone does not close it, although it equals the second typist's old one.
     counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
     counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=SUMS, now=hall.now)
 
-    assert hall.state.running_vote.tables == {1: None}  # table 1 is still open
+    assert hall.state.running_vote.tables == {1: None}  # each table's number with its result, or None while it is open
 
 
 def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world):

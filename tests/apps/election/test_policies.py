@@ -59,36 +59,43 @@ def test_candidates_and_their_households_cannot_run_the_election(town):
     """Whoever stands, or lives with a candidate, is recused until the election is done, and may not run it.
 
     The secretary's login is linked to her resident's record, so a namesake with another record is known not to be
-    her. The office's login has no record, so any resident of that name is taken for it. A write-in counts as standing
-    only once checked. A cancelled election needs no recusal, but stays closed to those who stood in it.
+    her. The office's login has no record, so any resident of that name is taken for it.
+
+    A write-in (`proposer="ballot"`) counts as standing only once a `checker` has confirmed that she is eligible.
+    A cancelled election needs no recusal, but stays closed to those who stood in it.
     """
     secretary = town.people["secretary"]
     neighbour = town.people["neighbour"]
     offices_namesake = town.add_person("office")
     departed_namesake = town.add_person("office", left_on=YESTERDAY)
     return {
+        # The neighbour is recused, which keeps neither the secretary nor the office from running it.
         "the neighbour stands": make_election_with_candidate(town, person=neighbour, name="neighbour"),
+        # The secretary is recused, so only the office may run these.
         "the secretary stands": make_election_with_candidate(town, person=secretary, name="secretary"),
         "her housemate stands": make_election_with_candidate(
             town, person=town.add_person(lives_with=secretary), name="somebody"
         ),
         "her name stands, without a record": make_election_with_candidate(town, name="secretary"),
+        "she was written in and checked": make_election_with_candidate(
+            town, person=secretary, name="secretary", proposer="ballot", checker="x"
+        ),
+        # Nobody is recused, but only the office may run it.
+        "she stood, and it was cancelled": make_election_with_candidate(
+            town, "cancelled", person=secretary, name="secretary"
+        ),
+        # The office is recused, so only the secretary may run these.
+        "the office's name stands": make_election_with_candidate(town, name="office"),
+        "the office's namesake's housemate stands": make_election_with_candidate(
+            town, person=town.add_person(lives_with=offices_namesake), name="somebody"
+        ),
+        # Nobody is recused, and both may run these.
         "her registered namesake stands": make_election_with_candidate(
             town, person=town.add_person("secretary"), name="secretary"
         ),
         "she withdrew": make_election_with_candidate(town, person=secretary, name="secretary", withdrawn=True),
         "she was written in": make_election_with_candidate(town, person=secretary, name="secretary", proposer="ballot"),
-        "she was written in and checked": make_election_with_candidate(
-            town, person=secretary, name="secretary", proposer="ballot", checker="x"
-        ),
         "she stood, and it is done": make_election_with_candidate(town, "done", person=secretary, name="secretary"),
-        "she stood, and it was cancelled": make_election_with_candidate(
-            town, "cancelled", person=secretary, name="secretary"
-        ),
-        "the office's name stands": make_election_with_candidate(town, name="office"),
-        "the office's namesake's housemate stands": make_election_with_candidate(
-            town, person=town.add_person(lives_with=offices_namesake), name="somebody"
-        ),
         "that namesake has moved out": make_election_with_candidate(
             town, person=town.add_person(lives_with=departed_namesake), name="somebody"
         ),

@@ -95,7 +95,11 @@ def test_what_the_office_has_set_binds_a_community(world, office):
         response = post_rule_change(secretary, COMMUNITY_RULES_URL, **figures)
         assert "不得放宽" in response.text
 
-    forbidden_urls = (STREET_RULES_URL, "/desk/procedures/residents/YX/", "/desk/procedures/villagers/GH/")
+    forbidden_urls = (
+        STREET_RULES_URL,
+        "/desk/procedures/residents/YX/",  # another community's rules
+        "/desk/procedures/villagers/GH/",  # these rules are only for villages, and GH is an urban community
+    )
     assert {secretary.get(address).status_code for address in forbidden_urls} == {404}
 
 

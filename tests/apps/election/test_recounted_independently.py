@@ -139,17 +139,17 @@ def hold_vote_if_due(poll, step, rng):
 def perform_step(poll, step, rng):
     """Carry out one of `STEPS`, or "vote". A step that the election does not allow now becomes an ordinary vote."""
     state = poll.state
-    # `counted_votes` are the votes whose published totals still stand. `decided_votes` leaves out rounds that only
-    # recommend candidates; this election has none, so the two are the same.
+    # `counted_votes` are the votes whose published totals still stand.
     if step == "recount" and state.counted_votes:
         result_objections.order_recount(vote=rng.choice(state.counted_votes).number, reason="念错", **poll.how)
         count_at_random(poll, rng)
-    elif step == "annul" and state.decided_votes:
+    elif step == "annul" and state.counted_votes:
         result_objections.annul_election(reason="贿选", **poll.how)
     elif step == "object" and state.counted_votes:
+        new_objection_order = len(state.objections) + 1  # objections are numbered from 1
         result_objections.object_to_result(person=None, text="不服", **poll.how)
         result_objections.rule_on_result_objection(
-            order=len(state.objections) + 1, upheld=False, reason="查无实据", **poll.how
+            order=new_objection_order, upheld=False, reason="查无实据", **poll.how
         )
     elif step == "offices" and can_begin_offices(state):
         poll.conclude(vacant=True)

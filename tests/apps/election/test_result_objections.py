@@ -145,14 +145,14 @@ def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkey
         sent_texts.extend([text] * len(people))
 
     monkeypatch.setattr(audience, "notify_recipients", record_notifications)
-    # `hall` keeps no running clock, so each of its copies of the time is moved on. All that follows happens on `day`.
+    # The actions take their time from `hall.now` or `hall.how`, so both move on. `hall.today` stays the election's day.
     hall.now += timedelta(days=days)
     hall.how["now"] = hall.now
-    day = hall.today + timedelta(days=days)
+    annulment_day = hall.today + timedelta(days=days)
     result_objections.annul_election(reason="查实贿选", **hall.how)
 
     old_office.refresh_from_db()
-    assert list_holder_titles(world, day) == [str(old_office)]
+    assert list_holder_titles(world, annulment_day) == [str(old_office)]
     expected_end = term["ends_on"] if days < 10 else None  # a term that has run out is restored without an end
     assert old_office.ends_on == expected_end
 
@@ -163,7 +163,7 @@ def test_annulment_ends_the_new_offices_and_restores_the_old(hall, world, monkey
 
     # A new vote fills the offices again.
     hall.vote(WANG_WINS).conclude()
-    assert list_holder_titles(world, day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
+    assert list_holder_titles(world, annulment_day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
     assert list(checks.run_integrity_checks()) == []
 
 

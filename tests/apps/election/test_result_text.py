@@ -106,10 +106,12 @@ def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
         (Reason.ELECTED, {}, "当选"),
         (Reason.ELECTED, {"carried": 4}, "当选（计入较高职务的 4 票，共 9 票）"),
         (Reason.TOO_FEW_VOTES, {"missing": 2}, "未当选：还差 2 票"),
+        # `because` is the key of the relative who ranks first, or else the key of the post already won.
         (Reason.RELATIVE, {"because": "a"}, "未当选：近亲属A排序在前"),
         (Reason.HOLDS_POST, {"because": "head"}, "已当选主任"),
     ],
 )
 def test_candidate_outcome_is_described(reason, facts, expected):
     outcome = Outcome(post="member", name="C", votes=9, reason=reason, **facts)
-    assert result_text.describe_candidate_outcome(build_opened_state(), outcome, str.upper) == expected
+    # `name_of` turns a candidate's key into their name. Here the candidate with the key "a" is named "A".
+    assert result_text.describe_candidate_outcome(build_opened_state(), outcome, name_of=str.upper) == expected
