@@ -85,11 +85,17 @@ def test_a_term_ends_on_the_day_before_its_anniversary(first_day, years, last_da
 
 
 def test_age_is_that_of_election_day_for_voters_and_candidates(world):
-    poll = Poll(world.committee, "residents", days=30)  # in 2027
+    """The election is on 19 January 2027. The world's only residents are 王桂芳 and 李志强, both adults.
+
+    Everybody who may be 18 by then and has not left by then is offered for registration. Those born in 2009 turn 18 in
+    that year, so a worker has to confirm that they are `of_age`.
+    """
+    poll = Poll(world.committee, "residents", days=30)
     people_by_year = {
         year: add_person(name=f"生于{year}", place=world.gh, birth_year=year, **as_system(poll))
         for year in (2008, 2009, 2010)
     }
+    # She leaves on election day, and he on the day after.
     for name, day in (("王桂芳", "2027-01-19"), ("李志强", "2027-01-20")):
         Person.objects.filter(name=name).update(left_on=iso(day))
 
@@ -111,6 +117,7 @@ def test_age_is_that_of_election_day_for_voters_and_candidates(world):
 
 
 def test_election_day_lies_within_a_year_of_today(world):
+    """A year counts as 366 days, so the limits are 21 December 2027 and 19 December 2025."""
     poll = Poll(world.committee, "residents")
     for accepted_day, refused_day in (("2027-12-21", "2027-12-22"), ("2025-12-19", "2025-12-18")):
         with expect_refusal("前后一年以内"):
@@ -119,16 +126,26 @@ def test_election_day_lies_within_a_year_of_today(world):
         assert poll.state.day == iso(accepted_day)
 
 
-# In days from today: the two elections are first 366 days apart, then 367.
-@pytest.mark.parametrize(("first_poll_days", "same_round", "next_round"), [(-100, 266, 267), (100, -266, -267)])
-def test_a_voter_of_another_community_is_refused_within_a_year(world, first_poll_days, same_round, next_round):
+@pytest.mark.parametrize(
+    ("first_poll_days", "refused_days", "accepted_days"),
+    [
+        (-100, 266, 267),  # the other election is later: 100 + 266 = 366 days apart, then 367
+        (100, -266, -267),  # the other election is earlier by the same distances
+    ],
+)
+def test_a_voter_of_another_community_is_refused_within_a_year(world, first_poll_days, refused_days, accepted_days):
+    """Nobody may be a voter in two communities' elections that are at most 366 days apart. Days count from today."""
+    # With `hung=None` the list of voters is not posted.
     first_poll = Poll(world.committee, "residents", days=first_poll_days).register(many=1, hung=None)
     other_poll = Poll(Group.objects.get(key="YX:committee"), "residents")
-    scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=same_round), room="礼堂", **other_poll.how)
+    refused_start = other_poll.now + timedelta(days=refused_days)
+    accepted_start = other_poll.now + timedelta(days=accepted_days)
+
+    scheduling.reschedule_election(starts_at=refused_start, room="礼堂", **other_poll.how)
     with expect_refusal("不得重复登记"):
         voters.register_voters(people=first_poll.people, ground="resident", **other_poll.how)
 
-    scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=next_round), room="礼堂", **other_poll.how)
+    scheduling.reschedule_election(starts_at=accepted_start, room="礼堂", **other_poll.how)
     refusals = voters.register_voters(people=first_poll.people, ground="resident", **other_poll.how)
     assert refusals == []
 
@@ -228,18 +245,21 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
         days = {f"box_handed_{index}": town.now - timedelta(hours=hours_ago)}
         correct_record_dates(row=town.row, days=days, by=town.how["by"], now=town.now)
 
-    for index, hours_ago, message in (
-        (0, 1, "不能早于上一次交接时间"),
-        (1, 6, "不能早于上一次交接时间"),
-        (1, -1, "不能晚于"),
-    ):
-        with expect_refusal(message):
-            correct_hand_over_time(index, hours_ago)
+    # Hand-over 0 was 5 hours ago, and hand-over 1 was 2 hours ago. A correction of either that would put hand-over 1
+    # before hand-over 0 is refused with the same message.
+    with expect_refusal("不能早于上一次交接时间"):
+        correct_hand_over_time(index=0, hours_ago=1)
+    with expect_refusal("不能早于上一次交接时间"):
+        correct_hand_over_time(index=1, hours_ago=6)
+    with expect_refusal("不能晚于"):
+        correct_hand_over_time(index=1, hours_ago=-1)  # in the future
 
-    for index, hours_ago in ((1, 1), (0, 3), (1, 3)):
-        correct_hand_over_time(index, hours_ago)
+    correct_hand_over_time(index=1, hours_ago=1)  # they are now 5 and 1 hours ago
+    correct_hand_over_time(index=0, hours_ago=3)  # 3 and 1
+    correct_hand_over_time(index=1, hours_ago=3)  # 3 and 3, since equal times are allowed
 
     assert [town.now - custody.at for custody in Custody.objects.all()] == [timedelta(hours=3)] * 2
+    # The labels number the hand-overs from 1.
     assert [correction.label for correction in list_date_corrections(town.row)] == [
         "礼堂 交接时间 2",
         "礼堂 交接时间 1",
@@ -278,7 +298,8 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
 def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
     """Two typists, "first" and "second", each type in every ballot. It is settled if they agree, and disputed if not.
 
-    The keyword `first` of `type` is unrelated to them: it is the number of the ballot to start at.
+    In `type(typist, papers, first=n)`, `n` is the number of the ballot to start at. In `TableProgress`, `first` and
+    `second` are how far each typist has come.
     """
     small_poll.print_ballots().open(issued=3).create_table()
     for ballot_number, message in ((0, "再录入第 0 张"), (2, "请先录入第 1 张")):
@@ -297,6 +318,7 @@ def test_ballots_are_typed_in_order_up_to_the_number_returned(small_poll):
     ]
     assert count.compute_vote_totals(file, file.state.running_vote).papers == 1
 
+    # A third person, the scrutineer, may delete the table's last ballot. That is ballot 3, though only one typed it.
     with expect_refusal("第 2 张不是最后一张"):
         counting.delete_last_typed_ballot(seat=small_poll.seats["scrutineer"], number=2, now=small_poll.now)
 
@@ -344,7 +366,7 @@ def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_t
     candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", iso("2026-12-21"))], **small_poll.how)
     small_poll.vote([ALL_WIN] * 3)
     small_poll.how["now"] = moment("2026-12-23")
-    small_poll.conclude()
+    small_poll.conclude()  # posts the result and installs the winners
     for office in old_offices:
         office.refresh_from_db()
 
@@ -352,7 +374,9 @@ def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_t
 
     for day, officer_count in (("2026-12-22", 0), ("2026-12-23", 5), ("2031-12-22", 5), ("2031-12-23", 0)):
         assert len(public.list_elected_officers(world.gh.path, iso(day))) == officer_count, day
-    assert Matter.objects.get().commitments.get().due_on == iso("2026-12-23")  # a promise must not start out overdue
+    # `conclude` also turned the pledge of 丁一 into a matter with a commitment. He pledged 21 December, but a
+    # commitment must not start out overdue, so it is due on the day on which he takes office.
+    assert Matter.objects.get().commitments.get().due_on == iso("2026-12-23")
 
 
 def test_the_calendar_holds_an_election_from_its_first_moment_and_not_at_its_last(world):

@@ -80,6 +80,7 @@ def test_who_may_prepare_an_election(s: Scene) -> None:
     do(voters.assign_mobile_ballot_box, voter=first_voter, box=1)
     do(ballot_boxes.remove_ballot_box, box=1)
 
+    # A candidate's `order` is the number of the nomination: Wang is 1, 丁一 will be 2, and 王二 will be 3.
     do(candidates.nominate_candidate, who="丁一", posts=["member"], woman=False, proposer="party")
     do(candidates.update_candidate_profile, order=2, woman=False, speech="多走动")
     do(candidates.confirm_candidate_eligible, order=2, checker="选举委员会")
@@ -91,8 +92,7 @@ def test_who_may_prepare_an_election(s: Scene) -> None:
     )
     do(candidates.confirm_several_candidates, orders=[3], checker="选举委员会")
 
-    # Nobody may record their own nomination. `allowed` replaces the line for this call, and adds the nominee to those
-    # who are barred.
+    # Nobody may record their own nomination. `allowed` replaces the table's line for this one call.
     nominee = s.person("想参选的书记")
     s.party("nominee", nominee)
     do(
@@ -101,7 +101,7 @@ def test_who_may_prepare_an_election(s: Scene) -> None:
         posts=["member"],
         woman=False,
         proposer="party",
-        allowed=f"{RUNNER} or nominee",
+        allowed="election.run but not candidate or candidate's family or nominee",
     )
     s.dismiss("nominee")
 
@@ -144,13 +144,17 @@ def test_who_may_run_the_vote_and_the_count(s: Scene) -> None:
     do(ballot_boxes.record_ballot_box_custody, box=1, seal="A1", keepers="老周、老严")
     do(ballot_boxes.record_ballot_box_opened, issued=3, spoiled=0, left=0, returned=3, seal="A1")
     do(ballot_boxes.begin_ballot_count, mixed=True)
+
+    # `CREW` names a counting table's four people: the caller, the "first" and the "second" typist, and the scrutineer.
+    # `declared` confirms that none of them has a close relative standing.
     crew_by_role = dict(zip(Seat.Role.values, CREW, strict=True))
     do(counting.create_counting_table, **crew_by_role, declared=True)
+    # `poll.type` needs `poll.seats`. `poll.create_table` would have set it, but this table was created through `do`.
     poll.seats = {seat.role: seat for seat in Seat.objects.all()}
     do(counting.replace_counting_table_member, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
     # A paper has a mark for each of two heads and five members. This one is for ("o") one head and four members.
     papers = ["-ooooo-"] * 3
-    poll.type("first", papers).type("second", papers)
+    poll.type("first", papers).type("second", papers)  # each typist types in every paper
     counting.close_counting_table(seat=poll.seats["scrutineer"], now=s.now)
 
     do(results.announce_vote_result)

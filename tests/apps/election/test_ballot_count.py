@@ -7,6 +7,8 @@ in, so with 41 ballots a winner needs 21 votes. If no woman is elected, the last
 黄七 for member. 冯三 and 黄七 are the women. Each post's names are printed by stroke count, which gives that same order
 and puts a 魏 last. A ballot has one mark for each printed name: "o" is for, "x" against and "-" blank.
 
+`CREW` names a counting table's four people: the caller, the "first" and the "second" typist, and the scrutineer.
+
 `FOUR_WIN` is 41 ballots, of which the last is void. They give 丁一, 冯三, 刘四 and 李五 30 votes each, and 陈六 20.
 """
 
@@ -82,7 +84,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
         (office.title, office.holder_name, office.ends_on)
         for office in list_office_holders(world.committee, hall.today)
     ]
-    term_end = results.compute_last_day_in_office(hall.today, 5)
+    term_end = results.compute_last_day_in_office(hall.today, years=5)  # the default term
     assert holders == [
         ("主任", "丁一", term_end),
         *(("委员", name, term_end) for name in ("冯三", "刘四", "李五", "陈六")),
@@ -95,7 +97,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     assert (matter.title, matter.holder, matter.commitments.get().due_on) == ("装扶手", world.committee, due)
     assert Pledge.objects.exclude(number="").get().number == matter.thread.number
 
-    # The handover is the last step.
+    # The handover is the last step, and by default it is due ten days after election day.
     next_steps = tasks.list_open_tasks(world.clerk, now=hall.now, only="election.next")
     assert [task.due for task in next_steps] == [hall.today + timedelta(days=10)]
 
@@ -109,7 +111,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     assert list(checks.run_integrity_checks()) == []
     for payload in hall.row.thread.entries.values_list("payload", flat=True):
         assert "丁一" not in payload
-        assert "小录" not in payload
+        assert "小录" not in payload  # the first typist of `CREW`
 
 
 def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
@@ -258,11 +260,17 @@ def test_counting_crew_member_has_one_seat_and_does_not_live_with_a_candidate(ha
 
 
 def test_candidates_and_their_households_cannot_run_the_election(hall, world):
+    """王桂芳 (`world.wang`) lives at `world.door`. A login without a resident's record is recognised by its name."""
     hall.nominate(world.wang)
     add_person(name="王小军", place=world.door, by=SYSTEM, now=hall.now)
-    for viewer in (replace(world.clerk, name="王桂芳"), replace(world.clerk, name="王小军"), world.worker):
+    candidate = replace(world.clerk, name="王桂芳")
+    housemate = replace(world.clerk, name="王小军")
+    without_permission = world.worker  # the clerk's role may run elections, and a worker's may not
+    for viewer in (candidate, housemate, without_permission):
         with pytest.raises(Http404):
             scheduling.post_election_notices(kind="day", on=hall.today, where="墙上", **hall.how | {"by": viewer})
+
+    # `hall` acts as the clerk, who would be barred by becoming a candidate. Somebody else has to record that.
     with pytest.raises(Refusal, match="请由街道办登记"):
         hall.nominate(world.clerk.name)
 
@@ -287,13 +295,28 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
 
 
 def test_a_nomination_that_was_put_right_before_printing_is_no_namesake(hall):
+    """A written-in name that two candidates share (namesakes) elects neither, as nobody can tell which was meant.
+
+    冯三 is nominated for head by mistake, withdrawn, and nominated again for member. Only the second nomination is
+    printed, so the first is no namesake, and the name written in counts for the second.
+    """
     hall.nominate("冯三", "head")
     candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.how)
-    hall.nominate_seven().vote([Reading("---oooo", written=(("head", "冯三"),))] * 41)
-    assert hall.elected[0] == "冯三"
+    hall.nominate_seven()
+
+    # The paper marks the members 刘四, 李五, 陈六 and 黄七. It marks no head, and has 冯三 written in for that post.
+    paper = Reading("---oooo", written=(("head", "冯三"),))
+    hall.vote([paper] * 41)
+
+    elected_head = hall.elected[0]
+    assert elected_head == "冯三"
 
 
 def test_small_tables_are_published_together(hall):
+    """Sums of fewer than 10 ballots would come close to showing single ones, so they are not published on their own.
+
+    The three tables count 25, 13 and 3 ballots. The last two are published as one pile of 13 + 3 = 16.
+    """
     hall.nominate_seven().print_ballots().open(issued=41)
     for table_index, papers in enumerate((FOUR_WIN[:25], FOUR_WIN[25:38], FOUR_WIN[38:])):
         hall.count(papers, crew=[f"{name}{table_index}" for name in CREW])
@@ -354,9 +377,10 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
     branch = create_group(
         key="GH:branch", kind="branch", name="桂花党支部", place=world.gh, by=SYSTEM, now=world.wang.added_at
     )
+    # The branch's 20 party members are its voters. With `hung=None` their list is not posted.
     poll = Poll(branch, "party", members=2).register(many=20, ground="member", hung=None)
     for name, post in (("丁一", "head"), ("王二", "head"), ("冯三", "member"), ("刘四", "member"), ("李五", "member")):
-        poll.nominate(name, post, proposer="self", checker="")
+        poll.nominate(name, post, proposer="self", checker="")  # without a `checker`, the nominee is not confirmed yet
 
     with pytest.raises(Refusal, match="先由党员和居民推荐"):
         candidates.confirm_candidate_eligible(order=1, checker="街道党工委", **poll.how)
@@ -408,16 +432,18 @@ def test_old_result_that_treated_a_corrected_nomination_as_a_namesake_still_veri
 
 
 def _build_old_write_in_resolver(file, _vote):
-    """Stand in for the old resolver, for a vote in which the only name written in is one that two nominations share.
+    """Stand in for the old resolver, which took a written-in 冯三 for neither of her two nominations.
 
-    Such a name matched neither nomination, so it was counted under a key of its own. Announcing the result then creates
-    a third candidate for that key, whose proposer is "ballot", and from then on the name is counted for that one.
+    A resolver says for which candidate key a written-in name is counted. Announcing the result counts the vote,
+    and also gives each unmatched name a candidate of its own, so a later count finds another key for that name.
     """
 
     def find_candidate_key(name):
+        # The candidate who is created for a written-in name has the proposer "ballot".
         for key, candidate in file.candidates.items():
             if candidate.proposer == "ballot":
                 return key
+        # Until that candidate exists, the name is counted under a temporary key.
         return WRITE_IN_PREFIX + name
 
     return find_candidate_key

@@ -155,11 +155,16 @@ def test_a_seat_that_is_declined_is_voted_on_again():
 def test_the_third_ballot_follows_from_the_second():
     state = hold_second_ranked_vote()
 
-    assert summarize_next_ballot(state)["member"] == (1, "DG")
+    assert summarize_next_ballot(state)["member"] == (1, "DG")  # the two best, in the order of the last ballot
     assert ballots.build_next_ballot(state).vote == 3
 
 
 def test_whoever_sat_out_the_last_vote_fills_up_with_no_votes():
+    """Only the last vote ranks those who could fill up, and somebody who was not on its ballot counts as having 0.
+
+    G and D would stand in the third vote, but D withdraws. C had 1 vote in the second vote. E had 2 in the first, but
+    did not stand in the second. So C, and not E, is added after G.
+    """
     state = withdraw_candidates(hold_second_ranked_vote(), "D")
     assert summarize_next_ballot(state)["member"] == (1, "GC")
 
@@ -195,8 +200,10 @@ def test_somebody_who_stands_for_two_posts_counts_once():
 
 
 def test_a_further_vote_needs_one_more_than_seats_and_no_rival_for_a_filled_post():
+    """In `build_state_with_open_seat`, A and W are elected, and C and D stand again for the other member's seat."""
     assert list_shortages(build_state_with_open_seat(margin="each")) == []
 
+    # B, who lost the head's post, would fill up for D. Without both, only C is left.
     state = withdraw_candidates(build_state_with_open_seat(), "BD")
     assert list_shortages(state) == ["应选 1 名，候选人至少需 2 名，现有 1 名。"]
 
@@ -231,9 +238,16 @@ def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
 
 
 def test_a_name_written_in_that_does_not_stand_again_holds_nothing_up():
-    papers = ["o-oo-"] * 6 + ["o-o-o"] * 5 + [Reading("o-o--", written=(("member", "Z"),))]
-    state = hold_vote(build_ready_state(), papers, written=[{"key": "Z", "digest": "", "woman": False, "barred": ""}])
+    # All twelve papers are for A and W, who are elected. For the other seat C has 6 votes, D 5 and the written-in Z 1.
+    for_c = ["o-oo-"] * 6
+    for_d = ["o-o-o"] * 5
+    for_z = [Reading("o-o--", written=(("member", "Z"),))]
+    # The result records Z as a new candidate. `barred` would be the reason why Z cannot be elected, and `digest` a hash
+    # of the candidate's details.
+    candidate_z = {"key": "Z", "digest": "", "woman": False, "barred": ""}
+    state = hold_vote(build_ready_state(), for_c + for_d + for_z, written=[candidate_z])
 
+    # Z's eligibility has not been checked. That does not block the next vote, but B and not Z fills up for C.
     assert join_blocking_problems(state) == ""
     assert summarize_next_ballot(withdraw_candidates(state, "C"))["member"] == (1, "DB")
 

@@ -8,6 +8,10 @@ counts, which is the order just given.
 A marked ballot has one character for each printed name: "o" for, "x" against, "-" blank. So "o-ooo--" is for 丁一,
 冯三, 刘四 and 李五. `FOUR_WIN` is 41 ballots that elect those four, and its first 20 are marked so. The open seat goes
 to a second vote between 陈六 and 黄七. At a counting table, the "first" and the "second" typist each type every ballot.
+
+Both fixtures are a `Poll`. Its `how` holds the `number`, `by` and `now` that every action takes, its `lines` are the
+uuids of the registered voters' rows, and `file.row` is the `Election`. `open(issued=n)` records that the box was opened
+and that `n` ballots were issued and returned.
 """
 
 from __future__ import annotations
@@ -48,7 +52,10 @@ def open_seat(poll, role, client=None):
 
 
 def build_ballot_form(number, marks, **write_ins):
-    """`marks` has one character for each printed name: "o" for, "x" against, "-" blank."""
+    """`marks` has one character for each printed name: "o" for, "x" against, "-" blank.
+
+    A keyword writes a name in for a post, as in `member="赵六"`.
+    """
     mark_fields = {f"m{index}": mark for index, mark in enumerate(marks)}
     return {"number": number, **mark_fields, **write_ins}
 
@@ -74,11 +81,13 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     response = Client().post(seat_url, build_ballot_form(1, "o------"))
     assert response.status_code == 404
 
-    # The first typist's device can neither take a second seat, nor close the table, nor send an empty ballot.
+    # The first typist's device can neither take a second seat nor close the table.
     _same_client, second_seat_url = open_seat(hall, "second", first_typist)
     assert first_typist.get(second_seat_url)["Location"] == "/count/"
     response = first_typist.post(seat_url, {"do": "close"})
     assert response.status_code == 404
+
+    # A form without any mark is refused. A ballot that really is blank has to be declared so in a field of its own.
     response = first_typist.post(seat_url, build_ballot_form(1, "-------"))
     assert "未选择任何符号" in response.text
 
@@ -86,6 +95,7 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     first_typist.post(seat_url, build_ballot_form(1, "o------", member="赵 六"))
     second_typist, second_seat_url = open_seat(hall, "second")
     second_typist.post(second_seat_url, build_ballot_form(1, "o------", member="赵六。"))
+    # A ballot is stored as its marks, followed by a line with the post and the name for each write-in.
     assert Sheet.objects.get().agreed == "o------\nmember 赵六"
 
     # The seat and its code end with the vote.
@@ -245,7 +255,8 @@ def test_the_community_says_who_holds_which_office(hall):
 @pytest.fixture
 @prebuilt
 def counting_town(world):
-    poll = Poll(world.committee, "residents").register(hung=21)
+    """An election of twelve voters, with an objection, a proxy and a sealed box, whose count has begun."""
+    poll = Poll(world.committee, "residents").register(hung=21)  # the list was posted 21 days ago
     poll.nominate_seven().nominate("𠮷安", note="东院")
     posted_on = poll.state.find_first_posting_date("list")
     voters.object_to_voter_list(person=world.wang, text="漏了", on=posted_on, **poll.how)
@@ -256,7 +267,7 @@ def counting_town(world):
     poll.post_notice("rulings").post_notice("proxies").print_ballots(14)
     ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
     poll.open(issued=12, seal="7")
-    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.how)  # `mixed` confirms that the ballots were shuffled
 
     # The typists agree on the first ballot and differ on the second.
     poll.create_table()
@@ -293,7 +304,7 @@ def test_every_paper_can_be_made_and_only_private_ones_name_voters(counting_town
     assert response.status_code == 404
 
 
-@pytest.mark.usefixtures("_unset_paper")
+@pytest.mark.usefixtures("_unset_paper")  # replaces each PDF by plain text, so that nothing is typeset
 def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, world):
     keeper = signed_in("office-1", "office", world.street)
     person_by_line = dict(counting_town.file.row.voters.values_list("uuid", "person__uuid"))
