@@ -31,7 +31,7 @@ from tests.pending_notifications import (
 from tests.staff_pages import read_filled_button, read_rows
 
 SIGNED = {"draft": 1, "parties": [1, 2], "mediator": True, "stamped": True, "on": TODAY}
-DUE = TODAY + timedelta(days=20)
+DUE = TODAY + timedelta(days=20)  # the day by which the agreement is to be performed
 
 
 @pytest.fixture
@@ -62,6 +62,7 @@ def draft_agreement(case_args, answer="private"):
 
 
 def list_due_dates(case_args):
+    """Return the due day of the case's next step, as a list that is empty once the file is closed."""
     return [task.due for task in records_tasks.list_open_tasks(case_args["by"], now=NOW, only="mediation.next")]
 
 
@@ -69,6 +70,7 @@ def test_the_file_closes_only_after_each_party_has_a_copy(case_args, wang):
     draft_agreement(case_args)
     copies = paper.build_agreement_copies(queries.load_case_file(**case_args), TODAY)
 
+    # `standing` is the label on a copy: "draft 1, kept by" each party and by the mediation committee.
     assert [copy.standing for copy in copies] == [
         f"第 1 稿 · {name} 保存" for name in ("王桂芳", "装修公司", "调解委员会")
     ]
@@ -76,14 +78,17 @@ def test_the_file_closes_only_after_each_party_has_a_copy(case_args, wang):
     for _press in range(2):
         actions.record_agreement_signing(**SIGNED, key="once", **case_args)
 
+    # While a party lacks a copy, the next step is to deliver it, which is due on the day of signing.
     actions.record_agreement_delivery(parties=[1], **case_args)
     assert list_due_dates(case_args) == [TODAY]
 
+    # Once both have one, the next step is to follow up whether the agreement was kept. That closes the file.
     actions.record_agreement_delivery(parties=[2], **case_args)
     assert list_due_dates(case_args) == [DUE]
 
     actions.record_agreement_follow_up(kept=True, text="修好了", **case_args)
     assert not list_due_dates(case_args)
+    # The notice of the signing says that a court can confirm the agreement (司法确认). It was sent only once.
     assert Notification.objects.filter(person=wang, text__contains="司法确认").count() == 1
     assert not Entry.objects.filter(payload__regex="王桂芳|漏水|防水|老和").exists()
 
@@ -191,6 +196,7 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
     record_departure(person=li, **acting)
     assert list_task_texts() == [case_args["number"]]
 
+    # The task is open only until anything is recorded in the case after the departure.
     actions.record_mediation_session(on=TODAY, text="电话里说还来", **case_args | {"now": later(hours=1)})
     assert list_task_texts() == []
 

@@ -77,8 +77,10 @@ def test_who_may_keep_facilities_and_home_services(s: Scene) -> None:
     do(error_reports.record_facility_error_check, facility=facility, right=True)
     do(facilities.close_facility, facility=facility)
     do(facilities.reopen_facility, facility=facility)
-    move_args = {"said": replace(details, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
-    do(facilities.update_facility, facility=facility, **move_args, by=s.clerk)
+    # Moving a facility to the other community takes the permission both here and there ("elsewhere").
+    moved_details = replace(details, place_path=s.world.yx.path)
+    in_both_communities = "map.edit and map.edit elsewhere"
+    do(facilities.update_facility, facility=facility, said=moved_details, allowed=in_both_communities, by=s.clerk)
 
     market = Facility(
         need="market", name="菜场", place_path=path, starts_on=s.today, **street_map.build_point(east=400)

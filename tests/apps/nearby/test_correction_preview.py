@@ -92,12 +92,14 @@ def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
     house = Place.objects.filter(kind=Kind.BUILDING, lon_e7__isnull=False).earliest("path")
     point = format_map_points([(house.lon_e7, house.lat_e7)])
     url = reverse("nearby:mark", args=["path"])
+    # `zoom="same"` is the button that only shows the typed position on the map. An empty `zoom` submits the form.
     form_values = {"community": "GH", "source": "去看过", "zoom": "same"}
     response = worker.post(url, {**form_values, "points": f"{house.code}幢；{point}"})
 
     assert response.context["form"]["points"].value() == f"{point}; {point}"
     assert response.context["placing"].centre_text == point
 
+    # Two numbers without decimals are read as an address, not as degrees: door 12 of building 98, which does not exist.
     for zoom in ("same", ""):
         not_found_response = worker.post(url, {**form_values, "points": "98 12", "zoom": zoom})
         assert "未找到 98 幢" in not_found_response.text

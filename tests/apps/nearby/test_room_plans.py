@@ -73,19 +73,22 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
     study = compute_room_plan(world, RoomPlanQuestion(area_m2=5000, at=CENTRE_POINT, wishes=WISHES))
     answer = json.loads(study.answer)
 
+    # The 240 people beside the centre count, but not the 240 who live an hour away.
     assert answer["comers"] >= 240
     assert answer["comers"] < 480, "nobody walks an hour to a reading room"
     assert (answer["value"], answer["proven"]) == (0, True)
     assert sum(answer["area"].values()) <= answer["usable"] == 3500  # 70 % of the floor
 
-    # Rooms with the same `share` take turns in one space, here the hall.
+    # Rooms with the same `share` take turns in one space; the canteen and dancing share the hall. There is demand
+    # for the canteen in the morning and for dancing in the evening. All demand is met, so both are open then.
+    weekday_morning, weekday_evening = 0, 2  # indexes into SLOTS
     hall_uses = {(code, slot) for code, slot, _area, _people in answer["open"] if ROOMS[code].share == "hall"}
-    assert {("canteen", 0), ("dancing", 2)} <= hall_uses  # the slots of weekday mornings and evenings
+    assert {("canteen", weekday_morning), ("dancing", weekday_evening)} <= hall_uses
 
-    context = build_siting_study_context(study, NOON, everybody=True)
+    context = build_siting_study_context(study, NOON, everybody=True)  # as for the public page
     first_space = context["walls"][0]  # `walls` is the timetable, with a row for each space
     assert len(first_space["slots"]) == len(SLOTS)
-    result_entry = load_thread_entries(study.thread)[1]
+    result_entry = load_thread_entries(study.thread)[1]  # the first entry is the request
     sentence, _detail = entry_text.describe_map_or_facility_entry(result_entry)
     assert sentence == "中心功能测算完成，已证明为最优方案"
 
@@ -166,11 +169,20 @@ def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Cl
 def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
     """With `rule="ticks"`, options are chosen in the order of their ticks, each if it still fits into the 800 m².
 
-    Everybody ticks the second option (clinic), two thirds the first (reading), a third the third (table tennis, which
-    is no kind of room), and nobody the fourth (course).
+    `publish_answered_survey` fills in fixed answers. In the question that follows `QUESTIONS`, everybody ticks the
+    second option, two thirds the first, a third the third, and nobody the fourth.
     """
-    names = ("阅览室", "卫生站", "乒乓球室", "课堂")
-    rooms = Question("", "budget", "哪几间？", names, costs=(500, 400, 200, 100), money=800, unit="m²", rule="ticks")
+    names = ("阅览室", "卫生站", "乒乓球室", "课堂")  # "reading", "clinic", table tennis (no kind of room), "course"
+    rooms = Question(
+        key="",
+        kind="budget",
+        label="哪几间？",
+        options=names,
+        costs=(500, 400, 200, 100),
+        money=800,
+        unit="m²",
+        rule="ticks",
+    )
     survey = publish_answered_survey(world.street, world.clerk, total=30, questions=(*QUESTIONS, rooms))
     number = survey.thread.number
     office = signed_in("office-1", "office", world.street)
@@ -186,5 +198,6 @@ def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
     assert "未导入：乒乓球室" in page.text
 
     cut_number = number[:-3]
+    # "taking" is the form in which the survey's number is typed.
     number_form = office.get(address, {"number": cut_number}).context["taking"]
     assert number_form.errors

@@ -2,6 +2,8 @@
 
 A study has one of three aims: STEPS is the least walking in total, WITHIN the most people within ten minutes, and FAR
 the shortest walk for whoever lives farthest away. `who` selects the residents who count, by age.
+A study's `answer` is JSON text. Each site in it has a "key", which is the path of a building or the coordinates of a
+point, and "near", the path of the nearest building. "choices" is the number of sites that the study could choose from.
 """
 
 from __future__ import annotations

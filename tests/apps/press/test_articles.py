@@ -151,5 +151,7 @@ def test_withdrawn_consent_removes_the_photo_from_the_article(world: World) -> N
     article = Article.objects.get()
     assert article.state == State.PUBLISHED
     initial_data = ArticleCorrectionForm.build_initial_data(article, build_markup_vocabulary(article.place_path))
-    assert "照片" not in initial_data["text"], "or no correction could be saved"
+    # In the form's text a picture is a line such as 【照片1】灯亮了. A line for a deleted photo could not be saved, so
+    # the correction form leaves it out.
+    assert "照片" not in initial_data["text"]
     assert not list_findings()

@@ -74,6 +74,11 @@ def test_logo_too_similar_to_another_communitys_is_refused(world: World) -> None
 
 @pytest.mark.once
 def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
+    """The kit has a plate for each building, floor and indoor facility of the community, and its street signs.
+
+    `build_street_map` adds the buildings and facilities, among them the canteen 老年食堂. README.txt lists each
+    drawing with its size and title, and a door plate's title is the name of its facility.
+    """
     street_map.build_street_map(world.gh)
     choose_test_logo(world)
     spot = SignPosition(heading=90, **street_map.build_point(east=700))
@@ -87,7 +92,7 @@ def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
         names = archive.namelist()
         assert {"README.txt", "logo.pdf", "paper.pdf", "wall.pdf", "web/theme.css", "web/favicon.svg"} <= set(names)
         assert {"wall/door-01.svg", "house/001.svg", "stairs/02.svg", "street/post-01.svg", "street.pdf"} <= set(names)
-        assert "老年食堂" in archive.read("README.txt").decode()
+        assert "老年食堂" in archive.read("README.txt").decode()  # the canteen's door plate
 
 
 def test_theme_and_logo_are_served_and_cacheable(world: World, client: Client) -> None:

@@ -25,6 +25,10 @@ def find_dropped(stories: list[Story], edits: dict[str, PieceEdit] | None = None
 
 
 def test_article_replaces_the_stories_of_its_matter_and_meeting() -> None:
+    """LAMP is the story of the matter GH-1, and TALK that of a meeting `about` it. The article quotes GH-1.
+
+    It is also long enough to replace both: it has 64 characters, against LAMP's 80 and TALK's 60.
+    """
     assert find_dropped([LAMP, TALK, STORY]) == {LAMP.key: "灯亮了", TALK.key: "灯亮了"}
 
 

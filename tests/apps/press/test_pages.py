@@ -150,10 +150,11 @@ def test_click_on_the_photo_sets_its_focus(worker: Client) -> None:
     refusal = post_photo(worker, article, build_jpeg(size=(800, 400)))
     assert not refusal
 
-    cut_url = get_article_url("cut", article, 1)
+    cut_url = get_article_url("cut", article, 1)  # of the article's photo number 1
     details = {"alt": "两盏灯", "credit": "李敏"}
 
-    # The photo is shown at 216 by 108 pixels: this click lies two tenths from the left and eight from the top.
+    # The photo is an image input named "at216", shown at 216 by 108 pixels. This click lies two tenths from the left
+    # and eight from the top. `Photo.kept` gives the CSS classes that keep that point in view when the photo is cropped.
     response = worker.post(cut_url, {**details, "at216.x": "43", "at216.y": "86"})
     assert response.status_code == 302
     assert Photo.objects.get().kept == "cut-photo cut-x-2 cut-y-8"
@@ -189,6 +190,7 @@ def test_no_page_sends_a_query_per_row(world: World, office: Client) -> None:
 
 def test_withdrawn_article_shows_only_the_reason(world: World) -> None:
     samples_press.create_articles_in_every_state()
+    # The samples withdraw this article with the reason 地方写错了，重写了一篇。
     withdrawn_article = Article.objects.get(title="写错了的一篇")
 
     response = Client().get(get_article_url("article", withdrawn_article))
