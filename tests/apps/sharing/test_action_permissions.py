@@ -98,6 +98,9 @@ def test_keeping_a_station(s: Scene) -> None:
     box = do(boxes.create_book_box, station=station, target=other_station)
     do(boxes.pack_book_box, box=box, copies=[copy])
     do(boxes.set_box_destination, box=box, target=other_station)
+
+    # Scanning the box at its own station sends it, and scanning it at the other receives it. The "keeper" keeps only
+    # the first station, so receiving takes the permission.
     do(boxes.send_or_receive_book_box, box=box, station=station)
     do(boxes.send_or_receive_book_box, box=box, station=other_station, allowed="things.lend")
 

@@ -91,6 +91,10 @@ def test_lending_a_book_that_is_still_out_returns_it_first(town: Town) -> None:
 
 @pytest.mark.django_db(transaction=True)
 def test_of_two_simultaneous_borrowers_one_gets_the_book_and_the_other_waits() -> None:
+    """A book that was lent less than five seconds ago is not returned first; the second borrower joins its queue.
+
+    A loan is "asked" while it is in the queue, "ready" while a copy is held for it, and "out" once it is lent.
+    """
     town = station_setup.town()
     people = (town.world.wang, town.world.li)
     counter_book = town.add_item("甲")
@@ -140,7 +144,8 @@ def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> 
     refused_copies = boxes.pack_book_box(box=box, copies=[lent_copy, spare_copy], **town.how)
     assert refused_copies == [lent_copy]
 
-    # A second scan at the same station moves nothing.
+    # The lent copy stays behind and the spare one goes along, so 50 - 1 + 1 = 50 books leave. A second scan at the same
+    # station moves nothing.
     for _scan in range(2):
         _box, book_count = boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)
         assert book_count == 50
@@ -156,10 +161,17 @@ def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> 
 
 
 def test_stocktake_over_two_days_finds_missing_foreign_and_misshelved_copies(town: Town) -> None:
-    # The second book belongs on shelf R, all others on shelf I.
-    first_copy, misshelved, third_copy, missing, lent_copy, lent_but_on_shelf, returned_later = (
-        town.add_item(f"书{index}", call_number=call_number) for index, call_number in enumerate("IRIIIII")
-    )
+    """Copies are scanned in their order on the shelf, and a call number begins with the book's class.
+
+    A copy is misshelved if the copies scanned before and after it share a class and it has another.
+    """
+    first_copy = town.add_item("书0", call_number="I")
+    misshelved = town.add_item("书1", call_number="R")
+    third_copy = town.add_item("书2", call_number="I")
+    missing = town.add_item("书3", call_number="I")
+    lent_copy = town.add_item("书4", call_number="I")
+    lent_but_on_shelf = town.add_item("书5", call_number="I")
+    returned_later = town.add_item("书6", call_number="I")
     foreign_copy = town.add_item("别处的", town.village)
     for copy in (lent_copy, lent_but_on_shelf, returned_later):
         town.lend(copy, town.world.wang)
@@ -175,12 +187,13 @@ def test_stocktake_over_two_days_finds_missing_foreign_and_misshelved_copies(tow
 
     stocktake = stocktaking_queries.find_running_stocktake(town.city)
     assert stocktaking_queries.compute_stocktake_findings(stocktake) == stocktaking_queries.StocktakeFindings(
-        seen_count=5,
+        seen_count=5,  # the copies scanned: first_copy, misshelved, third_copy, foreign_copy and lent_but_on_shelf
         last_seen=lent_but_on_shelf,
         from_other_stations=[foreign_copy],
         misshelved=[misshelved],
         unknown_barcodes=["4711"],
     )
+    # A copy that is lent, or was returned during the stocktake, is not missing although it was never scanned.
     assert list(stocktaking_queries.list_missing_copies(stocktake)) == [missing]
 
     stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)

@@ -2,6 +2,7 @@
 
 `town.keeper` keeps the station `town.village`, which is called 银杏书屋 and lies in the community `world.yx`.
 `town.city` is another community's station, and `town.add_item` adds to it unless a station is given.
+`town.how` holds the `by` and `now` of a staff member's action.
 """
 
 from __future__ import annotations
@@ -207,6 +208,8 @@ def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(
     book = town.add_item("老街", town.village)
     town.lend(book, wang)
     record_departure(person=wang, **town.how)
+
+    # The loan of somebody who has left is late at once. Only a worker's copy of the late list has phone numbers.
     path = reverse("sharing:sheet", args=[town.village.uuid, "late"])
     keeper_sheet = extract_pdf_text(desk.client.get(path).content)
 
@@ -216,15 +219,19 @@ def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(
     worker = signed_in("yx-worker", "worker", town.world.yx)
     worker_sheet = extract_pdf_text(worker.get(path).content)
     assert wang.phone in worker_sheet
+
+    # Each printing logs one `Look` for each person on it: "phone" if it shows numbers, and "loans" otherwise.
     assert list(Look.objects.order_by("pk").values_list("subject", "field")) == [
         (wang.uuid, "loans"),  # logged for the keeper's sheet
         (wang.uuid, "phone"),  # logged for the worker's sheet
     ]
 
+    # The station's late loans are a task for the workers of its community.
     worker_of_the_stations_community = town.world.stranger
     open_tasks = tasks.list_open_tasks(worker_of_the_stations_community, now=town.now)
     assert [task.text for task in open_tasks if "sharing" in task.kind.name] == ["银杏书屋"]
 
+    # A neighbour sees nothing of the loan, and the keeper cannot use another station's counter.
     neighbour = sign_in_with_card(town.world.li)
     assert "王桂芳" not in neighbour.get(reverse("sharing:item", args=[book.item.uuid])).content.decode()
     for hidden_url in (path, "/desk/lend/", reverse("sharing:loan", args=[Loan.objects.get().uuid])):

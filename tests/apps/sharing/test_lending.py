@@ -3,6 +3,9 @@
 By default a person may have 5 books for 30 days, 3 tools for 7 days and 1 vehicle for 2 days, counting the day of
 lending. `town.lend` is a keeper's scan of a copy for a person, and `town.how` holds the `by` and `now` of a staff
 member's action. `town.due_days` returns the deadlines of the staff's open tasks of one kind.
+
+`due_on` is a loan's last day. A tool or vehicle also has `ends_at`, the midnight at the end of that day, from which it
+can be reserved by others. A book has no `ends_at`.
 """
 
 from __future__ import annotations
@@ -186,12 +189,14 @@ def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town)
     assert wanted_here == RenewalOutcome(refusal="已有其他读者预约此书。", due_on="2027-03-31", renewals=1)
 
 
+# The ladder is due on 7 March. Renewed on the 5th for 7 days it would be due on the 11th, but it has to be back on the
+# day before the one for which it is `promised` to Li.
 @pytest.mark.parametrize(
     ("promised", "refusal", "due", "ends"),
     [
-        ("2027-03-08", "后续时段已被他人预约。", "2027-03-07", "2027-03-08"),
-        ("2027-03-09", "", "2027-03-08", "2027-03-09"),
-        ("2027-03-13", "", "2027-03-11", "2027-03-12"),
+        pytest.param("2027-03-08", "后续时段已被他人预约。", "2027-03-07", "2027-03-08", id="no_day_to_add"),
+        pytest.param("2027-03-09", "", "2027-03-08", "2027-03-09", id="one_day_added"),
+        pytest.param("2027-03-13", "", "2027-03-11", "2027-03-12", id="renewed_in_full"),
     ],
 )
 def test_a_tool_is_renewed_up_to_the_eve_of_a_promised_day(

@@ -1,4 +1,8 @@
-"""A borrower's reservations after a departure entered by mistake, and after merging a duplicate record."""
+"""A borrower's reservations after a departure entered by mistake, and after merging a duplicate record.
+
+A request is a `Loan`. Its state is "asked" while it waits, "ready" once a copy is held for it or its date is agreed,
+"missed" if it could not be granted, and "dropped" if it was cancelled.
+"""
 
 from __future__ import annotations
 
@@ -94,11 +98,14 @@ def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> 
 def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town) -> None:
     book = town.add_item("老街", count=2)
     wang = town.world.wang
-    twin = town.add_resident("王桂芳")
+    twin = town.add_resident("王桂芳")  # a second record of Wang
+
+    # The two copies are held for the first two requests, and Li waits.
     twin_request = town.advance_clock(minutes=1).request_book(book, twin)
     wang_request = town.advance_clock(minutes=1).request_book(book, wang)
     li_request = town.advance_clock(minutes=1).request_book(book, town.world.li)
 
+    # The merge keeps the earlier of Wang's two requests. The copy held for the later one goes to Li.
     merge_people(keep=wang, other=twin, **town.how)
 
     assert reload_loan(twin_request).state == "ready"
@@ -107,6 +114,7 @@ def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town)
     assert reload_loan(twin_request).person == wang
     assert is_register_consistent()
 
+    # Undoing the merge restores the later request. Li keeps the copy, so that request has to wait.
     town.advance_clock(minutes=1)
     unmerge_people(merge=Merge.objects.get(), **town.how)
     assert reload_loan(twin_request).state == "ready"

@@ -47,21 +47,24 @@ def make_stations(town):
 @access_table(
     Station,
     """
-    query: kept_by | check: kept
+    query: managed_list | check: found_in_managed_list
         the club's  STAFF leader
         the unit's  STAFF unit
         there       OTHER_STAFF office
-    check: keeps need_keeper
+    check: is_keeper passes_keeper_guard
         the club's  STAFF system leader
         the unit's  STAFF system unit
         there       OTHER_STAFF office system
     """,
-    kept_by=lambda viewer: stations.list_managed_stations(viewer, TODAY),
-    kept=lambda viewer, station: stations.get_managed_station_or_404(viewer, station.uuid, NOW) == station,
-    keeps=lambda viewer, station: stations.is_station_keeper(viewer, station, NOW),
-    need_keeper=lambda viewer, station: stations.require_station_keeper(viewer, station, NOW) is None,
+    managed_list=lambda viewer: stations.list_managed_stations(viewer, TODAY),
+    found_in_managed_list=lambda viewer, station: (
+        stations.get_managed_station_or_404(viewer, station.uuid, NOW) == station
+    ),
+    is_keeper=lambda viewer, station: stations.is_station_keeper(viewer, station, NOW),
+    passes_keeper_guard=lambda viewer, station: stations.require_station_keeper(viewer, station, NOW) is None,
 )
 def test_keepers_of_a_station(town):
+    """`system` may act as the keeper of any station, but holds no permission or office, so its own list is empty."""
     return make_stations(town)
 
 

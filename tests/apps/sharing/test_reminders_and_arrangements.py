@@ -4,6 +4,9 @@ A book is lent for 30 days and a tool for 7, counting the first day, and a renew
 1 March, a book is therefore due on 30 March and a tool on 7 March. A requested book is held for 10 days after the
 reader has been told. A deadline on which the station is shut moves to its next open day. The stations are always open
 unless a test sets their hours. 3 to 5 April are public holidays ("PH").
+
+Things are added to the station `town.city` (桂花图书室) by default. The other station, `town.village` (银杏书屋), is
+run by a team whose only office holder is `town.keeper`. At `town.city`, that resident is an ordinary reader.
 """
 
 from __future__ import annotations
@@ -88,12 +91,15 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
     ladder = town.add_item("梯子", kind="tool")
     wang = town.world.wang
 
+    # The station opens on Wednesdays and Saturdays. For Tuesday the 2nd the ladder would have to be fetched last
+    # Saturday, so the refusal names the next open day.
     assert "3月3日领取" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
 
+    # For Tuesday the 9th it is fetched on Saturday the 6th and returned on Wednesday the 10th.
     (loan,) = town.reserve_and_approve(ladder, wang, "2027-03-09")
     assert "请于3月6日领取，3月10日归还" in deliver_pending_notifications(wang, town.now)[0]
 
-    # The ladder is away from the 6th to the 10th.
+    # The ladder is away from the 6th to the 10th, so a request for one of those days fails at once ("missed").
     (overlapping_request,) = town.reserve(ladder, town.world.li, "2027-03-08")
     (later_request,) = town.reserve(ladder, town.world.li, "2027-03-11")
     assert overlapping_request.state == "missed"
@@ -319,6 +325,8 @@ def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) 
 
     assert "已停用" in refusal_of(town.request_book, book, town.keeper)
     assert list_setback_tasks(town) == ["桂花图书室 · 借用点已停用"]
+
+    # Wang, who has a book, and Li, for whom one is held, each get one warning that the station is closed.
     assert len(tick_and_deliver(town, wang)) == 1
     assert len(tick_and_deliver(town, li)) == 1
 
@@ -342,6 +350,7 @@ def test_station_without_a_keeper_raises_a_task_and_warns_borrowers(town: Town) 
     assert list_setback_tasks(town) == ["银杏书屋 · 借用点没有管理员"]
     assert "无人值守" in tick_and_deliver(town, town.world.wang)[0]
 
+    # Any office in the station's group makes its holder a keeper, whatever its title.
     appoint_to_office(
         group=town.village.group,
         title="组员",
