@@ -106,8 +106,8 @@ def branch(world):
 
 def test_an_office_given_by_hand_meets_the_same_guards(world, branch):
     term = {"title": "委员", "starts_on": NOON.date(), **ACTING}
+    # A newcomer at Li's door joins his household, and people in one household count as near relatives.
     wife = add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)
-    wife.household = world.li.household
     appoint_unless_terms_overlap(group=world.committee, person=world.li, **term)
     child = add_person(name="赵小宝", place=world.gh, birth_year=2009, **ACTING)
     for group, person, message in (

@@ -85,7 +85,9 @@ def build_state_with_mobile_box_only():
         (build_elected_state, "已选满"),
         (lambda: apply_entry(build_ready_state(), "box_removed", box=1), "先设置投票站"),
         (build_state_with_mobile_box_only, "先设置投票站"),
+        # `by` is the change in the list's length. Even if that is 0, the posted list is out of date.
         (lambda: apply_entry(build_ready_state(), "voters_changed", by=0), "重新张贴"),
+        # A ballot needs one candidate more than its three seats, and only A, W and C are left.
         (lambda: withdraw_candidates(build_ready_state(), "BD"), "至少需 4 名"),
     ],
     ids=["vote_running", "seats_filled", "no_box", "mobile_box_only", "list_changed", "too_few_candidates"],
@@ -109,6 +111,7 @@ def test_a_mobile_box_has_three_keepers():
 def test_a_box_keeps_its_own_seal_until_it_is_opened():
     state = seal_box(build_state_with_two_boxes())
 
+    # Sealing a box again under the same number records a further handover, and `custody` lists every handover.
     assert seal_box(state).running_vote.custody == ("D1", "D1")
 
     papers = Papers(issued=1, spoiled=0, left=0, returned=1)
@@ -116,6 +119,7 @@ def test_a_box_keeps_its_own_seal_until_it_is_opened():
         seal_box(state, box=1, number="S9")
     with expect_refusal("已用于其他票箱"):
         seal_box(state, box=2, number="S1")
+    # Sealing has one refusal for a box that does not exist and for one that has been opened.
     with expect_refusal("已开启"):
         seal_box(state, box=3)
 
@@ -336,18 +340,24 @@ def test_a_table_of_fewer_than_ten_ballots_is_published_with_the_next_smallest(s
 
 def test_the_result_is_the_sum_of_the_published_piles():
     state = add_tables(begin_count(build_ready_state(), issued=12), 7, 5)
+    for_a_w_c_against_b = "oxoo-"
+    for_a_w = "o-o--"
+    for_both_heads = "oo---"
+    for_c_against_both_heads = "xx-o-"
     piles = [
-        build_pile(state, ["oxoo-"] * 6 + [Reading(void=True)], numbers=(1,)),
-        build_pile(state, ["o-o--"] * 3 + ["oo---", "xx-o-"], numbers=(2,)),
+        build_pile(state, [for_a_w_c_against_b] * 6 + [Reading(void=True)], numbers=(1,)),
+        build_pile(state, [for_a_w] * 3 + [for_both_heads, for_c_against_both_heads], numbers=(2,)),
     ]
 
-    # A line is the post, the name, the votes for, against, blank and void, and whether it is written in.
-    assert piles[0]["lines"][:2] == [["head", "A", 6, 0, 0, 1, False], ["head", "B", 0, 6, 0, 1, False]]
+    # A line is [post, name, votes for, against, blank, void, whether the name is written in].
+    line_of_a, line_of_b, *_member_lines = piles[0]["lines"]
+    assert line_of_a == ["head", "A", 6, 0, 0, 1, False]
+    assert line_of_b == ["head", "B", 0, 6, 0, 1, False]
 
     state = apply_entry(state, "result_announced", piles=piles, written=[])
     (vote,) = state.votes
     assert [table_group.tables for table_group in vote.piles] == [(1,), (2,)]
-    # One paper is void; "oo---" also voids its vote for head.
+    # The void paper is void for both posts, and `for_both_heads` is void for the head only.
     assert (vote.sums.papers, vote.sums.void, vote.sums.void_posts) == (12, 1, {"head": 2, "member": 1})
     # A and W each have 6 votes from the first table and 3 from the second; C has 6 and 1.
     assert [line.yes for line in vote.sums.lines] == [9, 0, 9, 7, 0]  # A, B, W, C, D
@@ -392,10 +402,13 @@ def test_a_branch_asks_over_half_of_all_its_members_in_every_vote():
     assert after_recommendation.seated == {"head": (), "member": ()}  # a recommendation elects nobody
 
     # Over half of the 20 members is 11. A and W have 10 + 1 votes, C has 10 and D has 5.
-    after_first_vote = hold_vote(build_confirmed_branch(), ["o-oo-"] * 10 + ["o-o--"] + ["----o"] * 5)
+    for_a_w_c = ["o-oo-"] * 10
+    for_a_w = ["o-o--"]
+    for_d = ["----o"] * 5
+    after_first_vote = hold_vote(build_confirmed_branch(), for_a_w_c + for_a_w + for_d)
     assert after_first_vote.seated == {"head": ("A",), "member": ("W",)}
 
-    # 16 of the 20 members vote again for the open seat.
+    # C and D stand again for the open seat, so "o-" is for C. Only 16 members vote, but 11 votes are still needed.
     for yes, members in ((10, ("W",)), (11, ("W", "C"))):
         after_second_vote = hold_vote(after_first_vote, ["o-"] * yes + ["--"] * (16 - yes))
         assert after_second_vote.seated["member"] == members
@@ -429,24 +442,25 @@ def test_of_two_relatives_the_higher_post_stays(relatives, members):
     ],
 )
 def test_a_province_says_how_two_posts_and_too_many_marks_count(figures, head_votes, members):
-    """A paper that marks one person under two posts counts only for the higher, so B has 3 votes as member.
+    """By default, a paper that marks one person under two posts counts only for the higher (`two_posts="higher"`).
 
-    Seven of the 12 papers elect. With "down", B loses as head and those 4 votes count towards the member's seat too:
-    3 + 4 = 7. The published line still shows 3.
+    Too many marks under one post make only that post void (`void="post"`). Seven of the 12 papers elect. With "down",
+    B loses as head and those 4 votes count towards the member's seat too: 3 + 4 = 7. The published line still shows 3.
     """
     state = build_ready_state(heads="A", others="", **figures)
     state = nominate_candidates(state, "B", "head member")
     state = nominate_candidates(state, "CW")
     # The lines are A and B for head, then B, C and W for member.
-    b_under_both_posts = ["-oo-o"] * 4
-    b_as_member = ["--o-o"] * 3
+    b_under_both_posts = ["-oo-o"] * 4  # for W as well
+    b_as_member = ["--o-o"] * 3  # for W as well
     only_w = ["----o"] * 4
-    too_many_members = ["o-ooo"]
+    too_many_members = ["o-ooo"]  # A's only vote, and three marks for the two members' seats
 
     state = hold_vote(state, b_under_both_posts + b_as_member + only_w + too_many_members)
 
     lines = state.votes[0].sums.lines
     assert {line.name: line.yes for line in lines if line.post == "head"} == head_votes
+    # Under every rule, `too_many_members` counts for no member. B has the 3 of `b_as_member`, and W has 4 + 3 + 4.
     assert {line.name: line.yes for line in lines if line.post == "member"} == {"B": 3, "C": 0, "W": 11}
     assert state.seated["member"] == members
 

@@ -38,7 +38,12 @@ def appoint_supervisor(place: Place) -> Office:
 
 
 class Sitting:
-    """A meeting with one item, called, listed and announced in time."""
+    """A meeting with one item, called, listed and announced in time.
+
+    Its roll has `listed` names, and `capacity` is what those people attend as, such as "representative" or "owner".
+    `how` holds the keyword arguments that every action on the meeting takes. `how["now"]` serves as the meeting's
+    clock: it begins at `start`, and `close` moves it on by an hour.
+    """
 
     def __init__(
         self,

@@ -51,7 +51,8 @@ def test_who_may_demand_a_meeting(s: Scene) -> None:
 
     demand_number = demands.start_meeting_demand(topic="路灯", **demand_fields, **s.system).thread.number
     Demand.objects.filter(thread__number=demand_number).update(state=Demand.State.REACHED)
-    for _new_then_known in range(2):
+    # The first call creates the meeting, and the second returns it. Both must check the permission.
+    for _attempt in range(2):
         do(demands.convene_demanded_meeting, number=demand_number, by=s.secretary)
 
 

@@ -117,6 +117,7 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
 def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     # It is 24 November 2026. A community's representatives meet every half-year, and a village's every quarter.
     # Periods are counted from January. A meeting is due by the end of the period after that of the last meeting.
+    # If there has been none, it is due by the end of the current period.
     new_years_eve = later(days=37)
     new_year = later(days=38)
     next_august = later(days=250)
@@ -127,6 +128,7 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     for now in (new_year, next_august):
         assert get_task_due_dates(town.secretary, now)["delegates"] == date(2027, 6, 30)
 
+    # The village has had no meeting, and on New Year's Day its current periods are the first quarter and the year.
     village_due_dates = get_task_due_dates(make_viewer("secretary", town.yx), new_year)
     assert (village_due_dates["delegates"], village_due_dates["assembly"]) == (date(2027, 3, 31), date(2027, 12, 31))
 

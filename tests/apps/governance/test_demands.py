@@ -1,6 +1,7 @@
 """Residents ask for a meeting.
 
-In `town`, `gh` is an urban community and `yx` a village. `NOW` is 24 November 2026.
+In `town`, `gh` is an urban community and `yx` a village, where `town.stranger` is a worker. `NOW` is 24 November 2026.
+Starting a demand also signs it. The `town` fixture runs the integrity checks ("verify") after each test.
 """
 
 from __future__ import annotations
@@ -30,7 +31,10 @@ from tests.prebuilt import prebuilt
 @pytest.fixture
 @prebuilt
 def people(town):
-    """Twenty-one adults behind eleven doors: three adults or two households are a tenth."""
+    """Twenty-one adults behind eleven doors: three adults or two households are a tenth.
+
+    The first three are 王甲 and 王乙 at door 3-101, and 王丙 at 3-102.
+    """
     return [
         add_resident(f"王{name}", town.at(f"3-{101 + index // 2}"), phone=f"000000010{index:02}")
         for index, name in enumerate("甲乙丙丁戊己庚辛壬癸子丑寅卯辰巳午未申酉戌")
@@ -78,6 +82,7 @@ def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town,
 
 def test_only_local_adults_sign_and_each_only_in_their_own_name(town, people):
     number = start_demand(town, people[0])
+    # `of_age` says that a birthday was checked. That matters only in the year of turning 18, and the child is 17.
     for ineligible_person in (add_resident("小孩", town.door, birth_year=2009), add_resident("外村人", town.yx)):
         with pytest.raises(Refusal, match=r"未满 18 周岁|没有表决权"):
             demands.sign_meeting_demand(number=number, people=[ineligible_person], of_age=True, **ACTING)
@@ -86,6 +91,7 @@ def test_only_local_adults_sign_and_each_only_in_their_own_name(town, people):
         with pytest.raises(Http404):
             demands.sign_meeting_demand(number=number, people=[people[1]], by=by, now=NOW)
 
+    # A signer may withdraw her own signature. It was the only one, and a demand without signatures is closed.
     demands.withdraw_demand_signature(number=number, person=people[0], by=as_resident(people[0]), now=NOW)
 
     assert Demand.objects.get().state == "closed"
@@ -123,12 +129,13 @@ def test_a_sheet_is_taken_whole_and_the_public_sees_only_numbers(town, people):
     address = f"/demands/{start_demand(town, people[0])}/"
     worker = sign_in_with_role("worker", town.gh)
 
+    # Nobody is called 查无此人, so 王乙 is not entered either.
     response = worker.post(address, {"do": "sheet", "names": "王乙\n查无此人"})
     assert response.status_code == 422
     assert get_missing_signatures()["adults"] == 2
 
     response = worker.post(address, {"do": "sheet", "names": "1. 王乙 3-101\n\n王甲"}, follow=True)
-    assert "新登记 1 人" in response.text
+    assert "新登记 1 人" in response.text  # 王甲 started the demand, so only 王乙 is new
 
     public_page = Client().get(address).text
     assert "按成年居民计：还差 1 个签名" in public_page
@@ -143,13 +150,15 @@ def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people)
 
     erasure = personal_data.find_personal_data_store("governance").erase(people[0], town.secretary, NOW)
 
-    assert erasure.gone == 1
+    assert erasure.gone == 1  # her signature no longer names her
 
+    # `counts` holds the stored numbers of signatures, and emptying it is the forgery.
     original_demand = Demand.objects.get()
     Demand.objects.update(counts=[])
     assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 
-    original_demand.save()  # undoes the forgery for the check of integrity after each test
+    # With the forgery undone and the signer still erased, the checks after the test must find nothing.
+    original_demand.save()
 
 
 def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_days(town, people):

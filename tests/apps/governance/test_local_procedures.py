@@ -1,4 +1,9 @@
-"""A secretary changes a figure for their own community, with its source and start date."""
+"""A secretary changes a figure for their own community, with its source and start date.
+
+By default, an assembly has `notice_days=10`, `posting_days=15`, `summary_days=7` and no proxies. A law sets the first
+two, which makes them binding: a community may not ask for fewer days than the law or the sub-district does. In the
+helpers, `days` is how many days after today a change starts or a procedure is read.
+"""
 
 from __future__ import annotations
 
@@ -58,6 +63,7 @@ def test_a_binding_figure_is_no_laxer_than_the_law_or_the_sub_district(town):
     with pytest.raises(Refusal, match="第 26 条规定“提前 10 天张贴”"):
         override_for_community(town, notice_days=9)
 
+    # The law counts those who come in person towards an assembly's quorum, so a community may not allow proxies.
     with pytest.raises(Refusal, match="委托参会"):
         override_for_community(town, proxies=1)
 
@@ -65,6 +71,8 @@ def test_a_binding_figure_is_no_laxer_than_the_law_or_the_sub_district(town):
     set_for_sub_district(town, days=3, notice_days=14, posting_days=20)
 
     assert get_community_procedure(town, days=2).notice_days == 12
+    # From day 3, the sub-district's stricter 14 replaces the community's 12, and its 20 applies too. `summary_days`
+    # is not binding, so the community's 10 stays.
     procedure = get_community_procedure(town, days=3)
     assert (procedure.notice_days, procedure.posting_days, procedure.summary_days) == (14, 20, 10)
 

@@ -83,9 +83,11 @@ def test_the_meetings_page_leads_to_what_is_missing(town):
 
     assert address in secretary.get(manage_url).text
 
+    # The record of a party discussion is refused without that discussion's date, `party_on`.
     response = secretary.post(address, {"subject": "charter", "party_record": "支委会"})
     assert response.status_code == 422
 
+    # An everyday matter is not reserved for the assembly and needs no party discussion, so the page stops asking.
     response = secretary.post(address, {"subject": "everyday"})
     assert response.status_code == 302
     assert "请登记研究日期" not in secretary.get(manage_url).text
@@ -107,4 +109,4 @@ def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(to
     record_mandate(town.gh, starts_on=TODAY - DAY)
     motion = sitting.move()
 
-    assert motion.state == "closed"
+    assert motion.state == "closed"  # `move` was not refused, and has closed the debate ready for the vote

@@ -123,6 +123,8 @@ def test_a_list_shorter_than_the_register_is_pointed_out(town):
 
 
 def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
+    # The meeting is called under an older edition of the procedure. Installing upgrades every edition that is older
+    # than the shipped one, which has a resolution posted for 15 days.
     old_procedure = replace(SHIPPED["assembly"], edition=0, notice_days=3, posting_days=7, powers="", sources={})
     ProcedureVersion.objects.filter(code="assembly").update(**build_procedure_columns(old_procedure))
     sitting = Sitting(town.gh, "assembly", "resident", listed=2)
@@ -130,6 +132,7 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
         procedure_upgrade.install_shipped_procedures(using="default")
     assert get_procedure_in_force("assembly", TODAY).posting_days == 15
 
+    # The sub-district then changes the notice period, which may be longer than the law's ten days but not shorter.
     version_args = {
         "code": "assembly",
         "starts_on": later(days=1).date(),
@@ -142,6 +145,7 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
     local_version = create_procedure_version(figures={"notice_days": 11}, **version_args)
     assert local_version.source("notice_days") == version_args["source"]
 
+    # The meeting is still held under the rules that it was called under.
     sitting.open().resolve()
     assert queries.load_meeting_state(sitting.row).procedure == old_procedure
 
