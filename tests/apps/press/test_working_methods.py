@@ -129,6 +129,9 @@ def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World
     working_methods.update_working_method(
         number=original.thread.number, card=replace(CARD, cost="两个晚上"), based_on=1, by=world.clerk, now=NOON
     )
+
+    # Only the steps, the people and the cost are compared, so the copy's new title and its `why` do not appear.
+    # The comparison is with the card as it was copied, so the original's new cost does not appear either.
     differences = [(change.before, change.after) for change in queries.list_changes_from_original(copy)]
 
     assert differences == [("一条一条听", "请做主的人来")], "what it was copied from does not change"

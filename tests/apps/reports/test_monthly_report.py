@@ -193,15 +193,18 @@ def test_the_document_opens_with_headings_tables_comments_and_chinese_fonts(worl
     table_rows = [[read_docx_text(cell) for cell in row.iter(f"{W}tc")] for row in body.iter(f"{W}tr")]
     assert ["收到诉求", "4", "—", "—"] in table_rows
     assert ["来源 · 窗口", "2", "—", "—"] in table_rows
-    assert len(list(body.iter(f"{W}tbl"))) >= 6
-    assert len(list(body.iter(f"{W}drawing"))) == 2
-    assert texts[1].startswith("数据来源：公开台账")
-    assert not any("点击" in text for text in texts)
-    assert texts[3] == "1. 2026年3月，百果街道收到诉求4条。"
+    assert len(list(body.iter(f"{W}tbl"))) >= 6  # only a lower bound: each section with figures has a table
+    assert len(list(body.iter(f"{W}drawing"))) == 2  # the charts that compare the months and the communities
+
+    _title, source_line, _summary_heading, first_summary_line, *_rest = texts
+    assert source_line.startswith("数据来源：公开台账")
+    assert not any("点击" in text for text in texts)  # the document never tells its reader to click
+    assert first_summary_line == "1. 2026年3月，百果街道收到诉求4条。"
 
     fonts = {font.get(f"{W}eastAsia") for font in xml_parts["word/styles.xml"].iter(f"{W}rFonts")}
     assert {"仿宋", "黑体", "方正小标宋简体"} <= fonts
 
+    # The page number stands on the right of odd pages and on the left of even ones.
     footers = [part for name, part in xml_parts.items() if name.startswith("word/footer")]
     assert {alignment.get(f"{W}val") for part in footers for alignment in part.iter(f"{W}jc")} == {"left", "right"}
 
@@ -431,6 +434,11 @@ def test_the_offices_comment_on_hot_topics_is_kept_from_the_secretary(world: Wor
 
 
 def test_a_comment_that_is_too_long_keeps_its_old_version(office: Client) -> None:
+    """The second post is both too long and stale, as the first post has raised the stored version from 0 to 1.
+
+    It is refused for its length, so its writer has not been shown the other text yet. The returned form must still
+    carry version 0, or her next post would overwrite that text unseen.
+    """
     address = "/office/month/2026-03/"
     comment_form = {"section": "late", "text": "电梯公司月底到", "version": "0"}
 
@@ -466,9 +474,13 @@ def test_a_month_not_yet_counted_sends_no_query_per_row(office: Client) -> None:
 
 
 def test_month_page_query_count_does_not_grow(world: World, office: Client) -> None:
-    for _round in range(2):
-        office.get("/office/month/2026-03/")
-        with no_query_per_row():
+    def assert_no_query_per_row() -> None:
+        office.get("/office/month/2026-03/")  # fills the caches
+        with no_query_per_row():  # fails if any statement is sent more than a few times
             office.get("/office/month/2026-03/")
-        for index in range(6):
-            create_matter(world, f"第 {index} 盏灯", intake.ANONYMOUS)
+
+    assert_no_query_per_row()
+
+    for index in range(6):
+        create_matter(world, f"第 {index} 盏灯", intake.ANONYMOUS)
+    assert_no_query_per_row()

@@ -90,15 +90,21 @@ def check_figures(client: Client, address: str) -> dict[str, str]:
     figures = read_figures(get_uncached_page(client, address))
     figure_by_link = dict(figures)
 
+    # A link that occurs with two different figures would be one key of the dict, but two pairs in the set.
     assert len(figure_by_link) == len(set(figures)), "the same rows show the same figure everywhere"
 
     for link, figure_text in figure_by_link.items():
         # A figure is a count ("3") or a share ("1/3"); a dash stands for 0/0.
-        numerator, slash, total = figure_text.replace("—", "0/0").rpartition("/")
-        assert count_rows(client, link) == int(total), link
-        if slash:
+        figure = figure_text.replace("—", "0/0")
+        if "/" in figure:
+            # A share links to the rows of its denominator: those that were due, or those that were judged. The rows of
+            # its numerator are at the same address with "on-time" or "solved" instead.
+            numerator, denominator = figure.split("/")
             numerator_link = link.replace("/due/", "/on-time/").replace("/judged/", "/solved/")
+            assert count_rows(client, link) == int(denominator), link
             assert count_rows(client, numerator_link) == int(numerator), numerator_link
+        else:
+            assert count_rows(client, link) == int(figure), link
 
     return figure_by_link
 

@@ -13,7 +13,8 @@
     jiang   蒋宝林  1932  BG/GH/XC/3/
     xu      许文彬  1960               alone
 
-The roll's other three residents, of whom one has left, are not selected by any test here.
+gu lives at door 102, and her telephone number is 13800000003. The roll's other three residents, of whom one has left,
+are not selected by any test here.
 """
 
 from __future__ import annotations
@@ -133,9 +134,11 @@ def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) 
     post_outcome(worker, url, roll["lu"], "reached")
     assert list_names(worker, "/desk/people/?last_visit=within-30") == []  # a call is no visit
 
+    # The printed sheet gives the door, name and telephone number of each person who is still to be called.
     sheet = read_rows(worker.get(f"{url}?print=1").text)
     assert [row[0] for row in sheet] == ["102 顾秀珍 13800000003"]
 
+    # The action "visit" turns this same round into a round of visits, for those who were not reached.
     form_values = worker.get(f"{url}?do=visit").context["form"].initial | {"do": "visit"}
     visit_url = worker.post(url, form_values)["Location"]
     assert list_names(worker, visit_url + "?state=open") == ["顾秀珍"]

@@ -2,6 +2,9 @@
 
 In `street`, 高立群 lives at door 101 of building 3, and 贺敏 at 102. `list_walk` returns the doors that a worker has
 still to go to, and `read_columns` a resident's tags and extra columns on the roll.
+
+`key` is a form's once-only token, and a second post with the same token is ignored. A test that sends one loaded form
+for two people therefore gives each a token of its own.
 """
 
 from __future__ import annotations
@@ -77,10 +80,11 @@ def test_the_link_shows_nothing_stored_and_answers_a_stranger_alike(street: NewS
 def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
     form = open_link(street, table)
-    for name, key in (("贺敏", "a"), ("路人", "b")):
-        form.submit(name=name, door="3-102", key=key * 22, **pick_answers(form, ALL_WELL))
+    for name, token in (("贺敏", "a" * 22), ("路人", "b" * 22)):
+        form.submit(name=name, door="3-102", key=token, **pick_answers(form, ALL_WELL))
 
     first_reply = table.open(table.url).follow("去确认")
+    # The form for assigning a reply is prefilled with the name that its sender typed, which is 贺敏.
     assigned_reply = first_reply.follow("指定填写人").submit()
     next_reply = assigned_reply.press("确认")
     next_reply.follow("不采用").submit()

@@ -1,4 +1,8 @@
-"""A superior's form is completed at the doors, and its own file comes out."""
+"""A superior's form is completed at the doors, and its own file comes out.
+
+A row of a sheet is written as one string, with blanks between its cells and "_" for an empty cell. An answer is keyed
+by the first words of its question. `list_walk` returns the doors that a worker has still to go to.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +46,8 @@ def import_roll(street: NewStreet) -> None:
 
 def upload_form(street: NewStreet, headings: str = HEADINGS) -> Page:
     desk = Desk(street.open("/desk/", "worker").client)
-    desk.upload(build_sheet("80周岁以上老年人花名册", headings, lists={"K": "空调,电暖器,无"}))
+    heating_choices = {"K": "空调,电暖器,无"}  # a drop-down list in column K, which is 取暖方式 in `HEADINGS`
+    desk.upload(build_sheet("80周岁以上老年人花名册", headings, lists=heating_choices))
     return street.open(desk.url, "worker")
 
 
@@ -72,14 +77,16 @@ def test_four_grid_workers_complete_the_offices_own_file(
 
     url = start_page.submit().url
     # A second round at the same door adds two questions. They are answered at the same knock, and stay out of the file.
-    start_round(street, "welfare", "周德明", handler="")
+    start_round(street, "welfare", "周德明", handler="")  # without a named handler, it goes to the grid's worker
 
     time_machine.move_to(NOW + timedelta(days=3))
     street.sign_everybody_out()
     for role in ROLE_BY_BUILDING.values():
         assert list_walk(street, role) == ["101"], role
 
-    answer_door(open_stop_door(street, "周德明"), ANSWERS | {"身体还好": "还好", "取暖、": "正常"})
+    # The second round asks 取暖、用水正常吗. The mark after 取暖 tells that question from the form's own 取暖方式.
+    welfare_answers = {"身体还好": "还好", "取暖、": "正常"}
+    answer_door(open_stop_door(street, "周德明"), ANSWERS | welfare_answers)
     answer_door(
         open_stop_door(street, "沈桂英", "colleague"),
         {"紧急联系人": "没有", "是否安装": "否", "取暖方式": "无", "助餐需求": "不愿回答"},
@@ -145,10 +152,13 @@ def test_a_refused_subject_on_the_form_is_not_asked(street: NewStreet) -> None:
 def test_a_kept_file_is_encrypted_and_goes_when_somebody_in_it_is_erased(street: NewStreet) -> None:
     import_roll(street)
     desk = Desk(street.open("/desk/", "worker").client)
-    desk.upload(build_sheet("助餐摸底表", "序号 姓名 住址 助餐需求", "1 周德明 1-101 _", "2 沈桂英 2-101 午餐", free=0))
+    unanswered_row = "1 周德明 1-101 _"
+    complete_row = "2 沈桂英 2-101 午餐"
+    # `free` is the number of empty rows below the filled ones.
+    desk.upload(build_sheet("助餐摸底表", "序号 姓名 住址 助餐需求", unanswered_row, complete_row, free=0))
     street.open(desk.url, "worker").follow("上门补齐").submit()
 
-    assert len(list_walk(street)) == 1
+    assert len(list_walk(street)) == 1  # only 周德明 has to be asked
     assert not bytes(Fill.objects.get().file).startswith(b"PK"), "a plain XLSX file begins with these letters"
 
     erase_person(person=get_person("沈桂英"), by=SYSTEM, now=timezone.now())

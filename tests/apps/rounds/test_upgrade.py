@@ -67,7 +67,12 @@ def test_an_earlier_note_counts_for_its_author_only(street: NewStreet) -> None:
 
 
 def test_a_call_stays_with_the_worker_who_had_taken_it(street: NewStreet) -> None:
-    start_round(street, "call", "高立群", handler="")
+    """A `TakenTask` records who has claimed a task, under a `mark` that is the hash of the task's kind and key.
+
+    A call used to be a task of the kind "rounds.call" and is now one of "rounds.visit", so the migration has to
+    rewrite the mark.
+    """
+    start_round(street, "call", "高立群", handler="")  # the round is given to no named worker
     viewer = build_login_viewer(street.logins["worker"], today=NOW.date())
     (task,) = list_open_tasks(viewer, now=timezone.now(), only="rounds.visit")
     earlier_mark = sha256(f"rounds.call {task.key}".encode()).hexdigest()
