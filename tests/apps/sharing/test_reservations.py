@@ -1,4 +1,9 @@
-"""Asking for tools, vehicles and rooms by the day: limits, whose turn it is, and weekly takers."""
+"""Asking for tools, vehicles and rooms by the day: limits, whose turn it is, and weekly takers.
+
+A `Loan` begins as "asked", and is "ready" once approved, "out" once collected and "back" once returned. It ends as
+"missed" if the request could not be granted, and as "dropped" if it was cancelled or not taken up; `why` gives the
+reason. An approved room counts as used once its day is over, even if nobody collected the key, so it becomes "back".
+"""
 
 from __future__ import annotations
 
@@ -163,10 +168,12 @@ def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
     request_expiry.expire_loan_requests(now=town.now)
     assert [reload_loan(loan).state for loan in reserved_loans] == ["ready", "ready"]
 
+    # The room now closes before the second date, 9 March.
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-08"))
     request_expiry.expire_loan_requests(now=town.now)
     assert [reload_loan(loan).state for loan in reserved_loans] == ["ready", "missed"]
 
+    # The first date, 2 March, was the room's last day, so that booking counts as used.
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-02"))
     request_expiry.expire_loan_requests(now=moment("2027-03-03"))
     assert reload_loan(reserved_loans[0]).state == "back"
@@ -249,9 +256,9 @@ def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
     request_expiry.expire_loan_requests(now=moment("2027-03-03 00:00"))
     stored_loans = [reload_loan(loan) for loan in reserved_loans]
     assert [(loan.state, loan.why, loan.out_at) for loan in stored_loans] == [
-        ("missed", "lapsed", None),
-        ("dropped", "lapsed", None),
-        ("back", "", moment("2027-03-02 14:00")),
+        ("missed", "lapsed", None),  # the drill was never approved
+        ("dropped", "lapsed", None),  # the ladder was never collected
+        ("back", "", moment("2027-03-02 14:00")),  # the room counts as used from the start of its booking
     ]
 
 

@@ -144,18 +144,21 @@ def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: 
 @pytest.mark.parametrize(
     ("days", "spare_count"),
     [
-        ([], 3),
-        ([(5, 10), (20, 25)], 3),
-        ([(5, 11)], 2),
-        ([(10, 12), (12, 14), (14, 20)], 2),
-        ([(10, 13), (12, 14)], 1),
-        ([(5, 20), (11, 12), (15, 16)], 1),
-        ([(5, 20), (6, 20), (19, 25)], 0),
-        ([(10, 20)] * 4, -1),
+        pytest.param([], 3, id="no loans"),
+        pytest.param([(5, 10), (20, 25)], 3, id="loans that only touch the period"),
+        pytest.param([(5, 11)], 2, id="one loan reaches into the period"),
+        pytest.param([(10, 12), (12, 14), (14, 20)], 2, id="one loan after another"),
+        pytest.param([(10, 13), (12, 14)], 1, id="two loans on the 12th"),
+        pytest.param([(5, 20), (11, 12), (15, 16)], 1, id="two loans on the 11th and on the 15th"),
+        pytest.param([(5, 20), (6, 20), (19, 25)], 0, id="three loans on the 19th"),
+        pytest.param([(10, 20)] * 4, -1, id="four loans throughout"),
     ],
 )
 def test_spare_things_are_counted_at_the_busiest_moment(days: list[tuple[int, int]], spare_count: int) -> None:
-    """There are three copies; `days` holds the days in May on which each loan starts and ends, at midnight."""
+    """Of three copies, those are spare that are not lent at the busiest moment between 10 and 20 May.
+
+    `days` holds the days in May on which each loan starts and ends, at 00:00.
+    """
     booked_loans = [build_loan(in_may(first), in_may(last)) for first, last in days]
     assert count_spare_copies(3, booked_loans, starts=in_may(10), ends=in_may(20), now=in_may(1)) == spare_count
 

@@ -1,4 +1,8 @@
-"""Waiting for a book: the order of the queue, and how long a request or a kept copy lasts."""
+"""Waiting for a book: the order of the queue, and how long a request or a kept copy lasts.
+
+A loan's `due_on` is the last day of its present state. A reader waits in the queue ("asked") for 90 days, a copy is
+kept for the reader ("ready") for 10 days, and a book is lent ("out") for 30 days. The tests begin on 1 March 2027.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,7 @@ def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Tow
     request_expiry.expire_loan_requests(now=moment("2027-03-11 23:59"))
 
     assert read_state_and_due_date(first_request) == ("ready", "2027-03-11")
-    assert read_state_and_due_date(second_request) == ("asked", "2027-05-30")
+    assert read_state_and_due_date(second_request) == ("asked", "2027-05-30")  # 1 March + 90 days
 
     request_expiry.expire_loan_requests(now=moment("2027-03-12 00:00"))
     assert read_state_and_due_date(first_request) == ("dropped", "2027-03-11")

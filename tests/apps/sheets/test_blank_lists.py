@@ -142,6 +142,7 @@ def test_ticks_are_filled_and_examples_and_contact_columns_are_skipped(worker):
 
 
 def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
+    """Columns B and D have lists of codes. The code for 女 is guessed, and none is found for 配偶 (spouse)."""
     lists = {"B": "1-男,2-女", "D": "01-户主,99-其他"}
     form = build_sheet("流动人口登记表", "*姓名 *性别 出生日期(YYYYMMDD) 与户主关系 *民族", lists=lists)
     page = worker.upload(form)
@@ -150,6 +151,7 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     assert "民族：2 行在档案中未登记 必填" in page
     assert "女 → 2-女" in worker.read("?do=download")
 
+    # Guessed codes must be confirmed with the box `confirm`. This post leaves it out, whereas `download` ticks it.
     response = worker.post("download", recipient="派出所")
     assert response.status_code == 422
 
@@ -157,6 +159,7 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     expected = ["杨小兰 2-女 19900816 01-户主 _", "龙志强 1-男 19881201 99-其他 _"]
     assert read_rows(worker.download()) == expected
 
+    # The codes are remembered, so the next time the form is downloaded without a question.
     worker.upload(form)
     response = worker.press("下载填好的表")
     assert read_rows(response.content) == expected
@@ -169,8 +172,10 @@ def test_unknown_value_stays_empty_unless_the_worker_chooses_no(worker):
     assert "是否低保：2 行未登记，已留空" in page
     assert read_rows(worker.download()) == ["陆阿根 中共党员 _", "龙志强 _ _"]
 
+    # The source "or-no:mark.dibao" fills the column from the 低保 mark, and writes 否 (no) where none is recorded.
     worker.do("columns", **{"C 是否低保": "or-no:mark.dibao"})
     assert read_rows(worker.download()) == ["陆阿根 中共党员 否", "龙志强 _ 否"]
+    # Other communities reuse the remembered form, so this community's choice is left out of it.
     assert "or-no" not in RememberedForm.objects.get().setup
 
 
@@ -222,6 +227,7 @@ def test_people_are_selected_by_a_saved_list_or_by_either_of_two_marks(worker):
 
 
 def test_public_notice_is_masked_each_time_unless_the_worker_turns_it_off(worker):
+    """A list with 公示 (public notice) in its title starts with the box `wall` ticked, which masks personal details."""
     form = build_sheet("90岁以上老人公示名单", "姓名 身份证号 电话 出生日期 是否低保", note=JUNE)
     page = worker.upload(form)
 
@@ -230,7 +236,7 @@ def test_public_notice_is_masked_each_time_unless_the_worker_turns_it_off(worker
     masked_rows = ["沈桂英 990101********0124 138****0001 1935年 _", "蒋宝林 _ 138****0008 1932年 _"]
     assert read_rows(worker.download()) == masked_rows
 
-    worker.do("who", wall=False)
+    worker.do("who", wall=False)  # unticks the box
     assert read_rows(worker.download())[0].startswith("沈桂英 990101193503080124 13800000001")
 
     worker.upload(form)

@@ -2,9 +2,9 @@
 
 The sub-district 百果街道 has four communities, of which two have residents:
 
-- 桂花新村社区 ("BG/GH/", the `worker`'s) has 10. Seven are elderly (老年人, 60 or older). Two of those live alone
-  (独居), and both are named 沈桂英; the younger is `roll["shen68"]`.
-- 河埠头社区 ("BG/HB/", the `other` worker's) has only 许文彬, who is elderly and lives alone.
+- 桂花新村社区 ("BG/GH/", the `worker`'s) has 10. Seven are elderly (老年人, 60 or older). Of those seven, four are
+  women, two are under 80, and two live alone (独居). Both of these are named 沈桂英; the younger is `roll["shen68"]`.
+- 河埠头社区 ("BG/HB/", the `other` worker's) has only 许文彬, a man of 65 who lives alone.
 
 A row is written as its cells between blanks; _ is an empty cell. `free` is the number of empty rows below the given
 ones, and the note `JUNE` has ages counted to 30 June 2026. `download` names 街道民政办 as the recipient.
@@ -81,6 +81,7 @@ def test_lists_are_joined_as_they_were_reported(office, worker, other, world, ro
 @pytest.mark.parametrize(
     ("form", "joined"),
     [
+        # `BY_COMMUNITY` has printed rows for "河埠头", "桂花新村社区", "青石桥社区" and the total, and no others.
         # The columns: residents, elderly, elderly women, aged 60 to 79, aged 80 or more, elderly who live alone.
         (
             BY_COMMUNITY,

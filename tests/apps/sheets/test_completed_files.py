@@ -3,6 +3,7 @@
 A row is written as its cells between blanks; _ is an empty cell. A form has its title in row 1 and its headings in
 row 2, so `type_into(form, C3=...)` types into the third column of the first row of data. `free` is the number of empty
 rows below the given ones. A cell that the community leaves empty is filled from the roll of residents where possible.
+The note `JUNE` gives a form's reference day, 30 June 2026.
 
 In the `worker`'s community, 桂花新村社区, four residents receive the subsistence allowance (低保): 沈桂英, 周德明
 (`roll["zhou"]`), 吴月娥 and 周建华. 外来客 is no resident. The `other` worker's community, 河埠头社区, has only 许文彬,
@@ -46,9 +47,12 @@ def submit_completed(desk: Desk, path: str, data: bytes) -> None:
 @pytest.fixture
 def submitted(office, worker) -> None:
     send_form_to_communities(office, DIBAO)
-    completed_file = type_into(  # C is the name, D the monthly income and E the cause of hardship
-        DIBAO, C3="周德明", D3=820.5, E3="因病", C4="吴月娥", D4=date(2026, 1, 2), C5="外来客", D5=0
-    )
+    # The columns are A the number, B the community, C the name, D the monthly income and E the cause of hardship.
+    # An income is typed as a decimal, a date and a zero, and each must reach the joined file as it was typed.
+    row_3 = {"C3": "周德明", "D3": 820.5, "E3": "因病"}
+    row_4 = {"C4": "吴月娥", "D4": date(2026, 1, 2)}
+    row_5 = {"C5": "外来客", "D5": 0}
+    completed_file = type_into(DIBAO, **row_3, **row_4, **row_5)
     submit_completed(worker, "BG/GH/", completed_file)
 
 
@@ -58,7 +62,8 @@ def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, o
     other.do("submit")
 
     page = office.read()
-    # The first submission lacks 外来客's community and two causes, and does not list 沈桂英 and 周建华.
+    # The first submission lacks 外来客's community, and the cause for 吴月娥 and for 外来客. It does not list 沈桂英
+    # and 周建华, who also receive the allowance.
     assert "社区：空 1 格 困难原因：空 2 格 符合条件但未列入：2 人" in page
     # The second comes from the roll, which knows neither 许文彬's income nor a cause.
     assert "月收入：空 1 格 困难原因：空 1 格" in page

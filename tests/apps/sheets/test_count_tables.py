@@ -13,8 +13,14 @@ The worker's community, 桂花新村社区, has ten residents in two grids (网�
             蒋宝林 (man, 93)
             杨小兰 (woman, 35) and 龙志强 (man, 37), who are migrants (流动人口)
 
-So seven are elderly (老年人, 60 or older), four of them women. 河埠头 has only `roll["xu"]`, a man of 65 who lives
-alone, and 青石桥社区 has nobody.
+That makes these figures, where the elderly (老年人) are those of 60 or older:
+
+            under 60  60 to 79  80 to 89  90 or older  elderly  all
+    women          1         2         1            1        4    5
+    men            2         0         2            1        3    5
+    both           3         2         3            2        7   10
+
+河埠头 has only `roll["xu"]`, a man of 65 who lives alone, and 青石桥社区 has nobody.
 """
 
 from __future__ import annotations
@@ -89,6 +95,7 @@ def test_a_table_without_named_rows_gets_one_for_each_grid(worker):
 
 
 def test_a_count_links_to_its_people_and_to_those_who_could_not_be_counted(worker, roll):
+    # `roll["zhou"]` is 周德明 (85). Without his age, four are known to be 80 or older, and still five to be younger.
     Person.objects.filter(pk=roll["zhou"].pk).update(birth_date=None, birth_year=None)
     Person.objects.update(sex="")
     page = worker.upload(
@@ -116,11 +123,14 @@ def test_last_months_figures_are_compared_or_replaced(worker):
     form = build_sheet("统计表", "指标 人数", ["老年人", 6], ["党员", 1], "独居 _", free=0, note=JUNE)
     page = worker.upload(form)
 
-    # In row 3 the file has 6 elderly and the roll 7. No other difference follows before the next panel, 缺项.
-    assert "第 3 行 人数 表中：6；档案：7 老年人 缺项" in page
+    # The page lists each figure of the file that differs from the roll. Here that is only the elderly in row 3.
+    difference = "第 3 行 人数 表中：6；档案：7 老年人"  # "row 3, number: 6 in the file, 7 in the roll, elderly"
+    next_panel_heading = "缺项"
+    assert f"{difference} {next_panel_heading}" in page
     assert read_rows(worker.download()) == ["老年人 6", "党员 1", "独居 2"]
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == ["老年人 _", "党员 _", "独居 _"]
 
+    # The form "who" also has the box `replace_rows`, which clears the file's figures and fills them in afresh.
     worker.do("who", replace_rows="on")
     assert read_rows(worker.download()) == ["老年人 7", "党员 1", "独居 2"]
 

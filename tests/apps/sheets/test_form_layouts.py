@@ -37,13 +37,25 @@ def fill_form(desk, *lines: str, first: int = 3) -> list[str]:
 @pytest.mark.parametrize(
     ("first_section", "second_section", "expected"),
     [
-        ("一、80-90周岁", "二、90周岁以上", "1|陆阿根 2|周德明 3|吴月娥 - 1|沈桂英 2|蒋宝林"),
-        ("（一）第二网格", "（二）第一网格", "1|蒋宝林 - 1|沈桂英 2|陆阿根 3|周德明 4|吴月娥"),
-        ("低保对象", "残疾人", "1|沈桂英 2|周德明 3|吴月娥 - 1|吴月娥"),
+        (
+            "一、80-90周岁",
+            "二、90周岁以上",
+            ["1|陆阿根", "2|周德明", "3|吴月娥", "二、90周岁以上", "1|沈桂英", "2|蒋宝林"],
+        ),
+        (
+            "（一）第二网格",
+            "（二）第一网格",
+            ["1|蒋宝林", "（二）第一网格", "1|沈桂英", "2|陆阿根", "3|周德明", "4|吴月娥"],
+        ),
+        ("低保对象", "残疾人", ["1|沈桂英", "2|周德明", "3|吴月娥", "残疾人", "1|吴月娥"]),
     ],
     ids=["ages", "grids", "marks"],
 )
 def test_each_section_of_a_list_gets_its_own_people(worker, first_section, second_section, expected):
+    """The title selects the five who are 80 or older, and each section lists those of them whom its heading describes.
+
+    `expected` begins below the first section's heading: its numbered people, the second heading, and then its people.
+    """
     rows = fill_form(
         worker,
         "高龄老人名册",
@@ -54,8 +66,7 @@ def test_each_section_of_a_list_gets_its_own_people(worker, first_section, secon
         "#||",
         first=4,
     )
-    rows_with_dash_between_sections = ["-" if row == second_section else row for row in rows]
-    assert " ".join(rows_with_dash_between_sections) == expected
+    assert rows == expected
 
 
 def test_people_in_no_section_are_named_and_an_unclear_section_is_refused(worker):
@@ -164,12 +175,14 @@ def test_a_total_beside_the_titles_own_count_is_everybody(worker):
 
 
 def test_two_labels_under_one_head(worker):
+    """The head 类别 (category) spans two columns, so each row has a group and a label, as in 性别|男 (sex, male)."""
     rows = ("#性别|男||", "#^|女||", "#居住情况|独居||")
 
+    # The figures count those aged 60 to 79, and then those of 80 or older.
     assert fill_form(worker, "老年人统计表", "#类别|<|60-79岁|80岁以上", *rows) == [
-        "性别|男|0|3",
-        "|女|2|2",
-        "居住情况|独居|1|1",
+        "性别|男|0|3",  # the men are 80, 85 and 93
+        "|女|2|2",  # the women are 68 and 79, and 83 and 91
+        "居住情况|独居|1|1",  # those who live alone are 68 and 91
     ]
 
 
@@ -184,22 +197,26 @@ def test_another_sheet_lists_other_people(worker):
 
     # In the second month the form is known, and what was remembered of one sheet must not be applied to the other.
     for _month in range(2):
+        # One fill covers one sheet, by default the first. `read_sheet_lines` too reads the first unless given a `name`.
         worker.upload(buffer.getvalue())
-        first_download = worker.download()
-        worker.upload(first_download)  # to fill the second sheet of the same file
-        *people_rows, _note = read_sheet_lines(first_download, first=3)
+        with_first_sheet = worker.download()
+        *people_rows, _note = read_sheet_lines(with_first_sheet, first=3)
         assert people_rows == ["陆阿根|80", "周德明|85", "吴月娥|83"]
 
+        # To fill the second sheet, the worker uploads the half-filled file and chooses that sheet.
+        worker.upload(with_first_sheet)
         worker.do("layout", sheet="90岁以上")
-        second_download = worker.download()
-        assert read_sheet_lines(second_download) == read_sheet_lines(first_download)
-        *people_rows, _note = read_sheet_lines(second_download, first=3, name="90岁以上")
+        with_both_sheets = worker.download()
+        assert read_sheet_lines(with_both_sheets) == read_sheet_lines(with_first_sheet)  # the first sheet is unchanged
+        *people_rows, _note = read_sheet_lines(with_both_sheets, first=3, name="90岁以上")
         assert people_rows == ["沈桂英|91", "蒋宝林|93"]
 
 
 def test_divided_columns_get_ticks_and_date_parts(worker):
+    """The only Party member, 陆阿根, was born on 30 June 1946 and has the telephone number 13800000002."""
     heads = ("#姓名|性别|<|出生|<|<|联系方式|<", "#^|男|女|年|月|日|本人|子女")
     assert fill_form(worker, "党员名册", *heads, "#|||||||", first=4) == ["陆阿根|√||1946|6|30|13800000002"]
+    # With 公示 (public notice) in the title, the birthday is left out and the telephone number is masked.
     assert fill_form(worker, "党员公示名单", *heads, "#|||||||", first=4) == ["陆阿根|√||1946|||138****0002"]
 
 
