@@ -58,6 +58,7 @@ UNCHECKED = {
 
 
 def name_the_parties(scene: Scene) -> None:
+    """Li helps Wang. The "arranger" is `scene.worker`, who plans every session of help in these tests."""
     scene.party("helper", scene.world.li)
     scene.party("served", scene.world.wang)
     scene.party("arranger", scene.worker)
@@ -147,6 +148,7 @@ def test_who_may_ask_for_and_give_help(scene: Scene) -> None:
     }
 )
 def test_who_may_decide_on_claims(scene: Scene) -> None:
+    """The "approver" is `scene.colleague`, who approves all help here and makes each call that gives no other `by`."""
     name_the_parties(scene)
     scene.party("approver", scene.colleague)
     do = partial(scene.do, by=scene.colleague)
@@ -159,7 +161,7 @@ def test_who_may_decide_on_claims(scene: Scene) -> None:
     do(certificates.issue_hours_certificate, person=scene.world.li, year=first_help.ended.year)
     do(volunteer_system.mark_hours_reported, before=scene.today, succeeded=lambda marked_count: marked_count > 0)
 
-    # Correcting help that is credited.
+    # Credited help may not be corrected by whoever approved it.
     do(
         corrections.correct_help_times,
         row=first_help,
@@ -168,11 +170,13 @@ def test_who_may_decide_on_claims(scene: Scene) -> None:
         by=scene.secretary,
     )
 
+    # The correction has taken the approval back, so the approver may make the next one.
     right_helper = scene.person("赵义工")
     scene.party("right helper", right_helper)
     do(corrections.correct_help_people, row=first_help, helper=right_helper, recipient=scene.world.wang)
 
-    # Correcting help that was objected to, which its recorder may not do.
+    # Help that was objected to may not be corrected by whoever recorded it. This one was never approved, so it has no
+    # approver to bar. Li recorded it but is barred anyway as the helper, so the clerk is stored as its recorder.
     objected_help = objections.object_to_help(
         row=create_confirmed_help(scene), objection="no", by=scene.worker, now=scene.now
     )
@@ -209,6 +213,7 @@ def test_who_may_decide_on_claims(scene: Scene) -> None:
     }
 )
 def test_who_may_act_on_a_card(scene: Scene) -> None:
+    """The "helper", Li, holds the card. The "arranger" enters each donation and application, and may not review it."""
     name_the_parties(scene)
     do = partial(scene.do, by=scene.worker)
     li = scene.world.li
@@ -230,8 +235,8 @@ def test_who_may_act_on_a_card(scene: Scene) -> None:
     closing_application = do(applications.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
     do(applications.decline_card_application, row=closing_application, why="还在用", by=scene.colleague)
 
-    # Li earned 120 minutes and gave 10 away. Correcting the help takes all 120 back, so he owes 10.
-    # The help is then rejected for good, and he earns new hours with which to repay.
+    # Li earned 120 minutes and gave 10 away. Any correction reverses all of a help's minutes until it is approved anew,
+    # so he now owes 10. The help is then rejected for good, and he earns new hours with which to repay.
     corrections.correct_help_times(
         row=first_help,
         began=first_help.began,
@@ -243,6 +248,7 @@ def test_who_may_act_on_a_card(scene: Scene) -> None:
     earn_hours(scene)
     do(transfers.repay_time_bank_debt, holder=card)
 
+    # A redemption is a request for help that is paid from the card, so it is cancelled like any other `Help`.
     redemption = do(redemptions.redeem_hours, holder=card, minutes=30)
     helping.cancel_help(row=redemption, by=scene.worker, now=scene.now)
     do(account_closure.close_time_bank_card, row=card)
@@ -257,6 +263,11 @@ def test_who_may_act_on_a_card(scene: Scene) -> None:
     }
 )
 def test_who_may_settle_between_communities(scene: Scene) -> None:
+    """A settlement is drawn up, signed for each community and posted. Nobody may take more than one of these steps.
+
+    The "drawer" draws it up, the "keeper" signs for GH and the "other keeper" for YX.
+    """
+    # A helper from YX helps in GH, so that there is a balance between the two communities to settle.
     earn_hours(scene, helper=scene.person("外村的义工", scene.world.yx))
     scene.party("keeper", scene.worker)
     draft = scene.do(settlements.create_settlement, by=scene.clerk)

@@ -120,6 +120,7 @@ def test_ten_requests_are_open_at_once_and_each_is_due_in_a_week(world: World) -
 
 
 def test_an_appointment_is_asked_about_and_can_be_objected_to_once_it_is_over(world: World) -> None:
+    """The task to record the help appears when it ends, on 3 March, and is due ten working days later."""
     help_session = schedule_help(world, "2026-03-03 09:00", minutes=120)
 
     assert list_due_days(world, "hours.record", now="2026-03-03 11:00") == []

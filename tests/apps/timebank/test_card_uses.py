@@ -1,4 +1,8 @@
-"""Using saved hours, reading about them, and what stays when a holder's data is erased."""
+"""Using saved hours, reading about them, and what stays when a holder's data is erased.
+
+`NOON` is 12:00 on 2 March 2026, and `later` counts from it. `in_march(4, hour=14)` is 14:00 on 4 March.
+`create_confirmed_help` makes a visit that awaits approval, by default Li's to Wang from 12:00 to 14:00 on 3 March.
+"""
 
 from __future__ import annotations
 
@@ -69,7 +73,7 @@ def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) ->
     assert get_balance(card.account) == 90  # 120 - 30; the repeated donation counts once
     assert get_balance(ledger_store.POOL) == 30
 
-    # This refusal is the ledger's, which knows only the balance. Redeemed minutes are checked after it.
+    # The ledger refuses any amount above the balance of 90, and names that balance without deducting redeemed minutes.
     with pytest.raises(Refusal, match="最多可用 1 小时 30 分钟"):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=91, by=by, now=now, key="more")
 
@@ -234,7 +238,9 @@ def test_person_is_resolved_by_card_number_name_or_door(world: World, card: Hold
     for text in (str(card.account), "李志强", "李志强 3-202"):
         assert resolve_person_or_card(text, world.worker) == world.li
 
-    for text in ("李志强 3-201", "没有的人", "100061", ""):
+    wrong_door = "李志强 3-201"
+    wrong_check_digit = "100061"
+    for text in (wrong_door, "没有的人", wrong_check_digit, ""):
         with pytest.raises(Refusal, match="未找到"):
             resolve_person_or_card(text, world.worker)
 
@@ -247,12 +253,14 @@ def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # n
 
     assert "起步规则" in Client().get("/hours/").content.decode()
 
+    # Rules that begin in two days are not shown yet.
     rule_sets.adopt_time_bank_rule_pack(
         pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now
     )
     assert "南京" not in Client().get("/hours/").content.decode()
 
-    # The check yields its findings, and the number of rows it has read.
+    # Adopting them must leave each day with exactly one set of rules. The check yields its findings, and the number of
+    # rows it has read.
     findings = [step for step in checks._verify_each_day_has_rules() if not isinstance(step, int)]
     assert findings == []
 

@@ -39,6 +39,11 @@ def read_next_step(client: Client, address: str) -> str:
 
 
 def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(world: World) -> None:
+    """A POST names its action in `do`. A GET with `do=next` opens the form of whichever step is next.
+
+    If the viewer may not take that step, it redirects to the record. `signed` says that the recipient signed a paper
+    slip, which confirms the help, so that the next step is the approval.
+    """
     address = reverse("timebank:help", args=[create_planned_help(world).uuid])
     worker = signed_in("gh-worker", "worker", world.gh)
     colleague = signed_in("gh-colleague", "worker", world.gh)
@@ -52,6 +57,7 @@ def test_a_signed_slip_is_approved_by_a_colleague_and_not_by_who_recorded_it(wor
     assert worker.get(address, {"do": "next"}).url == address
     assert 'name="do" value="approve"' in colleague.get(address, {"do": "next"}).text
 
+    # The form is posted to the address that it was opened at. The posted `do` takes precedence over the query's.
     colleague.post(f"{address}?do=next", {"do": "approve"})
     assert Help.objects.get().state == "credited"
 
@@ -114,6 +120,7 @@ def test_a_settlement_is_offered_to_the_office_once_both_communities_signed(worl
     settlement = Clearing.objects.create(
         lines=canon.to_canonical_json({"BG/GH/": 90, "BG/YX/": -90}), drawn_by="a", drawn_at=later()
     )
+    # A settlement starts with one empty signature for each community, which signing fills in.
     for place in (world.gh, world.yx):
         settlement.signatures.create(place=place)
 

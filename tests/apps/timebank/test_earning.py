@@ -1,4 +1,8 @@
-"""Earning hours: help is planned, given, confirmed by a second person and approved by a third."""
+"""Earning hours: help is planned, given, confirmed by a second person and approved by a third.
+
+Recording with `signed=True` says that the recipient signed a paper slip, which confirms the help at once. Nobody who
+planned, recorded or confirmed help may approve it, and `create_planned_help` plans as `world.worker`.
+"""
 
 from __future__ import annotations
 
@@ -378,6 +382,7 @@ def test_mutual_help_is_held_for_review(world: World) -> None:
     assert (help_session.state, help_session.why) == (State.HELD, "circle")
     assert build_card_statement(account).balance == 0
 
+    # The review needs somebody new: the colleague approved this help, and the worker planned it.
     for involved in (world.colleague, world.worker):
         with pytest.raises(Refusal, match="其他同事"):
             claims.review_help_on_hold(row=help_session, accept=True, by=involved, now=later(days=5))

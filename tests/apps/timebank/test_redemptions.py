@@ -232,6 +232,8 @@ def test_namesake_question_does_not_block_a_retyped_name(world: World, booked_he
 def test_card_is_not_closed_after_a_mistaken_death(world: World, card: Holder) -> None:
     record_departure(person=world.li, by=world.worker, now=NOW)
     closing = applications.create_card_application(person=world.li, kind="close", minutes=0, by=world.worker, now=NOW)
+
+    # Undoing the departure declines the application to close the card, so it can no longer be approved.
     undo_departure(person=world.li, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="结果为不通过"):
         applications.approve_card_application(row=closing, by=world.colleague, now=NOW)
