@@ -1,4 +1,8 @@
-"""Each promise has its own due day; postponing it needs the community's approval, and everybody sees both days."""
+"""Each promise has its own due day; postponing it needs the community's approval, and everybody sees both days.
+
+A unit answers a matter with promises, or with a plan's next milestone. By itself it may name a day at most 60 days
+after it first named one, which is day 60 in these tests. A later day waits for approval, and day 60 applies meanwhile.
+"""
 
 from __future__ import annotations
 
@@ -182,19 +186,24 @@ def test_further_ahead_than_the_class_allows_counts_only_when_agreed(world: Worl
 
 
 def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: World, number: str) -> None:
+    """A unit that has missed a milestone is held to the missed day, so any new day needs the community's approval."""
+
     def set_milestone(text: str, due_day: int, at: datetime) -> None:
         unit_actions.set_next_milestone(number=number, text=text, due=get_day(due_day), by=world.unit, now=at)
 
+    # The second milestone is set before the first is due, so it counts at once.
     set_milestone("定方案", due_day=10, at=NOON)
     set_milestone("招标", due_day=20, at=later(days=9))
     assert not is_late(number, later(days=12))
 
+    # On day 25 the milestone of day 20 has been missed.
     set_milestone("再招一次", due_day=50, at=later(days=25))
     assert is_late(number, later(days=25))
 
     decide_extension(world, number, later(days=26))
     assert not is_late(number, later(days=26))
 
+    # On day 55 the milestone of day 50 has been missed too. A promise waits for approval just as a milestone does.
     make_promise(world, number, BED, due_day=90, at=later(days=55))
     assert is_late(number, later(days=55))
 
@@ -392,6 +401,7 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
 
 
 def test_successive_milestones_cannot_postpone_the_result_for_ever(world: World, number: str) -> None:
+    """The limit of 60 days counts from day 0, when the first milestone is set, and not from each new one."""
     unit_actions.set_next_milestone(number=number, text="定方案", due=get_day(50), by=world.unit, now=NOON)
     matter = unit_actions.set_next_milestone(
         number=number, text="招标", due=get_day(99), by=world.unit, now=later(days=49)

@@ -63,10 +63,17 @@ def test_a_day_is_brought_forward_by_at_least_one():
 
 @pytest.mark.parametrize(
     ("promise_fields", "unchanged_day", "asked_day", "agreed_days", "agreed_due"),
-    [({"id": "6"}, 6, 7, [7, 20], "08T00:00"), ({}, 20, 21, [21, 21], "22T00:00")],
-    ids=["one_promise", "all_promises"],
+    [
+        pytest.param({"id": "6"}, 6, 7, [7, 20], "08T00:00", id="one_promise"),  # the 6th moves to the 7th
+        pytest.param({}, 20, 21, [21, 21], "22T00:00", id="all_promises"),  # both move to the 21st
+    ],
 )
 def test_a_later_day_counts_only_once_it_is_agreed(promise_fields, unchanged_day, asked_day, agreed_days, agreed_due):
+    """A request must ask for a day after `unchanged_day`, which is the day that it postpones.
+
+    With an `id`, it postpones that one promise. Entries of earlier releases have no `id` and ask for one day for all
+    promises, which must lie after the last of them. Until the request is agreed, the deadline stays the 6th.
+    """
     state = build_promised_state(6, 20)
     with pytest.raises(Refusal, match="须晚于原承诺日期"):
         apply_entry(state, "date_proposed", due=f"2026-03-{unchanged_day:02}", **promise_fields)
@@ -103,6 +110,10 @@ def test_a_promise_that_is_moved_back_to_its_first_day_no_longer_counts_as_moved
 
 
 def test_milestone_beyond_the_units_own_limit_waits_for_approval():
+    """A milestone that is further off than the unit may set by itself carries `until`, the latest day that it may set.
+
+    That day is the deadline until the milestone's own day, `due`, is agreed.
+    """
     unlimited_state = apply_entry(build_opened_state(), "milestone", text="立项", due="2026-03-25")
     assert unlimited_state.due == build_march_moment("26T00:00")
 

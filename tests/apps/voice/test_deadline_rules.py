@@ -56,12 +56,30 @@ def test_pause_counts_its_first_and_last_day_but_not_the_day_it_is_broken_off():
 @pytest.mark.parametrize(
     ("end", "working", "paused", "resumed"),
     [
-        # By the exact time: 6 days and 12 hours for the whole pause, or 2 days and 21 hours until Friday at 9.
-        pytest.param("03T18:00", None, "10T06:00", "06T15:00", id="hours"),
-        # By whole days from the 9th: 7 (the 3rd to the 9th) give the 16th, or 3 (the 3rd to the 5th) give the 12th.
-        pytest.param("10T00:00", None, "17T00:00", "13T00:00", id="days"),
-        # By working days from the 9th: 4 (the 3rd, 5th, 6th, 9th) give the 13th, or 2 (the 3rd, 5th) give the 11th.
-        pytest.param("10T00:00", HOLIDAY, "14T00:00", "12T00:00", id="working days"),
+        # A deadline in hours moves by the exact time.
+        pytest.param(
+            "03T18:00",
+            None,
+            "10T06:00",  # plus 6 days and 12 hours, up to the end of Monday
+            "06T15:00",  # plus 2 days and 21 hours, up to Friday at 9
+            id="hours",
+        ),
+        # A deadline in days moves by whole days.
+        pytest.param(
+            "10T00:00",  # the end of the 9th
+            None,
+            "17T00:00",  # plus 7 paused days (the 3rd to the 9th)
+            "13T00:00",  # plus 3 paused days (the 3rd to the 5th)
+            id="days",
+        ),
+        # Given a calendar as `working`, it moves by working days. Neither the 4th nor the weekend is one.
+        pytest.param(
+            "10T00:00",  # the end of Monday the 9th
+            HOLIDAY,
+            "14T00:00",  # the end of Friday: plus 4 paused working days (the 3rd, 5th, 6th and 9th)
+            "12T00:00",  # the end of Wednesday: plus 2 paused working days (the 3rd and 5th)
+            id="working days",
+        ),
     ],
 )
 def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end, working, paused, resumed):

@@ -70,9 +70,13 @@ def test_working_days_end_at_the_midnight_of_a_worked_day(start: datetime, days:
     pause_days=st.integers(0, 90),
     minutes_until_resumed=st.integers(0, 100_000),
 )
-def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
+def test_a_pause_extends_a_deadline_and_ending_it_early_extends_it_no_further(
     start: datetime, minutes_until_pause: int, pause_days: int, minutes_until_resumed: int
 ) -> None:
+    """A pause extends a deadline by its planned length, or by the time that it lasted if it is ended early.
+
+    A deadline in days moves by whole days. These are working days if a calendar is passed as `working`.
+    """
     paused_at = start + timedelta(minutes=minutes_until_pause)
     until = to_local_date(paused_at) + timedelta(days=pause_days)
     resumed_at = min(paused_at + timedelta(minutes=minutes_until_resumed), end_of_day(until))
@@ -81,17 +85,19 @@ def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
         (TimeAllowance(working_days=5), CALENDAR),
         (TimeAllowance(hours=24), None),
     ):
-        end = deadlines_rules.add_time_allowance(start, allowance, CALENDAR)
-        paused_deadline = deadlines_rules.extend_deadline_for_pause(end, at=paused_at, until=until, working=working)
-        resumed_deadline = deadlines_rules.compute_resumed_deadline(
-            end, paused_at=paused_at, at=resumed_at, working=working
+        original_deadline = deadlines_rules.add_time_allowance(start, allowance, CALENDAR)
+        after_full_pause = deadlines_rules.extend_deadline_for_pause(
+            original_deadline, at=paused_at, until=until, working=working
         )
-        assert end <= resumed_deadline <= paused_deadline
+        after_shortened_pause = deadlines_rules.compute_resumed_deadline(
+            original_deadline, paused_at=paused_at, at=resumed_at, working=working
+        )
+        assert original_deadline <= after_shortened_pause <= after_full_pause
         if not allowance.hours:
-            assert is_midnight(paused_deadline)
-            assert is_midnight(resumed_deadline)
+            assert is_midnight(after_full_pause)
+            assert is_midnight(after_shortened_pause)
         if allowance.days:
-            extension = to_deadline_day(paused_deadline) - to_deadline_day(end)
+            extension = to_deadline_day(after_full_pause) - to_deadline_day(original_deadline)
             assert extension.days == deadlines_rules.count_pause_days(paused_at, until)
 
 
@@ -205,11 +211,11 @@ def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
         add_response_class_version(code="ordinary", version=version, starts_on=day, source=source, by=by, now=NOON)
 
     for invalid_version in (
-        replace(FIVE_WORKING_DAYS, hours=2),
-        replace(FIVE_WORKING_DAYS, working_days=0),
-        replace(FIVE_WORKING_DAYS, tell_office=1),
+        replace(FIVE_WORKING_DAYS, hours=2),  # a time limit in both hours and working days
+        replace(FIVE_WORKING_DAYS, working_days=0),  # no time limit at all
+        replace(FIVE_WORKING_DAYS, tell_office=1),  # the office would be told before the community (24 hours)
         replace(FIVE_WORKING_DAYS, name=" "),
-        replace(FIVE_WORKING_DAYS, working_days=999),
+        replace(FIVE_WORKING_DAYS, working_days=999),  # more than the 366 days allowed
     ):
         with pytest.raises(Refusal):
             add_version(invalid_version)

@@ -84,13 +84,15 @@ def type_voice(world: World) -> Typing:
 
 
 def type_evaluation(world: World) -> Typing:
+    """The form with the draft takes optional details, and appears only after the resident has given her verdict."""
     number = create_delivered_matter(world)
     client = Client()
     session = client.session
-    session[RECEIPTS_SESSION_KEY] = [number]
+    session[RECEIPTS_SESSION_KEY] = [number]  # as if she had entered her receipt's secret, which makes the report hers
     session.save()
     client.post(f"/slip/{number}/judge/", {"solved": "yes"})
-    return Typing(client, "/slip/", {"text": "亮多了", "heard": "yes", "satisfied": "5"})
+    own_reports_page = "/slip/"
+    return Typing(client, own_reports_page, {"text": "亮多了", "heard": "yes", "satisfied": "5"})
 
 
 def type_diary_addition(world: World) -> Typing:
@@ -125,7 +127,9 @@ def get_first_code(number: str) -> str:
 
 def type_paper_answer(world: World) -> Typing:
     number = create_survey(world)
-    page = f"/desk/survey/{number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
+    # Paper questionnaires are typed in by the stack, and any new UUID begins one.
+    new_stack_uuid = "7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003"
+    page = f"/desk/survey/{number}/stack/{new_stack_uuid}/"
     office = signed_in("office-1", "office", world.street)
     return Typing(office, page, {"code": get_first_code(number), "age": "3", "q1": "1"})
 

@@ -26,16 +26,23 @@ def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
     number = receipt.voice.thread.number
     worker = signed_in("gh-worker", "worker", world.gh)
 
+    # The forms for answering and for referring a report each label their box differently, and say that it is public.
     answer_page = worker.get(f"/desk/voice/{number}/?do=answer").text
     refer_page = worker.get(f"/desk/voice/{number}/?do=refer").text
     labels = re.findall(r'for="id_text">([^<]*)', answer_page + refer_page)
     assert len(set(labels)) == 2
     assert all("公开" in label for label in labels)
 
+    # The report is opened as a matter, three days after it was heard.
     fields = {"title": "楼道灯坏了", "category": "shared", "klass": "ordinary", "ask": "routed"}
     response = worker.post(f"/desk/voice/{number}/open/", fields, follow=True)
-    assert response.context["timeline"][-1].at == heard_at
+    desk_steps_newest_first = response.context["timeline"]
+    assert desk_steps_newest_first[-1].at == heard_at
 
-    large_page = worker.get(f"/t/{number}/large/").context["matter_page"]
-    assert large_page.steps[0].note == format_short_date(timezone.localdate(heard_at))
-    assert ">补充内容<" not in worker.get(f"/desk/matter/{number}/?do=reply").text
+    public_steps_oldest_first = worker.get(f"/t/{number}/large/").context["matter_page"].steps
+    assert public_steps_oldest_first[0].note == format_short_date(timezone.localdate(heard_at))
+
+    # A text box that is given no label of its own is labelled 补充内容 ("addition"), which would not describe a reply.
+    default_label = ">补充内容<"
+    reply_page = worker.get(f"/desk/matter/{number}/?do=reply").text
+    assert default_label not in reply_page
