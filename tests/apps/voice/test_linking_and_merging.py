@@ -224,7 +224,10 @@ def test_a_merge_never_puts_an_answer_off(world: World) -> None:
 
 
 def merge_two_lamps_by_mistake(world: World) -> tuple[list[Receipt], str, str]:
-    """Two lamps taken for one: three spoke of the second, one of the first; the second is mended."""
+    """Merge a matter of one voice (the source) into one of three voices (the target), and deliver the target.
+
+    Return the four voices' slips, with the source's first, and the numbers of the source and of the target.
+    """
     slips = [
         record_sample_voice(world, f"第{index}盏灯不亮", now=later(minutes=index), speaker=Speaker())
         for index in range(4)
@@ -254,6 +257,7 @@ def record_evaluation(slip: Receipt, at: datetime, *, solved: bool) -> None:
 
 
 def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: World) -> None:
+    """The leaver is the source's only speaker, who says "not solved". The target has three speakers of its own."""
     slips, source_number, target_number = merge_two_lamps_by_mistake(world)
     leavers_slip, target_slip, linked_slip, last_slip = slips
     record_evaluation(leavers_slip, later(days=1), solved=False)
@@ -275,15 +279,17 @@ def test_unmerging_removes_the_leavers_evaluation_and_the_others_decide(world: W
     assert target_matter.judged_yes == 2
     assert Evaluation.objects.count() == 3, "what was said stays"
 
+    # Merging again brings the leaver's evaluation back into the count, so the leaver cannot give a second one.
     matter_merging.merge_matters(
         number=source_number, into=target_number, by=world.worker, now=later(days=2), reason="还是一盏"
     )
-    assert Matter.objects.get(thread__number=target_number).judged_count == 3, "undone, it counts as before"
+    assert Matter.objects.get(thread__number=target_number).judged_count == 3
 
     with pytest.raises(Refusal, match="本轮已评价"):
         record_evaluation(leavers_slip, later(days=2), solved=True)
 
-    # Without the leaver, the last speaker completes the round, and two of three say that it is solved.
+    # After a second unmerging only the target's three speakers count. Two have said "solved", which is a majority
+    # even when the last one says "not solved".
     matter_merging.unmerge_matter(number=source_number, by=world.worker, now=later(days=2), reason="是两盏灯")
     record_evaluation(last_slip, later(days=3), solved=False)
     target_matter.refresh_from_db()
@@ -392,6 +398,7 @@ def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world:
     other_community_slip = intake.record_voice(
         by=world.clerk, now=NOON, words="楼下垃圾站太臭了", channel="web", place=world.yx
     )
+    # Collapsing keeps one voice for each text in a community, and annotates it with `same`, the number of such voices.
     collapsed_voices = voices.collapse_identical_voices(voices.list_unhandled_voices(world.worker))
     heaps = list(collapsed_voices.values_list("thread__number", "same"))
 
@@ -402,7 +409,7 @@ def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world:
     assert '待受理<i class="n">1001</i>' in page
 
     first_number, _size = heaps[0]
-    matter = open_sample_matter(world, first_number, same=True)
+    matter = open_sample_matter(world, first_number, same=True)  # also links the community's voices with this text
     assert matter.voice_count == 1000
     assert Voice.objects.filter(state="linked").count() == 1000
 

@@ -1,4 +1,8 @@
-"""The desk's list of matters as a file: the filters of the page, the gate, cells that are no formulas."""
+"""The desk's list of matters as a file: the filters of the page, the gate, cells that are no formulas.
+
+`create_sample_matters` opens three matters in the worker's community. The first has the title "=1+1 楼道灯", and only
+the third is in the category "green".
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,8 @@ def test_table_and_json_say_the_same_with_the_filters_of_the_page(world: World) 
     json_rows = json.loads(download(worker, "/desk/matters.json"))
     assert [row["number"] for row in csv_rows] == [tree, second, first]
     assert [row["number"] for row in json_rows] == [tree, second, first]
-    assert csv_rows[-1]["title"] == "'=1+1 楼道灯"  # a sheet that opens it counts nothing
+    # The apostrophe keeps a spreadsheet from running the title as a formula.
+    assert csv_rows[-1]["title"] == "'=1+1 楼道灯"
     assert json_rows[-1]["title"] == "=1+1 楼道灯"
 
     green_rows = json.loads(download(worker, "/desk/matters.json?category=green"))

@@ -74,18 +74,22 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
     titles_by_query = {
         "": "abcd",
-        "state=open": "ad",
-        "state=asked&state=solved": "bc",
-        "state=running&flag=late": "ab",
-        "flag=was_late": "abc",
+        "state=open": "ad",  # waiting to be assigned to a unit
+        "state=asked&state=solved": "bc",  # "b" waits for its unit to accept it, and "c" is solved
+        "state=running&flag=late": "ab",  # running means still being handled, as "a", "b" and "d" are
+        "flag=was_late": "abc",  # overdue now or at any earlier time
         "state=unjudged": "",
+        # Only "b" is assigned to the water company, and every matter is in the category "shared".
         f"unit={world.water.uuid}": "b",
         f"unit={world.office.uuid}": "",
         "category=green": "",
+        # A voice with a ticket number counts as coming from the hotline.
         "source=hotline": "b",
         "source=counter": "acd",
+        # "BG/YX/" is the other community, and "BG/" the whole sub-district.
         "place=BG/YX/": "d",
         "place=BG/": "abcd",
+        # Ranges of days include both ends. They are for the day of reporting, of finishing and of closing.
         "from=2026-03-02&to=2026-03-02": "abc",
         "to=2026-03-01": "",
         "done_from=2026-03-03&done_to=2026-03-05": "",
@@ -99,13 +103,14 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
 
     worker = signed_in("gh-worker", "worker", world.gh)
     assert list_titles(worker, "") == ["a", "b", "c"]
+    # A matter is "mine" if the viewer opened it or assigned it.
     assert list_titles(worker, "flag=mine") == ["a", "b", "c"]
     assert list_titles(office, "flag=mine") == []
 
     tabs = {str(view.label): view.count for view in worker.get(LIST).context["listing"].views}
     assert tabs == {
         "在办": 2,
-        "我经办的": 2,
+        "我经办的": 2,  # "mine" and still running, so without "c"
         "逾期": 2,
         "热线工单": 1,
         "已办结，待回访": 0,

@@ -133,6 +133,11 @@ def test_not_solved_reopens_one_level_higher_up_to_a_meeting(world: World) -> No
 
 
 def test_only_those_who_spoke_judge(world: World) -> None:
+    """A speaker evaluates with the slip (`how="slip"`), or tells a member of staff who calls back (`how="phone"`).
+
+    `world.worker` recorded the voice, `world.colleague` works beside her, `world.stranger` works in another community,
+    and `world.callback` makes the sub-district's call-backs.
+    """
     slip = record_sample_voice(world)
     number = slip.voice.thread.number
     open_sample_matter(world, number)
@@ -151,6 +156,7 @@ def test_only_those_who_spoke_judge(world: World) -> None:
     with pytest.raises(Refusal, match="承办单位不能评价"):
         evaluations.record_evaluation(how="slip", by=unit_with_slip, **evaluation)
 
+    # The caller records the answer on behalf of the speaker.
     matter = evaluations.record_evaluation(how="phone", by=world.callback, **evaluation)
     assert matter.outcome == "solved"
     assert Entry.objects.get(verb="judged").on_behalf_of == str(world.wang.uuid)
@@ -198,7 +204,9 @@ def test_many_voices_the_majority_decides_and_the_share_is_kept(world: World) ->
             now=later(days=1),
         )
 
-    assert (matter.level, matter.round) == (1, 2)
+    # Only one of three said "solved", so the matter is reopened.
+    assert matter.level == 1  # escalated from level 0, the unit
+    assert matter.round == 2  # rounds count from 1
     assert '"share":[1,3,3]' in Entry.objects.get(verb="reopened").payload  # said solved, judged, spoke
     assert is_register_intact()
 

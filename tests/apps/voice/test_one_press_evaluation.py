@@ -28,7 +28,11 @@ from tests.world import World
 
 
 class SatisfiedCounts(NamedTuple):
-    """The rate of satisfaction: `good` of `n` answers, and how many left the question out."""
+    """The rate of satisfaction, which counts rounds of a matter and not single answers.
+
+    `n` rounds have at least one rating, and in `good` of them more than half of the ratings say satisfied. `silent`
+    rounds have ended without any rating.
+    """
 
     good: int
     n: int
@@ -78,6 +82,7 @@ def test_satisfaction_is_a_majority_of_those_who_said(world: World) -> None:
     phones[1].press("解决了")
     phones[2].press("解决了")
 
+    # There is one round, and its only rating says satisfied. The two who gave no rating do not count against it.
     assert count_satisfied() == SatisfiedCounts(good=1, n=1, silent=0)
     assert list(checks.run_integrity_checks()) == []
 
@@ -106,10 +111,12 @@ def test_words_after_not_solved_reach_the_unit_as_the_reason(world: World) -> No
     assert "还有哪些问题没解决？" in phone.text
     phone.press("发送补充", text="昨晚还在响")
 
+    # A `Correction` is a speaker's later supplement to a report.
     assert Correction.objects.get().words.text == "昨晚还在响"
     unit_view = load_locations_and_supplements(Matter.objects.get(), staff=False)
     assert unit_view.has_unsolved_reason is True
     assert unit_view.added[0].text == "昨晚还在响"
+    # The words are private, so the page that follows on the phone does not repeat them.
     assert "昨晚还在响" not in phone.source
 
 

@@ -119,12 +119,17 @@ def test_own_words_are_shown_for_a_week(world: World, time_machine, days: int, *
 
 
 def test_a_remembering_phone_can_add_but_not_publish_or_withdraw(world: World) -> None:
+    """Besides the session, a lasting cookie remembers a phone's reports.
+
+    Whoever picks up the phone next has that cookie too. It therefore allows adding to a report, but not reading the
+    speaker's words, publishing them or withdrawing them.
+    """
     phone = Phone()
     number = phone.report(world)
     phone.lose_session()
 
     phone.open(f"/slip/{number}/").press("提交补充", text="昨晚又剁了")
-    assert Correction.objects.get().words.text == "昨晚又剁了"
+    assert Correction.objects.get().words.text == "昨晚又剁了"  # a supplement is stored as a `Correction`
     assert "昨晚又剁了" not in phone.source
     for action in ("show", "withdraw", "forget"):
         response = phone.client.post(f"/slip/{number}/{action}/")
@@ -151,6 +156,7 @@ def test_phone_forgets_a_report_whose_slip_was_replaced_voided_or_cleared(world:
 
 
 def test_a_counter_browser_collects_no_reports(world: World) -> None:
+    """A browser in which staff have worked is marked by a cookie that outlasts the session, and remembers no report."""
     counter = Phone(signed_in("gh-worker", "worker", world.gh))
     first_number = counter.report(world)
     assert f"/slip/{first_number}/" not in counter.open("/slip/").source
