@@ -12,6 +12,7 @@ from mulin.apps.timebank.rules.refusal_text import format_minutes
 
 
 def test_an_account_number_ends_in_its_luhn_digit() -> None:
+    # The number is 10000 plus the serial, followed by the check digit. Serial 5 gives 10005 and the check digit 7.
     number_by_serial = {0: 100008, 1: 100016, 4: 100040, 5: 100057, 9: 100099, 90_000: 1000009}
     for serial, expected_number in number_by_serial.items():
         assert compute_account_number(serial) == expected_number
@@ -49,6 +50,11 @@ def test_minutes_are_spoken_as_hours_and_minutes() -> None:
 
 
 def test_each_rule_pack_has_its_citys_caps_age_and_grace() -> None:
+    """`day_cap` is the most minutes that count in a day, and `store_cap` the most that one person may hold.
+
+    `redeem_age` is the age in years from which hours may be redeemed. `grace` is the minutes before and after the
+    planned time that still count. None means that the pack sets no such limit.
+    """
     names = ("day_cap", "store_cap", "redeem_age", "grace")
     figures_by_pack = {
         code: tuple(pack.figures.get(name) for name in names) for code, pack in load_city_rule_packs().items()

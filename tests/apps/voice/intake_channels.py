@@ -129,13 +129,20 @@ class PastedChat(Line):
     asks_back = False
 
     def say(self, words: str, name: str = "") -> Answer:
+        """Paste the words to get a preview, and post the preview's form with its first message ticked.
+
+        The form numbers each message's fields from 0: `name0` is the first one's sender, and `take0` its checkbox.
+        """
         text = f"{name}:\n{words}" if name else words
         preview = self.send(self.client, self.address, {"community": "BG/GH/", "text": text})
+        # The page must have a form even if it lists no message.
         form = lxml.html.fromstring(preview.said).xpath("//main//form")[0]
         fields = dict(form.form_values())
+
         has_first_message = "name0" in preview.said
-        if not has_first_message:
+        if not has_first_message:  # there is nothing to tick, so this page is the door's answer
             return preview
+
         return self.send(self.client, self.address, fields | {"take0": "on"})
 
 

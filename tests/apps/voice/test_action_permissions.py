@@ -12,6 +12,9 @@ from the start; it works for the water works, `s.world.water`.
 
 A voice is a resident's report, and its slip is the receipt that lets the holder act on it. A matter is opened from a
 voice, keeps its number, and is answered by a unit.
+
+`UNCHECKED` lists the actions that check nobody. `Open` gives the reason why everybody may call one, and `Step` names an
+action that checks first and then calls it.
 """
 
 from __future__ import annotations
@@ -188,10 +191,12 @@ def test_who_may_act_on_a_voice(s: Scene) -> None:
     do(tickets.save_ticket_reply, number=ticket_number, text="已修好")
     do(tickets.mark_ticket_replied, number=ticket_number)
 
+    # A voice can be replaced only until its slip is printed. The action calls `record` to record the corrected voice.
     mistyped_number = record_voice_with_parties(s)
     Voice.objects.filter(thread__number=mistyped_number).update(slip_printed_at=None)
     do(voiding.replace_mistyped_voice, number=mistyped_number, record=lambda: record_voice(s))
 
+    # `act` stands for typing in the form and must return a register number; which one does not matter here.
     (sheet,) = do(paper_forms.create_coded_paper_forms, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
     do(paper_forms.process_paper_form_once, code=sheet.code, act=lambda _sheet: mistyped_number)
 
@@ -298,10 +303,11 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     day = s.today + timedelta(days=3)
     do = partial(s.do, number=number, by=unit)
 
+    # A worker may undo an acceptance that a worker entered for the unit. The unit's own is undone only by the unit.
     do(unit_actions.accept_matter, by=s.worker)
     do(unit_actions.undo_matter_acceptance)
     unit_actions.accept_matter(number=number, by=unit, now=s.now)
-    do(unit_actions.undo_matter_acceptance, allowed="unit")  # what it accepted itself
+    do(unit_actions.undo_matter_acceptance, allowed="unit")
 
     do(reminders.remind_responsible_unit, text="请快一点", due=day, by=s.clerk)
     do(reminders.supervise_matter, text="街道盯着", due=day, by=s.clerk)
@@ -347,6 +353,7 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     do(unit_actions.propose_commitment_date, **first_promise, due=day + timedelta(days=2), text="灯没到")
     do(unit_actions.deliver_commitment, **first_promise, text="换了", photos=[photos.Photo(build_jpeg())])
 
+    # Each of these two actions gives its matter a result, so each gets a new one.
     do(finishing.finish_matter, number=open_matter(s), text="换了", photos=[], without_photo=True)
     do(unit_actions.explain_why_matter_unsolvable, number=open_matter(s), text="不归我们管", ground="物业合同")
 
@@ -360,6 +367,7 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     matters.assign_matter_to_unit(number=referred_number, unit=s.world.committee, by=s.clerk, now=s.now)
     do(referrals.refer_matter_outside, number=referred_number, where="区城管局", due=day, by=s.worker)
 
+    # The unit hands the matter that it declined and then accepted over to the water works.
     do(unit_actions.propose_matter_handover, number=returned_number, unit=s.world.water, text="是水管")
     # "other unit" works for the water works, which is now asked to take over and so is no outsider any more.
     s.dismiss("other unit")
@@ -385,6 +393,13 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     }
 )
 def test_who_may_evaluate_a_matter(s: Scene) -> None:
+    """While a matter is being evaluated, its unit may not change who evaluates it.
+
+    Nor may the unit or the recorder withdraw a voice for its speaker. The `allowed` lines with "but not unit" are
+    therefore stricter than the lines of the same actions in `test_who_may_act_on_a_voice`.
+
+    "speaker" is Wang, "recorder" is the worker who recorded the voices, and "caller" makes the follow-up calls.
+    """
     # `number` is recorded last, so "speaker" (Wang) and "slip" belong to it, and not to Li's `other_number`.
     other_number = record_voice_with_parties(s, s.world.li)
     number = open_matter(s)
@@ -403,13 +418,19 @@ def test_who_may_evaluate_a_matter(s: Scene) -> None:
 
     do = partial(s.do, by=callback)
     judge = partial(do, evaluations.record_evaluation, heard=True, solved=True, satisfied=5)
-    outsider = {"allowed": "voice.record and people.read but not unit", "by": s.secretary}
-    do(speaker_corrections.reassign_voice_speaker, number=other_number, person=s.person("赵春兰"), **outsider)
+    do(
+        speaker_corrections.reassign_voice_speaker,
+        number=other_number,
+        person=s.person("赵春兰"),
+        allowed="voice.record and people.read but not unit",
+        by=s.secretary,
+    )
     do(speakers.promote_follower_to_evaluator, number=other_number, allowed="voice.record or voice.judge but not unit")
     do(evaluations.record_call_attempt, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
     judge(voice=number, how="phone")
     do(speaker_corrections.remove_misattributed_evaluation, number=number)
 
+    # From here on, Wang evaluates with her own card.
     speaker = s.party("speaker", s.world.wang)
     judge(voice=number, how="card", allowed="speaker or slip", by=speaker)
     do(second_thoughts.undo_own_evaluation, voice=number, by=speaker)

@@ -175,6 +175,7 @@ def test_speaker_who_declined_in_a_follow_up_call_is_not_asked_again(world):
 
 
 def test_answer_counts_in_the_minute_before_the_tick_closes_the_matter(world):
+    """The window has ended, but `close_evaluation_window` has not run. Wang was never told, so her time still runs."""
     (slip,) = report_done(world)
 
     matter = record_assessment(slip, WINDOW_ENDS)
@@ -206,9 +207,10 @@ def test_late_rejection_reopens_a_matter_that_a_neighbour_called_solved(world):
 
     matter = record_assessment(wang_slip, later(days=12), solved=False)
     first_round = matter.rounds.get(number=1)
-    assert (matter.phase, matter.level) == ("open", 1)
-    assert (first_round.result, first_round.judged) == ("not_solved", 2)
+    assert (matter.phase, matter.level) == ("open", 1)  # reopening raises the escalation level from 0
+    assert (first_round.result, first_round.judged) == ("not_solved", 2)  # both speakers have assessed
 
+    # "told_late" marks an answer that came after the window but in the speaker's own time, even if she was never told.
     timely_entry, late_entry = Entry.objects.filter(verb="judged").order_by("seq")
     assert "told_late" not in json.loads(timely_entry.payload)
     assert "told_late" in json.loads(late_entry.payload)

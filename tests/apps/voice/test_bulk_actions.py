@@ -82,13 +82,14 @@ def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker
     assert page.redirect_chain == [(f"/desk/voice/{first}/?do=open&together={second}", 302)]
 
     fields = {name: form[name].value() for name in ("category", "klass", "together")}
-    worker.post(action, {**fields, "title": "楼道照明维修", "ask": world.property.uuid})
+    worker.post(action, {**fields, "title": "楼道照明维修", "ask": world.property.uuid})  # the unit to assign it to
 
-    # The second voice is part of the matter, but the matter has the number of the first.
+    # Voices are joined to a matter by the matter's number, which is that of its first voice. The second's is refused.
     response = worker.post(f"{VOICES}?do=join", {"n": rest, "number": second, "reason": "同一件"})
     assert response.status_code == 422
 
     worker.post(f"{VOICES}?do=join", {"n": rest, "number": first.lower(), "reason": "同一件"})
+    # The phase "asked" means that the matter is assigned to a unit which has not accepted it yet.
     assert Matter.objects.values_list("voice_count", "category", "phase").get() == (4, "safety", "asked")
     assert list(checks.run_integrity_checks()) == []
 

@@ -130,6 +130,7 @@ def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(
     create_training_matters(world)
     run_training_job()
     first_version = Learnt.objects.get()
+    # `measured` is the number of examples on which quality figures were taken. Under 50 examples, none are taken.
     assert (first_version.version, first_version.examples, first_version.measured) == (1, 24, 0)
     assert first_version.in_use is True
     assert category_queries.suggest_categories("车库里有猫在叫")[0].code == "culture"
@@ -146,7 +147,8 @@ def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(
     assert second_version.in_use is True
     assert first_version.data
 
-    # The steward goes back to the first version, and later on to the newest.
+    # Activating an older version pins it, so that newer ones stay inactive; `held_by` is who pinned it. Activating the
+    # newest version releases the pin.
     with pytest.raises(Http404):
         categories.activate_classifier_version(version=1, by=world.clerk, now=later(days=2))
 
@@ -177,10 +179,11 @@ def test_words_that_are_erased_go_from_every_version_the_next_night(world: World
     assert (current_version.version, current_version.forgotten_at) == (3, None)
     assert current_version.examples == 27, "the matter stays, in the worker's public words"
 
+    # Each call of `create_training_matters` made one voice with these words, and the first of the two is erased.
     example_details = [
         example.detail for example in classifier_training.iter_training_examples({"culture", "green", "shared"})
     ]
-    assert example_details.count("猫在车库里叫，第0回") == 1, "of two, one is erased"
+    assert example_details.count("猫在车库里叫，第0回") == 1
 
     with pytest.raises(Refusal, match="已删除"):
         categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=4))
@@ -222,6 +225,7 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
 
     page = signed_in("office-1", "office", world.street).get("/desk/categories/").content.decode()
     assert classifier.right_share in page
+    # By cross-validation, each of the 24 matters is scored by a model that was trained without it.
     assert "24 件未参与训练的事项" in page
     assert "启用此版本" not in page
 
