@@ -253,7 +253,8 @@ def test_speaker_adds_confirms_and_withdraws_at_the_counter(world: World) -> Non
     verbs = ["confirmed", "corrected", "consented", "consent_withdrawn", "withdrawn"]
     entries = [entry for entry in Entry.objects.order_by("seq") if entry.verb in verbs]
     assert [entry.verb for entry in entries] == verbs
-    assert {entry.on_behalf_of for entry in entries} == {str(world.wang.uuid)}  # both names are kept
+    # Each entry names both the speaker for whom it was made and the worker who made it.
+    assert {entry.on_behalf_of for entry in entries} == {str(world.wang.uuid)}
     assert all(entry.actor.startswith("login:") for entry in entries)
 
     # The entry does not hold the added words, but a reference to them with a keyed hash ("mac").

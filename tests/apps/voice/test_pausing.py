@@ -31,7 +31,8 @@ def test_a_pause_lasts_at_least_until_the_end_of_today():
 
 
 def test_all_pauses_together_keep_to_the_limit_of_the_class():
-    # The first pause uses two of the seven days.
+    """A pause uses the days from its start to `until`, both included. Resuming later than that uses no more."""
+    # The first pause, on 3 and 4 March, uses two of the seven days. The other five would last from the 6th to the 10th.
     state = pause_clock(build_opened_state(pause_days=7), until=4)
     state = apply_entry(state, "resumed", "05T00:00")
     with pytest.raises(Refusal, match="最多挂起 7 天，剩余 5 天，最晚可挂起至 2026-03-10"):
@@ -39,9 +40,10 @@ def test_all_pauses_together_keep_to_the_limit_of_the_class():
 
     one_day_left = apply_entry(pause_clock(state, until=9, at="06T12:00"), "resumed", "12T00:00")
     no_days_left = apply_entry(pause_clock(state, until=10, at="06T12:00"), "resumed", "12T00:00")
-    assert one_day_left.paused_days == 6
-    assert no_days_left.paused_days == 7
+    assert one_day_left.paused_days == 6  # 2, and 4 from the 6th to the 9th
+    assert no_days_left.paused_days == 7  # 2, and 5 from the 6th to the 10th
 
+    # A third pause begins on the 12th, so a single day would also end it on the 12th.
     for used_state, message in ((one_day_left, "剩余 1 天，最晚可挂起至 2026-03-12"), (no_days_left, "已达上限")):
         with pytest.raises(Refusal, match=message):
             pause_clock(used_state, until=20, at="12T12:00")
@@ -86,17 +88,19 @@ def test_entries_without_a_deadline_move_the_clock_by_the_time_itself():
 
 
 def test_a_pause_moves_each_promise_and_remembers_its_day():
-    promised_state = build_promised_state(6, 20)  # promises for 6 and 20 March, whose ids are their days
-    moved_days = {"6": "2026-03-09", "20": "2026-03-23"}
+    promised_state = build_promised_state(6, 20)  # promises for 6 and 20 March
+    near_id, far_id = "6", "20"
+    unchanged_deadline = build_march_moment("07T00:00")  # the end of 6 March
 
-    # `due` is only checked not to be earlier than the present deadline, which is the end of 6 March.
-    state = pause_clock(promised_state, until=5, due=build_march_moment("07T00:00"), days=moved_days)
+    # A pause of three days moves both promises by three days, and the nearer one sets the deadline.
+    moved_days = {near_id: "2026-03-09", far_id: "2026-03-23"}
+    state = pause_clock(promised_state, until=5, due=unchanged_deadline, days=moved_days)
 
     assert state.due == build_march_moment("10T00:00")  # the end of 9 March
     assert [promise.unpaused_due for promise in state.commitments] == [date(2026, 3, 6), date(2026, 3, 20)]
 
-    # An empty `due` sets nothing. The promise that `days` does not name keeps its moved date.
-    resumed_state = apply_entry(state, "resumed", "04T12:00", due=None, days={"6": "2026-03-07"})
+    # Resuming after one day brings the near promise back to 7 March. The far one is not named, and keeps its moved day.
+    resumed_state = apply_entry(state, "resumed", "04T12:00", due=None, days={near_id: "2026-03-07"})
     assert resumed_state.due == build_march_moment("08T00:00")  # the end of 7 March
     assert [(promise.due.day, promise.unpaused_due) for promise in resumed_state.commitments] == [(7, None), (23, None)]
 

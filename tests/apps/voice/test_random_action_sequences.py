@@ -82,7 +82,7 @@ class Street:
         )
 
     def try_random_action(self) -> bool:
-        """Try one random action and return whether it succeeded. A refused action writes nothing."""
+        """Try one random `do_` method, and return whether it ran to its end without a refusal."""
         self.now += timedelta(minutes=self.dice.choice([1, 7, 60, 60 * 24]))
         action_names = [name for name in dir(self) if name.startswith("do_")]
         name = self.dice.choice(action_names)
@@ -269,6 +269,10 @@ class Street:
         deadlines.resume_matter_clock(number=self.choose_matter_number(), by=self.choose_viewer(), now=self.now)
 
     def do_deliver(self) -> None:
+        """Deliver the latest open promises, up to three. A matter is judged only once all its promises are kept.
+
+        A refusal ends the move and makes it count as failed, although the deliveries before it stand.
+        """
         for _ in range(3):
             commitment = Commitment.objects.filter(delivered_at__isnull=True).order_by("-pk").first()
             if commitment is not None:
@@ -380,6 +384,8 @@ def audit_verdicts(entries: list[Entry]) -> None:
     for entry in entries:
         judged_voices = judged_voices_by_number[entry.thread.number]
         payload = json.loads(entry.payload)
+        # Speakers also judge a unit's explanation of why it cannot solve a matter. That entry, like a reopening,
+        # discards the evaluations given so far.
         if entry.verb in {"explained", "reopened"}:
             judged_voices.clear()
 
@@ -417,7 +423,8 @@ def audit_tables() -> None:
         if matter.outcome == "solved":
             assert matter.judged_yes * 2 > matter.judged_count > 0
 
-    # A matter that is reopened at level 3 goes to a meeting.
+    # A matter that is reopened at level 3 requests a meeting. It gets a new one only if no meeting still has it on its
+    # agenda, so there may be fewer meetings than requests.
     meeting_requests = Entry.objects.filter(verb="reopened", payload__contains='"level":3').count()
     assert Meeting.objects.count() <= meeting_requests
 

@@ -1,4 +1,8 @@
-"""Printed slips are delivered by hand: each shows door and subject, in walking order."""
+"""Printed slips are delivered by hand: each shows door and subject, in walking order.
+
+A slip carries a secret with which the speaker follows their report, and `Voice.slip_mac` is that secret's hash. The
+secret is derived from the posted `key`. Printing with the same key repeats the slip, and a new key voids the old one.
+"""
 
 from __future__ import annotations
 
@@ -45,9 +49,11 @@ def test_slips_are_printed_in_walking_order_and_anonymous_ones_can_be_left_out(w
         assert words not in page
     assert Voice.objects.get(slip_printed_at=None).thread.number == anonymous_number
 
+    # With only an anonymous voice there is nothing to print, so the worker is sent back to the intake page.
     response = worker.post("/desk/slips/", {"number": anonymous_number, "named_only": "on"})
     assert response.status_code == 302
 
+    # Without `named_only`, all the posted numbers are printed, whether or not they were printed before.
     page = worker.post("/desk/slips/", run).content.decode()
     assert re.findall(r'class="number">([^<]+)', page) == [lower_floor_number, upper_floor_number, anonymous_number]
 
@@ -79,6 +85,7 @@ def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_wo
 
 
 def test_a_stack_is_printed_again_only_after_a_page_that_warns(world: World) -> None:
+    """A stack is a batch of paper notes that are typed in together. Any new uuid addresses an empty one."""
     worker = signed_in("gh-worker", "worker", world.gh)
     stack_url = f"/desk/stack/{uuid.uuid4()}/"
 

@@ -166,7 +166,7 @@ def test_unit_cannot_hear_any_of_the_speakers_recordings(world: World) -> None:
     speaker_client = Client()
     speaker_client.post("/slip/", {"number": number, "secret": slip.secret})
 
-    # She adds a second recording, and a third with her evaluation; a refused evaluation stores none.
+    # She adds a second recording, and a third with her evaluation.
     addition = {"recording": build_recording_upload(build_wav(seconds=2)), "key": "m"}
     response = speaker_client.post(f"/slip/{number}/more/", addition)
     assert response.status_code == 302
@@ -176,6 +176,8 @@ def test_unit_cannot_hear_any_of_the_speakers_recordings(world: World) -> None:
     evaluations.record_evaluation(
         voice=number, recording=build_wav(seconds=3), by=build_slip_holder(slip), now=later(hours=5), **verdict
     )
+
+    # As the only speaker she has thereby reopened the matter, so another evaluation is refused and stores no recording.
     with pytest.raises(Refusal):
         evaluations.record_evaluation(
             voice=number, recording=build_wav(seconds=4), by=build_slip_holder(slip), now=later(hours=6), **verdict

@@ -1,5 +1,7 @@
-"""Which unit is responsible for what and where, and handovers: the first unit stays responsible until the other
-agrees.
+"""Which unit is responsible for what and where, and how one unit hands a matter over to another.
+
+`world.property` (the property company) and `world.water` (the water works) are groups, which are passed as `unit=`.
+`world.unit` and `world.water_unit` are the viewers who work for them, in that order, and are passed as `by=`.
 """
 
 from __future__ import annotations

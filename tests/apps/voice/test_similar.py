@@ -1,5 +1,7 @@
-"""Similar reports are shown with the words they share, only to those who may read them, and only while they are
-open.
+"""Similar reports are shown with the words they share, only to those who may read them, and only while open.
+
+By default `record_sample_voice` records 楼道灯不亮，晚上不敢下楼 (the stair lamp is out), which is nearly `SAID`.
+`open_sample_matter` makes a matter of a voice, by default under the title 3 幢楼道灯不亮.
 """
 
 from __future__ import annotations
@@ -122,6 +124,7 @@ def test_index_is_rebuilt_daily_for_another_register_and_in_a_thread_when_large(
     next_day = NOON + timedelta(days=1)
 
     def count_similar(now: datetime) -> int:
+        # At most nine hits are returned, each with a similarity score of at least 0.1.
         return len(keeper.find_similar(SAID, now=now, most=9, least=0.1))
 
     record_sample_voice(world)
@@ -142,7 +145,8 @@ def test_index_is_rebuilt_daily_for_another_register_and_in_a_thread_when_large(
     assert count_similar(next_day) == 1
     assert keeper._memory.head != "another register"
 
-    # Many new texts are indexed in a thread, which is run by hand below.
+    # More than `MAX_INLINE_TEXTS` new texts are indexed in a thread, which is run by hand below. Until then the
+    # snapshot has only the first voice, and afterwards the three new ones too.
     monkeypatch.setattr(similarity_index, "MAX_INLINE_TEXTS", 1)
     started_threads: list[similarity_index.Thread] = []
     monkeypatch.setattr(similarity_index.Thread, "start", lambda self: started_threads.append(self))  # noqa: PLW0108 - a method
