@@ -5,6 +5,7 @@ in that order. 陆阿根 turns 80 on 30 June and 顾秀珍 on 1 July. There is a
 孙阿娣 has moved away, and 外来客 is no resident.
 
 A row is written as its cells between blanks; _ is an empty cell. The first person stands in the sheet's row 3.
+`build_sheet` adds `free` empty rows below those given, four by default.
 `worker.do("who")` sets the conditions of the list, and `worker.do("rows")` answers questions about rows by that number.
 """
 
@@ -50,11 +51,14 @@ def fill_in_june(world) -> bytes:
     with time_machine.travel(JUNE):
         desk = Desk(signed_in("gh-colleague", "worker", world.gh))
         desk.upload(build_sheet("2026年6月高龄津贴花名册", HEADINGS))
+        # Rows 3 to 6 are 沈桂英, 周德明, 吴月娥 and 蒋宝林.
         return type_into(desk.download(), D3="620001", D4="620002", D5="620003", D6="620004")
 
 
 def test_next_months_file_is_one_press_after_its_upload(world, roll, worker):
     june_file = fill_in_june(world)
+    # 周德明 moves away. 吴月娥 gets a birthday on 1 July, so that she is a year older than in June's file. Her identity
+    # number contains her former date of birth, so it is removed.
     Person.objects.filter(pk=roll["zhou"].pk).update(left_on=date(2026, 6, 20))
     Person.objects.filter(pk=roll["wu"].pk).update(birth_date=date(1942, 7, 1))
     roll["wu"].identity_number.delete()
@@ -144,7 +148,14 @@ def test_an_update_that_removes_most_rows_is_asked_about(worker):
 
 
 def test_person_entering_another_age_band_moves_with_the_bank_account(worker):
-    rows = (HEADINGS, "80-89周岁 _ _ _", "1 蒋宝林 89 620001", "2 周德明 85 620002", "90周岁以上 _ _ _", "_ _ _ _")
+    rows = (
+        HEADINGS,
+        "80-89周岁 _ _ _",  # row 3: the heading of the band from 80 to 89, merged across the table
+        "1 蒋宝林 89 620001",  # he is 93 by now
+        "2 周德明 85 620002",
+        "90周岁以上 _ _ _",  # row 6: the heading of the band from 90, merged likewise
+        "_ _ _ _",
+    )
     worker.upload(build_sheet("高龄津贴花名册", *rows, free=0, merges=["A3:D3", "A6:D6"]))
     worker.do("who", age_from=85)
 

@@ -1,7 +1,8 @@
 """Sheets that come with rows: matching each row to a person, filling gaps, showing differences, and storing the file.
 
-`worker.do(name, ...)` sends the form of that action on the open fill's page. The residents that matter here, by their
-keys in `roll`, with the last digits of their phone numbers 138000000__:
+`build_sheet` puts the title in row 1 and the headings in row 2. Below the given rows it adds `free` empty ones, four by
+default. `worker.do(name, ...)` sends the form of that action on the open fill's page. The residents that matter here,
+by their keys in `roll`, with the last digits of their phone numbers 138000000__:
 
     shen91  沈桂英  01  gets 低保        shen68  沈桂英  07
     lu      陆阿根  02                   jiang   蒋宝林  08
@@ -123,7 +124,7 @@ def test_last_months_rows_are_compared_or_replaced(worker):
     names = [row.split()[1] for row in read_rows(worker.download())]
     assert names == ["沈桂英", "周德明", "吴月娥", "周建华"]
 
-    # The form is remembered without last month's people: either no row is left, or only the serial numbers are.
+    # The form is remembered without last month's people. Whether their serial numbers stay does not matter.
     remembered_rows = read_rows(bytes(RememberedForm.objects.get().blank))
     assert remembered_rows in ([], ["1 _ _", "2 _ _"])
 
@@ -213,5 +214,8 @@ def test_rows_of_another_source_are_matched_by_their_key(worker):
 
 
 def test_no_number_is_stored_when_a_row_of_people_is_taken_for_the_heads(worker):
-    worker.upload(CHECK, "990101195802140827.xlsx", head_row=3)
-    assert "990101195802140827" not in str(list(Fill.objects.values()))
+    """A `Fill` must keep an identity number neither from the file's name nor from what it takes for headings."""
+    number_in_row_3 = "990101195802140827"
+    # `head_row` is the row of the headings. Here it wrongly names the row of the first resident.
+    worker.upload(CHECK, f"{number_in_row_3}.xlsx", head_row=3)
+    assert number_in_row_3 not in str(list(Fill.objects.values()))

@@ -33,21 +33,36 @@ def find_fact_key(heading: str, catalogue) -> str:
 @pytest.mark.parametrize(
     ("heads", "expected"),
     [
+        # Of other people, the records know only the emergency contact.
         ("姓名 紧急联系人 关系 联系电话 是否独居", "name mark.contact - - mark.alone"),
+        # Plain headings after the name of a proxy (代办人) are the proxy's.
         ("姓名 电话 代办人姓名 身份证号 电话", "name phone - - -"),
+        # After the spouse (配偶), 本人 (self) returns to the resident.
         ("姓名 配偶姓名 配偶身份证号 本人电话", "name - - phone"),
+        # The only home address is the resident's, even after the columns of a guardian (监护人).
         ("姓名 监护人/姓名 监护人/电话 家庭住址", "name - - address"),
+        # The group "basic information" is about the resident, but that of the paired Party member is not.
         ("基本信息/姓名 基本信息/性别 结对党员/姓名 结对党员/电话", "name sex - -"),
+        # A telephone after a neighbour's name is the neighbour's.
         ("姓名 邻居姓名 联系电话", "name - -"),
+        # The first telephone is the grid worker's (网格员), and the second the resident's.
         ("网格员 联系电话 姓名 联系电话", "- - name phone"),
+        # The first identity number is that of the household's head (户主), and the second the member's.
         ("户主姓名 身份证号 成员姓名 身份证号", "head_name head:id_number name id_number"),
+        # The "disabled person" (残疾人) is the resident. The bank account stays empty.
         ("姓名 户主电话 残疾人身份证号 银行账号", "name head:phone id_number -"),
+        # A telephone after the paired Party member is that member's.
         ("姓名 结对党员 联系电话", "name - -"),
+        # A repeated heading is filled only once.
         ("姓名 电话 电话", "name phone -"),
     ],
 )
 def test_headings_about_other_people_get_none_of_the_residents_facts(catalogue, heads, expected):
-    """`expected` names the fact that fills each column; - is a column that stays empty."""
+    """A plain heading, such as 电话 (telephone), is about the person last named before it.
+
+    In `heads`, "group/heading" is a heading below a group heading. `expected` names the resident's fact that fills
+    each column; "head:" marks a fact of the household's head instead, and - is a column that stays empty.
+    """
     slots = [build_slot(heading, number) for number, heading in enumerate(heads.split(), 1)]
 
     sources = headings.propose_data_sources_for_fields(slots, partial(find_fact_key, catalogue=catalogue))
@@ -59,13 +74,18 @@ def test_headings_about_other_people_get_none_of_the_residents_facts(catalogue, 
 @pytest.mark.parametrize(
     ("heading", "choices", "expected"),
     [
-        ("户口性质", (), "fact:hukou_area"),
-        ("户籍类型", ("1-农业", "2-非农业"), "fact:hukou_area"),
-        ("户口类型", ("本地户籍", "流动人口"), "fact:hukou"),
-        ("户籍类别", ("本地农业", "本地非农", "外来"), "fact:hukou"),
+        ("户口性质", (), "fact:hukou_area"),  # no choices
+        ("户籍类型", ("1-农业", "2-非农业"), "fact:hukou_area"),  # rural, non-rural
+        ("户口类型", ("本地户籍", "流动人口"), "fact:hukou"),  # local, migrant
+        ("户籍类别", ("本地农业", "本地非农", "外来"), "fact:hukou"),  # both kinds are mixed
     ],
 )
 def test_a_drop_down_decides_which_question_about_hukou_is_asked(catalogue, heading, choices, expected):
+    """Forms use the same headings for two facts about the household registration (hukou).
+
+    `hukou` says whether a resident is registered locally, and `hukou_area` whether the registration is rural or urban.
+    If the choices fit both or neither, the heading alone decides.
+    """
     slot = build_slot(heading, choices=choices)
 
     sources = headings.propose_data_sources_for_fields([slot], partial(find_fact_key, catalogue=catalogue))
@@ -84,16 +104,17 @@ def test_a_drop_down_decides_which_question_about_hukou_is_asked(catalogue, head
         ("最低生活保障家庭成员名册", "mark.dibao:yes"),
         ("退役军人基本情况登记表", "mark.veteran:yes"),
         ("65岁以上老年人体检名单", "age:65.."),
-        ("居民花名册", ""),
-        ("空巢老人名单", None),
-        ("独居、残疾老人名单", None),
-        ("非低保人员名单", None),
-        ("低保边缘家庭名册", None),
-        ("新增高龄老人名单", None),
-        ("困难家庭慰问名单", None),
+        ("居民花名册", ""),  # all residents
+        ("空巢老人名单", None),  # 空巢 (empty nest) is unknown
+        ("独居、残疾老人名单", None),  # 、 joins two groups, so it is unclear whether both must hold
+        ("非低保人员名单", None),  # 非 (not)
+        ("低保边缘家庭名册", None),  # 边缘 (borderline)
+        ("新增高龄老人名单", None),  # 新增 (newly added)
+        ("困难家庭慰问名单", None),  # 困难 (in hardship)
     ],
 )
 def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, expected):
+    """`expected` lists the conditions on residents. "" selects everybody, and None means that a word is unknown."""
     conditions = labels.parse_title_conditions(title, labels.build_condition_vocabulary(catalogue), ["百果街道"])
     conditions_text = None if conditions is None else " ".join(map(str, conditions))
     assert conditions_text == expected
@@ -154,34 +175,31 @@ def test_value_is_spelled_as_the_column_asks(value, column, expected):
 
 
 @pytest.mark.parametrize(
-    ("named", "last", "expected"),
+    ("named", "last_reference", "last_done", "expected"),
     [
-        ("", "", "08-03"),  # nothing to go by: today
-        ("06-30", "", "06-30"),  # the first fill takes the form's day
-        ("06-30", "06-30 08-01", "06-30"),  # last done two days ago, so no month has passed
-        ("06-30", "06-30 07-02", "07-31"),  # last done a month ago, and a month's end stays a month's end
-        ("05-31", "06-30 07-02", "07-31"),  # the form's day is older still
-        ("07-15", "06-30 07-02", "07-15"),  # the form names a newer day
-        ("12-31", "12-31 07-02", "12-31"),  # the form's day is yet to come
-        ("", "06-25 07-02", "07-25"),  # 25 June + one month
-        ("", "06-18 06-18", "08-03"),  # the last fill counted to the day on which it was done, so this one does too
+        ("", "", "", "08-03"),  # nothing to go by: today
+        ("06-30", "", "", "06-30"),  # the first fill takes the form's day
+        ("06-30", "06-30", "08-01", "06-30"),  # last done two days ago, so no month has passed
+        ("06-30", "06-30", "07-02", "07-31"),  # last done a month ago, and a month's end stays a month's end
+        ("05-31", "06-30", "07-02", "07-31"),  # the form's day is older still
+        ("07-15", "06-30", "07-02", "07-15"),  # the form names a newer day
+        ("12-31", "12-31", "07-02", "12-31"),  # the form's day is yet to come
+        ("", "06-25", "07-02", "07-25"),  # 25 June + one month
+        ("", "06-18", "06-18", "08-03"),  # the last fill counted to the day on which it was done, so this one does too
     ],
 )
-def test_reference_date_proposed_on_3_august(named, last, expected):
-    """The reference date is the day to which a form counts. All days are month and day of 2026.
+def test_reference_date_proposed_on_3_august(named, last_reference, last_done, expected):
+    """The reference date is the day to which a form counts. All days are month and day of 2026; "" is no day.
 
-    `named` is the day printed on the form. `last` is the last fill's reference date, and the day on which it was done.
-    The form's day applies unless it is past and no later than that reference date. Otherwise the reference date moves
-    on by the months since the last fill was done.
+    `named` is the day printed on the form. The previous fill counted to `last_reference` and was made on `last_done`.
+    The printed day is proposed if it is later than `last_reference`, or not yet past. Otherwise `last_reference` moves
+    on by the months since `last_done`.
     """
 
     def read(text: str) -> date:
         return date.fromisoformat(f"2026-{text}")
 
-    previous = None
-    if last:
-        counted_to, done_on = last.split()
-        previous = (read(counted_to), read(done_on))
+    previous = (read(last_reference), read(last_done)) if last_reference else None
     named_day = read(named) if named else None
 
     assert propose_reference_date(named_day, previous, today=date(2026, 8, 3)) == read(expected)

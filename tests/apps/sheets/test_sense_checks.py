@@ -4,7 +4,11 @@ On the day that the note `JUNE` names, the community has 10 residents: 5 men and
 live alone (独居), both named 沈桂英. Four get the allowance 低保: 2 men and 2 women, and 3 aged 80 or more. The only
 disabled resident is 吴月娥, who gets 低保 and lives in a household of three, whose head is 周德明.
 
-In rows, _ is an empty cell. 其中 means "of whom".
+In rows, _ is an empty cell. 其中 means "of whom". `build_sheet` puts the title in row 1 and the given rows from row 2,
+and adds `free` empty rows for Mulin to fill, four by default.
+
+`worker.do("columns")` says what fills a column or a row. Its fields are labelled with the column's letter or the row's
+number, and the heading. `worker.download()` also ticks the box that confirms the page's questions.
 """
 
 from __future__ import annotations
@@ -28,12 +32,14 @@ pytestmark = pytest.mark.once
         (["社区 低保人数 其中：女 其中：80岁以上 独居人数"], [], "桂花新村社区 4 2 3 2"),
         (["社区 低保人数 其中：男 女 独居人数"], [], "桂花新村社区 4 2 2 2"),
         (["社区 总人口 男 女 低保人数 男 女"], [], "桂花新村社区 10 5 5 4 2 2"),
+        # A heading of two rows: 社区 and 低保人数 span both, and 其中 spans the two columns 男 and 女 below it.
         (["社区 低保人数 其中 _", "_ _ 男 女"], ["A2:A3", "B2:B3", "C2:D2"], "桂花新村社区 4 2 2"),
         (["社区 空巢老人数 其中：女 低保人数"], [], "桂花新村社区 _ _ 4"),  # the records do not know who is 空巢
         (["社区 低保人数 女"], [], "桂花新村社区 4 _"),  # without 其中 or a 男 beside it, 女 is not read as a part
     ],
 )
 def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges, figures):
+    """`rows` are the headings, and `figures` is the one row below them: the community's name and a count a column."""
     page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=1, merges=merges, note=JUNE))
 
     assert read_rows(worker.download())[-1] == figures
@@ -51,8 +57,9 @@ def test_the_preview_says_whom_each_column_counts(worker):
 def test_a_row_inherits_the_bracket_that_was_not_understood_and_the_answer_about_it(worker):
     rows = ("项目 数量", "低保人数（不含单人保） _", "其中：女 _")
     page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=0, note=JUNE))
-    assert "已留空：低保人数（不含单人保）。" in page
+    assert "已留空：低保人数（不含单人保）。" in page  # left empty, because the bracket is not understood
 
+    # The worker says that row 3 counts the residents who get 低保. Row 4 then counts the women among them.
     worker.do("columns", **{"3 低保人数": "count:mark.dibao=yes"})
     assert read_rows(worker.download()) == ["低保人数（不含单人保） 4", "其中：女 2"]
 
@@ -66,6 +73,7 @@ def test_a_definition_in_the_notes_narrows_a_count(worker, definition, figure):
 
 def test_a_part_that_exceeds_a_typed_whole_is_left_out_and_asked_about(worker):
     worker.upload(build_sheet("社区基本情况统计表", "社区 低保人数 其中：女", free=1, note=JUNE))
+    # The worker types 1 for the whole in column B, but the records have 2 women who get 低保.
     page = worker.do("columns", **{"B 低保人数": "typed", "B 低保人数：统一填写的内容": "1"})
 
     assert "为 2，大于“桂花新村社区 · 低保人数”的 1，未填写" in page
@@ -91,7 +99,9 @@ def test_a_value_that_its_drop_down_lacks_is_not_written(worker):
 def test_a_name_of_another_sheet_does_not_hide_the_drop_down(worker):
     book = openpyxl.load_workbook(io.BytesIO(build_sheet("独居老人名单", "姓名 性别", note=JUNE)))
     book.create_sheet("代码").append(["1-男", "2-女"])
+    # The drop-down refers to the workbook-wide name 性别, which points at the two codes.
     book.defined_names["性别"] = DefinedName("性别", attr_text="代码!$A$1:$B$1")
+    # A third sheet has a broken name of its own with the same spelling. It applies only on that sheet.
     book.create_sheet("说明").defined_names["性别"] = DefinedName("性别", attr_text="#REF!")
     book.worksheets[0].add_data_validation(DataValidation("list", formula1="性别", sqref="B3:B9"))
     buffer = io.BytesIO()

@@ -1,11 +1,13 @@
 """Tables in Word files, forms for whole households, and workbooks of several sheets.
 
 `JUNE` is a note that makes a form count to 30 June 2026. The community then has 10 residents. Two live alone (独居),
-both named 沈桂英. Four in two households get the allowance 低保: one of those two, and 周德明 with his wife 吴月娥 and
-their son 周建华. 吴月娥 is the only disabled resident, and 陆阿根 the first of the veterans.
+both named 沈桂英. Four in two households get the allowance 低保: one of those two, and 周德明 (85) with his wife 吴月娥
+(83) and their son 周建华 (56). 吴月娥 is the only disabled resident, and 陆阿根 the first of the veterans.
 
 `build_workbook` has four sheets: the lists 独居 and 残疾 (disabled), the table 汇总, which counts 低保 and 独居, and
 the list 空巢 (empty nest), which the records cannot answer.
+
+Each download of residents' data logs a `Handover`, whose `count` is the number of residents in it.
 """
 
 from __future__ import annotations
@@ -57,6 +59,7 @@ def test_each_table_of_a_word_file_is_filled(worker):
 
 
 def test_labels_with_a_blank_beside_each_are_counted(worker):
+    """Labels are read row by row, so 其中：女 ("of whom women") is a part of 低保人数, the label just before it."""
     rows = ["总人口 _ 低保人数 _", "其中：女 _ 低保 ___户", "老年人（失能） _ 独居人数 _"]
     document = build_document("社区情况表", rows, JUNE)
     expected = ["总人口 10 低保人数 4", "其中：女 2 低保 2户", "老年人（失能） _ 独居人数 2"]
@@ -81,7 +84,7 @@ def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):
         "吴月娥 配偶 女 83",
         "周建华 子 男 56",
     ]
-    assert Handover.objects.get().count == 3
+    assert Handover.objects.get().count == 3  # the head and two members
 
 
 def test_many_households_are_filled_at_once(worker):
@@ -97,6 +100,7 @@ def test_many_households_are_filled_at_once(worker):
 
 def test_members_without_a_line_go_onto_a_further_copy(worker):
     table = ["户主姓名 _ 性别 _", "姓名 与户主关系 性别 年龄", "_ _ _ _", "_ _ _ _"]
+    # The note says that the members include the head, so there are three members for the table's two lines.
     worker.upload(build_document("入户登记表", table, f"{JUNE}成员包括户主。"), "入户.docx")
     worker.do("person", name="周德明")
 
@@ -124,13 +128,19 @@ def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
     page = worker.upload(build_workbook())
     assert "空巢：未填写。无法从标题判断" in page
 
-    # Say on the page of the fourth sheet whom it lists.
+    # The records cannot say who belongs on the fourth sheet, so the worker picks a group that they know: the veterans.
+    # `worker.do` posts to `worker.url`, and the fourth sheet's page is that address followed by "4/".
     first_url = worker.url
     worker.url += "4/"
     worker.do("who", marks="mark.veteran")
     worker.url = first_url
 
-    rows = [[1, "沈桂英", "桂花新村社区"], [1, "吴月娥", "女"], ["桂花新村社区", 4, 2], [1, "陆阿根", "男"]]
+    rows = [
+        [1, "沈桂英", "桂花新村社区"],  # 独居: serial number, name, community
+        [1, "吴月娥", "女"],  # 残疾: serial number, name, sex
+        ["桂花新村社区", 4, 2],  # 汇总: community, 低保, 独居
+        [1, "陆阿根", "男"],  # 空巢: serial number, name, sex
+    ]
     assert read_first_rows(worker.download()) == rows
     assert Handover.objects.count() == 3  # one is logged for each list of people, and none for the counts
 

@@ -144,10 +144,11 @@ def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[
     heavy_answer = build_budget_answer([3], weight=9)
     counted_answers = [light_answer] * 18 + [heavy_answer] * 12
 
-    table = results.tabulate_question(question, counted_answers, {}, weighted=True)
+    # `weighted=True` says that the answers are the sample's. Each still counts as one vote, whatever its weight.
+    table = results.tabulate_question(question, counted_answers, groups={}, weighted=True)
     assert budget_results.parse_budget_outcome(question, table["budget"]).chosen == chosen
-    # Answers from outside the sample are tabulated without weights, and decide nothing about the money.
-    assert "budget" not in results.tabulate_question(question, counted_answers, {}, weighted=False)
+    # `weighted=False` says that they come from outside the sample. Such answers decide nothing about the money.
+    assert "budget" not in results.tabulate_question(question, counted_answers, groups={}, weighted=False)
 
 
 def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None:
@@ -157,7 +158,7 @@ def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None
     """
     question = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
     counted_answers = [build_budget_answer([1, 2])] * 18 + [build_budget_answer([3, 4])] * 12
-    table = results.tabulate_question(question, counted_answers, {}, weighted=True)
+    table = results.tabulate_question(question, counted_answers, groups={}, weighted=True)
     outcome = budget_results.parse_budget_outcome(question, table["budget"])
 
     rows = priorities.build_budget_result("", question.options, outcome).rows
@@ -166,14 +167,16 @@ def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None
 
 @pytest.mark.parametrize("rule", ["ticks", "shares"])
 def test_rare_ticks_cannot_be_derived_from_the_results(rule: str) -> None:
+    """A project's ticks are hidden if only one to nine people ticked it, or only one to nine did not."""
     question: Question = replace(BUDGET, rule=rule)
     common_ballots = [[1]] * 20 + [[1, 3]] * 14
 
     def tabulate(rare_ballots: list[list[int]]) -> dict:
         counted_answers = [build_budget_answer(ticks) for ticks in common_ballots + rare_ballots]
-        return results.tabulate_question(question, counted_answers, {}, weighted=True)
+        return results.tabulate_question(question, counted_answers, groups={}, weighted=True)
 
-    # Three or four tick the second project.
+    # Of 38 people, 3 or 4 tick the second project, and only they do not tick the first. Both counts are hidden, so
+    # nothing in the results may tell the two cases apart.
     assert tabulate([[2], [2], [2], [1]]) == tabulate([[2], [2], [2], [2]])
 
 
@@ -181,10 +184,11 @@ def test_statements_answered_on_paper_at_a_talk_are_published_without_weights(wo
     population.set_population_figures(
         within="BG/", rows="GH 户 300", starts_on=NOON.date(), source="普查", by=world.clerk, now=NOON
     )
-    survey = prepare_survey(world.gh, world.clerk, [AGREE])
+    survey = prepare_survey(world.gh, world.clerk, [AGREE])  # as the only question, it gets the key q1
     number = survey.thread.number
     survey = lifecycle.open_survey(number=number, by=world.clerk, now=NOON)
     office = signed_in("office-1", "office", world.street)
+    # No sample is drawn. Each of the twelve (十二) forms printed for the counter is an invitation with its own code.
     sheets = office.post(f"/desk/survey/{number}/forms/", {"what": "counter", "place": "BG/GH/", "copies": "十二"})
 
     assert extract_pdf_text(sheets.content).count("停车该收费") == 12

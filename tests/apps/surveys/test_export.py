@@ -35,6 +35,7 @@ QUESTIONS = (
     Question("q3", "many", "?", options=("菜场", "药店", "公园"), most=3),
 )
 SINGLE_CHOICE_QUESTIONS = QUESTIONS[:2]
+MEAN_WEIGHT = 1_000_000  # weights are in millionths of the mean
 MULTIPLE_CHOICE_QUESTION = QUESTIONS[2]
 NOT_ASKED = 0  # in place of a choice in q2
 AGES = ("18-34", "35-59", "60-74", "75+")
@@ -59,13 +60,13 @@ def generate_answers(seed: int) -> list[CountedAnswer]:
             values["q2"] = [draw(rng, (1, 2, 3), weights=(8, 4, 1))]
         age = draw(rng, AGES, weights=(30, 40, 12, 5))
         place = draw(rng, PLACES, weights=(60, 25, 6))
-        counted_answers.append(CountedAnswer(place, "all", age, values, weight=1_000_000))
+        counted_answers.append(CountedAnswer(place=place, stratum="all", age=age, values=values, weight=MEAN_WEIGHT))
 
     return counted_answers
 
 
-class Cell(NamedTuple):
-    """One combination of choices and groups. The fields are named like the questions' keys and like `GROUPS`."""
+class Profile(NamedTuple):
+    """A respondent's choices and groups. The fields are named like the questions' keys and like `GROUPS`."""
 
     q1: int
     q2: int
@@ -73,101 +74,107 @@ class Cell(NamedTuple):
     place: str
 
 
-def list_possible_cells() -> list[Cell]:
-    cells = []
+def list_possible_profiles() -> list[Profile]:
+    profiles = []
     for first_choice in (1, 2, 3, 4):
         second_choices = (1, 2, 3) if first_choice in {1, 4} else (NOT_ASKED,)
-        cells += [Cell(first_choice, *rest) for rest in product(second_choices, AGES, PLACES)]
-    return cells
+        profiles += [Profile(first_choice, *rest) for rest in product(second_choices, AGES, PLACES)]
+    return profiles
 
 
-def get_cell(answer: CountedAnswer) -> Cell:
+def get_profile(answer: CountedAnswer) -> Profile:
     (first_choice,) = answer.values["q1"]
     (second_choice,) = answer.values.get("q2", [NOT_ASKED])
-    return Cell(first_choice, second_choice, answer.age, answer.place)
+    return Profile(first_choice, second_choice, answer.age, answer.place)
 
 
-def filter_cells(cells: Iterable[Cell], field: str, value: int | str) -> set[Cell]:
-    return {cell for cell in cells if getattr(cell, field) == value}
+def filter_profiles(profiles: Iterable[Profile], field: str, value: int | str) -> set[Profile]:
+    return {profile for profile in profiles if getattr(profile, field) == value}
 
 
 class Attack:
-    """The published figures as linear equations over the true counts of the cells. A negative figure is hidden."""
+    """The published figures as linear equations. The unknowns are how many respondents have each profile.
+
+    A negative figure is hidden, and gives no equation.
+    """
 
     def __init__(self, counted_answers: list[CountedAnswer], published: list[dict]) -> None:
-        self.cells = list_possible_cells()
-        self.true_counts = Counter(get_cell(answer) for answer in counted_answers)
+        self.profiles = list_possible_profiles()
+        self.true_counts = Counter(get_profile(answer) for answer in counted_answers)
         self.coefficients: list[list[int]] = []
         self.sums: list[int] = []
 
-        self.add_equation(set(self.cells), len(counted_answers))
+        self.add_equation(set(self.profiles), len(counted_answers))
         tabulation_by_key = {tabulation["key"]: tabulation for tabulation in published}
         for question in SINGLE_CHOICE_QUESTIONS:
             self.read_question(question, tabulation_by_key[question.key])
 
-    def build_coefficients(self, summed_cells: set[Cell]) -> list[int]:
-        return [int(cell in summed_cells) for cell in self.cells]
+    def build_coefficients(self, summed_profiles: set[Profile]) -> list[int]:
+        return [int(profile in summed_profiles) for profile in self.profiles]
 
-    def add_equation(self, summed_cells: set[Cell], count: int) -> None:
-        self.coefficients.append(self.build_coefficients(summed_cells))
+    def add_equation(self, summed_profiles: set[Profile], count: int) -> None:
+        self.coefficients.append(self.build_coefficients(summed_profiles))
         self.sums.append(count)
 
     def read_question(self, question: Question, tabulation: dict) -> None:
         if tabulation["n"] < 0:
             return
 
-        answered_cells = set(self.cells) - filter_cells(self.cells, question.key, NOT_ASKED)
-        self.add_equation(answered_cells, tabulation["n"])
+        answered_profiles = set(self.profiles) - filter_profiles(self.profiles, question.key, NOT_ASKED)
+        self.add_equation(answered_profiles, tabulation["n"])
         for choice, row in enumerate(tabulation["rows"], 1):
             if row["count"] >= 0:
-                self.add_equation(filter_cells(answered_cells, question.key, choice), row["count"])
+                self.add_equation(filter_profiles(answered_profiles, question.key, choice), row["count"])
 
         for grouping, table in tabulation["by"].items():
-            self.read_table(question, answered_cells, grouping, table)
+            self.read_table(question, answered_profiles, grouping, table)
 
-    def read_table(self, question: Question, answered_cells: set[Cell], grouping: str, table: dict) -> None:
+    def read_table(self, question: Question, answered_profiles: set[Profile], grouping: str, table: dict) -> None:
+        """Add an equation for the size of each group, and one for each shown share of a group that chose an option."""
         named_groups = {name for name in table["groups"] if name != results.MERGED_GROUP}
 
         for column, (group, group_size) in enumerate(zip(table["groups"], table["n"], strict=True)):
             if group in named_groups:
-                group_cells = filter_cells(answered_cells, grouping, group)
+                group_profiles = filter_profiles(answered_profiles, grouping, group)
             else:
                 # The merged group holds all groups that are too small to be named.
-                group_cells = {cell for cell in answered_cells if getattr(cell, grouping) not in named_groups}
-            self.add_equation(group_cells, group_size)
+                group_profiles = {
+                    profile for profile in answered_profiles if getattr(profile, grouping) not in named_groups
+                }
+            self.add_equation(group_profiles, group_size)
 
             for label, line in zip(table["labels"], table["cells"], strict=True):
                 permille = line[column]
                 if permille >= 0:  # weights are equal: a share of a known number is a count
                     choice = question.options.index(label) + 1
-                    choice_cells = filter_cells(group_cells, question.key, choice)
-                    self.add_equation(choice_cells, round(permille * group_size / 1000))
+                    choice_profiles = filter_profiles(group_profiles, question.key, choice)
+                    self.add_equation(choice_profiles, round(permille * group_size / 1000))
 
-    def compute_range(self, summed_cells: set[Cell]) -> tuple[float, float]:
-        """The smallest and largest sum of these cells that the equations allow."""
-        goal = np.array(self.build_coefficients(summed_cells), dtype=float)
+    def compute_range(self, summed_profiles: set[Profile]) -> tuple[float, float]:
+        """The smallest and largest sum of these profiles that the equations allow."""
+        goal = np.array(self.build_coefficients(summed_profiles), dtype=float)
         smallest = linprog(goal, A_eq=self.coefficients, b_eq=self.sums, bounds=(0, None)).fun
         # `linprog` only minimises.
         largest = -linprog(-goal, A_eq=self.coefficients, b_eq=self.sums, bounds=(0, None)).fun
         return smallest, largest
 
-    def iterate_table_entries(self) -> Iterator[set[Cell]]:
-        """The cells behind each count of the tables: a choice overall, in each age group and in each place."""
+    def iterate_table_entries(self) -> Iterator[set[Profile]]:
+        """The profiles behind each count of the tables: a choice overall, in each age group and in each place."""
         for question in SINGLE_CHOICE_QUESTIONS:
             for choice in range(1, len(question.options) + 1):
-                choice_cells = filter_cells(self.cells, question.key, choice)
-                yield choice_cells
+                choice_profiles = filter_profiles(self.profiles, question.key, choice)
+                yield choice_profiles
                 for age in AGES:
-                    yield filter_cells(choice_cells, "age", age)
+                    yield filter_profiles(choice_profiles, "age", age)
                 for place in PLACES:
-                    yield filter_cells(choice_cells, "place", place)
+                    yield filter_profiles(choice_profiles, "place", place)
 
-    def iterate_small_counts(self) -> Iterator[tuple[set[Cell], int]]:
-        """Each count of the tables that is too small to show: its cells, and its true value."""
-        for summed_cells in self.iterate_table_entries():
-            count = sum(self.true_counts[cell] for cell in summed_cells)
+    def iterate_small_counts(self) -> Iterator[tuple[set[Profile], int]]:
+        """Each count of the tables that is too small to show: its profiles, and its true value."""
+        for summed_profiles in self.iterate_table_entries():
+            count = sum(self.true_counts[profile] for profile in summed_profiles)
             if 0 < count < MIN_CELL_SIZE:
-                yield summed_cells, count
+                yield summed_profiles, count
 
 
 @pytest.mark.parametrize("seed", range(24))
@@ -176,14 +183,14 @@ def test_small_counts_cannot_be_derived_by_subtraction(seed: int) -> None:
     published = results.tabulate_all_questions(QUESTIONS, counted_answers, GROUPS, weighted=True)
     attack = Attack(counted_answers, published)
 
-    true_counts = [attack.true_counts[cell] for cell in attack.cells]
+    true_counts = [attack.true_counts[profile] for profile in attack.profiles]
     true_sums = np.array(attack.coefficients) @ np.array(true_counts)
     assert np.array_equal(true_sums, attack.sums), "what is said is true"
 
     tolerance = 1e-6
     checked_count = 0
-    for summed_cells, count in attack.iterate_small_counts():
-        smallest, largest = attack.compute_range(summed_cells)
+    for summed_profiles, count in attack.iterate_small_counts():
+        smallest, largest = attack.compute_range(summed_profiles)
         assert smallest - tolerance <= count <= largest + tolerance
         assert largest - smallest >= 1 - tolerance, f"{count} can be worked out"
         checked_count += 1
@@ -237,7 +244,10 @@ def test_two_cells_in_which_nearly_all_chose_hide_a_third() -> None:
     counted_answers = []
     for age, size in sizes.items():
         choices = [1] * chooser_counts[age] + [2] * (size - chooser_counts[age])
-        counted_answers += [CountedAnswer("A/", "all", age, {"q3": [choice]}, weight=1_000_000) for choice in choices]
+        counted_answers += [
+            CountedAnswer(place="A/", stratum="all", age=age, values={"q3": [choice]}, weight=MEAN_WEIGHT)
+            for choice in choices
+        ]
 
     tabulation = results.tabulate_question(MULTIPLE_CHOICE_QUESTION, counted_answers, GROUPS, weighted=True)
 
@@ -249,8 +259,11 @@ def test_two_cells_in_which_nearly_all_chose_hide_a_third() -> None:
 def test_extreme_numbers_are_hidden_in_bands() -> None:
     question = Question("q1", "number", "?")
     numbers = [2] * 14 + [3] * 16 + [5] * 4 + [6] * 9 + [57]
-    counted_answers = [CountedAnswer("A/", "all", "18-34", {"q1": [number]}, weight=1_000_000) for number in numbers]
-    tabulation = results.tabulate_question(question, counted_answers, {}, weighted=True)
+    counted_answers = [
+        CountedAnswer(place="A/", stratum="all", age="18-34", values={"q1": [number]}, weight=MEAN_WEIGHT)
+        for number in numbers
+    ]
+    tabulation = results.tabulate_question(question, counted_answers, groups={}, weighted=True)
 
     # The four 5s, nine 6s and the 57 are too few each, so they share a band.
     assert [(row["label"], row["count"]) for row in tabulation["rows"]] == [("2", 14), ("3", 16), ("≥5", 14)]
@@ -267,6 +280,11 @@ def count_hidden_cells(question_results: list[dict]) -> int:
 
 
 def test_the_file_holds_what_the_page_holds(world: World) -> None:
+    """The survey has the helper's own questions, not this file's `QUESTIONS`, and counts households.
+
+    In the CSV file, "part" is "sample" for the drawn households and "others" for passers-by. "by" names a grouping,
+    and is empty for the overall figures. Only the sample has tables by group.
+    """
     survey: Survey = surveys.publish_answered_survey(world.street, world.clerk, total=60)
     client = signed_in("office-1", "office", world.street)
     content = client.get(f"/desk/survey/{survey.thread.number}/answers.csv").content
@@ -300,9 +318,9 @@ def test_the_file_holds_what_the_page_holds(world: World) -> None:
     assert len(hidden_rows) == hidden_count
 
     codebook = client.get(f"/desk/survey/{survey.thread.number}/codebook.md").content.decode()
-    assert "1 = 吃饭" in codebook
-    assert "统计单位为户" in codebook
-    assert "q1 选“吃饭”时作答" in codebook
+    assert "1 = 吃饭" in codebook  # the first option of q1
+    assert "统计单位为户" in codebook  # "the unit is the household"
+    assert "q1 选“吃饭”时作答" in codebook  # q6 is asked only of those who chose that option
 
 
 def test_export_is_only_for_published_surveys_and_those_who_run_them(world: World) -> None:

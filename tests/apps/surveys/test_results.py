@@ -6,7 +6,8 @@ results, "n" and "questions" are about the sample; "apart" and "others" are the 
 points. Counts below 10 are hidden, and -1 stands for a hidden figure.
 
 A stratum is a part of the population that is sampled separately. An answer's unseen part is the share of its stratum
-that did not answer. Weights and unseen parts are in millionths, and the weights average 1,000,000.
+that did not answer; where people are counted, it is an estimate. Weights and unseen parts are in millionths, and the
+weights average 1,000,000.
 """
 
 from __future__ import annotations
@@ -58,8 +59,8 @@ def test_self_selected_answers_are_reported_separately_without_an_interval(publi
 
 def test_results_are_public_but_comments_are_not(published_survey: Survey) -> None:
     page = Client().get(f"/survey/{published_survey.thread.number}/").content.decode()
-    assert "个百分点" in page
-    assert "想有个食堂" not in page
+    assert "个百分点" in page  # "percentage points", of a margin of error
+    assert "想有个食堂" not in page  # the comment that `publish_answered_survey` writes into three answers
 
 
 def test_too_few_answers_are_not_worked_out(world: World) -> None:
@@ -151,8 +152,9 @@ def test_person_survey_weights_an_answer_by_the_households_adults() -> None:
 
     assert weights.weights == (500_000, 1_500_000)  # 1 and 3 adults, over their mean of 2
 
-    # For each answer, all 4 households are assumed to have as many adults as its own, and 2 people answered.
-    # With 1 adult, 2 of 4 people are unseen. With 3 adults, 10 of 12 are, which is rounded up.
+    # Only the stratum's 4 households are known, not its people. Each answer therefore estimates them from its own
+    # household: the first as 4 * 1 = 4 people, and the second as 4 * 3 = 12. Two people answered, which leaves
+    # 2 of 4 unseen for the first, and 10 of 12 (rounded up) for the second.
     assert unseen == [500_000, 833_334]
 
 
