@@ -2,6 +2,9 @@
 
 A voice is a resident's report, and its speaker gets a slip with a secret that opens it. `slip_mac` is the HMAC of that
 secret, so emptying it stops the slip from working. Times are hours after `NOON`, when the voices are recorded.
+
+`evaluate_voice` records a verdict, which the speaker gives with the slip unless `how` says otherwise. A matter is
+settled once all its speakers have judged it, so the tests that need it to stay unsettled give it a second speaker.
 """
 
 from __future__ import annotations
@@ -120,7 +123,7 @@ def test_who_has_judged_is_no_longer_called_to_judge(world: World) -> None:
 
 def test_evaluation_given_by_slip_survives_reassigning_the_speaker(world: World) -> None:
     first_number, _second = create_matter_of_speakers(world, [Speaker(person=world.wang), Speaker(person=world.li)])
-    evaluate_voice(first_number, solved=False)
+    evaluate_voice(first_number, solved=False, how="slip")
     reassign_speaker(world, first_number, create_namesake(world))
 
     assert Matter.objects.get().judged_count == 1

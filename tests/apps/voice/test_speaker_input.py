@@ -105,14 +105,15 @@ def test_speakers_reason_comes_first_on_the_units_page_and_is_answered(world: Wo
 
 
 def test_what_was_written_before_stays_private(world: World) -> None:
-    """Rows of an earlier version carry no mark that the unit reads them."""
+    """The unit reads a text only if it is marked `for_unit`, and an earlier version marked none."""
     number = record_sample_voice(world, where="三幢二楼").voice.thread.number
     open_sample_matter(world, number)
     promise_and_deliver(world, number)
     intake.add_voice_supplement(number=number, words=MORE, by=world.worker, now=later(hours=4))
     record_evaluation(world, number)
 
-    assert set(Correction.objects.values_list("for_unit", flat=True)) == {False}
+    supplements = Correction.objects.all()  # the model of what a speaker adds to a voice later
+    assert set(supplements.values_list("for_unit", flat=True)) == {False}
 
     page = read_unit_page(world, number)
     for words in (REASON, MORE, "三幢二楼"):
@@ -244,6 +245,7 @@ def test_speakers_own_door_typed_as_the_place_is_not_marked_as_home(world: World
     number = record_sample_voice(world, where=where).voice.thread.number
     open_form_page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{number}/?do=open").content.decode()
 
+    # A matter's `where` is public, so the form proposes only the building.
     assert 'name="where" value="3 幢"' in open_form_page
 
     open_sample_matter(world, number)
@@ -253,6 +255,11 @@ def test_speakers_own_door_typed_as_the_place_is_not_marked_as_home(world: World
 
 
 def test_resident_reports_location_and_photos_by_phone(world: World) -> None:
+    """A voice records where its speaker lives, and apart from that where the problem is.
+
+    - `place` is the speaker's door, or else the community. `address` is a typed door that is not known.
+    - `where` is the problem's location in the speaker's words, and `spot` is the known place that they name.
+    """
     files = [build_jpeg("olive"), build_jpeg("navy"), build_jpeg("teal"), build_jpeg("red")]
 
     def post_report(photo_count: int, **more: object) -> HttpResponse:
@@ -272,13 +279,18 @@ def test_resident_reports_location_and_photos_by_phone(world: World) -> None:
     response = post_report(photo_count=3, door="3-201")
     assert response.status_code == 302
     voice = Voice.objects.get()
-    assert (voice.where, voice.spot, voice.place, voice.for_unit) == ("3幢楼下", world.door.parent, world.door, True)
+    assert voice.where == "3幢楼下"
+    assert voice.spot == world.door.parent  # building 3
+    assert voice.place == world.door
+    assert voice.for_unit is True  # the unit may read the location
 
-    # A door that is not known is kept as text.
+    # A door that is not known is kept as text. As the problem is at home, that door also goes in front of `where`.
     response = post_report(photo_count=0, door="9-999", at_home="on")
     assert response.status_code == 302
     voice = Voice.objects.latest("pk")
-    assert (voice.address, voice.where, voice.place) == ("9-999", "9-999 3幢楼下", world.gh)
+    assert voice.address == "9-999"
+    assert voice.where == "9-999 3幢楼下"
+    assert voice.place == world.gh
 
 
 def test_comment_of_an_evaluation_by_slip_reaches_the_unit(world: World) -> None:

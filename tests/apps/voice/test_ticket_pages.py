@@ -113,17 +113,25 @@ def test_confidential_caller_is_named_only_on_the_call_page(world: World, monkey
     proof = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [Photo(build_jpeg())]}
     unit_actions.deliver_commitment(number=number, by=world.unit, now=now, **proof)
 
-    # Each of these places gives the caller away exactly when the ticket is not confidential.
+    # Each of the following places gives the caller away exactly when the ticket is not confidential. The keys of
+    # `reveals_caller` only say which place failed.
+    reveals_caller = {}
+
+    # The staff's pages and the printed slip show her name or number. "hers" is where a worker acts on her behalf.
     paths = [f"/desk/{part}/{number}/" for part in ("voice", "matter", "judge", "hers")]
     paths += [f"/desk/hers/{number}/who/", "/desk/calls/"]
-    reveals_caller = {path: bool(CALLER_NAME_OR_PHONE.search(office.get(path).text)) for path in paths}
-    reveals_caller["slip"] = bool(CALLER_NAME_OR_PHONE.search(repr(slips)))
-    for query in ("甄秀兰", "13900001234"):
-        reveals_caller[query] = number in office.get("/search/", {"q": query}, follow=True).text
+    for path in paths:
+        reveals_caller[f"page {path}"] = bool(CALLER_NAME_OR_PHONE.search(office.get(path).text))
+    reveals_caller["printed slip"] = bool(CALLER_NAME_OR_PHONE.search(repr(slips)))
 
+    # A search for her name or number finds the ticket.
+    for query in ("甄秀兰", "13900001234"):
+        reveals_caller[f"search for {query}"] = number in office.get("/search/", {"q": query}, follow=True).text
     reveals_caller["list search"] = f"/desk/judge/{number}/" in office.get("/desk/calls/", {"q": "甄秀兰"}).text
+
+    # The unit reads the location and the supplement in her own words, which could show where she lives.
     for words in ("北门第二个井盖", "就在我家窗下"):
-        reveals_caller[words] = words in unit.get(f"/unit/matter/{number}/").text
+        reveals_caller[f"unit reads {words}"] = words in unit.get(f"/unit/matter/{number}/").text
 
     assert reveals_caller == dict.fromkeys(reveals_caller, not confidential)
 

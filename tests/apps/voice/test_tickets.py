@@ -302,6 +302,7 @@ def test_more_rows_need_no_more_queries(world: World) -> None:
             read_rows(world)
         query_counts[row_count] = len(queries)
 
+    # The first reading may also have to fill caches, so only the second and the third are compared.
     assert query_counts[2] == query_counts[3]
 
 
@@ -324,6 +325,8 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
     with pytest.raises(Refusal, match="保密"):
         unit_actions.reply_to_evaluation(text="已致电 0000-0001-001", **arguments)
 
+    # Her name and number are those of the resident `world.wang`. Notifications about the ticket exist, but are
+    # addressed by the voice's number alone and linked to no resident.
     notified_people = Notification.objects.values_list("person", flat=True).distinct()
     assert list(notified_people) == [None]
 

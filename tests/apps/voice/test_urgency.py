@@ -104,11 +104,14 @@ def send_alarms(outbox: Path, now: datetime) -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize("door_type", DOORS, ids=lambda door_type: door_type.__name__)
 def test_every_channel_raises_a_danger(world: World, tmp_path: Path, door_type: type[Door]) -> None:
+    """A `Door` is a test's driver for one way in which a report comes in; `say` sends words and returns the reply."""
     answer = door_type(world, tmp_path).say(GAS)
     voice = Voice.objects.get()
 
     assert voice.danger == "gas"
     assert voice.escalates_at is not None
+    # WeChat's official account and the API for other programs answer with a message, which must carry the safety
+    # advice. The advice on the residents' and the workers' pages has tests of its own below.
     if door_type in {OfficialAccount, Program}:
         assert "先到室外，再打电话：火警电话 119" in answer.said
 
@@ -296,6 +299,7 @@ def test_later_words_are_a_task_until_dealt_with(
     open_tasks = tasks.list_open_tasks(world.worker, now=timezone.now(), only=task)
     assert [open_task.text for open_task in open_tasks] == [words]
 
+    # `seen` is the number of later additions that the worker's page showed.
     worker.post(f"/desk/attend/{number}/", {"step": step, "seen": "1"})
     assert set(list_tasks(world.worker)) <= {"voice.waiting"}
 
@@ -320,6 +324,7 @@ def test_words_with_a_judgement_or_a_recurrence_are_read(world: World) -> None:
 def test_words_added_while_the_page_was_open_are_not_swept_away(
     world: World, worker: Client, address: str, form: dict[str, str]
 ) -> None:
+    """A form posts as `seen` how many later additions its page showed, and is refused if there are more by now."""
     number = record_voice(world, LAMP)
     page = worker.get(f"/desk/voice/{number}/?do=answer").text
     before_side_panel, _marker, _side_panel = page.partition("split__side")
