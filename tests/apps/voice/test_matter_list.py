@@ -89,7 +89,7 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
         # "BG/YX/" is the other community, and "BG/" the whole sub-district.
         "place=BG/YX/": "d",
         "place=BG/": "abcd",
-        # Ranges of days include both ends. They are for the day of reporting, of finishing and of closing.
+        # Ranges of days include both ends. They are for the day of opening, of finishing and of closing.
         "from=2026-03-02&to=2026-03-02": "abc",
         "to=2026-03-01": "",
         "done_from=2026-03-03&done_to=2026-03-05": "",
