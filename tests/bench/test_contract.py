@@ -136,6 +136,7 @@ def test_each_part_says_when_and_under_what_load() -> None:
 def test_a_given_database_is_used_only_if_it_is_empty_or_a_demo(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
+    # `set_up_django_in_folder` sets environment variables. It gets a copy, so that they do not reach other tests.
     monkeypatch.setattr(os, "environ", dict(os.environ))
     monkeypatch.setattr("django.setup", lambda: None)  # the test's own database stands for the given one
     url = "postgresql:///given"
@@ -146,6 +147,8 @@ def test_a_given_database_is_used_only_if_it_is_empty_or_a_demo(
     with pytest.raises(bench.Missing, match="DATABASE_URL"):
         town.set_up_django_in_folder(tmp_path, url)
 
-    # The marker of a built demo makes it usable again.
-    Once.objects.create(key=build.BUILT_KEY, at=world.NOON, result=json.dumps(["2026-03-02", 1, 1, 1]))
+    # The marker of a built demo makes it usable again. Its values do not matter here.
+    day, seed, resident_count, action_count = "2026-03-02", 1, 1, 1
+    demo_details = json.dumps([day, seed, resident_count, action_count])
+    Once.objects.create(key=build.BUILT_KEY, at=world.NOON, result=demo_details)
     town.set_up_django_in_folder(tmp_path, url)

@@ -17,12 +17,12 @@ def strip_size(figure_name: str) -> str:
 
 @pytest.mark.soak
 @pytest.mark.once
-@pytest.mark.usefixtures("requests_inside")
+@pytest.mark.usefixtures("requests_inside")  # keeps the test's database connection open across the bench's requests
 def test_a_crowd_is_whole_and_everything_is_measured() -> None:
     figures = list(voice.bench_voices_at_growing_sizes((150, 400), Options(quick=True)))
 
     assert Voice.objects.count() > 400
-    assert Matter.objects.count() > 30
+    assert Matter.objects.count() > 30  # a loose lower bound: every fourth generated voice opens a matter
     assert list(checks.run_integrity_checks()) == []
 
     measured_bases = {strip_size(figure.name) for figure in figures if figure.value is not None}

@@ -121,14 +121,19 @@ def test_unsolved_matter_comes_back_to_the_committee(secretary):
     assert "社区无法办理的，请转外部门" in secretary.get(f"/desk/matter/{number}/").text
 
 
-def test_nobody_outside_is_said_to_have_been_told_of_a_late_matter(secretary):
+def test_a_late_matter_is_escalated_to_the_community_and_no_further(secretary):
+    """An overdue matter is escalated by one step a run: to the community, to the office, and to the office's leaders.
+
+    With an office, three runs would therefore take one step each. Without one, only the first step is taken.
+    """
     open_matter()
 
     long_overdue = timezone.now() + timedelta(days=90)
 
-    escalated_counts = [deadlines.escalate_overdue_matters(now=long_overdue) for _minute in range(3)]
+    steps_per_run = [deadlines.escalate_overdue_matters(now=long_overdue) for _run in range(3)]
 
-    assert escalated_counts == [1, 0, 0]
+    assert steps_per_run == [1, 0, 0]
+    # Each step writes a "late_told" entry, and this one says that the community was told.
     assert Entry.objects.filter(verb="late_told").count() == 1
 
 

@@ -460,7 +460,8 @@ def test_follower_becomes_an_evaluator_by_signing_in_with_a_card(world: World) -
         username="person-wang", display_name="王桂芳", kind="resident", person=world.wang, created_at=later()
     )
 
-    # The slip's page links to the card sign-in, with an address that leads back.
+    # Signing in empties the session, and so closes the slip. The slip's link to the card sign-in therefore carries a
+    # return address, "/slip/<number>/mine/?t=<signed token>", which opens the slip again.
     phone = Client()
     session = phone.session
     session[RECEIPTS_SESSION_KEY] = [number]
@@ -473,11 +474,13 @@ def test_follower_becomes_an_evaluator_by_signing_in_with_a_card(world: World) -
     stranger = Client()
     assert stranger.get(f"/slip/{number}/mine/?t={number}:x:y")["Location"] == f"/slip/?number={number}"
 
-    phone.logout()  # signing in forgets what was opened before
+    # The follower signs in, and finds the slip closed until the return address has been visited.
+    phone.logout()
     phone.force_login(wang_login)
     assert phone.get(f"/slip/{number}/").status_code == 404
     assert phone.get(return_url)["Location"] == f"/slip/{number}/"
 
+    # A POST to "mine" claims the voice for the resident who is signed in.
     response = phone.post(f"/slip/{number}/mine/")
 
     assert response["Location"] == f"/slip/{number}/"

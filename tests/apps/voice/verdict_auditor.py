@@ -51,17 +51,20 @@ class Crowd:
     said: dict[str, bool] = field(default_factory=dict)  # solved or not, by voice, in the order of evaluating
     again: bool = False  # somebody said of a closed matter that it is broken again
 
-    def set_apart(self, voice: str) -> None:
-        """The voice is of somebody who said nothing else here."""
+    def _detach_voice(self, voice: str) -> None:
+        """Take the voice away from its speaker, and drop a speaker who is left without voices."""
         for person in self.people:
             person.discard(voice)
         self.people = [person for person in self.people if person]
+
+    def set_apart(self, voice: str) -> None:
+        """The voice is of somebody who said nothing else here."""
+        self._detach_voice(voice)
         self.people.append({voice})
 
     def join_speaker(self, voice: str, other: str) -> None:
         """The voice is of whoever spoke the other one."""
-        self.set_apart(voice)
-        self.people.remove({voice})
+        self._detach_voice(voice)
         speaker = next(person for person in self.people if other in person)
         speaker.add(voice)
 
@@ -113,6 +116,20 @@ class People:
             self._compare(Matter.objects.get(thread__number=number), self.crowds[number])
 
     def _read(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
+        """Apply one entry: first what its verb means, and then what its payload says of speakers and voices."""
+        self._apply_verb(verb, crowd, fact)
+        regrouped_count = self._regroup_speakers(verb, crowd, fact)
+        self._mark_voices(verb, crowd, fact)
+
+        self.met += Counter(
+            same=regrouped_count,
+            gone=len(crowd.gone),
+            judge=len(fact.get("judge", [])),
+            follow=len(crowd.followers),
+            said=len(crowd.said),
+        )
+
+    def _apply_verb(self, verb: str, crowd: Crowd, fact: dict[str, Any]) -> None:
         if verb in NEW_ROUND:
             if verb == "reopened":
                 yes_count, judged_count, speaker_count = crowd.count_verdicts()
@@ -124,7 +141,9 @@ class People:
         elif verb == "said_again":
             crowd.again = True
         elif verb in {"opened", "linked"}:
-            for voice in fact.get("voices", [fact.get("voice")]):
+            # An "opened" entry lists its "voices", and a "linked" entry names one "voice".
+            arriving_voices = fact.get("voices", [fact.get("voice")])
+            for voice in arriving_voices:
                 crowd.set_apart(voice)
                 crowd.here.add(voice)
                 crowd.gone.discard(voice)
@@ -137,16 +156,6 @@ class People:
             crowd.said[fact["voice"]] = fact["solved"]
         elif verb in {"settled", "recounted"}:
             self._check_outcome(crowd, fact)
-
-        regrouped_count = self._regroup_speakers(verb, crowd, fact)
-        self._mark_voices(verb, crowd, fact)
-        self.met += Counter(
-            same=regrouped_count,
-            gone=len(crowd.gone),
-            judge=len(fact.get("judge", [])),
-            follow=len(crowd.followers),
-            said=len(crowd.said),
-        )
 
     @staticmethod
     def _check_outcome(crowd: Crowd, fact: dict[str, Any]) -> None:

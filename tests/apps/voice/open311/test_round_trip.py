@@ -2,6 +2,8 @@
 
 `INSIDE` is latitude 31.105 and longitude 121.105, the centre of the community 桂花新村社区 ("BG/GH/"). `OUTSIDE` is
 Paris, at latitude 48.8566. Coordinates are stored as degrees times 10**7. The services are the 16 default categories.
+
+`client_of` makes clients for the endpoint /open311/v2. A test that uses it runs twice, with JSON and with XML.
 """
 
 from __future__ import annotations
@@ -45,7 +47,9 @@ def index_by_number(service_requests: list[dict[str, Any]]) -> dict[str, dict[st
 
 
 def test_discovery_names_both_endpoints(client_of: MakeClient, live_server: LiveServer) -> None:
-    root_client = Client(f"{live_server.url}/open311", client_of().form)
+    # Discovery lies above the endpoint of `client_of`, so it needs a client of its own in this run's format.
+    response_format = client_of().form  # "json" or "xml"
+    root_client = Client(f"{live_server.url}/open311", response_format)
 
     discovery = root_client.get("discovery").get_valid_body("discovery")
 

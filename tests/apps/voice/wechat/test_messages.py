@@ -1,4 +1,9 @@
-"""Text, photos and voice sent to the official account become reports."""
+"""Text, photos and voice sent to the official account become reports.
+
+`api` is a fake of WeChat's server. `api.media` holds its files, and `api.asked` the paths that were requested.
+`api.troubles` replace its next answers about files: None is a broken connection, a dict an error, and b"" an empty
+file.
+"""
 
 from __future__ import annotations
 
@@ -144,6 +149,10 @@ def test_community_of_an_unknown_sender_is_read_from_the_messages(world, texts, 
 
 
 def test_the_link_for_notifications_gives_the_community_and_not_the_speaker(world, api):
+    """A `Wish` says where a resident's notifications go. It does not let that WeChat user sign in as the resident.
+
+    Signing in needs a `WeChatLink` to a card or a receipt, and this user has none yet.
+    """
     phone = Phone()
     Wish.objects.create(person=world.wang, way="wechat", address=phone.openid, set_at=NOON)
 
@@ -209,7 +218,7 @@ def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
     run_jobs()
 
     # The second photo meets an expired token and a broken connection, and comes with a later try.
-    api.token = "renewed"
+    api.token = "renewed"  # the fake now rejects the token that was fetched for the first photo
     api.troubles = [None]
     phone.send("image", "two")
     run_jobs()
@@ -217,12 +226,12 @@ def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
 
     run_jobs(hours=1)
     assert read_desk(world).count('src="/say/photo/') == 2
+    # `media_key` holds WeChat's id of a file only until the file is fetched, so none is still waiting.
     assert set(WeChatMessage.objects.values_list("media_key", flat=True)) == {""}
     assert list(checks.run_integrity_checks()) == []
 
 
-# `media` are the files that the fake WeChat has. `troubles` replace its next answers about them, one for each of the
-# job's five attempts: None is a broken connection, a dict an error, and b"" an empty file.
+# `media` are the files that the fake WeChat has. The last case has one trouble for each of the job's five attempts.
 @pytest.mark.parametrize(
     ("media", "troubles", "cause"),
     [

@@ -90,9 +90,11 @@ def test_safe_mode_refuses_plain_messages_and_those_of_another_account(world, se
     other_account_response = Phone(safe=True).post(body, app="wxother")
     assert other_account_response.status_code == 403
 
-    swapped = f"<xml><Encrypt>{encrypt(body)}</Encrypt></xml>".encode()
-    swapped_response = Phone().post(swapped)
-    assert swapped_response.status_code == 403, "the address's own signature does not cover the body"
+    # A plain post signs only the token, the timestamp and the nonce. In safe mode a second signature must cover the
+    # encrypted body, so a correctly encrypted message without that signature is refused.
+    encrypted_body = f"<xml><Encrypt>{encrypt(body)}</Encrypt></xml>".encode()
+    unsigned_body_response = Phone().post(encrypted_body)
+    assert unsigned_body_response.status_code == 403
 
     settings.MULIN_GATEWAYS["MULIN_WECHAT_AES_KEY"] = "B" * 43
     other_key_response = Phone(safe=True).post(body)
