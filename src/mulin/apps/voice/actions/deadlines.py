@@ -1,7 +1,7 @@
 """Deadlines of matters: computing, pausing and resuming them, and escalating overdue matters.
 
 `state.due` is the deadline in force, which may be an earlier one that a hotline has set. `state.own_due` is the
-matter's own deadline, ignoring any hotline's. Both are None while the matter's clock is not running.
+matter's own deadline, ignoring any hotline's. Both are None while no deadline applies. A pause only extends them.
 """
 
 from __future__ import annotations
