@@ -64,6 +64,8 @@ def test_a_backup_from_before_the_residents_ticks_nothing(admin):
 
     assert list_done_steps(admin) == []
     assert "导入名单后请重新备份" in admin.get("/desk/setup/").text
+
+    # Whatever the state of its steps, the checklist also links to the page on which features are switched on.
     assert 'href="/desk/practices/">功能开关</a></p>' in admin.get("/desk/setup/").text
 
 

@@ -12,11 +12,17 @@ from mulin.core.web.charts import render_meter, render_sparkline, render_trend_c
 def test_a_trend_has_bars_and_lines_on_one_scale() -> None:
     svg = render_trend_chart("每月", ["1月", "<2月>"], bars=[8, 2], dashed=[4, 0], solid=[0, 6])
 
-    # Zero lies at y = 268 and the highest value, 8, at y = 24. The plot runs from x = 44 to 500, so the two months
-    # are centred on 44 + 114 = 158 and 44 + 342 = 386. A bar is 20 wide and begins 10 to the left of its centre.
+    # The plot runs from x = 44 to 500, so the two months are centred on 44 + 114 = 158 and 44 + 342 = 386.
+    # Zero lies at y = 268 and the highest value, 8, at y = 24. A value therefore lies at y = 268 - 30.5 * value, which
+    # is 207 for 2, 146 for 4 and 85 for 6.
+    dashed_points, solid_points = re.findall(r'points="([^"]+)"', svg)
+    assert dashed_points == "158,146 386,268"
+    assert solid_points == "158,268 386,85"
+
+    # A bar is (x, y, height). It begins 10 to the left of its month's centre and reaches down to y = 268.
     bars = re.findall(r'chart__bar" x="(\d+)" y="(\d+)" width="20" height="(\d+)"', svg)
     assert bars == [("148", "24", "244"), ("376", "207", "61")]
-    assert re.findall(r'points="([^"]+)"', svg) == ["158,146 386,268", "158,268 386,85"]
+
     assert re.findall(r'text-anchor="end">(\d+)', svg) == ["0", "2", "4", "6", "8"]
     assert "&lt;2月&gt;" in svg
     assert "style=" not in svg

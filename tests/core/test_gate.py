@@ -30,13 +30,15 @@ PATHS = ("BG/", "BG/GH/", "BG/GH/3/", "BG/GHX/", "BG/YX/")
     ],
 )
 def test_a_grant_holds_for_its_verb_at_its_place_and_below(db, grants, expected):
+    """A grant without a path holds everywhere."""
     Place.objects.bulk_create(Place(code=str(number), path=path) for number, path in enumerate(PATHS))
     viewer = Viewer(grants=tuple(grants))
 
     assert [path for path in PATHS if viewer.can("the.verb", path)] == expected
+    # The lookup "below" selects the same rows as the default, "startswith", in a form that can use the column's index.
     for scope in (
-        viewer.build_scope_filter("the.verb", "path"),
-        viewer.build_scope_filter("the.verb", "path", "below"),
+        viewer.build_scope_filter("the.verb", column="path"),
+        viewer.build_scope_filter("the.verb", column="path", lookup="below"),
     ):
         assert sorted(Place.objects.filter(scope).values_list("path", flat=True)) == expected
 

@@ -1,4 +1,8 @@
-"""A form asks once to confirm how it interpreted a text, unless the text is unambiguous."""
+"""A form asks once to confirm how it interpreted a text, unless the text is unambiguous.
+
+On the page, a field such as `sum` has a hidden companion, `sum_reading`, with the reading that was shown so far.
+A post without the companion is taken to come from a program, and is not questioned.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +38,10 @@ class AllFieldsForm(forms.Form):
 
 
 def submit_form(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str) -> AllFieldsForm:
-    """Send the page of a form as a browser without JavaScript does."""
+    """Send the page of the form `shown` as a browser without JavaScript does.
+
+    `initial` is for the form that receives the post, as a view gives it to the form on both GET and POST.
+    """
     inputs = html.fromstring(f"<form>{shown.as_div()}</form>").inputs
     shown_values = {element.name: element.value or "" for element in inputs}
     return AllFieldsForm(shown_values | typed, initial=initial)
@@ -135,13 +142,14 @@ def test_a_form_posted_without_the_page_goes_through_at_once() -> None:
 
 
 def test_what_the_form_was_opened_with_is_not_questioned() -> None:
+    # If they were typed anew, 02:00 would be read back and this phone number would be refused as invalid.
     initial = {"clock": time(2), "phone": "0571-1"}
 
     unchanged_form = submit_form(AllFieldsForm(initial=initial), initial)
     assert unchanged_form.is_valid()
 
     changed_form = submit_form(AllFieldsForm(initial=initial), initial, phone="0571-2")
-    assert list(changed_form.errors) == ["phone"]
+    assert list(changed_form.errors) == ["phone"]  # refused, since only the initial number may be invalid
 
 
 def test_a_chosen_file_is_asked_for_again() -> None:
@@ -155,8 +163,7 @@ def test_a_chosen_file_is_asked_for_again() -> None:
 @pytest.mark.django_db
 def test_a_resident_is_shown_a_door_that_could_be_misheard() -> None:
     world = build_world()
-    # The page's hidden `door_reading` holds the reading that was shown, so far none. A post without that field would
-    # be taken to come from a program, and not be questioned.
+    # No reading has been shown yet, so the page's hidden `door_reading` is empty.
     fields = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "door_reading": ""}
     response = Client().post("/say/", {**fields, "door": "三幢二百一", "key": uuid4().hex})
 

@@ -83,6 +83,7 @@ def test_who_may_manage_logins_and_roles(s: Scene) -> None:
     do(initial_passwords.issue_initial_passwords, [unit_login])
     do(actions.set_password, login, password="桂花开了 long enough 9", by=owner)
     do(actions.link_login_to_resident, login, person=s.world.li)
+    # The login now has a link, which its owner may not change. The new resident lives in the other community.
     do(
         actions.link_login_to_resident,
         login,
@@ -141,27 +142,28 @@ def test_who_may_manage_cards_tasks_and_stand_ins(s: Scene) -> None:
         **cross_community,
     )
 
-    # An unanswered data request is a task that anyone may take. It falls due after 15 days.
+    # An unanswered data request is a task that falls due after 15 days. It is not assigned to one person ("anyone"),
+    # so it may be taken by whoever has it in their list, which needs "people.edit".
     create_data_request(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
     s.wait(days=15)
     task = next(task for task in records_tasks.list_open_tasks(s.worker, now=s.now) if task.kind.whose == "anyone")
     do(tasks.claim_or_release_tasks, tokens=[f"{task.kind.name} {task.key}"], taking=True)
 
     absent_login = open_login(s, "absent")
-    role_borrower = open_login(s, "other")  # is lent the absent worker's role at the end
+    role_borrower = open_login(s, "other")
     grant = actions.grant_role(absent_login, role="worker", place=s.world.gh, **s.system)
     absent_worker = s.party("absent worker", Viewer(ref=f"login:{absent_login.uuid}"))
-    # Whoever borrows the role may neither appoint herself nor end the appointment.
-    s.party("stand-in", replace(s.worker, ref=f"login:{role_borrower.uuid}"))
+    s.party("role borrower", replace(s.worker, ref=f"login:{role_borrower.uuid}"))
     days = {"starts_on": s.today, "ends_on": s.today + timedelta(days=7)}
     do(tasks.assign_tasks, tokens=[f"{task.kind.name} {task.key}"], assignee=absent_worker.ref, by=s.clerk)
 
-    # The stand-in of an absence is another person here: a colleague who has the role of worker already.
+    # There are two kinds of stand-in. The first is a colleague who has the role of worker already.
     covering_colleague = open_login(s, "stand-in")
     actions.grant_role(covering_colleague, role="worker", place=s.world.gh, **s.system)
     absence = do(absences.record_absence, login=absent_login, stand_in=covering_colleague, **days, by=absent_worker)
     do(absences.end_absence, absence=absence, by=s.clerk)
 
+    # The second borrows the absent worker's role. She may neither appoint herself nor end the appointment.
     stand_in_grant = do(actions.appoint_stand_in, grant=grant, login=role_borrower, **days, by=absent_worker)
     do(actions.end_stand_in, grant=stand_in_grant, by=absent_worker)
 

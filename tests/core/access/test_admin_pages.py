@@ -87,6 +87,7 @@ def test_resident_worker_is_one_person_but_the_card_has_no_roles(steward, town):
 
 
 def test_card_login_is_not_named_in_the_register_and_outlasts_the_staff_login(town):
+    """The register is the public record of actions. It names their actors through `get_public_actor_names`."""
     now = timezone.now()
     issued_card = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=now)
     card_login = actions.sign_in_by_card(issued_card.card, pin=issued_card.pin, now=now)
@@ -215,8 +216,9 @@ def test_local_steward_sees_and_manages_only_the_own_place(client, town):
     assert not Login.objects.filter(username="zh").exists()
 
 
-# The status of each page for five visitors, in this order:
+# The status of a GET of each page, by URL name, for five visitors in this order:
 # passer-by, resident (by card), unit (by link), worker, steward.
+# A refused passer-by is sent to sign in (302), and any other refused visitor gets 404. A page about a person is Wang's.
 ADMITTED = {
     "door": (200, 200, 200, 200, 200),
     "staff": (200, 200, 200, 200, 200),
@@ -229,13 +231,13 @@ ADMITTED = {
     "code_sheet": (302, 404, 404, 302, 302),  # only after a new one was asked for
     "sign_out": (405, 405, 405, 405, 405),
     "change_password": (302, 302, 302, 200, 302),  # residents, units by link and this steward have no password
-    "looks": (302, 200, 200, 200, 200),
-    "looks_sheet": (302, 200, 404, 404, 404),  # for whoever is known as a resident
-    "looks_sheet_for": (302, 404, 404, 200, 200),
-    "away": (302, 404, 404, 200, 200),
-    "back": (405, 405, 405, 405, 405),
-    "dealings": (302, 404, 404, 302, 302),  # to her record
-    "wrong_consent": (302, 404, 404, 404, 404),  # she has agreed to nothing
+    "looks": (302, 200, 200, 200, 200),  # the log of who has read one's own personal data
+    "looks_sheet": (302, 200, 404, 404, 404),  # that log as a PDF, for whoever is known as a resident
+    "looks_sheet_for": (302, 404, 404, 200, 200),  # Wang's log, to be printed at the counter
+    "away": (302, 404, 404, 200, 200),  # absences and stand-ins
+    "back": (405, 405, 405, 405, 405),  # ends an absence early
+    "dealings": (302, 404, 404, 302, 302),  # redirects to the timeline on Wang's record
+    "wrong_consent": (302, 404, 404, 404, 404),  # there is no consent with this uuid
     "cards": (302, 404, 404, 200, 404),
     "unit_link": (302, 404, 404, 200, 404),
     "card_pdf": (405, 405, 405, 405, 405),
@@ -243,7 +245,7 @@ ADMITTED = {
     "revoke_card": (302, 404, 404, 200, 404),
     "unlock_card": (302, 404, 404, 200, 404),
     "logins": (302, 404, 404, 404, 200),
-    "slips": (302, 404, 404, 404, 200),
+    "slips": (302, 404, 404, 404, 200),  # prints initial passwords
     "new_staff": (302, 404, 404, 404, 200),
     "new_unit": (302, 404, 404, 404, 200),
     "login": (302, 404, 404, 404, 200),
@@ -254,17 +256,19 @@ ADMITTED = {
     "keys": (302, 404, 404, 404, 200),
     "revoke_key": (302, 404, 404, 404, 200),
     "end_role": (302, 404, 404, 404, 200),
-    "saved_views": (302, 404, 404, 404, 404),
+    "saved_views": (302, 404, 404, 404, 404),  # needs the address of a list in its query string
 }
 RIGHTS = {  # pages about what is held of one person have tests of their own: test_rights_pages
     "me", "my_copy_pdf", "my_copy_json", "my_withdraw", "my_ask", "my_part",
     "rights", "requests", "request", "copy", "copy_pdf", "copy_json", "answer_pdf", "answer",
 }  # fmt: skip
-POSTED = {  # what an empty POST answers, where it could do harm
+# What an empty POST answers the same five visitors, where it could do harm. A refused POST gets 404, also from a
+# passer-by. 422 means that the visitor was admitted and the empty form was rejected.
+POSTED = {
     "cards": (404, 404, 404, 422, 404),
     "unit_link": (404, 404, 404, 422, 404),
-    "card_pdf": (404, 404, 404, 404, 404),
-    "letter_pdf": (404, 404, 404, 404, 404),
+    "card_pdf": (404, 404, 404, 404, 404),  # even the worker has to post the card's token and PIN
+    "letter_pdf": (404, 404, 404, 404, 404),  # likewise
     "revoke_card": (404, 404, 404, 302, 404),
     "unlock_card": (404, 404, 404, 302, 404),
     "logins": (405, 405, 405, 405, 405),
@@ -272,7 +276,7 @@ POSTED = {  # what an empty POST answers, where it could do harm
     "new_staff": (404, 404, 404, 404, 422),
     "new_unit": (404, 404, 404, 404, 422),
     "login": (404, 404, 404, 404, 422),
-    "first_password": (404, 404, 404, 404, 404),
+    "first_password": (404, 404, 404, 404, 404),  # even the steward has to post the form's `key`
     "disable": (404, 404, 404, 404, 302),
     "enable": (404, 404, 404, 404, 302),
     "reset_second": (404, 404, 404, 404, 302),

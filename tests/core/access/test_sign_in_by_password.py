@@ -1,4 +1,8 @@
-"""Passwords and second factors, without a browser."""
+"""Passwords and second factors, without a browser.
+
+`town.worker` is the login "xiaoli", and `town.at_counter` is that worker as the actor of an action. `town.by` is the
+steward, who administers the logins. Ten wrong passwords from one address are the limit.
+"""
 
 from __future__ import annotations
 
@@ -77,11 +81,13 @@ def test_a_full_width_spelling_of_the_name_gets_no_new_tries(worker, now):
 
 
 def test_successful_sign_in_resets_the_attempt_count(worker, now):
+    # Without the reset, these 3 * 5 = 15 wrong passwords would pass the limit and raise `TooManyTries`.
     for _ in range(3):
         for _ in range(5):
             with pytest.raises(refusals.WrongPassword):
                 sign_in("falsch", now=now)
-        sign_in(now=now)
+        login = sign_in(now=now)
+        assert login == worker
 
 
 def test_disabled_login_is_refused_as_a_wrong_password(worker, town, now):

@@ -109,11 +109,11 @@ def test_later_sign_in_asks_for_a_code_without_showing_the_secret(client, worker
 
 
 def test_the_session_key_changes_at_every_step(client, worker):
+    # "slips" lists the receipts that a visitor has opened. Signing in drops them, because the computer may be shared.
     session = client.session
     session["slips"] = ["BG-2026-000001-1"]
     session.save()
-    first_key = client.cookies["session"].value if "session" in client.cookies else session.session_key
-    session_keys = [first_key]
+    session_keys = [session.session_key]
     client.cookies["session"] = session.session_key
 
     post_password(client)
@@ -253,17 +253,22 @@ def test_sign_in_page_carries_the_idle_limit_and_the_signed_in_login(client, wor
 
 
 def test_late_request_from_an_old_session_does_not_end_the_new_one(client, worker):
-    """The browser checks for a newer service worker at any time; the response may arrive after the next sign-in."""
+    """The browser checks for a newer service worker at any time; the response may arrive after the next sign-in.
+
+    Django's own middleware would delete the unknown session's cookie in that response, and so sign the worker out.
+    """
     old_session_key = sign_in(Client(), worker).cookies["session"].value
     Session.objects.all().delete()
     sign_in(client, worker)
 
     late_client = Client()
     late_client.cookies["session"] = old_session_key
-    client.cookies.update(late_client.get("/desk/diary/worker.js").cookies)
+    late_response = late_client.get("/desk/diary/worker.js")
+    client.cookies.update(late_response.cookies)  # the signed-in browser receives it
 
     assert is_signed_in(client)
 
+    # A request that itself ends the session does still delete the cookie.
     client.post("/in/out/")
     assert not client.cookies["session"].value
 

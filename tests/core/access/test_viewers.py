@@ -173,7 +173,8 @@ def test_a_worker_has_her_powers_only_after_her_own_second_factor_and_never_by_c
         assert (viewer.ref, viewer.slips) == (town.ref("worker"), {"slip"})
         return viewer.verbs
 
-    # The grant begins today in local time, while in UTC it is still yesterday.
+    # In `Town`, the worker's role begins today. `NOW` is 07:00 local time, when it is still yesterday in UTC, so the
+    # first assertion also checks that the middleware goes by the local date.
     assert "voice.read" in get_session_verbs(factor=own_factor)
     assert get_session_verbs() == set()
     assert get_session_verbs(factor=other_factor) == set()
