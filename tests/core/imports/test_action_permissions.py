@@ -6,6 +6,8 @@ refused against the rule. `allowed=` replaces the table's rule for one call.
 
 In a rule, a word with a dot is a permission, held at the place concerned or, with "anywhere", at any place. Any other
 word is a person named by `s.party`. "and" binds closer than "or", so "a or b and c" means "a or (b and c)".
+
+`s.worker`, `s.colleague` and `s.secretary` are staff of the community `s.world.gh`. `s.steward` manages the logins.
 """
 
 from __future__ import annotations
@@ -76,9 +78,9 @@ def test_bringing_in_each_kind_of_list(s: Scene) -> None:
 
     open_account_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
     open_lending_station(facility=create_facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
+    use_rule_of_table = ""  # the default of `allowed`; `who_may` requires at least one call that tests its own rule
     for kind, (allowed, text) in LISTS.items():
-        # `who_may` requires its own rule to be tested at least once, by a call in which `allowed` is empty.
-        allowed_instead = "" if kind == "people" else allowed
+        allowed_instead = use_rule_of_table if kind == "people" else allowed
         importer = s.steward if kind == "logins" else s.secretary
         s.do(
             lists.import_list,
@@ -107,6 +109,7 @@ def test_undoing_a_list(s: Scene) -> None:
 
     first_import, second_import = Import.objects.order_by("pk")
     s.do(undoing.undo_whole_import, first_import, by=s.colleague)
-    # Whoever made an import may also begin to undo it, provided that they still hold people.edit somewhere.
+    # Whoever made an import may also begin to undo it, provided that they still hold people.edit somewhere. As a party,
+    # the worker tries this in the calls that are rolled back, before the colleague makes the real one.
     s.party("importer", s.worker)
     s.do(undoing.begin_import_undo, second_import, by=s.colleague)

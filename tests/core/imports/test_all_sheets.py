@@ -1,4 +1,11 @@
-"""A workbook with a sheet for each community, on the desk and in the command."""
+"""A workbook with a sheet for each community, on the desk and in the command.
+
+The sheets 桂花新村 (GH) and 银杏村 (YX) are named after communities. No community is called 白云村, so that sheet's
+rows are refused with 请填写所属社区 ("enter the community").
+
+In 银杏村, the state 走了 ("gone") raises a question, which must be answered before the rows are checked. The answer
+"skip" leaves that row out, and "keep" imports it and ignores the word.
+"""
 
 import argparse
 import re
@@ -68,10 +75,11 @@ def test_the_office_imports_one_sheet_after_the_other(town):
 
     page = press_button(office, page, "确认导入")
     page = press_button(office, page, "继续检查“银杏村”")
+    # The same file has just been imported, but another sheet of it, so there is no "already imported" warning.
     assert "导入过" not in page.text
 
     page = press_button(office, page, "按以上选择", answer="skip")
-    page = press_button(office, page, "确认导入", answer="skip")
+    page = press_button(office, page, "确认导入", answer="skip")  # the confirmation posts the answer again
     page = press_button(office, page, "继续检查“白云村”")
     assert "请填写所属社区" in page.text
     assert "还有未导入的工作表" not in page.text

@@ -152,7 +152,9 @@ def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
 
 def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
     staged_url = upload_list(worker, build_people_csv(invalid_rows=ROWS))
-    job_url = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"})["Location"]
+    # The form gives the index of each field's column, and in "whose" the community of rows that name none.
+    column_form = {"name": "0", "door": "1", "whose": "GH"}
+    job_url = worker.post(staged_url, column_form)["Location"]
     finished_job = run_next_job(timezone.now)
 
     assert finished_job is not None

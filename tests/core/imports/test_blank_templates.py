@@ -65,15 +65,18 @@ def test_every_choice_named_in_a_hint_is_accepted(language: str, colon: str, sep
 
 @pytest.mark.parametrize("code", ["people", "facilities"])
 def test_a_steward_is_told_who_brings_in_the_list(code: str) -> None:
+    """A steward administers the system and imports places. Other lists are uploaded by staff, whom the page names."""
     steward = sign_in_with_role("steward", build_world().street)
     address = f"/desk/import/{code}/"
 
+    # The steward's start page links to the import of places, and that page links to the other imports.
     assert "/desk/import/places/" in get_body(steward.get("/desk/", follow=True))
     assert address in get_body(steward.get("/desk/import/places/"))
 
     page = get_body(steward.get(address))
     assert "社工、社区书记、街道办" in page
     assert 'type="file"' not in page
+    # The blank template can still be downloaded. Its headings have hints, which begin with 写法 ("how to write it").
     assert "写法" in get_body(steward.get(f"{address}{code}.csv"))
 
     upload_response = upload(steward, "姓名\n王桂芳\n", address)

@@ -44,13 +44,17 @@ def read_columns(kind, text, answers=None, **columns):
 @pytest.mark.parametrize(
     ("text", "read", "asked"),
     [
-        # A row with a householder (户主) and a member (成员) is about the member. What stands between the two names is
-        # the householder's: here an identity number and a telephone, and in the next case a date of birth.
+        # Each case has a CSV text, the heading that each field reads, and the origin of each asked field's answer.
+        #
+        # A row with a householder (户主) and a member (成员) is about the member. The columns between the two names are
+        # taken for the householder's, and are not read. The member has an identity number of their own, so that needs
+        # no question. The only telephone is asked about, with "no column" preselected.
         (
             f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{GRANDFATHER_ID},13900001235,甄小河,{CHILD_ID}",
             {"name": "成员姓名", "id_card": "成员身份证号"},
             {"name": "preselected", "phone": "preselected"},
         ),
+        # The same goes for a date of birth between the two names.
         (
             "户主,出生日期,性别,成员姓名\n甄大海,1951-03-05,男,甄小河",
             {"name": "成员姓名"},
@@ -109,7 +113,7 @@ def read_columns(kind, text, answers=None, **columns):
             {"name": "姓名", "phone": "电话（必填，没有的填子女的）"},
             {},
         ),
-        # Two columns for one field are asked about only if their values disagree.
+        # Two columns for one field are asked about only if their values disagree. The first guess is then the default.
         ("姓名,电话,手机\n甄大海,88001234,13900001235", {"name": "姓名", "phone": "电话"}, {"phone": "default"}),
         ("姓名,出生年份,出生日期\n甄大海,1951,1951-03-05", {"name": "姓名", "birth_year": "出生年份"}, {}),
         # The door is where one lives (常住地址), not the registered address (户籍地址).

@@ -76,18 +76,21 @@ def build_formatted_xlsx(*number_formats, head="原值"):
             ("万元", "preselected"),
             "工作表名为",
         ),
-        # No unit is stated, as an amount such as 5000元以上 is none. Money defaults to 元, and areas are sent back.
+        # No unit is stated, so money defaults to 元 and areas are sent back.
         (build_assets_csv(), ("元", "default"), "表中未注明单位"),
-        (build_assets_csv("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表中未注明单位"),
-        (build_assets_csv(cells=("1.2万", "8000")), ("元", "default"), "表中未注明单位"),
         (build_assets_csv(head="面积"), ("none", "default"), "表中未注明单位"),
-        # hints and conflicts
-        (build_assets_csv(head="原值,备注", cells=("90,单位万元", "35,")), OPEN, "“备注”列的内容为“单位万元”"),
+        # An amount states no unit. Only one in 万元 or 千元 in the title or heading leaves the question open.
+        (build_assets_csv("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表中未注明单位"),
         (build_assets_csv("荷塘村1万元以上固定资产明细表"), OPEN, "1万元以上"),
+        # Beside a cell in 万, a bare figure leaves the question open only if it is below 100, and so may be in 万 too.
+        (build_assets_csv(cells=("1.2万", "8000")), ("元", "default"), "表中未注明单位"),
+        (build_assets_csv(cells=("35万元", "90")), OPEN, "其他单元格的单位为万元"),
+        # These may or may not state the column's unit.
+        (build_assets_csv(head="原值,备注", cells=("90,单位万元", "35,")), OPEN, "“备注”列的内容为“单位万元”"),
         (build_assets_csv("万元以上固定资产"), OPEN, "无法确定这是否为"),
         (build_assets_csv("单位：百万元"), OPEN, "百万元"),
         (build_assets_csv("单位：元、万元"), OPEN, "无法确定这是否为"),
-        (build_assets_csv(cells=("35万元", "90")), OPEN, "其他单元格的单位为万元"),
+        # These state two different units.
         (build_assets_csv("单位：元", head="原值（万元）"), OPEN, "以上信息不一致"),
         (build_assets_csv("单位：万元", note="单位：元"), OPEN, "以上信息不一致"),
         (build_assets_csv("单位：元", "原值,单位", cells=("90,万元", "35,万元")), OPEN, "以上信息不一致"),

@@ -1,4 +1,8 @@
-"""Telling duplicate rows of hotline lists from distinct ones: no voice is lost or imported twice."""
+"""Telling duplicate rows of hotline lists from distinct ones: no voice is lost or imported twice.
+
+Two rows are the same call if they have the same ticket number (工单编号) and day. Without two tickets to compare, they
+are the same if the same caller said the same words in the same minute.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,10 @@ def world(db: None) -> World:
 
 
 def import_voices(text: str, place: Place, *, size: int = 0) -> ImportPlan:
-    """Import a list in parts of `size` rows (0: all at once) and return the summed plan."""
+    """Import a list in parts of `size` rows (0: all at once) and return the summed plan.
+
+    `leave_out` writes the valid rows even if others are refused. `whole` gives each part's import the entire list.
+    """
     sheet = read_spreadsheet(text.encode())
     total = ImportPlan()
     mapping = guess_column_mapping(VOICES, sheet.head)
@@ -135,11 +142,14 @@ def test_two_tickets_are_two_voices_whatever_they_say(world: World) -> None:
 def test_changed_ticket_is_reported_and_not_duplicated(world: World) -> None:
     import_voices(HOTLINE + "2025110011,王女士,2025/11/3 9:05,灯不亮\n", world.gh)
     number = Voice.objects.get().thread.number
+
+    # The same ticket and day make it the same call, so its different words are refused.
     second_plan = import_voices(HOTLINE + "2025110011,王女士,2025/11/3 9:05:20,灯不亮，三天了\n", world.gh)
 
     assert count_outcomes(second_plan) == Outcomes(refused=1)
     assert number in second_plan.problems[0].what
 
+    # On another day, the same ticket number is another call.
     other_caller_plan = import_voices(HOTLINE + "2025110011,李先生,2025/12/3 9:05,井盖翘了\n", world.gh)
     assert count_outcomes(other_caller_plan) == Outcomes(new=1)
 
@@ -155,15 +165,18 @@ def test_a_file_saved_again_without_seconds_brings_nothing_in_twice(world: World
     assert count_outcomes(second_plan) == Outcomes(same=2)
 
 
-@pytest.mark.parametrize(("own_number", "new_under_other_ticket"), [("1", 0), ("2025110011", 1), ("", 0)])
+@pytest.mark.parametrize(
+    ("own_number", "new_under_other_ticket"),
+    [
+        pytest.param("1", 0, id="row_number_is_no_ticket"),
+        pytest.param("2025110011", 1, id="long_number_is_a_ticket"),
+        pytest.param("", 0, id="no_number"),
+    ],
+)
 def test_rows_imported_by_an_earlier_version_are_recognized(
     world: World, own_number: str, new_under_other_ticket: int
 ) -> None:
-    """That version had no field for the ticket. Its `source_key` held the row's own number, or else a digest.
-
-    A long number in the key is now read as a ticket, and two different tickets are two voices. A short one such as "1"
-    is a mere row number. A voice without a ticket is recognized by its words and time, whatever ticket the row has.
-    """
+    """That version had no field for the ticket. Its `source_key` held the row's own number, or else a digest."""
     heard_at = datetime(2025, 11, 3, 9, 5, 7, tzinfo=ZONE)
     words = "\u200b灯不亮"  # that version kept the zero-width space
     words_digest = hashlib.sha256(f"王女士\n{words}".encode()).hexdigest()[:24]
@@ -175,10 +188,12 @@ def test_rows_imported_by_an_earlier_version_are_recognized(
     same_row_plan = import_voices(HOTLINE + f"{own_number},王女士,2025/11/3 9:05:07,灯不亮\n", world.gh)
     assert count_outcomes(same_row_plan) == Outcomes(same=1)
 
+    # The same words and time under another ticket are a new call only if the stored voice has a ticket too.
     other_ticket = "序号,工单编号,来电人,时间,内容\n1,12345678,王女士,2025/11/3 9:05:07,灯不亮\n"
     other_ticket_plan = import_voices(other_ticket, world.gh)
     assert other_ticket_plan.new == new_under_other_ticket
 
+    # A call on another day is new, even under the same ticket number.
     other_day_plan = import_voices(HOTLINE + f"{own_number},王女士,2025/12/3 9:05:07,灯不亮\n", world.gh)
     assert count_outcomes(other_day_plan) == Outcomes(new=1)
 

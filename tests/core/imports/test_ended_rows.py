@@ -1,6 +1,7 @@
 """What each kind of list stores for a row that has ended, that it is stored once, and that it can be undone.
 
 An import asks what a value such as 迁出 means. The answers are keyed "state:<column>:<value>".
+`undo_last_import` undoes the last import that wrote anything, and so passes over a repeated one.
 """
 
 from datetime import date
@@ -91,24 +92,26 @@ def test_residents_who_died_or_left_get_a_departure_date(world):
 
 
 def test_helpers_and_assessments_end_only_when_unpaired(world):
+    """The "helpers" list names volunteers. The "homes" list names those who need help, and stores an `Assessment`."""
     helpers_head = "姓名,社区,培训管到哪天,状态\n"
     homes_head = "姓名,社区,需要帮什么,有多要紧,多久去一次,本人签了字,状态\n"
     import_rows("helpers", f"{helpers_head}李志强,GH,2099-12-31,正常\n")
     import_rows("homes", f"{homes_head}王桂芳,GH,有人说说话,1,每周一次,是,正常\n")
     # Each list ends its one row, and names somebody who was never registered; that row counts as the same.
-    ending_lists = [
-        ("helpers", f"{helpers_head}李志强,GH,,退出\n没登记,GH,,退出\n", {"state:状态:退出": "ended"}),
-        ("homes", f"{homes_head}王桂芳,GH,,,,,去世\n没登记,GH,,,,,去世\n", {"state:状态:去世": "ended"}),
-    ]
+    # An import's arguments are the kind of list, its text and the answers.
+    ending_helpers = ("helpers", f"{helpers_head}李志强,GH,,退出\n没登记,GH,,退出\n", {"state:状态:退出": "ended"})
+    ending_homes = ("homes", f"{homes_head}王桂芳,GH,,,,,去世\n没登记,GH,,,,,去世\n", {"state:状态:去世": "ended"})
     pair = Pair.objects.create(helper=Helper.objects.get(), person=world.wang, made_at=NOON)
 
-    for import_arguments in ending_lists:
+    for import_arguments in (ending_helpers, ending_homes):
         *_counts, problem = import_rows(*import_arguments)
         assert "仍在结对中" in problem
 
     pair.delete()
-    active_querysets = (Helper.objects.filter(left_at=None), Assessment.objects.filter(ended_at=None))
-    for import_arguments, active_rows in zip(ending_lists, active_querysets, strict=True):
+    for import_arguments, active_rows in (
+        (ending_helpers, Helper.objects.filter(left_at=None)),
+        (ending_homes, Assessment.objects.filter(ended_at=None)),
+    ):
         outcome = import_rows(*import_arguments)
         assert outcome == Counts(changed=1, same=1)
         outcome = import_rows(*import_arguments)

@@ -71,7 +71,10 @@ def read_xlsx_rows(content: bytes) -> list[tuple[object, ...]]:
 @pytest.fixture
 @prebuilt
 def town() -> Street:
-    """Two estates with a building 5 each, and somebody on every list."""
+    """Two estates with a building 5 each, and somebody on every list.
+
+    `build()` has already given the community GH (path "BG/GH/") the buildings 3 and 4, and the door 3-201.
+    """
     street = build()
     doors = []
     for code, name in (("B", "桂花北院"), ("C", "桂花南院")):
@@ -125,7 +128,7 @@ def test_everything_below_a_place_is_saved_from_its_page(town: Street) -> None:
 
     plan = import_file("places", content)
 
-    assert plan.same == 9  # 2 estates, 4 buildings and 3 doors
+    assert plan.same == 9  # 2 estates, 2 + 2 buildings and 1 + 2 doors
     _head, first_row, *_ = read_xlsx_rows(content)
     assert first_row[:4] == ("楼栋", "3", "3幢", "BG/GH")
 
@@ -139,10 +142,10 @@ def test_a_name_that_begins_like_a_formula_stays_text(town: Street) -> None:
     book = openpyxl.load_workbook(io.BytesIO(content))
     name_cells = {cell.value: cell for cell in book.active["A"]}
     assert name_cells["=1+1"].data_type == "s"  # a string, not a formula
-    assert book.active.freeze_panes == "A2"
+    assert book.active.freeze_panes == "A2"  # every export keeps its row of headings in view
 
-    other_secretary = sign_in_with_role("secretary", town.gh, username="other")
-    csv_content = export_list(other_secretary, "/desk/people/", "csv")
+    # A CSV cell has no type, so a leading apostrophe marks it as text.
+    csv_content = export_list(secretary, "/desk/people/", "csv")
     assert b"\n'=1+1," in csv_content.replace(b"\r", b"")
 
 
