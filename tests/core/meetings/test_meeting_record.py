@@ -74,6 +74,7 @@ def test_several_lines_of_the_roll_are_named_and_removed_at_once(town, desk):
     desk.post(roll_url, {"names": "周师傅\n吴阿姨\n李老师", "capacity": "member"})
     selection_query = "&".join(f"id={line.uuid}" for line in Listed.objects.exclude(name="李老师"))
 
+    # The action "name" records that the selected people agree to be named in public.
     response = desk.post(f"{roll_url}?do=name&{selection_query}", {"named": "yes"})
     assert response.status_code == 302
     assert set(Listed.objects.filter(named=True).values_list("name", flat=True)) == {"周师傅", "吴阿姨"}

@@ -169,19 +169,27 @@ def test_attendees_leave_return_and_recuse_themselves_with_one_seat_each():
 
 
 def test_offline_sign_ins_are_accepted_until_the_minutes_are_posted():
+    """A device that was offline sends a sign-in afterwards, with the real time of arrival in `at`.
+
+    The second argument of `run_action` is the time at which the server receives the action.
+    """
     hall = call_council(members=3)
     hall.sign_in(*hall.people[:2])
     hall.run_action(actions.open_meeting_sitting, at_minute(0))
     hall.run_action(actions.record_agenda_item_result, at_minute(50), order=1, text="留到下次", postponed=True)
     hall.run_action(actions.close_meeting, at_minute(60))
+
+    # At minute 90 the server learns that the third member was present from minute 5 to minute 30.
     late_seat = hall.run_action(actions.sign_in_attendee, at_minute(90), person=hall.people[2], at=at_minute(5))
     hall.run_action(actions.sign_out_attendee, at_minute(90), seat=late_seat.uuid, at=at_minute(30))
 
     assert compute_meeting_headcount(hall.row, at_minute(20)).present == 3
 
+    # Without `at`, this person arrives at minute 95, which is after the end.
     with pytest.raises(Refusal, match="已结束"):
         hall.run_action(actions.sign_in_attendee, at_minute(95), name="后来的人")
 
+    # Once the minutes are posted, even an arrival during the meeting is refused.
     hall.run_action(actions.post_minutes, at_minute(100), text="到会三人。")
     with pytest.raises(Refusal, match="已结束"):
         hall.run_action(actions.sign_in_attendee, at_minute(110), name="又一位", at=at_minute(6))

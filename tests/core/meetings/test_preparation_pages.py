@@ -203,6 +203,7 @@ def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
     office = sign_in_with_role("office", town.street)
 
     assert "四议两公开" in get_body(reader.get("/procedures/"))
+    # 四议两公开 ("four_steps") is a sequence of four other procedures. It is listed, but has no page of its own.
     assert reader.get("/procedures/four_steps/").status_code == 404
     assert reader.get("/procedures/nothing/").status_code == 404
     assert desk.get("/desk/procedures/council/").status_code == 404

@@ -159,14 +159,14 @@ def test_the_areas_of_all_channels_are_added_and_said():
 @pytest.mark.parametrize(
     ("yes", "no", "area", "area_yes", "words"),
     [
-        (5, 3, 0, 0, "请填写参与表决的面积"),
-        (5, 3, 900_01, 500_00, "不能超过全体业主的 900 平方米"),
-        (5, 3, 600_00, 600_01, "与票数不符"),
-        (5, 3, 600_00, 600_00, "与票数不符"),
-        (5, 3, 600_00, 0, "与票数不符"),
-        (5, 3, 600_00, -1, "与票数不符"),
-        (8, 0, 600_00, 599_99, "与票数不符"),
-        (0, 8, 600_00, 1, "与票数不符"),
+        pytest.param(5, 3, 0, 0, "请填写参与表决的面积", id="no-area-takes-part"),
+        pytest.param(5, 3, 900_01, 500_00, "不能超过全体业主的 900 平方米", id="more-area-than-all-owners-hold"),
+        pytest.param(5, 3, 600_00, 600_01, "与票数不符", id="more-area-in-favour-than-takes-part"),
+        pytest.param(5, 3, 600_00, 600_00, "与票数不符", id="all-the-area-in-favour-but-three-vote-no"),
+        pytest.param(5, 3, 600_00, 0, "与票数不符", id="no-area-in-favour-but-five-vote-yes"),
+        pytest.param(5, 3, 600_00, -1, "与票数不符", id="negative-area-in-favour"),
+        pytest.param(8, 0, 600_00, 599_99, "与票数不符", id="all-vote-yes-but-not-all-the-area"),
+        pytest.param(0, 8, 600_00, 1, "与票数不符", id="nobody-votes-yes-but-some-area-does"),
     ],
 )
 def test_areas_that_do_not_fit_the_votes_are_refused(yes, no, area, area_yes, words):

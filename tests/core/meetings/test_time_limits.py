@@ -211,12 +211,16 @@ def test_the_party_organisation_discussed_it_today_at_the_latest():
     ("party_on", "mandate_until", "blocked"), [(24, 24, False), (25, 24, True), (24, 23, True), (23, 25, False)]
 )
 def test_a_mandate_and_the_partys_discussion_hold_on_the_day_of_the_meeting(party_on, mandate_until, blocked):
+    """Representatives have only "delegated" powers. They may decide this item if the Party organisation has discussed
+    it by the day of the meeting (`party_on`), and their mandate has not ended before that day (`mandate_until`).
+    """
     item = AgendaItemState("议题", party_on=date(2026, 11, party_on), mandate_until=date(2026, 11, mandate_until))
     delegates = replace(COUNCIL, powers="delegated")
     state = build_meeting_state(items={1: item})
     expected = [("powers", True)] if blocked else []
 
     assert list_violation_codes(delegates, state, "vote", item=1) == expected
+    # A resolution that is recorded days later is still judged by the day of the meeting.
     assert list_violation_codes(delegates, state, "resolve", at=START + timedelta(days=5), item=1) == expected
 
 
@@ -267,28 +271,38 @@ def test_a_meeting_sits_from_its_opening_to_its_end():
 
 
 def test_going_and_coming_back_follow_each_other():
+    """Each leaving and each return may be at the moment of the attendee's previous step, but not a second earlier."""
+
     def leave_at(state, at):
         return apply_entry(state, "signed_out", minutes_after_start(60), seat="s0", left_at=at)
 
     def return_at(state, at):
         return apply_entry(state, "came_back", minutes_after_start(60), seat="s0", at=at)
 
-    left_state = leave_at(build_meeting_state(), minutes_after_start(10))
-    returned_state = return_at(left_state, minutes_after_start(20))
-    absence = (minutes_after_start(10), minutes_after_start(20))
-    assert returned_state.seats["s0"] == Seat("member", office="", came_at=START, away=(absence,))
-    assert leave_at(build_meeting_state(), START).seats["s0"].left_at == START
-    assert return_at(left_state, minutes_after_start(10)).seats["s0"].left_at is None
+    minute_10, minute_20, minute_30 = (minutes_after_start(minutes) for minutes in (10, 20, 30))
 
-    left_again_state = leave_at(returned_state, minutes_after_start(20))
-    returned_twice_state = return_at(left_again_state, minutes_after_start(30))
-    for act, state, at in (
-        (leave_at, build_meeting_state(), START),
-        (return_at, left_state, minutes_after_start(10)),
-        (leave_at, returned_twice_state, minutes_after_start(30)),
-    ):
-        with pytest.raises(Refusal, match="不能早于"):
-            act(state, at - SECOND)
+    # "s0" came at `START`.
+    arrived_state = build_meeting_state()
+    assert leave_at(arrived_state, START).seats["s0"].left_at == START
+    with pytest.raises(Refusal, match="不能早于"):
+        leave_at(arrived_state, START - SECOND)
+
+    # She leaves at minute 10.
+    left_state = leave_at(arrived_state, minute_10)
+    assert return_at(left_state, minute_10).seats["s0"].left_at is None
+    with pytest.raises(Refusal, match="不能早于"):
+        return_at(left_state, minute_10 - SECOND)
+
+    # She returns at minute 20.
+    returned_state = return_at(left_state, minute_20)
+    absence = (minute_10, minute_20)
+    assert returned_state.seats["s0"] == Seat("member", office="", came_at=START, away=(absence,))
+
+    # She leaves again at once and returns at minute 30, and that latest return is now the limit.
+    left_again_state = leave_at(returned_state, minute_20)
+    returned_twice_state = return_at(left_again_state, minute_30)
+    with pytest.raises(Refusal, match="不能早于"):
+        leave_at(returned_twice_state, minute_30 - SECOND)
 
 
 @pytest.mark.parametrize(
@@ -297,6 +311,11 @@ def test_going_and_coming_back_follow_each_other():
     ids=["council", "hearing", "representatives"],
 )
 def test_too_few_stop_the_opening_of_a_hearing_and_of_representatives_only(figures, blocks):
+    """The quorum is checked again at each vote, so a council may open with too few and wait for latecomers.
+
+    A hearing never votes (`majority=None`), so it needs its quorum at the opening. So does, by law, a meeting of
+    representatives (`eligible="delegates"`).
+    """
     procedure = replace(COUNCIL, **figures)
     capacity = "representative" if figures.get("eligible") else "member"
 
@@ -384,6 +403,8 @@ def test_a_line_of_the_list_is_one_seat_in_each_sitting():
 
 
 def test_no_notice_is_hung_once_the_meeting_is_open():
+    # Only a meeting that is called and not yet open takes a notice. An open one gets the same message as one that has
+    # not been called yet ("the time is not set").
     with pytest.raises(Refusal, match="尚未确定会议的时间"):
         apply_notice(build_meeting_state(), parse_local_time("11-20T10:00"))
 

@@ -193,9 +193,11 @@ def test_a_rule_without_a_source_is_local():
 def test_a_verb_belongs_to_one_app_and_never_to_two():
     register_event_types(["sung"], "choir")
     register_event_types(["sung"], "choir")  # the same app may register it again
-    for verbs, app in ((["sung"], "band"), (["called"], "choir")):
-        with pytest.raises(ValueError, match="is taken by"):
-            register_event_types(verbs, app)
+
+    with pytest.raises(ValueError, match="is taken by"):
+        register_event_types(["sung"], "band")
+    with pytest.raises(ValueError, match="is taken by"):
+        register_event_types(["called"], "choir")  # "called" is one of the meeting's own verbs
 
 
 def test_an_empty_list_of_a_hearing_is_not_also_short_of_affected_people():
