@@ -173,6 +173,7 @@ def test_an_older_list_does_not_undo_a_newer_one(street):
     import_list(street, OLD_ROW)
 
     assert get_person("甄一心").phone == "13800000002"
+    # The old number is recognised by a keyed hash in `FormerValue`. The number itself must not be kept.
     former_values = list(FormerValue.objects.values())
     assert "13800000001" not in str(former_values)
 
@@ -199,7 +200,7 @@ def test_an_older_list_skips_somebody_who_was_handed_to_another_community(street
     preview = preview_list(street, table + "禹二喜,3-902\n")
 
     assert "1 人的档案已转至其他社区，本次跳过：甄一心" in preview.text
-    assert "银杏" not in preview.text
+    assert "银杏" not in preview.text  # the other community, 银杏社区, is not named
     finish_import(preview)
     assert get_person("甄一心").place == community
 
@@ -222,6 +223,10 @@ def test_two_telephones_before_the_name_are_asked_about(street):
 
 
 def test_a_grid_column_after_the_owner_is_read_without_a_question(street):
+    """A column after another person's, here the landlord's (房东), may be about that person.
+
+    The import can then ask “X”是否为“姓名”的信息 ("is X about the resident?"). It must not ask about the grid, 网格.
+    """
     preview = preview_list(street, "姓名,门牌,房东,网格\n甄一心,3-901,钱有房,2\n")
 
     assert "第2网格" in preview.text

@@ -220,6 +220,11 @@ def test_a_ditto_is_the_address_of_the_row_above_but_not_across_a_gap():
 
 
 def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():
+    """An import hands its refused rows back in a file, with the reason in a column 哪里不对 ("what is wrong").
+
+    Those rows need not have been neighbours in the original list. When the file is uploaded again, 同上 ("as above")
+    is therefore refused.
+    """
     rows = "姓名,住址,哪里不对\n赵春兰,3幢201,电话\n钱秋生,同上,电话\n"
     sheet = strip_error_column_and_example_rows(read_spreadsheet(rows.encode()))
     community = Place.objects.get(code="GH")

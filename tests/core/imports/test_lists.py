@@ -222,6 +222,7 @@ def import_numeric_phone(number, **options):
 def test_numeric_phone_that_lost_its_leading_zero_is_refused():
     plan = import_numeric_phone("57188001234")
 
+    # The community (社区或村) is a problem too, because neither the row nor the call names one.
     assert list_problem_cells(plan) == [(2, "社区或村"), (2, "电话")]
     assert "文本" in plan.problems[1].what
 
@@ -237,11 +238,13 @@ def test_formulas_are_kept_as_text(town):
     assert Person.objects.get().name == "=cmd|' /C calc'!A0"
 
 
-def test_worker_imports_only_into_her_own_community(town):
+def test_staff_import_only_into_their_own_community(town):
+    """The worker and the secretary both belong to the community GH."""
     plan = import_text("people", PEOPLE, by=town.worker)
-    assert list_problem_cells(plan) == [(4, "社区或村")]
+    assert list_problem_cells(plan) == [(4, "社区或村")]  # the resident of the village 银杏村
     assert "登记权限" in plan.problems[0].what
 
+    # A unit without a place, and a new community, would both belong to the whole sub-district.
     plan = import_text("units", "名称,类别\n物业,物业\n", by=town.secretary)
     assert list_problem_cells(plan) == [(2, "在哪里")]
 
@@ -386,23 +389,26 @@ def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
 @pytest.mark.parametrize(
     "text",
     [
+        # Stored:
         "3-201",
         "3幢201",
-        "3栋1单元201",
-        "4-101",
+        "3栋1单元201",  # the same door, which was stored without an entrance
         "4-1-101",
         "4-2-101",
-        "4-3-101",
-        "8-1",
         "甲苑8-1",
-        "4幢",
-        "9-1",
-        "随便",
-        "甲苑3幢",
+        "4幢",  # a building
+        # A new door:
+        "4-3-101",
+        # Refused:
+        "4-101",  # two entrances have this door
+        "8-1",  # two estates have this building
+        "9-1",  # no such building
+        "甲苑3幢",  # no such building in this estate
+        "随便",  # no address
     ],
 )
 def test_place_index_resolves_addresses_like_the_database(town, text):
-    """An address is stored already, or is a new door in a stored building, or is refused.
+    """The town has the buildings 3 and 4, and the door 3-201.
 
     For a stored address, the index returns it as `home.place`. For a new door, `home.door` holds the parsed address
     and `home.path` the path that it will get. A refusal is `Wrong`, which names the import's `field`.
@@ -422,15 +428,16 @@ def test_place_index_resolves_addresses_like_the_database(town, text):
 
     stored_place = queries.find_place_by_address("BG/GH/", text)
 
-    is_known_to_index = home is not None and home.door is None
+    is_refused = home is None
+    is_known_to_index = not is_refused and home.door is None
     indexed_place = home.place if is_known_to_index else None
     assert indexed_place == stored_place
 
     # For an address that is not stored, both refuse it or both would make the same door.
-    if home is None:
+    if is_refused:
         with pytest.raises(Refusal):
             get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
-    elif stored_place is None:
+    elif not is_known_to_index:
         new_door = get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
         assert new_door.path == home.path
 

@@ -1,6 +1,9 @@
 """Lists that an earlier version imported change nothing when they are imported again.
 
 That version stored the row number with the person, but not which list it came from.
+
+A `Home` is a separate installation with its own database. In a child process, `home.run` runs a `mulin` command there,
+and `home.ask` runs a Python script and returns what it prints.
 """
 
 from __future__ import annotations
@@ -18,6 +21,7 @@ PEOPLE = [
     ("李建国", "3-201", "", ""),
     ("赵小明", "", "1980", "0571-81899280"),
 ]
+# This script migrates the app `people` back to that version, stores PEOPLE as it did, and migrates forward again.
 AS_THAT_VERSION = f"""
 from django.core.management import call_command
 from django.db import connection

@@ -45,7 +45,7 @@ def import_logins(rows, by=SYSTEM):
         guess_column_mapping(import_type.fields, sheet.head),
         by=by,
         now=now,
-        leave_out=True,
+        leave_out=True,  # skips the rows that have a problem, and writes the others
         source=source,
     )
     history.mark_import_done(source)
@@ -134,6 +134,7 @@ def test_printed_passwords_work_until_the_import_is_undone(world):
     # 李明 can be imported anew.
     plan, _source = import_logins("李明,社工,GH,,\n")
     assert plan.new == 1
-    # The grants of "worker", which were given, ended and given again, still agree with the register.
+    # The integrity checks compare each role grant with the register. This test is only about the role "worker",
+    # which was granted, ended and granted again.
     worker_findings = [finding for finding in checks.run_integrity_checks() if "worker" in str(finding)]
     assert worker_findings == []

@@ -1,4 +1,7 @@
-"""Birth dates, identity numbers, 户籍 and marks in a residents' list."""
+"""Birth dates, identity numbers, 户籍 and marks in a residents' list.
+
+Today is 30 June 2026. `import_people` stores the valid rows even if other rows have a problem.
+"""
 
 import json
 from datetime import date
@@ -121,6 +124,8 @@ def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(import_pe
     import_people("姓名,门牌,出生年份,低保,残疾等级\n沈桂英,3-101,1935,是,三级\n陆阿根,3-102,1946,,\n")
     people_before = list_people("birth_date", "birth_year", "sex")
     marks_before = list_marks()
+    # For 沈桂英, the later list adds her identity number and 独居 (lives alone), says 否 (no) to the allowance 低保,
+    # and changes her grade of disability from 三级 to 二级. It says nothing new about 陆阿根.
     later_list = f"姓名,门牌,身份证号,是否低保,残疾等级,独居\n沈桂英,3-101,{SHEN_ID},否,二级,√\n陆阿根,3-102,,否,/,\n"
 
     outcome = import_people(later_list)
@@ -128,10 +133,10 @@ def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(import_pe
     assert outcome == Counts(changed=1, same=1)
     assert list_marks() == [
         ("沈桂英", "alone", "", None),
-        ("沈桂英", "dibao", "", date(2026, 6, 29)),
+        ("沈桂英", "dibao", "", date(2026, 6, 29)),  # a mark that no longer applies ends yesterday
         ("沈桂英", "disabled", "二级", None),
     ]
-    assert list_people("birth_date", "sex")[0] == ("沈桂英", date(1935, 3, 8), "female")
+    assert list_people("birth_date", "sex")[0] == ("沈桂英", date(1935, 3, 8), "female")  # both from the number
 
     undo_last_import()
     assert list_people("birth_date", "birth_year", "sex") == people_before
@@ -144,9 +149,10 @@ def test_a_mark_that_was_checked_since_stays_with_its_resident(import_people):
     confirm_resident_marks_still_true(marks=list(Mark.objects.filter(kind="veteran")), by=SYSTEM, now=NOW)
     source = undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
 
+    # Two rows stay, and both are listed under the resident's name.
     assert set(undoing.list_unreverted_rows(source)) == {
-        ("陆阿根", "导入后已被修改"),
-        ("陆阿根", "导入后登记或核实过标签"),
+        ("陆阿根", "导入后已被修改"),  # the `Mark`, which has changed since the import
+        ("陆阿根", "导入后登记或核实过标签"),  # the `Person`, to whom that mark belongs
     }
     assert list_people() == [("陆阿根",)]
 
@@ -252,6 +258,7 @@ def test_a_list_never_replaces_a_number_or_contradicts_one(import_people):
     *_counts, problem = import_people("姓名,门牌,性别\n沈桂英,3-101,男\n")
     assert "出生日期或性别与已登记的身份证号不一致" in problem
 
+    # Of two rows with one number, the first is stored and the second refused.
     *_counts, problem = import_people(f"姓名,门牌,身份证号\n陆阿根,3-102,{LU_ID}\n陆阿大,3-103,{LU_ID}\n")
     assert problem == "身份证号与第 2 行重复，请核对。"
     assert list_numbers() == {"沈桂英": SHEN_ID, "陆阿根": LU_ID}

@@ -107,6 +107,8 @@ def test_a_list_of_new_telephones_changes_nothing_else(town: Street, head: str) 
 
 def test_what_an_earlier_version_brought_in_comes_in_unchanged(town: Street) -> None:
     import_people(ROLL, town.gh)
+    # `source_key` is a person's number in a list, and `source_list` says which community's list that is. An earlier
+    # version stored only the number.
     for number, person in enumerate(Person.objects.order_by("pk"), start=1):
         Person.objects.filter(pk=person.pk).update(source_key=str(number), source_list="")
 
@@ -292,6 +294,10 @@ def test_person_on_the_rolls_of_two_communities_stays_one_after_merging(town: St
 
 
 def test_a_second_home_is_no_way_to_a_record_of_another_community(town: Street) -> None:
+    """Her merged record lies in GH. `town.stranger` is a worker of the village YX, where her duplicate was registered.
+
+    His list may still name her, but cannot change her record.
+    """
     make_place(town.yx, Kind.BUILDING, "2", "2组")
     kept_person, duplicate = (
         add_person(name="王秀兰", place=home, phone="13800001234", birth_year=1944, by=SYSTEM, now=NOW)
@@ -384,7 +390,9 @@ def test_death_is_read_in_a_longer_remark_and_in_a_column_of_its_own(town: Stree
 
 def test_ambiguous_cells_are_rejected_with_the_reason(town: Street) -> None:
     for text, words in (
+        # 生产队 looks like a column of buildings but is not read, so the door has no building.
         ("姓名,生产队,门牌号\n孙一,4,3", "缺少楼栋"),
+        # The column of floors (楼层) is not read, so the door's number must include its floor: 202 does, 01 does not.
         ("姓名,楼栋,楼层,房号\n孙一,3,2,01\n孙二,3,2,202", "缺少楼层"),
         ("姓名,门牌\n孙一,2025/3/12", "原值可能是 3-12"),
         ("姓名,出生年份\n孙一,1905-04-27", "转成了日期"),  # 1944 in a cell that shows dates
