@@ -249,6 +249,7 @@ def test_the_next_family_does_not_inherit_the_number_of_one_that_left(street):
 def test_an_owner_who_lives_elsewhere_can_be_rung_from_the_door(street):
     door = open_door(street, "502").follow("编辑房屋信息").submit(use="let", owner="钱有房", phone="13800000009")
 
+    # An owner who is not among the residents gets a guest's record, which is the kind for people who live elsewhere.
     owner = Dwelling.objects.get().owner
     assert (owner.name, owner.guest) == ("钱有房", True)
     assert "13800000009" not in door.text
@@ -257,7 +258,8 @@ def test_an_owner_who_lives_elsewhere_can_be_rung_from_the_door(street):
     assert "13800000009" in call_page.text
 
     let_doors = street.open("/desk/doors/?use=let", "worker")
-    assert "3幢502 出租" in let_doors.text.replace(" 修改", "")
+    hidden_edit_label = " 修改"  # an editable cell has this word after its text, for screen readers
+    assert "3幢502 出租" in let_doors.text.replace(hidden_edit_label, "")
 
 
 def test_an_owner_who_lives_in_the_flat_gets_no_second_record(street):

@@ -166,12 +166,15 @@ def test_a_long_list_is_exported_by_a_job_and_withheld_once_somebody_in_it_is_er
 
 
 def test_an_offered_column_is_off_until_the_community_adds_it(street):
+    """Mulin offers some columns ready-made, such as 文化程度 (education), each with its purpose."""
     assert "文化程度" not in open_list(street).text
 
     page = open_list(street).follow("新增列").follow("文化程度").submit()
 
     assert "文化程度" in read_headings(page)
+    # The public privacy notice now states the column's purpose, "helping with population and employment statistics".
     assert "协助街道做人口和就业统计" in street.open("/privacy/", "").text
+    # The secretary gets a task to review a column (审核自设标签) only if a worker made it up.
     assert "审核自设标签" not in street.open("/desk/?all=1").text
 
 

@@ -66,12 +66,11 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
     doubt_counts = Counter[MatchDoubt | None]()
     for _list in range(200):
         rows = [draw_person(chance) for _row in range(8)]
-        # The index of a list holds two things. Its constructor takes the names on the list, and a registered person
-        # of any other name counts as absent from it. The first row's name is left out here, so a row may also meet an
-        # absent person of its own name. `add` records the door, telephone and year of a row.
+        # A row may be a misspelling of a housemate, but only of one whose own name is not among the list's `names`.
+        # The first row's name is left out, so that its namesakes can be found both by name and as such housemates.
         list_index = ImportedListIndex(names=(get_name_key(row) for row in rows[1:]))
         for row in rows:
-            list_index.add(row)
+            list_index.add(row)  # this records the row's door, telephone and year
 
         registered_people = list[RegisteredPerson]()
         candidates = CandidateIndex(list_index)

@@ -8,6 +8,7 @@ the answer in `is_same_person`. A question has one of these doubts:
 - "number": the row's number in the list belongs to a person of another name.
 - "left": the person is registered as moved away or dead.
 - "elsewhere": the person is registered in another community.
+- "unasked": the user answered "no", but the row fits somebody whom that question was not about.
 - "several": more than one person, or more than one row, may be meant.
 
 A path is an address: "BG/GH/3/201/" is door 201 of building 3 in the community "BG/GH/". A row whose path is
@@ -161,16 +162,13 @@ def test_answering_no_to_a_namesake_does_not_duplicate_a_person_who_moved() -> N
 
 
 def test_answering_no_applies_only_to_the_people_asked_about() -> None:
-    """An answer does not record whom it was about.
-
-    The matcher therefore matches the row without its answer, and applies the "no" to those whom it would ask about.
-    """
+    """An answer does not record whom it was about, so a "no" rejects whoever the row alone would ask about."""
     namesake = RegisteredPerson(1, "王桂芳", OTHER_DOOR, 1932, "137")
     person = RegisteredPerson(2, "王桂芳", DOOR, phone="139")
     row = PersonInRow("王桂芳", "BG/GH/5/1/", 1932, "139", is_same_person=False)
 
-    # `person` has the row's telephone and would match without a question, so the "no" was not about her.
-    # She gets a question of her own, and a "yes" then matches her.
+    # `person` has the row's telephone and would raise no question, so the "no" does not reject her. To match her in
+    # spite of a "no", the birth year would have to agree too, and hers is unknown. So she gets a question of her own.
     assert match_row_to_person(row, [namesake, person]) == MatchResult(ask=(person,), why=MatchDoubt.UNASKED)
     assert match_row(row._replace(is_same_person=True), [namesake, person]) == 2
 
@@ -253,6 +251,7 @@ def test_twins_on_one_telephone_stay_two() -> None:
 
 
 def test_two_rows_that_cannot_be_told_apart_are_asked_about() -> None:
+    """Neither telephone is Wang's, and the list has no doors or birth years, so either row may be her new number."""
     rows = [PersonInRow("王桂芳", COMMUNITY, phone=number) for number in ("139", "137")]
     list_index = build_list_index(*rows)
 

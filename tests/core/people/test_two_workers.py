@@ -102,9 +102,14 @@ class Simulation:
             self.truth[name]["died"] = True
 
     def import_old_list(self):
+        """Import a list that was written earlier. This must change nothing, so `truth` stays as it is.
+
+        Where such a list differs from a record that was edited since, the preview preselects keeping the record.
+        """
         old_list = self.chance.choice(self.old_lists)
         preview = preview_list(self.street, old_list, self.chance.choice(WORKERS))
-        if preview.response.context["can_store"]:
+        can_confirm = preview.response.context["can_store"]  # false if a question is open or no row is valid
+        if can_confirm:
             finish_import(preview)
         self.old_lists.append(self.write_list())
 

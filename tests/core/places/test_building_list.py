@@ -1,4 +1,8 @@
-"""The list of buildings."""
+"""The list of buildings.
+
+`build()` makes the community 桂花新村社区 with the buildings 3幢 (`town.three`) and 4幢, and the village 银杏村 with
+6组. Its only door is 3-201 (`town.door`). `town.at` returns a door, and creates it if it does not exist.
+"""
 
 import pytest
 
@@ -25,7 +29,8 @@ def test_buildings_stand_in_walking_order_with_those_who_live_there():
 
     rows = read_building_rows(sign_in_with_role("worker", town.gh))
 
-    # The figures are doors, occupied doors and residents.
+    # The figures are doors, occupied doors and residents. 3幢 has the doors 201, 202 and 301, and only 201 is occupied.
+    # Its residents are the two at 201, and 赵无门, who has no door.
     assert rows == [
         ["3幢", "桂花新村社区", 3, 1, 3],
         ["4幢", "桂花新村社区", 0, 0, 0],

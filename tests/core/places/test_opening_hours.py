@@ -53,6 +53,7 @@ def test_empty_text_gives_no_hours() -> None:
     [
         ("每天 8-20 点；周日 9-12 点", "Mo-Sa 08:00-20:00; Su 09:00-12:00"),
         ("Mo-Su 08:00-20:00; Su 09:00-12:00; We off", "Mo-Tu,Th-Sa 08:00-20:00; Su 09:00-12:00"),
+        # 每天 ("every day") does not replace the hours of a day that was named before it.
         ("周日 9-12 点，每天 8-20 点", "Mo-Sa 08:00-20:00; Su 09:00-12:00"),
         ("工作日 8-12，14-17，周五下午休息", "Mo-Th 08:00-12:00,14:00-17:00; Fr 08:00-12:00"),
         ("周末 8-12，14-17；周日上午不开", "Sa 08:00-12:00,14:00-17:00; Su 14:00-17:00"),
@@ -66,7 +67,7 @@ def test_empty_text_gives_no_hours() -> None:
         ("每天 8:00-20:00，节假日照常", "Mo-Su 08:00-20:00"),
     ],
 )
-def test_a_later_rule_wins_and_days_may_be_closed(written: str, kept: str) -> None:
+def test_a_named_day_may_have_other_hours_or_be_closed(written: str, kept: str) -> None:
     hours = read(written)
     assert hours
     assert hours.text == kept

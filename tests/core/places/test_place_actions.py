@@ -184,10 +184,11 @@ def test_doors_are_not_found_by_passers_by(town):
     assert not queries.search_places("  ", viewer=town.worker).exists()
 
 
-def test_the_path_is_not_too_deep(town):
+def test_the_deepest_place_with_the_longest_codes_can_be_created(town):
+    """Creating a place is refused if its path is longer than `LONGEST_PATH`. A code has at most 20 characters."""
     assert len(town.door.path) < actions.LONGEST_PATH
 
     compound = make_place(town.gh, Kind.COMPOUND, "C" * 20, "很长")
     house = make_place(compound, Kind.BUILDING, "B" * 20, "更长")
     door = make_place(house, Kind.DOOR, "D" * 20, "最长")
-    assert door.path.count("/") == 5
+    assert door.path.count("/") == 5  # street, community, compound, building and door

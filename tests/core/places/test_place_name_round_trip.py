@@ -39,6 +39,7 @@ def test_every_name_of_a_door_is_read_back(building, building_word, unit, number
 @pytest.fixture
 @prebuilt
 def town(db):
+    """The community `town.gh` and the village `town.yx`, with many kinds of address. `town.at` creates a door."""
     town = build()
     for code, name, english, building_numbers in (
         ("A", "桂花南院", "South Yard", ("8", "9")),
@@ -71,7 +72,8 @@ def test_every_title_leads_back_to_its_place(town, language):
             ):
                 assert queries.find_place_by_address(community_path, text) == stored_place, text
 
-            viewer = town.secretary if community_path == town.gh.path else town.stranger
+            village_worker = town.stranger
+            viewer = town.secretary if community_path == town.gh.path else village_worker
             found_places = queries.search_places(stored_place.title, viewer=viewer, within=community_path)
             assert stored_place in found_places, stored_place.title
 
