@@ -99,6 +99,7 @@ def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
     for day, court_by in ((date(2026, 3, 4), date(2026, 4, 3)), (date(2026, 3, 6), date(2026, 4, 5))):
         correct_dates(case, world.worker, agreement_signed_0=day)
         state = mediation_rules.compute_mediation_state(load_thread_entries(case.thread))
+        # `due_on` is the deadline of the case's next step. While a case is only signed, that is the day of signing.
         assert case.due_on == day
         assert state.court_by == court_by
 
@@ -157,6 +158,7 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
 
 
 def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> None:
+    # An election in 30 days, whose list of voters is recorded as posted (`hung`) nine days ago.
     poll = Poll(world.committee, "residents", by=world.clerk, deputies=1, members=3, days=30).register(hung=9)
     old_deadline = poll.state.objections_until
     correct_dates(poll.row, world.clerk, notice_hung_0=poll.today - 2 * DAY)
@@ -270,8 +272,10 @@ def test_end_of_a_term_and_day_of_departure_can_be_corrected(world: World) -> No
     correct_dates(office, world.clerk, ends_on=date(2027, 1, 1))
 
     assert office.ends_on == date(2027, 1, 1)
+    # An office's corrections are shown on its group's page, so they are stored under the group.
     assert list_corrections(world.committee) == [("2025-01-01", "2027-01-01")]
 
+    # A day of departure is corrected by recording the departure again with the right day.
     for day in (date(2026, 2, 1), date(2026, 2, 11)):
         people.record_departure(person=world.wang, on=day, by=world.worker, now=NOON)
     browser = signed_in("gh-colleague", "worker", world.gh)

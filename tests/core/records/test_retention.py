@@ -198,19 +198,21 @@ def test_looks_are_kept_six_months_whatever_a_rule_says(town):
 
 
 def test_the_chain_of_looks_verifies_after_they_went(town):
-    # Two looks in each of four hours, and one more 300 days later.
+    # Two looks in each of four hours (0 to 1, 1 to 2, 2 to 3 and 3 to 4 hours after `NOW`), and one 300 days later.
     for hour in range(4):
         log_phone_access(later(hours=hour))
         log_phone_access(later(hours=hour))
 
     access.seal_pending_access_log(now=later(hours=5))
+    # The day's checksum holds the head of the chain, and has to verify after the deletion as well.
     record_daily_checksum(to_local_date(NOW), now=later(days=1))
     log_phone_access(later(days=300))
     access.seal_pending_access_log(now=later(days=301))
 
-    # An hour's looks go when the hour ended more than 366 days ago. The first ended 366 days and an hour ago.
+    # An hour's looks go when the hour ended more than 366 days ago. Here that means before 2 hours after `NOW`, which
+    # is true only of the first hour.
     deleted = delete_expired(later(days=366, hours=2))
-    assert deleted["access.looks"] == 2, "the first hour only: the second ended exactly 366 days ago"
+    assert deleted["access.looks"] == 2
 
     deleted = delete_expired(later(days=400))
     assert deleted["access.looks"] == 6  # the other three hours
@@ -266,8 +268,10 @@ def test_what_was_tampered_with_is_evidence_and_stays(town):
     first_seal = LookSeal.objects.order_by("seq").first()
     assert first_seal is not None
 
-    # Both the chain's head and the first look are altered. It is the altered look that stops the deletion.
+    # The deletion does not check the head of the chain, so this alteration alone would not stop it.
     Chain.objects.filter(name="access").update(head="0" * 64)
+
+    # It does compare each seal with its looks, and so it notices this one.
     appendonly.remove_append_only_triggers()
     Look.objects.filter(pk=first_seal.last_id).update(purpose="别的")
     appendonly.install_append_only_triggers()

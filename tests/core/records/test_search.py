@@ -110,6 +110,7 @@ def test_marks_narrow_and_are_never_found_as_words() -> None:
     assert search_exactly("路灯", marks=("a", "c")) == [third_pk, first_pk]
     assert search_exactly("坏", marks=("a",)) == []
     assert search_exactly("", marks=("a",)) == [first_pk]
+    # A mark is stored in the index as "0" followed by its hash. Neither the mark nor that prefix is found as a word.
     assert search_exactly("a") == search_exactly("0") == []
 
 

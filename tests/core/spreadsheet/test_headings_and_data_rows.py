@@ -162,13 +162,27 @@ def test_totals_subheadings_and_notes_are_skipped_and_reported(row, told):
     assert told in sheet.told[0]
 
 
-@pytest.mark.parametrize("row", ["合计,3-203,", "小计,,13700002222", "王小计,,", "注,3-203,", "共计,3-203,1"])
+@pytest.mark.parametrize(
+    "row",
+    [
+        pytest.param("合计,3-203,", id="a-door-is-no-count"),
+        pytest.param("小计,,13700002222", id="a-telephone-number-is-no-count"),
+        pytest.param("王小计,,", id="a-name-that-ends-like-a-label"),
+        pytest.param("注,3-203,", id="the-word-for-a-note-with-a-door"),
+        pytest.param("共计,3-203,1", id="a-door-beside-a-count"),
+    ],
+)
 def test_data_row_that_resembles_a_total_is_kept(row):
+    """A row is a total only if it has a label such as 合计 (total), and every cell after that could be a total.
+
+    A short count such as 2人 could. A number as long as a telephone number could only if it is the sum of its column.
+    """
     sheet = read_spreadsheet(f"姓名,门牌,电话\n王,3-201,13800001234\n{row}\n".encode())
     assert list_cell_texts(sheet)[1] == row.split(",")
     assert sheet.told == ()
 
 
+# 4050200023 is 2025100011 + 2025100012: a spreadsheet's AutoSum adds up ticket numbers too.
 @pytest.mark.parametrize("last", ["合计,—,2", "合计,,4050200023", "------,---,---", "```"])
 def test_a_sum_or_a_rule_below_the_list_is_left_out(last):
     sheet = read_spreadsheet(f"内容,反映人,工单号\n灯坏了,王,2025100011\n漏水,李,2025100012\n{last}\n".encode())

@@ -75,6 +75,7 @@ def test_formulas_give_the_value_that_the_file_remembers():
 
 
 def test_chinese_built_in_date_formats_are_recognized_by_number():
+    """A workbook names a built-in format only by its number. 14 is the ordinary short date, and 57 a Chinese date."""
     data = build_xlsx(["姓名", "日"], ["王", date(2023, 3, 15)])
     data = replace_in_workbook(data, b'numFmtId="14"', b'numFmtId="57"')
 
@@ -87,6 +88,8 @@ def test_a_sheet_that_lies_about_its_size_is_not_walked():
 
 
 def test_cell_far_to_the_right_is_left_out_with_a_note():
+    """Only 200 columns are read, of which GR is the last. XFD is the last column that Excel has."""
+
     def change(book):
         book.active["XFD2"] = "x"
 

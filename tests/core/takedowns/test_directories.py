@@ -101,6 +101,7 @@ def test_a_hidden_telephone_is_not_offered_for_dialling(directories: Directories
 
     page = Client().get(contacts_page).text
     assert "13800001234" not in page
+    # Hidden words are replaced by a placeholder such as 〔已隐去17〕, which must not become a link to dial.
     assert "tel:〔" not in page
 
 

@@ -1,4 +1,8 @@
-"""Which words of a typed text are a date, a count or a verdict."""
+"""Which words of a typed text are a date, a count or a verdict.
+
+A take-down hides words of a public text, such as a resident's name. It must not hide a date, a count or a verdict on
+its own. Together with other words it may, except in the text of a decision.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +12,7 @@ from mulin.core.takedowns.fixed_facts import find_hidden_fact
 
 
 def is_refused(text: str, words: str, *, is_decision: bool = False) -> bool:
+    """Return whether a take-down would be refused if it were to hide `words` in `text`."""
     start = text.index(words)
     return bool(find_hidden_fact(text, [(start, start + len(words))], is_decision=is_decision))
 
