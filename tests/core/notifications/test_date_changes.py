@@ -174,6 +174,9 @@ def test_a_change_during_the_call_is_still_to_be_told(world: World, starts: int,
     course = Course(world, 10)
     course.move(starts=9, ends=10)
     (line,) = list_call_rows(world, course.now)
+
+    # The lesson moves again while the worker reads out the first move. `said` holds the ids of the messages on her
+    # page, and only those are marked as told.
     course.move(starts, ends)
     actions.record_contact_attempt(numbers=[line.number], reached=True, said=line.said, by=world.worker, now=course.now)
 
@@ -281,20 +284,21 @@ def test_unreachable_person_becomes_a_task(world: World) -> None:
 
     # Li has neither a telephone nor a door; Wang becomes unreachable after three missed calls.
     Person.objects.filter(pk=world.li.pk).update(phone="", place=world.gh, place_path=world.gh.path, household=None)
-    drafts = [
+    addressees = [
         direct_recipients.build_person_addressee(person)
         for person in Person.objects.filter(pk__in=[world.wang.pk, world.li.pk])
     ]
     for text in ("书到了", "书又到了"):
-        actions.queue_notifications(app=direct_recipients.APP, about="JY-1", text=text, drafts=drafts, now=at(12))
+        actions.queue_notifications(app=direct_recipients.APP, about="JY-1", text=text, drafts=addressees, now=at(12))
 
     wangs_number = direct_recipients.build_person_addressee(world.wang).number
     for _call in range(3):
         assert list_unreachable_uuids() == {world.li.uuid.hex}
         actions.record_contact_attempt(numbers=[wangs_number], reached=False, by=world.worker, now=at(12))
     assert list_unreachable_uuids() == {world.li.uuid.hex, world.wang.uuid.hex}
+    # The call list has a row for each of the two, and `reach` is "no" for somebody who is unreachable.
     assert [line.reach for line in list_call_rows(world, at(13))] == ["no", "no"]
 
     actions.record_contact_attempt(numbers=[wangs_number], reached=True, by=world.worker, now=at(13))
     assert list_unreachable_uuids() == {world.li.uuid.hex}
-    assert Notification.objects.filter(done_at=None).count() == 2
+    assert Notification.objects.filter(done_at=None).count() == 2  # Li's two messages

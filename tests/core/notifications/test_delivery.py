@@ -42,7 +42,10 @@ def outbox(settings: Any, tmp_path: Path) -> Path:
 
 
 def create_promised_matter(world: World, speaker: Speaker, now: datetime = NOON) -> str:
-    """Record a voice, open a matter from it and let the property unit commit to it. Return its number."""
+    """Record a voice, open a matter from it and let the property unit commit to it. Return its number.
+
+    This gives the speaker two notifications: one of the opening and one of the commitment.
+    """
     slip = intake.record_voice(
         by=world.worker, now=now, words=WORDS, channel="counter", place=world.door, speaker=speaker
     )
@@ -201,7 +204,7 @@ def test_preference_applies_to_pending_notifications_too(world: World, outbox: P
     "asked",
     [
         {"way": "pigeon"},
-        {"way": Channel.WECHAT},  # no port is open
+        {"way": Channel.WECHAT},  # no WeChat gateway is configured
         {"way": Channel.CALL, "pace": "hourly"},
     ],
 )
@@ -231,7 +234,7 @@ def test_all_that_is_ready_goes_as_one_text_and_only_once(world: World, outbox: 
     (file,) = outbox.iterdir()
     message = json.loads(file.read_text(encoding="utf-8"))
     assert message["to"] == world.wang.phone
-    assert message["text"].count(number) == 2
+    assert message["text"].count(number) == 2  # once in each of the two notifications
     assert WORDS not in message["text"]
 
     # As if the worker was killed between sending and recording it.

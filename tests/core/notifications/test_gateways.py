@@ -30,6 +30,7 @@ from tests.browsers import signed_in
 from tests.core.notifications.test_delivery import at, create_promised_matter, run_delivery
 from tests.world import World, build_world
 
+# WeChat addresses a person by an openid, which has at least 28 characters. A user's own WeChat ID has at most 20.
 OPENID = "o" + "A1_-" * 6 + "xyz"
 ACCOUNTS = {
     "MULIN_SMS_ID": "id",
@@ -253,6 +254,7 @@ def test_linking_works_once(world: World, client: Client) -> None:
     assert "绑定成功" in first_response.text
     assert "已使用" in second_response.text
 
+    # Saving the preference again without an address keeps the openid that she linked.
     preference = actions.set_notification_preference(
         person=world.wang, way=Channel.WECHAT, address="", pace=Pace.DAY, by=world.worker, now=at(9)
     )

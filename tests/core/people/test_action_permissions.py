@@ -141,6 +141,8 @@ def test_who_may_handle_consents_and_data_requests(s: Scene) -> None:
     create_request = partial(do, actions.create_data_request, person=wang, proof="card")
     kind = DataRequest.Kind
 
+    # `proof` is how her identity was checked. She may ask for herself only with "card"; "known" means that a worker
+    # vouches for her.
     copy_request = create_request(kind=kind.COPY, proof="known", allowed="people.edit but not herself")
     do(actions.grant_copy_request, request=copy_request)
 
@@ -180,6 +182,7 @@ def test_who_may_change_details_identity_numbers_and_marks(s: Scene) -> None:
     number = "990101193503080124"
     s.party("herself", wang)
 
+    # Ethnicity is a sensitive detail, so changing it needs both permissions.
     do(personal_details.update_personal_details, person=wang, values={"sex": "female"})
     do(
         personal_details.update_personal_details,
@@ -188,6 +191,7 @@ def test_who_may_change_details_identity_numbers_and_marks(s: Scene) -> None:
         values={"ethnicity": "汉族"},
     )
 
+    # The number gives another year of birth than Wang's record. `right` says which of the two to believe.
     do(personal_details.set_identity_number, person=wang, number=number, right="number")
     do(personal_details.remove_identity_number, person=wang)
 

@@ -1,4 +1,8 @@
-"""The counter and a pasted list ask before they make a second record of somebody."""
+"""The counter and a pasted list ask before they make a second record of somebody.
+
+`street.open(url, role)` opens a page as one of the staff. The role "neighbour" is the worker of the other community,
+银杏社区. `street.open_branch()` opens the party branch's page, where 添加成员 takes a pasted list of new members.
+"""
 
 from __future__ import annotations
 
@@ -46,9 +50,12 @@ def test_another_communitys_resident_is_asked_for_without_her_details(street):
         assert detail not in question.response.text
     question.submit(**question.choose("本街道其他社区的居民"))
 
+    # That answer opens a review for the other community, whose worker settles it by handing the record over.
     review = street.open(f"/desk/people/reviews/{RecordReview.objects.get().uuid}/", "neighbour")
     review.follow("已迁出，转出档案").submit()
     assert get_person("甄一心").place == street.community
+
+    # The handover in turn opens a review for this community, to check the record that has arrived.
     assert RecordReview.objects.get().reason == "arrived"
 
 

@@ -2,19 +2,19 @@
 
 The residents are those of `tests.sample_residents.PEOPLE`, named here by their keys:
 
-    key     name    sex     born        building/door  relation  marks
-    shen91  沈桂英  female  1935-03-08  1/101          head      alone, dibao
-    lu      陆阿根  male    1946-06-30  1/102          head      veteran
-    gu      顾秀珍  female  1946-07-01  1/102          spouse
-    zhou    周德明  male    1940-10-12  2/201          head      dibao
-    wu      吴月娥  female  1943-01-20  2/201          spouse    dibao, disabled (二级)
-    son     周建华  male    1970-05-05  2/201          son       dibao
-    shen68  沈桂英  female  1958-02-14  3/301          head      alone
-    jiang   蒋宝林  male    1932-11-02  3/302          head      alone (until 2026-03-31)
-    yang    杨小兰  female  1990-08-16  3/401          head
-    long    龙志强  male    1988-12-01  3/401          spouse    veteran
-    sun     孙阿娣  female  1938-04-04  3/402          head      alone
-    xu      许文彬  male    1960-09-09  no door        head      alone
+    key     name    sex     born        age on DAY  building/door  relation  marks
+    shen91  沈桂英  female  1935-03-08  91          1/101          head      alone, dibao
+    lu      陆阿根  male    1946-06-30  80          1/102          head      veteran
+    gu      顾秀珍  female  1946-07-01  79          1/102          spouse
+    zhou    周德明  male    1940-10-12  85          2/201          head      dibao
+    wu      吴月娥  female  1943-01-20  83          2/201          spouse    dibao, disabled (二级)
+    son     周建华  male    1970-05-05  56          2/201          son       dibao
+    shen68  沈桂英  female  1958-02-14  68          3/301          head      alone
+    jiang   蒋宝林  male    1932-11-02  93          3/302          head      alone (until 2026-03-31)
+    yang    杨小兰  female  1990-08-16  35          3/401          head
+    long    龙志强  male    1988-12-01  37          3/401          spouse    veteran
+    sun     孙阿娣  female  1938-04-04  88          3/402          head      alone
+    xu      许文彬  male    1960-09-09  65          no door        head      alone
 
 The marks are shown as 独居 (alone), 低保 (dibao), 残疾 (disabled) and 退役军人 (veteran). Building 2 stands in the
 compound 桂花北院 ("BY"), and the others in 桂花新村. `lu` belongs to the party branch, `jiang` has no identity number,
@@ -77,6 +77,7 @@ def update_person(roll: Roll, key: str, **values: object) -> None:
 
 
 def add_own_column(world: World, **overrides: object) -> MarkKind:
+    """Add a kind of mark that the community of `world.worker` has defined for itself, and no other community has."""
     defaults = {"code": "keys", "name": "寄存钥匙", "months": 12, "proposed_at": NOON, "approved_at": NOON}
     return MarkKind.objects.create(place_path=world.gh.path, **defaults | overrides)
 
@@ -228,18 +229,19 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
     ("query", "matching"),
     [
         ("age=80..&on=2026-06-30", "jiang lu shen91 wu zhou"),
-        ("age=80..&on=2026-06-29", "jiang shen91 wu zhou"),
-        ("age=80..&on=2026-01-31", "jiang shen91 sun wu zhou"),
+        ("age=80..&on=2026-06-29", "jiang shen91 wu zhou"),  # `lu` is still 79
+        ("age=80..&on=2026-01-31", "jiang shen91 sun wu zhou"),  # `sun` has not left yet
         ("age=60..79&on=2026-06-30", "gu shen68"),
         ("age=60..&also=age:80..89&sex=female&on=2026-06-30", "wu"),
-        ("age=0..0&on=1990-08-16", "yang"),
+        ("age=0..0&on=1990-08-16", "yang"),  # the day of her birth
         ("age=999999..", ""),
-        ("birthday=80-next&on=2026-06-30", "gu"),  # turns 80 next month
+        # "<age>-<period>" finds who reaches that age, or "any" age, this "month", "next" month or this "year".
+        ("birthday=80-next&on=2026-06-30", "gu"),
         ("birthday=83-next&on=2025-12-01", "wu"),
-        ("birthday=80-year", "gu lu"),  # turn 80 this year
-        ("birthday=any-month", "shen91"),  # has a birthday this month, March
+        ("birthday=80-year", "gu lu"),
+        ("birthday=any-month", "shen91"),  # it is March
         ("mark=alone", "jiang shen68 shen91"),
-        ("mark=alone&on=2026-04-01", "shen68 shen91"),
+        ("mark=alone&on=2026-04-01", "shen68 shen91"),  # the mark of `jiang` has ended
         ("mark=alone&mark=disabled&on=2026-04-01", "shen68 shen91 wu"),
         ("mark.alone=yes&mark.dibao=no", "jiang shen68"),
         ("party=yes", "lu"),
@@ -299,7 +301,10 @@ def test_an_own_column_is_a_fact_of_its_community(world: World, roll: Roll) -> N
     assert facts.find_fact_by_heading("寄存钥匙", facts.list_facts(world.worker)) is not None
     values = facts.load_fact_values([roll["lu"]], ["mark.keys"], viewer=world.worker, now=NOON)
     assert values == {roll["lu"].pk: {"mark.keys": "在102"}}
-    assert run_selection(roll, world.clerk, "mark.keys=yes") == ("lu", "xu")
+    # The clerk also sees `xu`. His community has no such column, so it cannot be told whether he matches.
+    matching, uncounted = run_selection(roll, world.clerk, "mark.keys=yes")
+    assert matching == "lu"
+    assert uncounted == "xu"
 
     MarkKind.objects.filter(pk=kind.pk).update(retired_at=NOON)
     with pytest.raises(Refusal, match="已失效"):
