@@ -15,14 +15,21 @@ PLACE_PATHS_BY_NAME = {plan.name: f"BG/{plan.code}/" for plan in COMMUNITIES} | 
 
 
 def test_every_article_parses_and_refers_to_existing_photos_and_stories() -> None:
+    """The demo's articles have placeholders in braces, which are filled when the demo is built.
+
+    {#key} is a story's register number, {周四} the next Thursday, and {30} the 30 days before publication.
+    """
     figure_keys = {str(figure.title): figure.key for figure in figures.list_quotable_figures()}
     vocabulary = article_markup.MarkupVocabulary(figure_keys, PLACE_PATHS_BY_NAME, "BG/")
     story_keys = {story.key for story in stories.load_all_demo_stories()}
     block_types = set()
 
     for article in articles.load_articles():
+        # Of the three kinds, the parser needs a real value only for a period, so one period stands in for all.
         text = articles.PLACEHOLDER.sub("2026-01-01 到 2026-01-30", article["text"])
-        blocks = article_markup.parse_article_markup(articles.fill_figure_titles(text, vocabulary), vocabulary)
+        # The files name a live figure by its key, such as "solved", but the markup names it by its title.
+        markup = articles.fill_figure_titles(text, vocabulary)
+        blocks = article_markup.parse_article_markup(markup, vocabulary)
         block_types |= {type(block) for block in blocks}
 
         photo_numbers = [block.photo for block in blocks if isinstance(block, Picture)]

@@ -122,8 +122,9 @@ def _wait_for_status(address: str) -> int:
 
 @pytest.mark.django_db
 def test_database_with_other_data_is_left_alone() -> None:
-    assert command._describe_database_problem(None, rebuild=False, sqlite=True) == ""
+    """`demo_info=None` says that no demo has been built in this database. An empty answer means no problem."""
+    assert command._describe_database_problem(demo_info=None, rebuild=False, sqlite=True) == ""
 
     Place.objects.create(kind="street", code="XX", path="XX/", name="真的街道", name_key="真的街道")
-    assert "holds something else" in command._describe_database_problem(None, rebuild=False, sqlite=True)
-    assert "holds something else" in command._describe_database_problem(None, rebuild=True, sqlite=True)
+    assert "holds something else" in command._describe_database_problem(demo_info=None, rebuild=False, sqlite=True)
+    assert "holds something else" in command._describe_database_problem(demo_info=None, rebuild=True, sqlite=True)

@@ -37,6 +37,10 @@ def test_every_door_of_the_diaries_is_one_of_the_demo(demo: build.DemoInfo) -> N
 
 
 def test_voices_drawn_from_them_were_answered_or_became_matters(demo: build.DemoInfo) -> None:
+    """`diary_gh.toml` and `diary_yx.toml` have seven entries with a "voice", which is a resident's report.
+
+    Five of them have an "answer", and the other two a "title", under which a matter is opened.
+    """
     diary_voices = Voice.objects.filter(pk__in=DiaryVoice.objects.values("voice"))
     states = Counter(diary_voices.values_list("state", flat=True))
 

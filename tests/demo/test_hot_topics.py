@@ -12,12 +12,12 @@ MOST_ACTIONS = 60
 
 
 def test_each_seeded_burst_becomes_a_hot_topic(demo: build.DemoInfo) -> None:
-    """`bursts.toml` lists three bursts, hottest first, in the communities ZT, YX and HB.
+    """`bursts.toml` lists three bursts, hottest first. They are in the estate B of the communities ZT, YX and HB.
 
     All voices (residents' reports) of a burst are linked to one matter. Clustering goes by their words and not by these
     links, so a topic is allowed to miss one voice of its burst, but it must hold no other voice.
     """
-    groups, voices, _called = cluster_recent_voices(start_of_day(demo.today) + year.MORNING)
+    groups, voices, _place_names = cluster_recent_voices(start_of_day(demo.today) + year.MORNING)
     hottest_groups = groups[:3]
     other_groups = groups[3:]
     bursts = stories.parse_demo_story_file(year.EVERYDAY / "bursts.toml")

@@ -65,6 +65,12 @@ def test_tampering_page_marks_the_original_good_and_the_copies_bad(visitor: Clie
 
 
 def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo: build.DemoInfo) -> None:
+    """The register is a chain of hashed entries, and each day's check code is printed on paper.
+
+    `simulate_tampering` replaces `word` by `other` in the entry number `seq`, in a copy of the register. The plain
+    forgery leaves the hashes as they are, and the rehashed one computes them anew. Each result has the `code` computed
+    from that copy, while `day.code` is the printed code of the last sealed day.
+    """
     tampering = tamper.simulate_tampering(
         get_story_reference_number("flagship"), verb="promised", field="what", word="焊上", other="绑好"
     )
@@ -76,7 +82,8 @@ def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo
     assert tampering.rehashed_forgery.broken_at is None
     assert tampering.rehashed_forgery.code != tampering.day.code
     assert not tampering.rehashed_forgery.is_intact
-    assert "绑好" in tampering.after
+    assert "绑好" in tampering.after  # the entry's text after the change
+    # `entries` counts the copied entries. They end with the last sealed day, so the register may have more.
     assert tampering.entries <= Chain.objects.get(name="register").seq
 
 

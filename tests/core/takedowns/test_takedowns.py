@@ -126,7 +126,7 @@ def crawl_public_texts(starts: list[str]) -> dict[str, str]:
 
 
 def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) -> None:
-    # A matter, an article, a council with its resolution, and an activity.
+    # Words are put into a matter, an article, a council's minutes, its resolution, and an activity.
     now = timezone.now()
     matter_number = open_named_matter(world)
     edit_matter(world, matter_number, where=f"{NAME}家门口")
@@ -134,6 +134,8 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     article_content = ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),))
     article_number = publish_article(world, article_content).thread.number
 
+    # In `hold_debate` the council passes a resolution with the text 划出四十个车位，消防通道一律不停车。
+    # `story.council` and `story.resolution` are register numbers.
     story = parking.begin_story(
         place=world.gh, committee=world.committee, unit=world.property, start=now.replace(hour=11) - timedelta(days=20)
     )
@@ -286,11 +288,12 @@ def test_a_full_title_still_fits_its_column(world: World) -> None:
 @pytest.mark.parametrize(
     ("words", "reason"),
     [
-        ("菊", "至少输入两个字"),
+        ("菊", "至少输入两个字"),  # too short
         ("12月3日前", "日期、数量"),
         ("12", "日期、数量"),
-        ("解决了", "未找到“解决了”"),
-        ("桂花新村物业", "未找到“桂花"),
+        # Only the matter's own stored texts are searched, so these two are "not found".
+        ("解决了", "未找到“解决了”"),  # "solved", which is Mulin's own wording
+        ("桂花新村物业", "未找到“桂花"),  # the name of the unit that handles the matter
     ],
 )
 def test_dates_counts_and_generated_text_cannot_be_hidden(world: World, words: str, reason: str) -> None:

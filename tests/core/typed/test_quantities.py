@@ -1,4 +1,7 @@
-"""Sums, areas, percentages and terms: each spelling has one value or is refused. The spellings are model-labelled."""
+"""Sums, areas, percentages and terms: each spelling has one value or is refused.
+
+The spellings and their values are model-labelled: a language model wrote them.
+"""
 
 from __future__ import annotations
 
@@ -157,8 +160,8 @@ def test_area_unit_is_found_in_a_column_heading() -> None:
         "面积（㎡）": "平方米",
         "占地（万亩）": "万亩",
         "面积（平方千米）": "平方公里",
-        "亩/平方米": "",
-        "千亩": "",
+        "亩/平方米": "",  # two units
+        "千亩": "",  # unlike 万亩, this is not among the supported units
         "面积": "",
     }
 
@@ -181,7 +184,15 @@ def test_a_percentage_is_read() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "column"), [("5", ""), ("0.05", "%"), ("3-5%", "%"), ("百分之三四", ""), ("百分之5%", ""), ("5 5%", "")]
+    ("text", "column"),
+    [
+        ("5", ""),  # neither the text nor its column says per cent
+        ("0.05", "%"),  # a bare number below 1 may be a fraction, here for 5%
+        ("3-5%", "%"),  # a range
+        ("百分之三四", ""),  # "three or four per cent"
+        ("百分之5%", ""),  # per cent twice
+        ("5 5%", ""),
+    ],
 )
 def test_ambiguous_or_invalid_percentage_is_refused(text: str, column: str) -> None:
     with pytest.raises(Refusal, match="百分号"):

@@ -89,8 +89,14 @@ def test_list_without_line_ends_or_numbers_is_parsed(text):
         pytest.param(
             "手机课\n地点：3幢101\n5-302 甲\n1. 乙", ["5-302 甲", "乙"], id="entry_between_heading_and_first_number"
         ),
+        # An unnumbered line joins the entry above if it only adds a door or a size that the entry lacks, or if the
+        # entry is an empty number.
         pytest.param(
-            "1. 甲\n5幢302\n两人\n2.\n乙\n3. 丙 6-101\n6-202\n丁",
+            "1. 甲\n5幢302\n两人\n"  # a door and "two people" join 甲
+            "2.\n乙\n"
+            "3. 丙 6-101\n"
+            "6-202\n"  # 丙 has a door already, so this is a new entry
+            "丁",  # and so is a further name
             ["甲 5幢302 两人", "乙", "丙 6-101", "6-202", "丁"],
             id="entries_over_several_lines",
         ),
@@ -116,8 +122,10 @@ def test_list_without_line_ends_or_numbers_is_parsed(text):
         pytest.param(
             '1. 甲\n"乙"邀请"丙"加入了群聊\n[图片]\n[语音] 5"\n2. 丁', ["甲", "丁"], id="chat_notices_between_entries"
         ),
+        # A message begins with a line for its sender and one for its time.
         pytest.param(
-            "乙\n2026年12月15日 09:12\n#接龙\n1. 甲\n\n丙\n2026年12月15日 09:13\n我也去",
+            "乙\n2026年12月15日 09:12\n#接龙\n1. 甲\n\n"  # 乙 only posts the list
+            "丙\n2026年12月15日 09:13\n我也去",  # 丙 says "I am going too"
             ["甲", "丙 我也去"],
             id="chat_with_senders_and_times",
         ),

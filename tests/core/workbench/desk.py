@@ -63,8 +63,10 @@ def list_people(request: Request, kind: str) -> HttpResponse:
         ],
         key="uuid",
         bulk={"year": BulkAction("改年份", build_year_action)},
-        export=Export(lambda people: Disclosure([person.uuid for person in people], "phone", "导出")),
-        default_post="year",
+        # An export declares for the access log whom it names, which kind of their data it shows, and for what purpose.
+        # "phone" is only a sample of such a kind.
+        export=Export(lambda people: Disclosure([person.uuid for person in people], field="phone", purpose="导出")),
+        default_post="year",  # the action of a POST that names none
         per_page=3,
     )
     return serve_list(request, listing)

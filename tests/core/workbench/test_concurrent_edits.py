@@ -1,4 +1,8 @@
-"""An edit form applies only what its user changed, and shows both values where a colleague changed the same."""
+"""An edit form applies only what its user changed, and shows both values where a colleague changed the same.
+
+The hidden field `opened_with` is a snapshot of the values with which the form was opened. `based_on` is the version of
+the record, by which an action refuses an outdated form.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ def test_an_untouched_field_takes_the_colleagues_value(theirs):
 
     assert form.is_valid()
     assert form.cleaned_data["title"] == "义诊"
+    # The colleague's change is merged in, so the form now carries the stored version and will not be refused.
     assert form.cleaned_data["based_on"] == "2"
     for name, value in theirs.items():
         assert form.cleaned_data[name] == value

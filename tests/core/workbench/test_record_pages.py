@@ -35,7 +35,7 @@ def test_a_record_has_one_filled_button_and_no_form(worker: Client, url: str) ->
 def test_an_action_has_one_form_and_leads_back_to_the_record(worker: Client, url: str) -> None:
     main = open_main(worker, f"{url}?do=year")
     assert main.xpath(".//form//input/@name") == ["csrfmiddlewaretoken", "do", "year"]
-    assert "不公开。" in main.text_content()
+    assert "不公开。" in main.text_content()  # the action's `note` in `desk.py`
 
     response = worker.post(url, {"do": "year", "year": "1955"})
     assert response.url == url

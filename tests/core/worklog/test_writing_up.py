@@ -3,7 +3,8 @@
 It is 28 December 2026. Unless told otherwise, `street.write_up` has the secretary record the talk 电动车充电恳谈会 of
 the day before. The form's points are `note-0`, `note-1` and so on; `report-0` also files that point as a voice.
 
-A page's `submit` sends its form and asserts that it is accepted, while `send` also returns a refusal.
+A page's `submit` sends its form and asserts that it is accepted, while `send` also returns a refusal. On a page with
+several forms, a positional argument such as "/open/" picks the first form whose `action` contains it.
 """
 
 from __future__ import annotations
@@ -156,6 +157,7 @@ def test_a_form_sent_twice_records_once(street: NewStreet) -> None:
 
 
 def test_a_namesake_is_asked_about(street: NewStreet) -> None:
+    """Two residents are called 王建国, at the doors 401 and 402. `street.people` holds the one at 402."""
     question = street.write_up(names="王建国\n贺敏")
     assert "请选择“王建国”对应的居民" in question.text
 
@@ -292,9 +294,11 @@ def test_missing_files_are_listed_until_added_or_waived(street: NewStreet) -> No
     street.write_up()
 
     missing_files_page = street.open("/desk/worklog/?lacking=1")
+    # A photo is added, and `no_sheet` says that this event needs no sign-in sheet.
     missing_files_page.follow("缺照片").submit(photo=build_photo(), no_sheet="on")
 
     assert "电动车充电恳谈会" not in street.open(missing_files_page.url).text
+    # The cell for photos says "1 photo", and the next one, for the sign-in sheet, "not needed".
     assert "1 张照片 不需要" in street.open("/desk/worklog/").text
 
 
