@@ -118,7 +118,7 @@ def test_return_is_recorded_through_the_page(world: World) -> None:
     desk.cookies["language"] = "en"
     english_page = desk.get(f"{url}back/").content.decode()
     del desk.cookies["language"]
-    assert "Record return" in english_page
+    assert "Record move back" in english_page
     assert 'name="door" value="3幢201"' in english_page
 
     response = desk.post(f"{url}back/", {"do": "mistake"})

@@ -66,7 +66,7 @@ _NEUTRAL_BRACKET = re.compile(
 _AROUND_GROUP_NAME = re.compile("^是否[为是]?|(?<=..)(?:户|人员?|家庭|对象|老年?人|情况)$")
 # The parts of a note that defines a term, such as “老年人”是指65周岁以上人员。
 _AFTER_TERM = '[人数量”"栏]{0,3}:?'  # an ending such as 人数, a closing quote, 栏 (column), a colon
-_MEANS = "是?指的?是?"  # 指, 是指 or 指的是
+_MEANS = "(?:是?指的?是?)"  # 指, 是指 or 指的是
 _BEFORE_RESTRICTION = "(?=不含|不包括|仅|只)"  # "excludes" or "only"
 _REST_OF_CLAUSE = r"[^。;\n]+"
 _ONLY_COUNTS = re.compile("^[仅只](?:统计|填报?|包括|含|限)?")
