@@ -101,14 +101,19 @@ def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo
 
 def test_demo_passes_the_integrity_checks(demo: build.DemoInfo) -> None:
     assert list(checks.run_integrity_checks()) == []
-    assert [note for note in checks.list_check_notes() if "高龄老人" in note.what] == [], "ages were known all year"
+
+    # A note is written for each of the latest month's indicators that differs when counted again. The one about the
+    # very old (高龄老人) counts by age, so it would differ if the demo had entered birth dates after storing it.
+    notes_about_the_very_old = [note for note in checks.list_check_notes() if "高龄老人" in note.what]
+    assert notes_about_the_very_old == []
 
 
 def test_every_day_until_yesterday_is_sealed(demo: build.DemoInfo) -> None:
+    """`TODAY` is the day on which the test run began, and for which the demo is built. A run may pass midnight."""
     today = to_local_date(timezone.now())
     days = list(Day.objects.order_by("date").values_list("date", flat=True))
 
-    assert TODAY - timedelta(days=1) <= days[-1] < max(TODAY, today)  # a visitor of a later day seals the days before
+    assert TODAY - timedelta(days=1) <= days[-1] < max(TODAY, today)
     assert days == [days[0] + timedelta(days=step) for step in range(len(days))]
     assert len(days) >= 365
 
@@ -125,13 +130,16 @@ def test_something_waits_at_every_stage(demo: build.DemoInfo) -> None:
     for phase in (Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED, Phase.PROMISED, Phase.PLANNED, Phase.DONE):
         assert phases[phase] >= 1, phase
 
+    # A voice becomes a MISTAKE when, for example, its import is undone. The demo has every state but that one.
     states = Counter(Voice.objects.values_list("state", flat=True))
-    assert set(states) == set(Voice.State.values) - {Voice.State.MISTAKE}, "no list was undone"
+    assert set(states) == set(Voice.State.values) - {Voice.State.MISTAKE}
     assert states[Voice.State.WAITING] >= 12
 
+    # A stack is a batch of paper notes that are typed in together. The demo's is unfinished: no slip is printed yet.
     stacked_voices = Voice.objects.filter(stack__isnull=False)
     assert stacked_voices.count() >= 3
-    assert not stacked_voices.exclude(slip_printed_at=None).exists()
+    assert not stacked_voices.filter(slip_printed_at__isnull=False).exists()
+
     assert Meeting.objects.filter(state__in=HELD_STATES).count() >= 3
 
 

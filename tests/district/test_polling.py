@@ -140,6 +140,7 @@ def test_silent_street_is_stale_then_missing_but_never_zero(start, office, world
     assert Street.objects.get(name="甲街道").answered_at == answered_at
     assert "已被街道作废" in office.get(f"{PAGE}streets/").text
 
+    # 32 days later it is another month, and `span=1` asks for that month alone. The silent street has never sent it.
     with time_machine.travel(timezone.now() + timedelta(days=32)):
         poll_all_streets()
         later_office = signed_in("office-1", "office", world.street)

@@ -91,9 +91,11 @@ def test_no_overspending_and_every_loser_has_a_figure(rule):
         outcome = rule(costs, ballots, money)
         assert outcome.left >= 0
         assert outcome == rule(costs, ballots[::-1], money)
-        losing_lines = outcome.lines[len(outcome.chosen) :]
+        losing_lines = outcome.lines[len(outcome.chosen) :]  # the chosen options come first
         for line in losing_lines:
             assert line.money_missing == max(0, line.cost - outcome.left)
+            # `most_ticks` says how many more ticks a loser needed, and `equal_shares` how much more money its
+            # supporters needed. An option that costs more than the whole budget may have neither figure.
             assert line.ticks_missing > 0 or line.shares_missing > 0 or line.cost > money
 
 
@@ -110,6 +112,7 @@ def test_the_missing_ticks_are_the_fewest_that_would_have_done():
 def test_a_tie_is_left_to_people_and_so_is_what_follows_it():
     costs = {"a": 3, "b": 4, "c": 4, "d": 1, "e": 1}
     # A ballot is the letters it ticks: "a" has 3 ticks and leaves 5, enough for "b" or "c" (2 ticks each), not both.
+    # "d" (1 tick) would fit too, so it waits until that tie is settled. "e" has no tick, and is out.
     outcome = most_ticks(costs, ballots=["abcd", "abc", "a"], money=8)
 
     assert [line.state for line in outcome.lines] == ["chosen", "tied", "tied", "waiting", "out"]

@@ -82,8 +82,9 @@ def test_invalid_name_or_motif_is_refused(name, name_en, motif):
         Face(name, name_en, hue=1, motif=motif)
 
 
-def test_the_parcel_is_the_same_on_any_day():
-    files = {"read.txt": told(FACE, draw_kit()).encode(), "a.svg": draw_kit()["logo/mark"].svg().encode()}
+def test_the_same_files_are_zipped_into_the_same_bytes():
+    instructions_for_printer = told(FACE, draw_kit())
+    files = {"read.txt": instructions_for_printer.encode(), "a.svg": draw_kit()["logo/mark"].svg().encode()}
     archive_bytes = parcel(files)
 
     assert archive_bytes == parcel(files)

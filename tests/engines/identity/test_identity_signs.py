@@ -54,16 +54,15 @@ def test_bearing_of_a_walk_is_that_of_its_first_leg():
     assert bearing([(0, 0), (0, 40), (300, 40)]) == 0
 
 
-def test_names_and_minutes_of_a_post_are_read_from_three_metres_and_more():
+def test_a_name_on_a_post_can_be_read_from_three_metres():
     """Older people can read a Chinese character whose height is a hundredth of the distance."""
     drawing = post(FACE, load_typefaces(), POINTERS, "按老人的步速")
     paths = re.findall(r'd="([^"]*)"', drawing.svg())
 
-    # In the SVG, text is drawn as paths, so the name has to be recognized by its coordinates. The first of `POINTERS`
-    # is 社区服务站, and `post` sets the first name in bold at size 44, starting at x=204 and y=156. Its path therefore
-    # begins like that of 社 set in the same way.
+    # The SVG has no text, only outlines. To find that of the first name, 社区服务站, its first character is drawn
+    # again in the font, size and position that `post` uses. The name's path is the one that starts at the same point.
     first_character = load_typefaces().bold.set("社", size=44).outline.moved(right=204, down=156)
-    start_of_path = first_character.data[:9]  # `data` is the path's `d` attribute; its beginning is enough to match
+    start_of_path = first_character.data[:9]  # `data` is the path's `d` attribute
     name_path = next(path for path in paths if path.startswith(start_of_path))
     y_coordinates = [float(y) for y in re.findall(r"[ML][\d.-]+ ([\d.-]+)", name_path)]
 

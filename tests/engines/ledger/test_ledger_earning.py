@@ -55,6 +55,8 @@ def build_earning_with_visit(**changes: object) -> Command:
         # The confirmer must be somebody other than who helped and who recorded the visit.
         ("not_confirmed", build_earning_with_visit(confirmer=f"p{ANNA}")),
         ("not_confirmed", build_earning_with_visit(recorder="clerk", confirmer="clerk")),
+        # The plan must be made before both the planned start and the real one. The first case is too late for both,
+        # and the second only for the real start.
         ("plan_after_start", build_earning_with_visit(planned_at=BEGIN + 1)),
         ("plan_after_start", build_earning_with_visit(planned_at=BEGIN + 60, planned_from=BEGIN + 120)),
         ("ends_before_start", build_earning_with_visit(checkout=BEGIN - 1)),
@@ -71,6 +73,7 @@ def build_earning_with_visit(**changes: object) -> Command:
         ("wrong_accounts", sample_ledger.build_earning("e", ANNA)._replace(src=sample_ledger.POOL)),
         ("day_cap", sample_ledger.build_earning("e", ANNA, minutes=241)),
         ("day_cap", sample_ledger.build_earning("e", ANNA, minutes=25 * 60, begin=NOW - 30 * HOUR)),
+        # Times and minutes must be plain integers, and a kind has at most 16 characters.
         ("malformed", build_earning_with_visit(checkin=float(BEGIN))),
         ("malformed", sample_ledger.build_earning("e", ANNA)._replace(minutes=True)),
         ("malformed", sample_ledger.build_earning("e", ANNA)._replace(kind="e" * 17)),
@@ -107,6 +110,7 @@ def test_a_visit_earns_once_and_again_only_after_a_whole_reversal(store: MemoryS
     codes = post_for_codes(store, [first_earning, second_earning, reversal, second_earning])
     assert codes == ["Posted", "visit_used", "Posted", "Posted"]
 
+    # A row's `turn` says how many times its visit has been posted, this time included.
     rows = store.find(["a", "b"])
     assert (rows["a"].turn, rows["b"].turn) == (1, 2)
 

@@ -120,7 +120,8 @@ def test_a_reversal_that_would_break_the_floor_becomes_a_debt(store: MemoryStore
     )
     assert get_balances(store) == {ISSUE: 120, ANNA: -60, DEBT: -60}
 
-    # Of the 60 minutes owed, 25 are repaid and 35 written off.
+    # Of the 60 minutes owed, 25 are repaid and 35 written off. A write-off gives Anna the minutes and at once repays
+    # DEBT with them, so it leaves her own balance as it was.
     post_and_expect(
         store,
         (build_transfer("overpayment", "repay", ANNA, DEBT, 61), "not_owed"),
@@ -262,6 +263,7 @@ def test_a_chain_is_posted_whole_or_not_at_all(store: MemoryStore) -> None:
     earning = build_earning("a", ANNA)
     overdraft = build_transfer("b", "donate", BOB, POOL, 999)
 
+    # The earning is valid, but is refused as "linked" because another command of its chain is refused.
     codes = post_linked(store, [earning, overdraft], start=0, stop=2)
     assert codes == ["linked", "floor"]
     assert get_balances(store) == {}
@@ -270,10 +272,12 @@ def test_a_chain_is_posted_whole_or_not_at_all(store: MemoryStore) -> None:
     codes = post_linked(store, [earning, overdraft], start=1, stop=2)
     assert codes == ["Posted", "floor"]
 
+    # Both commands are valid now, but a chain is refused if only some of its commands were posted before.
     partly_posted_chain = [earning, overdraft._replace(minutes=5)]
     codes = post_linked(store, partly_posted_chain, start=0, stop=2)
     assert codes == ["linked_partly_known", "linked_partly_known"]
 
+    # Ranges that overlap, are out of order or leave the batch all raise the same error.
     chain_past_the_end = (1, 3)
     with pytest.raises(ValueError, match="out of order"):
         apply_batch(State(), partly_posted_chain, [chain_past_the_end])

@@ -139,5 +139,5 @@ class Workload:
     def _change_status(self) -> Command:
         kind = self.random.choice(("freeze", "thaw", "thaw", "close"))
         person = self.random.choice(self.people)
-        # A change of status refers to no row, so `settles=None` takes the target away again.
-        return sample_ledger.build_follow_up(self._make_key(), kind, target="x", src=person, settles=None)
+        made_at = sample_ledger.NOW + 60
+        return Command(self._make_key(), kind, src=person, at=made_at, made_by="clerk", approved_by="chair")

@@ -51,8 +51,10 @@ def generate_town(seed: int, helpers: int, households: int, near: int, *, wanted
 def list_unmet_penalties(problem: Problem, row: int) -> list[int]:
     """Return the penalties for the first, second ... helper that the household in `row` wants and goes without.
 
-    The last penalty is due only if the household gets nobody at all. Anybody's first helper must come before anybody's
-    second, so that penalty has a surcharge: nobody at risk 1 then weighs 5, and a missing second helper at most 4.
+    Each penalty is the household's `risk` times `unmet`. The solver pays the cheapest penalties first, so a surcharge
+    on one of them is paid only if the household gets nobody at all. That surcharge puts anybody's first helper before
+    anybody's second: getting nobody at risk 1 weighs 1 + 4 = 5, and lacking a second helper at risk 4 only 4.
+
     If no household wants a second helper, there is nothing to outweigh, and the engine adds no surcharge.
     """
     anybody_wants_several = problem.wanted is not None and (problem.demand > 1).any()
