@@ -95,7 +95,7 @@ def test_cost_is_walking_time_plus_penalties_in_seconds() -> None:
 def test_only_the_nearest_helpers_and_the_current_one_are_kept() -> None:
     helpers = [build_helper(f"h{number}", node=number) for number in range(6)]
     households = [Household("a", node=0, helper="h5"), Household("b", node=0)]
-    walk = np.array([[10, 20, 30, 40, 50, 1700]])
+    walk = np.array([[10, 20, 30, 40, 50, 1700]])  # one row, as both households live at node 0; a column per helper
 
     selection = candidates(helpers, households, walk, day=DAY, k=3)  # three candidates for each household
     problem = selection.problem

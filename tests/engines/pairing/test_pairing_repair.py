@@ -59,19 +59,18 @@ def test_at_price_0_an_arrival_is_taken_in_exactly(seed: int) -> None:
 
 
 def change_costs_of_households(problem: Problem, rows: list[int], rng: np.random.Generator) -> Problem | None:
-    """Return the problem with other costs on the edges of these households.
+    """Return the problem with other costs on the edges of these households, or None if no suitable costs are found.
 
-    A repair allows changes only to the households that it is told of. But `unmet`, the penalty for a missing helper,
-    applies to every household and is computed from the highest cost of any edge, so that cost must not change.
-    Shuffled costs are tried first. If they alter `unmet`, the costs of other edges are tried at half their size, which
-    cannot raise the highest cost. The result is None if these alter it too.
+    A repair may be given changes only for the households that it is told of. But `unmet`, the penalty for a missing
+    helper, depends on the highest cost of any edge and applies to every household. So new costs must leave it as it is.
     """
     is_changed_edge = np.isin(problem.rows, rows)
     shuffled_costs = rng.permutation(problem.cost)
-    smaller_costs = problem.cost[::-1] // 2
+    smaller_costs = problem.cost[::-1] // 2  # the second try, which cannot raise the highest cost
     for other_costs in (shuffled_costs, smaller_costs):
         changed_problem = replace(problem, cost=np.where(is_changed_edge, other_costs, problem.cost))
-        if changed_problem.unmet == problem.unmet:
+        keeps_penalty = changed_problem.unmet == problem.unmet
+        if keeps_penalty:
             return changed_problem
     return None
 
@@ -85,7 +84,7 @@ def test_at_price_0_a_changed_household_is_paired_anew_exactly(seed: int) -> Non
         changed_rows = rng.choice(len(problem.households), 3, replace=False).tolist()
         changed_problem = change_costs_of_households(problem, changed_rows, rng)
         if changed_problem is None:
-            continue
+            continue  # the change would concern every household, so this town cannot be used
 
         plan = repair(changed_problem, plan, change=[problem.households[row] for row in changed_rows], price=0)
 
@@ -138,10 +137,12 @@ def test_chains_tell_who_moves_where() -> None:
         ("granny", "wang", "zhang"),
         ("uncle", "zhang", "li"),
     ]
+    # The chain starts after Wang has gone, so granny's old walk to him is not counted.
     assert chain.cost == 90 - 50 + 400  # two new walks, less uncle's old one
     assert plan.left == ("wang",)
 
-    # Wang's return would save 380 by breaking two pairs: worth it at 150 each, but not at 300.
+    # Wang's return would save (90 + 400) - (60 + 50) = 380 by breaking two pairs. That is worth it at a price of 150
+    # each, but not at 300.
     plan_at_high_price = repair(problem, plan, join=["wang"], price=300)
     assert collect_pairs(problem, plan_at_high_price) == collect_pairs(problem, plan)
 

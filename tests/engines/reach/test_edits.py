@@ -51,15 +51,17 @@ def test_a_drawn_path_joins_both_streets():
 
 
 def test_a_path_with_one_loose_end_says_so_and_a_far_one_is_left_out():
+    # This path starts on the southern street and ends less than halfway to the northern one.
     half_joined_path = reach.Path(((WEST + 1000, SOUTH), (WEST + 1000, SOUTH + 9_000)))
-    far_path = reach.Path(((WEST, SOUTH + 500_000), (WEST, SOUTH + 600_000)))
+    far_path = reach.Path(((WEST, SOUTH + 500_000), (WEST, SOUTH + 600_000)))  # over 5 km to the north
     single_point_path = reach.Path(((WEST, SOUTH),))
     net = reach.build(build_streets(), [half_joined_path, far_path, single_point_path])
 
     assert [outcome.applied for outcome in net.outcomes] == [True, False, False]
     assert net.outcomes[0].sentence == "手绘道路仅一端接入路网"
     assert "未接入路网" in net.outcomes[1].sentence
-    assert len(net.defects()) == 3  # two edits, and a part that is cut off
+    # The defects are the two edits that were not applied, and that the two streets are still not connected.
+    assert len(net.defects()) == 3
 
 
 def test_a_gate_with_hours_opens_and_closes():
@@ -119,8 +121,14 @@ def test_a_split_keeps_the_length_that_was_given():
 
 
 def build_comb():
-    """A street of four blocks, 100 m each, with a side street at each of its three crossings."""
-    # Points 0 to 4 are the street, and 5 to 9 lie north of them.
+    """A street of four blocks, 100 m each, with a side street at each of its three crossings.
+
+    The points are 10,000 apart in both directions, and point 0 is at (WEST, SOUTH). No way uses the points 5 and 9.
+
+        5    6    7    8    9
+             |    |    |
+        0 -- 1 -- 2 -- 3 -- 4
+    """
     rows = [{"id": i, "lon7": WEST + i % 5 * 10_000, "lat7": SOUTH + i // 5 * 10_000} for i in range(10)]
     street = {"points": range(5), "length_mm": 400_000}
     return reach.from_tables(rows, [{"points": [1, 6]}, street, {"points": [2, 7]}, {"points": [3, 8]}])
@@ -137,6 +145,7 @@ def test_works_close_one_block_of_a_street(block):
 
 
 def test_a_gate_at_the_mouth_of_a_side_street_leaves_the_street_open():
+    # The gate is just north of point 2, and the shop at point 0. One door is at point 4, and the other just before 7.
     net = reach.build(build_comb(), [reach.Gate((WEST + 20_000, SOUTH + 30), shut=True)])
     shop = reach.snap(net, [WEST], [SOUTH])
     doors = reach.snap(net, [WEST + 40_000, WEST + 20_000], [SOUTH, SOUTH + 9000])

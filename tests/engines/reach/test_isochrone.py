@@ -52,8 +52,8 @@ def list_strides(net, origin_segment, origin_mm):
         cuts = [0, origin_mm, length_mm] if segment == origin_segment else [0, length_mm]
         marks = set()
         for from_mm, to_mm in itertools.pairwise(cuts):
-            mark_count = (to_mm - from_mm) // 1000 + 2
-            marks.update(np.linspace(from_mm, to_mm, mark_count).astype(int))
+            stride_count = (to_mm - from_mm) // 1000 + 1  # one more than the whole metres, so none is over a metre
+            marks.update(np.linspace(from_mm, to_mm, stride_count + 1).astype(int))
 
         for from_mm, to_mm in itertools.pairwise(sorted(marks)):
             start = name_node(net, segment, from_mm)

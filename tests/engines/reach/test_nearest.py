@@ -21,9 +21,10 @@ def compute_door_times(cost, sources, doors, limit_s):
 def test_door_times_are_the_least_network_times_on_200_random_towns(block):
     for seed in range(block * 20, block * 20 + 20):
         net = generate_town(seed, size=4 + seed % 3)
-        cost = reach.costs(net, WALKERS[seed % 4], minute=None)
+        cost = reach.costs(net, WALKERS[seed % 4], minute=None)  # without a time of day, every gate is open
         doors = scatter_points(net, seed, count=12)
         points = scatter_points(net, seed + 1000, count=4)
+        # The milliseconds from each door (rows) to each point (columns).
         table = compute_times_with_networkx(cost, doors, points)
         limit = 60 + seed
         nearest = reach.nearest(cost, {"a": points}, limit)
@@ -33,6 +34,7 @@ def test_door_times_are_the_least_network_times_on_200_random_towns(block):
 
         assert times.tolist() == cap_times(table.min(axis=1), limit).tolist(), seed
 
+        # `facilities` holds the index of each door's nearest point, or -1 if none is within the limit.
         served_doors = np.flatnonzero(facilities >= 0)
         assert len(served_doors) == (times < UNREACHED).sum()
         assert (table[served_doors, facilities[served_doors]] == times[served_doors]).all(), seed
@@ -115,12 +117,14 @@ def test_uphill_and_downhill_are_not_confused():
     up_ms = compute_door_times(cost, {"shop": above}, below, limit_s=3600).item()
     down_ms = compute_door_times(cost, {"shop": below}, above, limit_s=3600).item()
 
-    # The time on the flat at 1.3 m/s, times Tobler's factor for a rise of 50 m.
+    # The time on the flat at 1.3 m/s, times Tobler's factor for a rise of 50 m. Tobler's pace is proportional to
+    # exp(3.5 * |grade + 0.05|), and the factor is that pace divided by its value on the flat.
     metres = int(net.length_mm[0]) / 1000
     flat_ms = metres / 1.3 * 1000
     grade = 50 / metres
-    assert up_ms == pytest.approx(flat_ms * np.exp(3.5 * abs(grade + 0.05) - 0.175), abs=2)
-    assert down_ms == pytest.approx(flat_ms * np.exp(3.5 * abs(-grade + 0.05) - 0.175), abs=2)
+    flat_exponent = 0.175  # 3.5 * |0 + 0.05|
+    assert up_ms == pytest.approx(flat_ms * np.exp(3.5 * abs(grade + 0.05) - flat_exponent), abs=2)
+    assert down_ms == pytest.approx(flat_ms * np.exp(3.5 * abs(-grade + 0.05) - flat_exponent), abs=2)
     assert up_ms > down_ms
 
 

@@ -22,25 +22,27 @@ STAIRS = Way.FOOTPATH | Way.STEPS
 ONLY_NEED = 0  # the index of the need in a search for just one
 
 
-# A route is a list of pieces, each (segment, from_mm, to_mm): a stretch along one straight segment of a way.
-def name_position(net, segment, along_mm):
-    """Name a position by its point of the network at either end of a segment, else by (segment, millimetres)."""
+def find_end_point(net, segment, along_mm):
+    """Return the point of the network at this position, or None if the position is not at an end of its segment."""
     if along_mm == 0:
         return int(net.seg_a[segment])
     if along_mm == net.length_mm[segment]:
         return int(net.seg_b[segment])
-    return segment, along_mm
+    return None
 
 
 def assert_connected_and_open(cost, pieces):
-    """Each piece begins where the one before it ended, and the route passes no shut point."""
+    """Each piece begins where the one before it ended, and the route passes no shut point.
+
+    A piece is (segment, from_mm, to_mm): a stretch along one straight segment of a way.
+    """
     # `cost.shut` marks the junctions that the walker cannot pass, and `node_point` gives the point of each junction.
     shut_points = set(cost.net.node_point[np.flatnonzero(cost.shut)].tolist())
     for (segment, _from_mm, to_mm), (next_segment, next_from_mm, _next_to_mm) in itertools.pairwise(pieces):
-        end = name_position(cost.net, segment, to_mm)
-        next_start = name_position(cost.net, next_segment, next_from_mm)
-        # A trial way (`reach.link`) may join two segments in their middles, so only points of the network are compared.
-        if isinstance(end, int) and isinstance(next_start, int):
+        end = find_end_point(cost.net, segment, to_mm)
+        next_start = find_end_point(cost.net, next_segment, next_from_mm)
+        # A way that `reach.link` has added may join two segments in their middles, where there is no point to compare.
+        if end is not None and next_start is not None:
             assert end == next_start
         assert end not in shut_points
 
@@ -119,7 +121,8 @@ def test_route_is_summarised_in_one_sentence():
     net = build_street({1: Spot.SIGNALS}, flags=(PATH, PATH, STAIRS))
     route = explain_route(net, "old", name="诊所", facility_name="东村诊所")
 
-    # 193 m on the flat, 96 m of stairs, one light: 241 + 302 + 20 seconds
+    # The "old" walker takes 241 s for 193 m on the flat at 0.8 m/s, 302 s for the stairs at 3.125 s a metre, and waits
+    # 20 s at the lights. That makes 563 s.
     assert route.sentence == "到东村诊所（诊所）步行约 10 分钟，289 米，其中台阶 96 米，过街 1 次。"
     assert (route.seconds, route.metres, route.stairs_m, route.crossings) == (563, 289, 96, 1)
     assert [(leg.name, leg.kind, leg.turn) for leg in route.legs] == [
@@ -211,4 +214,5 @@ def test_a_gate_that_is_closed_now_is_named():
     route = reach.explain(nearest, door, "a")
 
     assert route.obstacle.kind == "gate"
+    # Without a `limit_s`, `reach.nearest` searches for 600 seconds.
     assert route.sentence == "10 分钟内走不到a：路上有一处出入口此时关闭。"

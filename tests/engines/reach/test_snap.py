@@ -48,6 +48,7 @@ def test_long_segments_are_found_from_their_middle():
 
 def test_a_door_two_kilometres_away_is_reported_and_not_attached():
     net = generate_town(1)
+    # Coordinates are in ten-millionths of a degree, here just under a centimetre, so 210,000 are about 2 km.
     snapped = reach.snap(net, [WEST, WEST - 210_000], [SOUTH, SOUTH])
     near, far = 0, 1  # the two doors
 
@@ -58,7 +59,9 @@ def test_a_door_two_kilometres_away_is_reported_and_not_attached():
 
     cost = reach.costs(net, reach.walkers()["old"])
     nearest = reach.nearest(cost, sources={"a": snapped.take([near])}, limit_s=3600)
-    assert nearest.seconds(snapped)[far, 0] == -1
+    only_need = 0  # `seconds` has a row for each door and a column for each need
+    out_of_reach = -1
+    assert nearest.seconds(snapped)[far, only_need] == out_of_reach
 
 
 def test_no_points_are_accepted_and_invalid_points_refused():

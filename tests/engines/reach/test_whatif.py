@@ -124,16 +124,19 @@ def test_times_with_a_link_agree_with_networkx(seed):
     to_link = compute_times_with_networkx(base_cost, doors, ends)
     from_link = compute_times_with_networkx(base_cost, ends, points)
 
-    # A walk through the link goes to one of its ends, over it, and on from the other end. Adding the column of times to
-    # one end and the row of times from the other gives a table of doors by points.
-    from_end_0_to_1 = to_link[:, [0]] + from_link[[1]]
-    from_end_1_to_0 = to_link[:, [1]] + from_link[[0]]
+    # A walk through the link goes to one of its ends, over it, and on from the other end. A column of times by door
+    # plus a row of times by point gives a table of doors by points.
+    doors_to_end_0, doors_to_end_1 = to_link[:, [0]], to_link[:, [1]]
+    end_0_to_points, end_1_to_points = from_link[[0]], from_link[[1]]
+    from_end_0_to_1 = doors_to_end_0 + end_1_to_points
+    from_end_1_to_0 = doors_to_end_1 + end_0_to_points
     link_ms = 1  # the link is 1 mm long, and people walk at about 1 mm a millisecond
 
-    # Coordinates are whole numbers, so even with `spread=0` an end lies a few millimetres off its way. The times above
-    # include that offset at both ends, but the link starts and ends on the ways themselves.
-    offset_ms = (ends.offset_mm * 1000 // base_cost.walker.speed_mm_s).sum()
-    through_link = np.minimum(from_end_0_to_1, from_end_1_to_0) + link_ms - offset_ms
+    # Coordinates are whole numbers, so even with `spread=0` an end lies a few millimetres off its way. `to_link`
+    # includes the walk off the way to one end, and `from_link` the walk back from the other. The link itself starts and
+    # ends on the ways, so both offsets are taken off.
+    both_offsets_ms = (ends.offset_mm * 1000 // base_cost.walker.speed_mm_s).sum()
+    through_link = np.minimum(from_end_0_to_1, from_end_1_to_0) + link_ms - both_offsets_ms
 
     fastest_by_door = np.minimum(direct, through_link).min(axis=1)
     expected_times = cap_times(fastest_by_door, limit_s=600)

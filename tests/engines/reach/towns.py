@@ -1,4 +1,9 @@
-"""Made-up towns for the tests, and an independent way of computing what the engine computes."""
+"""Made-up towns for the tests, and an independent way of computing what the engine computes.
+
+A network's ways run through numbered points. A segment is the straight line from the point `net.seg_a[segment]` to the
+point `net.seg_b[segment]`. `cost.ahead` holds each segment's milliseconds in that direction, and `cost.back` in the
+other. A segment that the walker cannot pass takes `BLOCKED` milliseconds (2**42, over a century).
+"""
 
 from __future__ import annotations
 
@@ -167,18 +172,19 @@ def _add_door(graph, door, goals):
     _add_arc(graph, "door", door.end, door.to_end_ms + door.offset_ms)
     for number, goal in enumerate(goals):
         if goal and goal.segment == door.segment:
-            if goal.along_mm >= door.along_mm:
-                direct_ms = goal.from_start_ms - door.from_start_ms
-            else:
-                direct_ms = door.to_start_ms - goal.to_start_ms
+            # The order along the segment is either start, door, goal or start, goal, door. The two directions can take
+            # different times, so each case uses the times of the direction in which it walks.
+            is_goal_ahead = goal.along_mm >= door.along_mm
+            ahead_ms = goal.from_start_ms - door.from_start_ms
+            back_ms = door.to_start_ms - goal.to_start_ms
+            direct_ms = ahead_ms if is_goal_ahead else back_ms
             _add_arc(graph, "door", ("goal", number), direct_ms + door.offset_ms + goal.offset_ms)
 
 
 def _add_arc(graph, a, b, ms):
     """Add an arc unless it is blocked or touches a shut point; of parallel arcs keep the fastest."""
-    # A blocked segment takes `BLOCKED` milliseconds (2**42, over a century), and a part of it takes its share of that.
-    # So the threshold is lower, and catches any part from a thousandth of the segment on. A still shorter part gets
-    # an arc, but one that takes hours.
+    # An arc may cover only a part of a blocked segment, and then `ms` is that share of `BLOCKED`. For example, 1% of
+    # the segment gives `BLOCKED / 100`. A share under a thousandth is not caught here, but its arc takes hours.
     is_blocked = ms >= BLOCKED // 1000
     shut_points = graph.graph["shut"]
     if is_blocked or a in shut_points or b in shut_points:
@@ -191,8 +197,11 @@ def _add_arc(graph, a, b, ms):
 
 
 def _build_segment_graph(cost):
+    """Return the graph of the network's points, with an arc for each direction in which a segment can be walked."""
     net = cost.net
-    graph = nx.DiGraph(shut=set(net.node_point[np.flatnonzero(cost.shut)].tolist()))
+    # `cost.shut` marks the junctions that the walker cannot pass, and `node_point` gives the point of each junction.
+    shut_points = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
+    graph = nx.DiGraph(shut=shut_points)  # `_add_arc` reads them from the graph
     for segment in range(len(net.seg_a)):
         a = int(net.seg_a[segment])
         b = int(net.seg_b[segment])
