@@ -1,17 +1,12 @@
 """Which words of a list are asked about, because they may say that a row has ended.
 
-Cells that come down to the same word share one question, whose key is "state:<heading>:<word>". The word is found so:
+Each kind of list has its own status words, such as 去世 (died) for residents and 丢失 (lost) for books. Cells that come
+down to the same word share one question, whose key is "state:<heading>:<word>". A question offers these answers:
 
-- In a status column (状态), a cell that is a single word stays whole: 已故. A longer one is read like a remark.
-- In a yes/no column (是否…) or a date column (迁出日期), a tick or a date becomes 是.
-- A remark (备注) about a resident keeps its clause, so that a spouse's death is not taken for the resident's. Dates,
-  fillers such as 已 and 不幸, and the destination of a move are dropped. A clause of up to three characters just before
-  it is kept as its subject: 低保户，去年不幸病逝 becomes 低保户病逝, and 已搬至女儿家 becomes 搬至.
-- Of any other remark only the status word remains: 经营不善倒闭 becomes 倒闭.
-
-The answer "skip" leaves the rows out, "keep" imports them and ignores the word, and "back" returns them to be checked.
-"back" is offered only where it is the default, as for plain words of a resident's death or moving out. Any other
-answer imports the rows as having ended in that way.
+- The code of an ending, such as "ended" or "lost", imports the rows as having ended in that way.
+- "skip" leaves the rows out.
+- "keep" imports them and ignores the word.
+- "back" returns them to be checked. A list of residents offers it for a plain word of a death or of moving out.
 """
 
 import pytest
@@ -49,53 +44,66 @@ def test_every_import_type_has_ending_words():
 @pytest.mark.parametrize(
     ("kind", "head", "cell", "word", "offered"),
     [
+        # In a status column (状态), a cell that is a single word stays whole.
         ("people", "人员状态", "已故", "已故", "ended skip keep back"),
-        ("people", "状态", "2024.3死亡", "死亡", "ended skip keep back"),
-        ("people", "状态", "走了", "走了", "ended skip keep"),
-        ("people", "户籍状态", "2", "2", "ended skip keep"),
-        ("people", "备注", "低保户，去年不幸病逝", "低保户病逝", "ended skip keep back"),
-        ("people", "备注", "随儿子迁出", "随儿子迁出", "ended skip keep back"),
-        ("people", "备注", "已搬至女儿家", "搬至", "ended skip keep back"),
-        ("people", "备注信息", "已将户口迁出", "迁出", "ended skip keep back"),
-        ("people", "备注", "女，在儿子家去世", "女在儿子家去世", "ended skip keep back"),
-        ("people", "备注", "独自在家去世", "独自在家去世", "ended skip keep back"),
-        ("people", "备注", "电话核实已死亡", "电话核实死亡", "ended skip keep back"),
-        ("people", "备注", "家属告知已去世", "家属告知去世", "ended skip keep back"),
-        ("people", "备注", "死亡停发补贴", "死亡停发补贴", "ended skip keep back"),
-        ("people", "备注", "老伴，2020年去世", "老伴去世", "ended skip keep back"),
-        ("people", "备注", "户口未迁出", "未迁出", "ended skip keep back"),
-        ("people", "备注", "亡", "亡", "ended skip keep back"),
-        ("people", "备注", "人不在了", "人不在了", "ended skip keep back"),
-        ("people", "备注", "人已没", "人已没", "ended skip keep back"),
-        ("people", "备注", "上月往生", "上月往生", "ended skip keep back"),
-        ("people", "备注", "去上海定居", "去上海定居", "ended skip keep"),
-        ("people", "备注", "房屋已卖", "房屋已卖", "ended skip keep"),
-        ("people", "核实意见", "已去世", "去世", "ended skip keep back"),
-        ("people", "低保状态", "注销", "注销", "ended skip keep back"),
-        ("stakes", "备注", "死亡，儿子继承", "死亡", "kept skip keep"),
-        ("people", "人员类别", "死亡", "死亡", "ended skip keep back"),
-        ("facilities", "备注", "春节后已关闭", "关闭", "ended skip keep"),
-        ("people", "健康状况", "死亡", "死亡", "ended skip keep back"),
-        ("people", "是否在世", "否", "否", "ended skip keep back"),
-        ("people", "是否已注销", "√", "是", "ended skip keep back"),
-        ("people", "是否死亡", "待核实", "待核实", "ended skip keep"),
-        ("people", "迁出日期", "2025-03-01", "是", "ended skip keep back"),
-        ("helpers", "备注", "已退出", "退出", "ended skip keep"),
+        ("people", "状态", "走了", "走了", "ended skip keep"),  # "gone" is no plain word of a death or a move
         ("homes", "帮扶状态", "已结案", "已结案", "ended skip keep"),
-        ("logins", "是否在职", "否", "否", "ended skip keep"),
         ("books", "馆藏状态", "丢失", "丢失", "lost skip keep"),
-        ("books", "备注", "读者不慎遗失，已赔", "遗失", "lost skip keep"),
         ("books", "馆藏状态", "剔旧", "剔旧", "withdrawn skip keep"),
-        ("books", "状态", "X", "x", "lost withdrawn broken skip keep"),
         ("facilities", "营业状态", "已停业", "已停业", "ended skip keep"),
-        ("facilities", "备注", "经营不善倒闭", "倒闭", "ended skip keep"),
-        ("units", "登记状态", "吊销，未注销", "吊销", "ended skip keep"),
-        ("places", "备注", "2024年已拆除", "已拆", "skip keep"),
         ("voices", "办理状态", "已办结", "已办结", "answered skip keep"),
         ("voices", "工单状态", "已撤单", "已撤单", "withdrawn skip keep"),
+        # A cell with a date or with punctuation is read like a remark (see below).
+        ("people", "状态", "2024.3死亡", "死亡", "ended skip keep back"),
+        ("units", "登记状态", "吊销，未注销", "吊销", "ended skip keep"),
+        # For an unknown word, every ending of that kind of list is offered.
+        ("people", "户籍状态", "2", "2", "ended skip keep"),
+        ("people", "是否死亡", "待核实", "待核实", "ended skip keep"),
+        ("books", "状态", "X", "x", "lost withdrawn broken skip keep"),
         ("voices", "办理状态", "退回", "退回", "answered withdrawn skip keep"),
+        # In a yes/no column (是否…) or a date column (迁出日期), a "no" is 否, and a tick or a date becomes 是.
+        ("people", "是否在世", "否", "否", "ended skip keep back"),
+        ("logins", "是否在职", "否", "否", "ended skip keep"),
+        ("people", "是否已注销", "√", "是", "ended skip keep back"),
+        ("people", "迁出日期", "2025-03-01", "是", "ended skip keep back"),
+        # A remark (备注) about a resident, a helper or a member ("stakes") keeps the whole clause that has the status
+        # word, so that a spouse's death is not taken for the person's own.
+        ("people", "备注", "亡", "亡", "ended skip keep back"),
+        ("people", "备注", "随儿子迁出", "随儿子迁出", "ended skip keep back"),
+        ("people", "备注", "独自在家去世", "独自在家去世", "ended skip keep back"),
+        ("people", "备注", "死亡停发补贴", "死亡停发补贴", "ended skip keep back"),
+        ("people", "备注", "人不在了", "人不在了", "ended skip keep back"),
+        ("people", "备注", "上月往生", "上月往生", "ended skip keep back"),
+        ("people", "备注", "去上海定居", "去上海定居", "ended skip keep"),  # no plain word of moving out
+        ("stakes", "备注", "死亡，儿子继承", "死亡", "kept skip keep"),  # "kept": the household keeps the shares
+        # That clause loses dates, the destination of a move and fillers (已, 不幸, 将户口, 户口).
+        ("people", "备注", "电话核实已死亡", "电话核实死亡", "ended skip keep back"),
+        ("people", "备注", "家属告知已去世", "家属告知去世", "ended skip keep back"),
+        ("people", "备注", "已搬至女儿家", "搬至", "ended skip keep back"),
+        ("people", "备注信息", "已将户口迁出", "迁出", "ended skip keep back"),
+        ("helpers", "备注", "已退出", "退出", "ended skip keep"),
+        ("stakes", "备注", "已退股", "退股", "skip keep"),  # an import cannot record this ending
+        # The answers depend on the status word alone (迁出), even if the clause denies it (未).
+        ("people", "备注", "户口未迁出", "未迁出", "ended skip keep back"),
+        # An 已 stays where it is part of the status word itself, as in 已没 and 房屋已卖.
+        ("people", "备注", "人已没", "人已没", "ended skip keep back"),
+        ("people", "备注", "房屋已卖", "房屋已卖", "ended skip keep"),  # a sold house is no plain word of moving out
+        # A clause of up to three characters just before that clause is kept as its subject.
+        ("people", "备注", "低保户，去年不幸病逝", "低保户病逝", "ended skip keep back"),
+        ("people", "备注", "女，在儿子家去世", "女在儿子家去世", "ended skip keep back"),
+        ("people", "备注", "老伴，2020年去世", "老伴去世", "ended skip keep back"),
+        # In a list of residents, a column about another topic is read as a remark too.
+        ("people", "核实意见", "已去世", "去世", "ended skip keep back"),
+        ("people", "低保状态", "注销", "注销", "ended skip keep back"),
+        ("people", "人员类别", "死亡", "死亡", "ended skip keep back"),
+        ("people", "健康状况", "死亡", "死亡", "ended skip keep back"),
+        # Of a remark about anything but a person, only the first status word remains.
+        ("facilities", "备注", "春节后已关闭", "关闭", "ended skip keep"),
+        ("facilities", "备注", "经营不善倒闭", "倒闭", "ended skip keep"),
+        ("books", "备注", "读者不慎遗失，已赔", "遗失", "lost skip keep"),
         ("assets", "备注", "2023年已报废", "报废", "gone skip keep"),
-        ("stakes", "备注", "已退股", "退股", "skip keep"),
+        # Both 已拆 and 拆除 are status words, and 已拆 begins first. An import cannot record this ending.
+        ("places", "备注", "2024年已拆除", "已拆", "skip keep"),
     ],
 )
 def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offered):

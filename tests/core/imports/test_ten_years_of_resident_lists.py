@@ -12,6 +12,7 @@ from __future__ import annotations
 import random
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
+from typing import NamedTuple
 from unittest.mock import patch
 
 import pytest
@@ -26,7 +27,7 @@ from mulin.core.people.match_rows import PersonInRow
 from mulin.core.people.matching import MatchDoubt, MatchResult
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet import Sheet, read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.street_setup import NOW, Street, build
 
@@ -52,6 +53,14 @@ class Neighbour:
 
 Reply = tuple[Neighbour, str]  # a resident, and what the worker writes in her 同一位 ("same person") cell
 Question = tuple[Neighbour, MatchResult]
+
+
+class RowOutcome(NamedTuple):
+    """What an import did with one row."""
+
+    match: MatchResult
+    is_rejected: bool
+    new_person: Person | None  # the record that the row created, if any
 
 
 @dataclass
@@ -100,19 +109,21 @@ class Town:
             self.change_life(neighbour, community, draw)
 
     def change_life(self, neighbour: Neighbour, community: str, draw: float) -> None:
+        """Apply the change that `draw` selects. `simulate_event` passes on its own draw, from 0.2 up to 0.95."""
         other_community = "YX" if community == "GH" else "GH"
         if draw < 0.4:  # moves within the community
             neighbour.homes[community] = self.draw_door(community)
         elif draw < 0.5:  # moves in with somebody
             host = self.chance.choice(self.everybody)
             neighbour.homes[community] = host.homes.get(community) or self.draw_door(community)
-        elif draw < 0.65:
+        elif draw < 0.65:  # gets a new telephone number
             neighbour.phone = self.draw_phone()
         elif draw < 0.7:  # gets a second home
             neighbour.homes[other_community] = self.draw_door(other_community)
-        else:  # leaves for the other community or for good; from 0.9 on, nobody reports it
-            new_door = self.draw_door(other_community) if draw < 0.8 else ""
-            self.leave(neighbour, new_door, other_community, is_reported=draw < 0.9)
+        elif draw < 0.8:  # moves to the other community
+            self.leave(neighbour, self.draw_door(other_community), other_community, is_reported=True)
+        else:  # leaves the town; from 0.9 on, nobody reports it
+            self.leave(neighbour, door="", other_community=other_community, is_reported=draw < 0.9)
 
     def leave(self, neighbour: Neighbour, door: str, other_community: str, *, is_reported: bool) -> None:
         """Move a resident to the other community or, without a door, out of the town."""
@@ -137,9 +148,9 @@ class Town:
 
         columns = []
         for name in COLUMNS:
-            # Each column has a draw of its own, so a roll may lack several. The name is never drawn.
-            column_to_drop = self.chance.choice(["", "", "门牌", "出生年份", "电话"])
-            if name != column_to_drop:
+            # Every column but the name is left out with a chance of one in five, which is drawn for each on its own.
+            is_left_out = name == self.chance.choice(["", "", "门牌", "出生年份", "电话"])
+            if not is_left_out:
                 columns.append(name)
         if columns == ["姓名"]:  # a name alone cannot tell a newcomer from the one resident who has it
             columns.append("门牌")
@@ -152,7 +163,10 @@ class Town:
             for number, neighbour in enumerate(people, start=first_number)
         ]
         questions = self.import_rows(community, columns, people, rows)
+        self.settle_questions(community, columns, questions)
 
+    def settle_questions(self, community: str, columns: list[str], questions: list[Question]) -> None:
+        """Import the rejected rows of a roll with these `columns` again, with the worker's reply or further facts."""
         # A reply or a further column can raise a new question. Three more imports must be enough to settle all.
         for _round in range(3):
             with_same_columns = list[Reply]()
@@ -174,7 +188,7 @@ class Town:
 
             questions = self.import_replies(community, columns, with_same_columns)
             questions += self.import_replies(community, COLUMNS, with_all_columns)
-            columns = COLUMNS
+            columns = COLUMNS  # after the first round, the worker always gives every column
 
         assert not questions, questions
 
@@ -205,48 +219,51 @@ class Town:
     def import_rows(
         self, community: str, columns: list[str], people: list[Neighbour], rows: list[dict[str, str]]
     ) -> list[Question]:
-        """Import a list as the desk does, check the record that each row matched, and return the open questions.
+        """Import a list, check the record that each row got, and return the questions about the rejected rows.
 
-        `people[i]` is the neighbour behind `rows[i]`, and `matches[i]` is made to be the import's result for that row.
+        `people[i]` is the neighbour behind `rows[i]`.
         """
-        lines = [",".join(row[name] for name in columns) for row in rows]
-        sheet = read_spreadsheet("\n".join([",".join(columns), *lines, ""]).encode())
-        importer = PeopleImport(by=SYSTEM, now=self.now, community=self.get_place(community))
-        matches = list[MatchResult]()
-        match_row = ResidentIndex.match_row
-
-        def match_and_record(residents: ResidentIndex, person_in_row: PersonInRow, *, has_left: bool) -> MatchResult:
-            matches.append(match_row(residents, person_in_row, has_left=has_left))
-            return matches[-1]
-
-        last_pk = max(Person.records.values_list("pk", flat=True), default=0)
-        with patch.object(ResidentIndex, "match_row", match_and_record):
-            plan = importer.check(sheet, guess_column_mapping(PEOPLE, sheet.head))
-        importer.write(ImportJournal())
-        new_people = list(Person.objects.filter(pk__gt=last_pk).order_by("pk"))  # in the order of their rows
+        outcomes = self.run_import(community, columns, rows)
         self.steps += len(rows)
 
-        for problem in plan.problems:
-            if "名单中有多位" in problem.what:  # refused before `match_row` is called, so its result is missing
-                matches.insert(problem.line - FIRST_ROW_LINE, MatchResult())
-        rejected_indexes = {problem.line - FIRST_ROW_LINE for problem in plan.problems}
-
-        for index, (neighbour, match) in enumerate(zip(people, matches, strict=True)):
-            if index in rejected_indexes:
-                continue
-            if match.person is not None:
+        questions = list[Question]()
+        for neighbour, row, (match, is_rejected, new_person) in zip(people, rows, outcomes, strict=True):
+            if is_rejected:
+                questions.append((neighbour, match))
+            elif new_person is not None:
+                self.check_new_record(neighbour, new_person, denied=row.get("同一位") == "不是")
+            else:
                 # Rows that are alike in every listed column cannot be told apart, so either one's record will do.
                 records_with_same_facts = [
                     other.record
-                    for other, row in zip(people, rows, strict=True)
-                    if _list_facts(row, columns) == _list_facts(rows[index], columns)
+                    for other, other_row in zip(people, rows, strict=True)
+                    if _list_facts(other_row, columns) == _list_facts(row, columns)
                 ]
                 assert match.person.pk in records_with_same_facts, f"{neighbour} was taken for {match.person}"
-            else:
-                self.check_new_record(neighbour, new_people.pop(0), denied=rows[index].get("同一位") == "不是")
 
-        assert new_people == []
-        return [(people[index], matches[index]) for index in sorted(rejected_indexes)]
+        return questions
+
+    def run_import(self, community: str, columns: list[str], rows: list[dict[str, str]]) -> list[RowOutcome]:
+        """Import a list as the desk does, and return the outcome of each row."""
+        lines = [",".join(row[name] for name in columns) for row in rows]
+        sheet = read_spreadsheet("\n".join([",".join(columns), *lines, ""]).encode())
+        importer = PeopleImport(by=SYSTEM, now=self.now, community=self.get_place(community))
+
+        last_pk = max(Person.records.values_list("pk", flat=True), default=0)
+        matches, rejected_indexes = _check_rows_and_collect_matches(importer, sheet)
+        importer.write(ImportJournal())
+
+        # Each accepted row that matched nobody has created a record, and these were saved in the order of the rows.
+        unassigned_people = list(Person.objects.filter(pk__gt=last_pk).order_by("pk"))
+        outcomes = []
+        for index, match in enumerate(matches):
+            is_rejected = index in rejected_indexes
+            has_created_record = not is_rejected and match.person is None
+            new_person = unassigned_people.pop(0) if has_created_record else None
+            outcomes.append(RowOutcome(match, is_rejected, new_person))
+
+        assert unassigned_people == []
+        return outcomes
 
     def check_new_record(self, neighbour: Neighbour, new_person: Person, *, denied: bool) -> None:
         """Note a neighbour's first record. Check that a second one could not be avoided, and merge it into the first.
@@ -267,6 +284,30 @@ class Town:
             taken_fields = ["home", "phone"] if new_person.phone else ["home"]
 
         merge_people(keep=kept_person, other=new_person, taken=taken_fields, by=SYSTEM, now=self.now)
+
+
+def _check_rows_and_collect_matches(importer: PeopleImport, sheet: Sheet) -> tuple[list[MatchResult], set[int]]:
+    """Validate a list. Return the match of each row, in the order of the rows, and the indexes of the rejected rows."""
+    # The plan does not hold the matches, so they are noted as the importer calls `match_row` for each row in turn.
+    matches = list[MatchResult]()
+    match_row = ResidentIndex.match_row
+
+    def match_and_record(residents: ResidentIndex, person_in_row: PersonInRow, *, has_left: bool) -> MatchResult:
+        matches.append(match_row(residents, person_in_row, has_left=has_left))
+        return matches[-1]
+
+    with patch.object(ResidentIndex, "match_row", match_and_record):
+        plan = importer.check(sheet, guess_column_mapping(PEOPLE, sheet.head))
+
+    # A row that has only a name, which the list has several times (名单中有多位), is refused before it is matched. Each
+    # such gap is filled with an empty result. The problems come in the order of the rows, so the earlier gaps are
+    # already filled when an index is used.
+    for problem in plan.problems:
+        if "名单中有多位" in problem.what:
+            matches.insert(problem.line - FIRST_ROW_LINE, MatchResult())
+
+    rejected_indexes = {problem.line - FIRST_ROW_LINE for problem in plan.problems}
+    return matches, rejected_indexes
 
 
 def _should_have_matched(kept_person: Person, new_person: Person, *, denied: bool) -> bool:

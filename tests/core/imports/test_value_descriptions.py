@@ -29,6 +29,7 @@ from tests.prebuilt import prebuilt
 from tests.world import build_world
 
 # For each kind: the CSV lines of its headings and three rows, then what is shown for the first row as "cell → value".
+# A cell that is imported just as it is written, such as 物业 or 社工, shows nothing. "?" marks a cell with a mistake.
 LISTS = {
     "places": (
         [
@@ -82,6 +83,7 @@ LISTS = {
             "荷二,1-1,打扫,2,14,是",
             "塘三,1-2,买菜买药,3,7,否",
         ],
+        # "x" is no known need. The urgency (要紧程度) 1 is shown by its label, and 7 is the days between two visits.
         ["x → ?", "1 → 多个人照应更好", "7 → 每周一次"],
     ),
     "pairs": (
@@ -91,7 +93,8 @@ LISTS = {
             "荷二,荷大,1-1,,14",
             "塘三,荷二,1-1,2020-01-01,",
         ],
-        ["塘三 → ?", "2019.3.1 → 2019-03-01", "7 → 每周一次"],  # nobody has said that she agrees
+        # Only somebody who has agreed to be helped can be paired, and 塘三 has not, so that cell counts as a mistake.
+        ["塘三 → ?", "2019.3.1 → 2019-03-01", "7 → 每周一次"],
     ),
     "facilities": (
         [
@@ -280,19 +283,21 @@ def sample_files(draw, kind):
 
 
 class ParsedRow(NamedTuple):
-    values: dict[str, str]
-    faults: list[str]
-    ended: str
+    values: dict[str, str]  # by the label of each field
+    faults: list[str]  # the codes of the fields with a mistake
+    ended: str  # how the row has ended according to a status word such as 已注销, or "" if it has not
 
 
 def read_parsed_values(kind, draft, plan):
     """By the text of its first cell, what each row was read as and which of its cells are mistakes."""
+    # `plan.first_rows` holds up to twenty parsed rows, which covers all rows of these samples.
     rows = zip(draft.sheet.lines, build_parsed_preview(kind, draft, plan).rows, plan.first_rows, strict=True)
     values_by_name = {}
     for line, (_number, cells), row in rows:
         name = line.cells[0].text
         if kind == "places":
             name += line.cells[1].text
+        # A cell's `value` is empty if it is imported just as its `text` is written.
         values = {cell.label: cell.value or cell.text for cell in cells if cell.text or cell.value}
         values_by_name[name] = ParsedRow(values, sorted(row.faults), row.text("ended"))
     return values_by_name
@@ -307,6 +312,7 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
     def choose(question):
         return data.draw(st.sampled_from([value for value, _label in question.choices]), label=question.key)
 
+    # 1. A list is imported, with random answers to its questions.
     original = data.draw(sample_files(kind))
     # The user may set one optional field to no column (None). A lease's "term" is not required itself, but the
     # required start and end dates are read from it.
@@ -315,7 +321,8 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
     manual_choices = RememberedChoices(columns=dict.fromkeys(unmapped_codes))
     sheet, draft, plan = read_list(kind, original, village.place, choose, manual_choices)
 
-    # Any of the rows may be rejected, and the last one always is.
+    # 2. Some of its rows are returned in a file: any of them, and always the last. `sheet` is the list as it was
+    # uploaded, so the file copies its cells. `draft.sheet` has only the rows that the answers have left in.
     rejected_lines = [
         line.number for line in draft.sheet.lines if data.draw(st.booleans()) or line is draft.sheet.lines[-1]
     ]
@@ -331,11 +338,14 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
         quantities=[column for _code, column, _measure in list_quantity_columns(draft)],
     )
 
-    # Whether to create buildings is asked again on purpose (see the next test), so repeat those answers.
+    # 3. That file is uploaded by the same user, whose column choices are still remembered. It must bring the answers
+    # itself, except whether to create buildings, which is asked again on purpose (see the next test).
     repeated_answers = {key: answer for key, answer in draft.answers.items() if key.startswith("buildings:")}
     _sheet, second_draft, second_plan = read_list(
         kind, file.data, village.place, memory=manual_choices, given=repeated_answers
     )
+
+    # 4. Each row must be read as it was the first time.
     original_values = read_parsed_values(kind, draft, plan)
     reread_values = read_parsed_values(kind, second_draft, second_plan)
 

@@ -49,6 +49,7 @@ def read_job_counts(browser: Client, job_url: str) -> list[str]:
 
 
 def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    # Write five rows at a time, so that this short list takes several batches as a long one would.
     monkeypatch.setitem(registry._types._items, "voices", replace(IMPORT_TYPES["voices"], batch=5))
     rows = [
         f"A2025{index:04},来电人{index},1380000{index:04},桂花新村,3-201,2025/3/1 9:10:11,第 {index} 户漏水"
@@ -66,7 +67,9 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
     assert Voice.objects.count() == 9
 
     voice = Voice.objects.select_related("words").get(words__text="第 0 户漏水")
-    assert (voice.words.text, voice.spot, voice.speaker_name) == ("第 0 户漏水", world.door, "来电人0")
+    assert (voice.words.text, voice.speaker_name) == ("第 0 户漏水", "来电人0")
+    # `spot` is where the problem is. `place` would be the speaker's own door, so it gets only the building.
+    assert voice.spot == world.door
     assert voice.place == world.door.parent, "a hotline says where it leaks, not who lives there"
     assert (voice.channel, voice.telephone) == ("import", "13800000000")
 
@@ -82,6 +85,7 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
 
     # The file of rejected rows is corrected and imported.
     corrected_text = rejected_text.replace("上个月", "2025/3/1 9:10:11").replace("长" * 20_001, "第 11 户漏水")
+    # The row without words has an empty cell between its time and the added column that gives the reason.
     corrected_text = corrected_text.replace("3/1 9:10:11,,", "3/1 9:10:11,第 8 户漏水,")
     import_in_browser(worker, corrected_text)
     assert Voice.objects.count() == 12

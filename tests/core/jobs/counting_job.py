@@ -40,6 +40,11 @@ def write_line(*words: object) -> None:
 
 
 def count_in_steps(work: JobRun) -> None:
+    """Count the job's rows, beginning where the last finished step ended.
+
+    A step saves its `row=` keyword in `work.cursor`, from which the next worker resumes. With the fact "aloud", the job
+    prints a line inside and after each step, and `test_killed_workers` kills the worker on reading such a line.
+    """
     rows = work.facts["rows"]
     for start in range(work.cursor.get("row", 0), rows, ROWS_PER_STEP):
         end = min(start + ROWS_PER_STEP, rows)
@@ -48,7 +53,7 @@ def count_in_steps(work: JobRun) -> None:
                 count_row(row)
             if work.facts.get("aloud"):
                 write_line("in step", start)
-                time.sleep(0.01)
+                time.sleep(0.01)  # gives the kill time to arrive before the step ends
 
         if work.facts.get("aloud"):
             write_line("after step", start)
@@ -65,8 +70,13 @@ def enqueue_counting_job(rows: int = 9, **options: object) -> Job:
 
 
 def child(word: str) -> None:
-    """Run jobs in a child process, with the clock `word` hours ahead so that every lease has expired."""
+    """Run the due jobs as a worker in a child process, which `test_killed_workers` starts through a nursery.
+
+    A nursery passes one string, `word`, to the function that it calls. Here that is a number of hours by which the
+    clock is set ahead, so that the lease of the worker before has expired.
+    """
     register_counting_job()
-    clock_offset = timedelta(hours=int(word))
+    hours_ahead = int(word)
+    clock_offset = timedelta(hours=hours_ahead)
     while run_next_job(lambda: timezone.now() + clock_offset):
         pass

@@ -68,6 +68,7 @@ def test_a_job_is_done_in_steps_and_tells_its_figures() -> None:
 
 @pytest.mark.django_db
 def test_a_long_job_lets_others_write_between_its_steps(monkeypatch: pytest.MonkeyPatch) -> None:
+    """SQLite allows one writer at a time, so there a job pauses once its steps have written for half a second."""
     pauses: list[float] = []
     moments = iter(range(100))  # every step takes a second
     monkeypatch.setattr(work, "time", SimpleNamespace(monotonic=lambda: next(moments), sleep=pauses.append))
@@ -78,7 +79,7 @@ def test_a_long_job_lets_others_write_between_its_steps(monkeypatch: pytest.Monk
     # The job's nine rows take three steps.
     expected_pauses = 3 if connection.vendor == "sqlite" else 0
     assert len(pauses) == expected_pauses
-    assert all(pause > 0.1 for pause in pauses), "whoever waits looks every tenth of a second"
+    assert all(pause > 0.1 for pause in pauses), "a writer that waits for SQLite retries every tenth of a second"
 
 
 @pytest.mark.django_db
@@ -188,6 +189,10 @@ def test_a_worker_that_lost_its_lease_writes_nothing_more() -> None:
 
 @pytest.mark.django_db(transaction=True)
 def test_nobody_takes_a_job_in_the_middle_of_a_step() -> None:
+    """A step's transaction locks its job, so nobody can claim the job even if the lease runs out during the step.
+
+    Another worker either skips the locked job or waits for the step, whose end renews the lease.
+    """
     clock = Clock()
     claimed_jobs: list[Job | None] = []
 
@@ -198,10 +203,10 @@ def test_nobody_takes_a_job_in_the_middle_of_a_step() -> None:
     def run_slowly(work: JobRun) -> None:
         with work.step(done=1, size=1):
             count_row(0)
-            clock.forward(minutes=5)
+            clock.forward(minutes=5)  # the lease has run out
             thread = threading.Thread(target=try_to_claim)
             thread.start()
-        thread.join()
+        thread.join()  # only after the step, for which the thread may be waiting
 
     register_counting_job(run_slowly)
     enqueue_counting_job()
@@ -341,7 +346,8 @@ def test_operator_retries_a_failed_job_from_its_last_step() -> None:
 
     assert claimed_job is not None
 
-    # Its worker is killed after the first step, which uses up its one attempt.
+    # Its worker is killed after the first step. A step resets the count of killed workers to 0, but this kill comes
+    # after it and raises the count to 1, which uses up the job's one attempt.
     record_step_as_worker(claimed_job, clock, done=3, size=6)
     clock.forward(minutes=3)
     second_claim = claim_next_job(clock())

@@ -1,4 +1,8 @@
-"""A long computation renews its lease while its worker is alive, and no longer."""
+"""A long computation renews its lease while its worker is alive, and no longer.
+
+`count_row(0)` adds 1 to a counter, so `list_row_counts()` is `[1]` if it ran once and `[]` if it never ran. A job's
+`taken` is how often a worker has claimed it. `SOON` is long enough for any lease to run out.
+"""
 
 from __future__ import annotations
 
@@ -66,10 +70,11 @@ def test_lease_is_renewed_during_a_long_computation() -> None:
 def test_whoever_lost_the_lease_meanwhile_has_no_effect() -> None:
     def run(work: JobRun) -> None:
         with work.keep_lease_alive():
+            # A second worker, for whom the lease has run out, takes the job over.
             claimed_job = claim_next_job(timezone.now() + SOON)
             assert claimed_job is not None
             assert claimed_job.pk == work.job.pk
-        count_row(0)
+        count_row(0)  # not reached: leaving the block renews the lease, which raises `LostLease`
 
     register_counting_job(run)
     job = enqueue_counting_job()

@@ -23,16 +23,20 @@ def build_roll(**capacities):
 @pytest.mark.parametrize(
     ("lines", "women", "words"),
     [
+        # Guests have no vote and do not count. Of 15 members, 12 must be representatives and 5 women.
         ({"representative": 12, "committee": 3, "guest": 9}, 5, None),
         ({"representative": 11, "committee": 4}, 5, "15 名组成人员中至少需 12 名，现有 11 名"),
         ({"representative": 12, "committee": 3}, 4, "至少需 5 名（组成人员 15 名），“修改时间地点”中填写的是 4 名"),
+        # `women` counts the women among the representatives, so it cannot exceed their number.
         ({"representative": 12, "committee": 3}, 12, None),
         ({"representative": 12, "committee": 3}, 13, "多于名单中的代表总数"),
+        # The roll must list both the committee's members and the representatives.
         ({"representative": 12}, 5, "委会成员也是"),
         ({"committee": 3}, 0, "将全体代表加入名单"),
     ],
 )
 def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
+    """`words` is a part of the one expected violation, or None if the roll is valid."""
     state = build_meeting_state(roll=build_roll(**lines), women=women)
 
     violations = list(list_representative_roll_violations(SHIPPED["village_delegates"], state))

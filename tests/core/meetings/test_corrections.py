@@ -45,7 +45,7 @@ def test_item_reworded_after_the_notice_counts_as_unannounced() -> None:
 def test_vote_becomes_invalid_when_a_mistaken_sign_in_is_removed() -> None:
     hall = call_council(members=3)
     absentee, mover, seconder = hall.people
-    absentee_seat = uuid4()
+    absentee_seat = uuid4()  # `act` identifies a sign-in, and also becomes the uuid of its seat
     hall.run_action(actions.sign_in_attendee, at_minute(-5), person=absentee, act=absentee_seat)
     hall.sign_in(mover, seconder)
     hall.run_action(actions.open_meeting_sitting, at_minute(0))
@@ -95,9 +95,12 @@ def test_speaker_invited_through_a_mistyped_number_is_uninvited(*, heard: bool) 
     actions.add_agenda_item(number=number, title="停车", about=voice_number, **by_and_now)
     actions.call_meeting(number=number, starts_at=later(days=9), room="二楼", **by_and_now)
     if heard:
+        # A worker rings the speaker, who is known by her voice's number. That delivers all her pending messages,
+        # among them the invitation to the meeting.
         notifications.record_contact_attempt(numbers=[voice_number], reached=True, **by_and_now)
 
     def list_pending_texts() -> list[str]:
+        """Return the undelivered messages whose topic is the meeting."""
         pending = Notification.objects.filter(about=number, done_at=None).order_by("pk")
         return list(pending.values_list("text", flat=True))
 

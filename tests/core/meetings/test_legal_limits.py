@@ -47,6 +47,11 @@ def test_which_figures_fall_short_of_the_law(code, name, allowed, lax):
 
 
 def test_stricter_subdistrict_figure_binds_only_where_a_law_sets_it():
+    """A law sets the notice period of an assembly, but none sets that of a meeting of delegates.
+
+    `sources` holds the law that each figure cites, and a figure that the sub-district has changed cites none. Whether a
+    law sets it must therefore be looked up in the shipped procedure of the same code.
+    """
     statutory_procedure = replace(SHIPPED["assembly"], notice_days=12, sources={})
     local_procedure = replace(SHIPPED["delegates"], notice_days=12, sources={})
 
