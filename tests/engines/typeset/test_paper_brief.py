@@ -15,19 +15,35 @@ def read_brief_text(piece):
 
 
 def test_the_order_is_title_asked_figures_evidence():
-    text = read_brief_text(sample_documents.brief(answered="区住建局答复", answer="列入了。"))
+    sections = [
+        Section("有多少", "figures", [["8", "件事，来自 15 位邻居。"]]),
+        Section("在哪里", "bars", [["桂花新村社区", "6"], ["银杏里社区", "2"]]),
+        Section("一步一步", "events", [["2026年3月2日", "第一次有人说起"]]),
+        Section("试过什么", "tried", [["楼道灯", "物业：换灯，办完。"]]),
+        Section("他们自己说的", "quotes", [["晚上不敢下楼", "窗口"]], note="本人同意"),
+        Section("根据", "matters", [["GH-2026-000123-7", "楼道灯", "桂花新村社区", "3 次"]]),
+    ]
+    brief = sample_documents.brief(
+        number="BG-2026-000002-7",
+        title="老小区的楼道灯",
+        asked="请区住建局办",
+        answered="区住建局答复",
+        answer="列入了。",
+        sections=sections,
+    )
+    text = read_brief_text(brief)
     order = [
-        "BG-2026-000002-7",  # the number
-        "老小区的楼道灯",  # the title
-        "请区住建局办",  # who is asked
-        "列入了。",  # the answer
-        # The sample's sections follow: two of figures, and then four of evidence.
-        "8件事",  # a large figure with its caption
-        "6银杏",  # the end of the first bar and the label of the second
-        "第一次",  # the events so far
-        "换灯",  # what was tried
-        "晚上不敢",  # a resident's words
-        "3次",  # the list of matters
+        "BG-2026-000002-7",
+        "老小区的楼道灯",
+        "请区住建局办",
+        "列入了。",
+        # One piece of each section follows. The text has no white space, so neighbouring cells run together.
+        "8件事",  # the figure and its caption
+        "6银杏",  # the value of the first bar and the label of the second
+        "第一次",
+        "换灯",
+        "晚上不敢",
+        "3次",
     ]
 
     positions = [text.index(part) for part in order]

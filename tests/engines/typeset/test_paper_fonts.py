@@ -40,6 +40,7 @@ def test_a_glyph_that_one_weight_lacks_does_not_count(monkeypatch):
 
     def without_mu_in_bold(path, index):
         glyphs = read_coverage(path, index)
+        # DejaVu is a fallback family. A character is covered if any family has it, so that one must lack it too.
         if "Bold" in path or "DejaVu" in path:
             glyphs[ord("睦")] = False
         return glyphs

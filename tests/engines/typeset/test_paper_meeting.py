@@ -242,7 +242,15 @@ def test_a_full_slip_stays_on_its_quarter(lines):
     assert sheet("small_form", [full_form] * 4).pages == 1
 
 
-@pytest.mark.parametrize("blocks", [[], ["文字"], [Heading("")], [Space("画", 30)]])
+@pytest.mark.parametrize(
+    "blocks",
+    [
+        [],
+        ["文字"],  # a bare string is no block
+        [Heading("")],
+        [Space("画", 30)],  # nor is a `Space`, which is a field of a form: a frame 30 mm high to draw in
+    ],
+)
 def test_invalid_blocks_are_refused(blocks):
     with pytest.raises(BadSheet):
         sample_documents.poster(blocks=blocks)
@@ -253,34 +261,34 @@ def test_invalid_blocks_are_refused(blocks):
 @pytest.mark.parametrize(
     "build_invalid",
     [
-        lambda: Facts([("", "七点")]),
+        lambda: Facts([("", "七点")]),  # no label
         lambda: Facts([]),
         lambda: Points([]),
         lambda: Point(""),
-        lambda: Framed("车", tone="loud"),
+        lambda: Framed("车", tone="loud"),  # the tones are "good", "plain" and "warm"
         lambda: Framed(" "),
         lambda: Signing([]),
         lambda: Faces([]),
-        lambda: Face("", "社工"),
-        lambda: Face("林小桂", "社工", ["一", "二", "三", "四", "五"]),
-        lambda: Table([Column("甲")], []),
-        lambda: Table([Column("甲")], [["一", "二"]]),
-        lambda: Table([Column("甲")], [["一"]], row_mm=500),
-        lambda: Table([Column("甲", share=0)], [["一"]]),
+        lambda: Face("", "社工"),  # no name
+        lambda: Face("林小桂", "社工", ["一", "二", "三", "四", "五"]),  # at most 4 lines
+        lambda: Table([Column("甲")], []),  # no rows
+        lambda: Table([Column("甲")], [["一", "二"]]),  # two cells for one column
+        lambda: Table([Column("甲")], [["一"]], row_mm=500),  # a row is at most 120 mm high
+        lambda: Table([Column("甲", share=0)], [["一"]]),  # no share of the width
         lambda: Table([Column("")], [["一"]]),
-        lambda: sample_documents.poster(paper="A5"),
+        lambda: sample_documents.poster(paper="A5"),  # only A4 and A3
         lambda: sample_documents.poster(kind=""),
-        lambda: sample_documents.poster(day_code="不是码"),
-        lambda: sample_documents.record(link="mulin"),
-        lambda: sample_documents.ballot(motion="车" * 241),
+        lambda: sample_documents.poster(day_code="不是码"),  # a code has no Chinese characters
+        lambda: sample_documents.record(link="mulin"),  # no URL
+        lambda: sample_documents.ballot(motion="车" * 241),  # at most 240 characters
         lambda: sample_documents.ballot(motion=""),
-        lambda: sample_documents.ballot(options=["赞成"]),
+        lambda: sample_documents.ballot(options=["赞成"]),  # at least 2 options
         lambda: sample_documents.ballot(options=["赞成", ""]),
         lambda: sample_documents.small_form(fields=[]),
-        lambda: sample_documents.small_form(fields=[Space("画", 30)]),
-        lambda: sample_documents.small_form(fields=[Blank("话", lines=10)]),
-        lambda: sample_documents.small_form(fields=[Choice("我要", ["一句很长很长的话"] * 5)]),
-        lambda: sample_documents.small_form(serial="第七"),
+        lambda: sample_documents.small_form(fields=[Space("画", 30)]),  # only `Blank` and `Choice` are allowed
+        lambda: sample_documents.small_form(fields=[Blank("话", lines=10)]),  # at most 9 lines
+        lambda: sample_documents.small_form(fields=[Choice("我要", ["一句很长很长的话"] * 5)]),  # at most 26 characters
+        lambda: sample_documents.small_form(serial="第七"),  # a code has no Chinese characters
     ],
 )
 def test_invalid_or_oversized_content_is_refused(build_invalid):

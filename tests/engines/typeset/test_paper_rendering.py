@@ -174,6 +174,7 @@ def test_pictures_show_the_same_pages(name):
 
 
 def test_marks_are_empty_where_a_template_sets_none():
+    """A template can put named markers on the page, as a slip does at its fold. `marks` returns their positions."""
     assert marks("letter", sample_documents.letter()) == []
 
 

@@ -173,6 +173,7 @@ def test_letter_carries_the_pin_in_a_box_and_never_in_its_title():
     assert "408215" in re.sub(r"\s", "", extract_pdf_text(pdf))
 
     metadata = re.search(rb"<x:xmpmeta.*?</x:xmpmeta>", pdf, re.DOTALL).group()
+    # The title is in the metadata. The generated DocumentID is left out, as it could contain 408 by chance.
     before_document_id, _, _ = metadata.partition(b"DocumentID")
     assert b"408" not in before_document_id
 
@@ -315,10 +316,13 @@ def test_english_documents_have_no_chinese_labels(name, piece, english, chinese)
 def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_with_words(
     name_count, kept_with_signatures
 ):
-    """A heading stays on the page of its table, and the signatures on that of the two paragraphs before them.
+    """The poster has three votes. Each is a heading, an introduction, a table and the closing words 这次投票有效.
 
-    `name_count` is the length of the first table, and serves only to move the page breaks. With 11 names, the last page
-    must have the third vote's heading before the signatures. With 46, it must have at least a vote's closing words.
+    `name_count` is the length of the first table, and serves only to move the page breaks:
+
+    - With 11 names, a break falls at the third vote. Its heading must be on the last page, with its table.
+    - With 46, a break falls after the third table. The signatures (监票人) must not stand alone on the last page,
+      so the two paragraphs before them are there too.
     """
     blocks = []
     for vote, row_count in enumerate((name_count, 2, 2), start=1):

@@ -363,6 +363,8 @@ def test_column_rules_are_read_from_heads_comments_and_notes() -> None:
 
 @pytest.mark.parametrize(("sample", "pattern"), [("1950-07-01", ""), ("1950年7月1日", ""), ("19500701", "YYYYMMDD")])
 def test_a_column_formatted_as_dates_takes_text_only_for_bare_digits(sample: str, pattern: str) -> None:
+    """With a `date_pattern`, dates are written as text of that pattern. With "", they are written as real dates."""
+
     def format_as_date(sheet: Any) -> None:
         sheet["B2"].number_format = 'yyyy"年"m"月"d"日"'
 

@@ -118,7 +118,9 @@ def test_sheet_form_gets_the_same_values() -> None:
             [
                 "#姓名||性别|",
                 "#住址||<|<",
-                "#紧急联系人||联系电话|",  # the telephone belongs to the contact (联系人) named before it
+                # 联系电话 belongs to the person named before it in the row. That person is recognised by the
+                # word 联系人 (contact) within 紧急联系人, and only that word becomes the prefix.
+                "#紧急联系人||联系电话|",
                 "#二、配偶情况|<|<|<",  # a title across the table begins the spouse's section
                 "#姓名||年龄|  岁",
             ],
@@ -129,9 +131,9 @@ def test_sheet_form_gets_the_same_values() -> None:
             [
                 "#姓名||性别|",
                 "#住址||<|<",
-                "#家庭成员|姓名|关系|<",  # the heads of a small table of family members
-                "#^|||<",  # its first empty line
-                "#^|||<",  # its second
+                "#家庭成员|姓名|关系|<",  # the group "family members", and the heads of its small table
+                "#^|||<",  # the first member's blanks for 姓名 and 关系, which are marked '
+                "#^|||<",  # the second member's, which are marked ''
             ],
             "姓名 性别 住址 家庭成员/姓名' 家庭成员/关系' 家庭成员/姓名'' 家庭成员/关系''",
             id="repeated_lines_for_family_members",
