@@ -1,4 +1,9 @@
-"""Draws, weights, intervals and hidden cells, checked by other means than their own."""
+"""Draws, weights, intervals and hidden cells, checked by other means than their own.
+
+`sample.weigh(base, margins)` adjusts the base weight of each answer until the weighted answers have the population's
+known proportions, which is called raking. A margin is one characteristic, such as age, given as a pair: the group of
+each answer, and the known size of each group. The resulting weights are in millionths and have a mean of 1.
+"""
 
 from __future__ import annotations
 
@@ -77,11 +82,13 @@ def test_extreme_weights_are_cut_and_counted() -> None:
 
 
 def test_group_without_a_known_margin_keeps_its_share() -> None:
-    weighting = sample.weigh([1] * 4, [(["a", "a", "b", "c"], {"a": 10, "b": 10})])
+    group_of_each_answer = ["a", "a", "b", "c"]
+    known_sizes = {"a": 10, "b": 10}
+    weighting = sample.weigh([1] * 4, [(group_of_each_answer, known_sizes)])
     first_a_weight, second_a_weight, b_weight, c_weight = weighting.weights
 
     assert c_weight == 1_000_000  # 1, in millionths
-    assert first_a_weight + second_a_weight == b_weight
+    assert first_a_weight + second_a_weight == b_weight  # the groups "a" and "b" are equally large
 
 
 def test_ninety_five_of_a_hundred_intervals_hold_the_truth() -> None:
@@ -170,14 +177,15 @@ def test_hidden_list_entries_are_several_and_sum_to_at_least_ten(seed: int) -> N
 
 
 def minimise_for_weights(base: np.ndarray, margins: list[tuple[np.ndarray, np.ndarray]]) -> np.ndarray:
-    """Return the weights, with a mean of 1, that meet the margins and are nearest to `base` in Kullback's sense.
+    """Return the weights that raking should give, found with a general optimiser instead; their mean is 1.
 
-    A margin is each person's group and each group's size. Such weights are the base weights times one factor for
-    each group that the person is in. The optimiser looks for the logarithms of those factors (the dual problem).
+    A margin is each person's group and each group's size. A raked weight is the base weight times one factor for each
+    group that the person is in, such as one for "old" and one for "north". The optimiser looks for the logarithms of
+    the factors with which the weights of every group add up to that group's target total.
     """
     count = len(base)
-    # A row for each person and a column for each group, with 1 where the person belongs to it. Row g of an identity
-    # matrix has its 1 in column g, so indexing one by `groups` gives those rows for one margin.
+    # A row for each person and a column for each group, with 1 where the person belongs to it. For example,
+    # `np.eye(2)[[1, 0, 1]]` is [[0, 1], [1, 0], [0, 1]] for three people in the groups 1, 0 and 1.
     membership = np.hstack([np.eye(len(sizes))[groups] for groups, sizes in margins])
     target_totals = np.concatenate([count * sizes / sizes.sum() for _groups, sizes in margins])
     scaled_base = base * count / base.sum()
@@ -186,11 +194,12 @@ def minimise_for_weights(base: np.ndarray, margins: list[tuple[np.ndarray, np.nd
         return scaled_base * np.exp(membership @ log_factors)
 
     def compute_value_and_gradient(log_factors: np.ndarray) -> tuple[float, np.ndarray]:
-        # The derivative of `value` by a group's log factor is the sum of the group's weights less its target total.
-        # At the minimum every derivative is zero, so every group has its total.
+        # The optimiser minimises `value`, which makes its gradient zero. `value` is chosen so that the gradient is each
+        # group's total less its target, so at the minimum every group has its target total.
         weights = apply_factors(log_factors)
         value = float(weights.sum() - log_factors @ target_totals)
-        gradient = membership.T @ weights - target_totals
+        group_totals = membership.T @ weights
+        gradient = group_totals - target_totals
         return value, gradient
 
     first_guess = np.zeros(len(target_totals))
@@ -249,19 +258,23 @@ def test_the_interval_narrows_as_the_sample_becomes_the_whole(population: int, s
 
 
 def test_ninety_five_of_a_hundred_intervals_hold_the_truth_of_two_unequal_strata() -> None:
-    """One stratum nearly all asked, the other hardly: the correction follows the weights, not the whole sample."""
+    """Only those who were not asked cause sampling error, so the interval narrows as more of a stratum is asked.
+
+    This finite population correction must be made for each stratum. Here 100 of 120 are asked in one, and 100 of 3,000
+    in the other.
+    """
     rng = np.random.default_rng(11)
     small_stratum = rng.random(120) < 0.7
     large_stratum = rng.random(3000) < 0.25
     truth = 1000 * (small_stratum.sum() + large_stratum.sum()) / (len(small_stratum) + len(large_stratum))
-    weights = [120] * 100 + [3000] * 100
-    unsampled_ppm = [166_667] * 100 + [966_667] * 100  # 20 of 120, and 2,900 of 3,000
+    weights = [120] * 100 + [3000] * 100  # both give 100 answers, so an answer's weight is its stratum's size
+    unsampled_ppm = [166_667] * 100 + [966_667] * 100  # 20 of 120, and 2,900 of 3,000, in parts per million
 
     covering_intervals = 0
     for _turn in range(600):
         drawn = [*rng.choice(small_stratum, 100, replace=False), *rng.choice(large_stratum, 100, replace=False)]
         answers = [bool(answer) for answer in drawn]
-        estimate = sample.share(weights, answers, unsampled_ppm)
+        estimate = sample.share(weights, answers, unseen=unsampled_ppm)
         covering_intervals += estimate.low <= truth <= estimate.high
 
     assert 560 <= covering_intervals <= 595  # 95% would be 570

@@ -1,4 +1,9 @@
-"""Other plans within a margin, for every objective: all that are one exchange away, with their right figures."""
+"""Other plans within a margin, for every objective: all that are one exchange away, with their right figures.
+
+`cost` holds the walking times from `n` doors (rows) to `m` sites (columns), and a plan opens `p` of the sites. Each
+`score_` function rates a plan, and lower is better. A solver's `within_permille` is its margin: with 300, it offers
+the plans that are at most 30% worse than the best.
+"""
 
 import numpy as np
 import pytest
@@ -64,12 +69,14 @@ def test_every_plan_one_exchange_away_within_the_margin(name, seed):
     site_plan = getattr(plan, "siting", plan)  # some solvers wrap their choice of sites in a larger result
     best = score(cost, people, list(site_plan.sites))
 
-    # The margins are each solver's `within_permille`; that of cover is a share of the people covered.
+    # The margin of "cover" is a share of the people covered, whereas its score counts those who are not.
     if name == "cover":
         covered = people.sum() - best
-        worst_allowed = best + covered * 300 // 1000
+        allowed_loss = covered * 300 // 1000
+        worst_allowed = best + allowed_loss
     else:
-        worst_allowed = best * {"centre": 1.3, "equity": 1.1, "capacity": 1.2}[name]
+        margin_factors = {"centre": 1.3, "equity": 1.1, "capacity": 1.2}  # `within_permille` of 300, 100 and 200
+        worst_allowed = best * margin_factors[name]
 
     best_sites = set(site_plan.sites)
     one_exchange_away = [choice for choice in list_choices(m=7, p=3) if len(best_sites.intersection(choice)) == 2]

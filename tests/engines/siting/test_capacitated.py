@@ -1,3 +1,8 @@
+"""Plans in which each site can serve only so many people.
+
+`cost` holds the walking times from `n` doors (rows) to `m` sites (columns), and a plan opens `p` of the sites.
+"""
+
 import os
 from dataclasses import replace
 from pathlib import Path
@@ -36,6 +41,8 @@ def test_no_other_sites_and_no_other_sharing_cost_less(seed):
     best = min(compute_transport_cost(cost, people, capacity, choice) for choice in choices)
 
     assert plan.value == best
+    # Both bounds say that no plan costs less. `lower_bound` is what the plan's own prices prove, which may be weaker
+    # than `solver_bound`, the bound that the solver claims.
     assert plan.lower_bound <= plan.solver_bound <= plan.value
     assert siting.verify_capacitated(cost, people, capacity, plan, **constraints)
 

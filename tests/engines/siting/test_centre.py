@@ -1,3 +1,8 @@
+"""Plans that make the longest walk as short as possible.
+
+`cost` holds the walking times from `n` doors (rows) to `m` sites (columns), and a plan opens `p` of the sites.
+"""
+
 from dataclasses import replace
 
 import pytest
@@ -39,9 +44,13 @@ def test_a_bound_without_proof_is_not_believed():
 
 
 def test_the_node_limit_holds_without_the_kernel():
+    """The proof that a plan is best is a search tree, and `nodes` counts its nodes.
+
+    `kernel=False` uses NumPy instead of the compiled C library. A proof that `max_nodes` cuts short is no certificate.
+    """
     cost = generate_street_matrix(seed=8, n=20)  # its proof takes 15 nodes
 
     plan = siting.p_centre(cost, p=4, max_nodes=1, kernel=False)
 
-    assert plan.nodes <= 3  # the root and its two branches
+    assert plan.nodes <= 3  # even a limit of 1 may let the root be split into its two branches
     assert plan.certificate is None

@@ -1,3 +1,8 @@
+"""Plans that weigh long walks more than short ones.
+
+`cost` holds the walking times from `n` doors (rows) to `m` sites (columns), and a plan opens `p` of the sites.
+"""
+
 from dataclasses import replace
 
 import numpy as np
@@ -10,14 +15,18 @@ from tests.engines.siting.sample_problems import find_least_score, generate_stre
 
 
 def compute_ede(cost, people, kappa, choice):
-    """Return the equally distributed equivalent of the walking times to the chosen sites."""
+    """Return the equally distributed equivalent of the walking times to the chosen sites.
+
+    That is a mean in which long walks weigh more. `kappa` is the aversion to inequality: near 0 the result is the
+    ordinary mean, and the larger `kappa` is, the nearer the result comes to the longest walk.
+    """
     times = cost[:, choice].min(axis=1)
     return np.log((people * np.exp(kappa * times)).sum() / people.sum()) / kappa
 
 
 @pytest.mark.parametrize("seed", range(15))
 def test_the_plan_has_the_least_equivalent_of_all(seed):
-    cost, people = generate_walk_times(seed)
+    cost, people = generate_walk_times(seed, m=9)
     kappa = [0.001, 0.004, 0.02][seed % 3]
     plan = siting.equity(cost, p=3, kappa=kappa, weight=people)
 

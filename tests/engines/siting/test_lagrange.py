@@ -32,10 +32,12 @@ SCALE = 16  # prices and bounds count in this fraction of a unit of cost
 @pytest.mark.parametrize("seed", range(15))
 @pytest.mark.parametrize("kernel", [True, False])
 def test_lagrangian_bound_never_exceeds_the_optimum(seed, kernel):
+    """The bound holds at any prices and after the ascent, and forcing sites by it excludes no good choice."""
     cost, people = generate_walk_times(seed, n=10, m=7)
     p = 3
     problem = build_median_problem(cost, p, people)
     cost_by_choice = {tuple(choice): problem.compute_total_cost(choice) for choice in list_choices(m=7, p=p)}
+    # These costs are in whole units. They are multiplied by `SCALE` wherever they meet a bound.
     best = min(cost_by_choice.values())
 
     # At any prices, with all sites free, and with site 0 forced in and site 1 out.
@@ -59,9 +61,9 @@ def test_lagrangian_bound_never_exceeds_the_optimum(seed, kernel):
     assert ascent.bound == compute_lagrangian_bound(ascent.price, gains, all_free, p)
     assert ascent.bound <= best * SCALE
 
-    # A site is forced IN or OUT if the opposite would raise the bound to the target. That must not rule out any choice
-    # that costs less than the target. The 200 is arbitrary: it puts the target above the best, so such choices exist.
-    target = best + 200
+    # `fix_sites_by_reduced_cost` forces a site IN or OUT where the bound and the sites' gains (`ascent.earn`) show that
+    # the opposite would cost at least the target. So every choice that costs less must still be possible afterwards.
+    target = best + 200  # any figure above the best will do, so that such choices exist
     new_status = fix_sites_by_reduced_cost(ascent.bound, ascent.earn, all_free, p, target * SCALE)
     for choice, total_cost in cost_by_choice.items():
         if total_cost < target:

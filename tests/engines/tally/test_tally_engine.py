@@ -88,8 +88,10 @@ def test_write_in_counts_only_where_the_rules_allow(write_ins, marks, votes):
 
 
 def test_a_struck_line_spoils_nothing():
+    """Three votes for the two members' seats would void that post, but the one for the struck-out D is not counted."""
     ballot = replace(TWO_POSTS, struck=frozenset("D"))
     assert tally.effective(ballot, Rules(), Reading("o-ooo")).marks == "o-oo?"
+    # Nor does it matter if two typists read the mark for D differently.
     assert not tally.differences(ballot, Reading("o-ooo"), Reading("o-oo-"))
 
 
@@ -240,8 +242,10 @@ def test_votes_are_carried_down_only_by_rule():
 
 
 def test_a_member_who_wins_the_chair_later_leaves_her_seat():
+    # B is elected as a member, but nobody as the chair. The next ballot has only A and B for the chair.
     next_ballot = decide_vote({"chair": (1, {"A": 20, "B": 20}), "member": (1, {"B": 30, "C": 5})}).next_ballot
-    sums = tally.count(next_ballot, Rules(), [Reading("-o")] * 41)
+    paper_for_b = Reading("-o")
+    sums = tally.count(next_ballot, Rules(), [paper_for_b] * 41)
     result = tally.decide(next_ballot, Rules(), sums, FULL_TURNOUT)
 
     assert (result.seated, result.open_seats) == ({"chair": ("B",), "member": ()}, {"chair": 0, "member": 1})

@@ -11,6 +11,7 @@ PLEAS = "尊敬的领导您好，我们小区的居民多次向有关部门反�
 
 
 def list_repeated(index: RepeatIndex, text: str) -> list[str]:
+    """Return the keys of the items that the text repeats. A score of 1 or more makes it a repeat."""
     return [likeness.key for likeness in index.search(text, least=1)]
 
 
@@ -70,6 +71,10 @@ def test_a_long_letter_is_found_by_its_subject(index: RepeatIndex) -> None:
 
 
 def test_a_flood_of_unsorted_reports_changes_no_score(index: RepeatIndex) -> None:
+    """A word counts for less the more items have it, but only `distinct` ones: those known to be issues of their own.
+
+    Reports that nobody has sorted into issues yet are added with `distinct=False`.
+    """
     matches_before = index.search("楼道灯不亮", most=1)
     for number in range(50):
         index.add(str(number), ["楼道灯不亮"], distinct=False)
@@ -87,6 +92,7 @@ def test_a_discarded_item_leaves_no_trace(index: RepeatIndex) -> None:
 
 
 def test_sorting_the_terms_changes_no_score(index: RepeatIndex, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A search first sorts the index's stored terms if more than `_MAX_UNSORTED_TERMS` are new, so 0 forces that."""
     matches_before = index.search("废品站的灯不亮")
     monkeypatch.setattr(repeats, "_MAX_UNSORTED_TERMS", 0)
 

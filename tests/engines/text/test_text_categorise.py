@@ -47,16 +47,18 @@ def test_influence_adds_up_to_the_decision_value(model: Model) -> None:
     text = "异地看病怎么备案,门诊报销说不清"
     # `weights` has a column for each category and a row for each n-gram, followed by one row for the bias.
     bias = model.detail.weights[-1]
-    values_without_bias = model.detail.values([text])[0] - bias
+    (values,) = model.detail.values([text])  # takes several texts, and gives each a value for every category
+    values_without_bias = values - bias
 
-    # The features of a single text, which are its n-grams with their weights, give the same values.
+    # `features` belong to this one text and hold the weights of its n-grams, so they need no argument to give the same.
     features = model.detail.extract_features(text)
     assert np.allclose(features.values() - features.bias, values_without_bias, atol=1e-5)
 
     # `influence` has a row for each chosen category and a column for each character. It says how much a character
-    # favours that category over the average one, so a row adds up to the category's value less the mean of all.
+    # favours that category over the average one, so a row adds up to the category's lead over the average.
     influence = features.compute_character_influence(len(text), chosen=range(4))  # all four categories
-    assert np.allclose(influence.sum(axis=1), values_without_bias - values_without_bias.mean(), atol=1e-4)
+    lead_over_average = values_without_bias - values_without_bias.mean()
+    assert np.allclose(influence.sum(axis=1), lead_over_average, atol=1e-4)
 
 
 def test_ranks_by_value_and_says_the_margin(model: Model) -> None:

@@ -81,7 +81,8 @@ def assert_layout_is_valid(layout, stories):
             assert collect_text_cells(frame) <= cells
             taken_cells |= cells
 
-        # A page has five columns, and the empty row at the foot of a box may lie below its last row.
+        # A page has five columns. Every box ends in an empty row that parts it from the next. For the lowest box, that
+        # row may lie just below the page, at the index `grid.rows`.
         assert all(column < 5 and row <= layout.grid.rows for column, row in taken_cells)
 
     drop_reasons = {dropped.key: dropped.reason for dropped in layout.dropped}
@@ -157,9 +158,11 @@ def test_every_line_stands_where_it_was_foreseen(layout):
 
 
 def assert_lines_end_as_planned(layout):
-    end_positions = measure_text_block_end_positions(PAPER, layout)
+    """No block of text ends a whole row lower than planned, as it would if Typst broke one of its lines again."""
+    end_positions = measure_text_block_end_positions(PAPER, layout)  # in points from the top
+    row_height = layout.grid.pitch
     assert end_positions
-    assert max(actual - planned for planned, actual in end_positions) < layout.grid.pitch
+    assert max(actual - planned for planned, actual in end_positions) < row_height
 
 
 @given(st.lists(st.text(MIXED, min_size=30, max_size=120), min_size=3, max_size=6))

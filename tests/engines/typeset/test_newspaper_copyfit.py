@@ -66,8 +66,9 @@ def test_split_keeps_every_line_and_leaves_no_heading_behind(runs, max_lines):
 
 @given(RUNS, st.lists(st.integers(1, 30), min_size=1, max_size=5), st.integers(0, 3))
 def test_columns_hold_all_in_order_with_text_below_every_heading(runs, column_heights, loose):
+    """`loose` is how many headings get an empty row above them."""
     placements = flow_into_columns(runs, column_heights, loose)
-    if placements is None:
+    if placements is None:  # the text does not fit into these columns
         return
 
     assert list_lines(run for _column, _row, run in placements) == list_lines(runs)
@@ -96,11 +97,15 @@ def test_a_continued_paragraph_does_not_open_again_when_it_spans_columns():
 
 def break_headline(title, *, width, max_lines):
     """Return the cost and the lines, or None if the title does not fit; `width` is in thousandths of an em."""
-    break_costs = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
+    # Two characters count as a word if they stand together repeatedly in the issue's texts. Here that is 敲门.
+    texts_of_the_issue = ["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"]
+    break_costs = HeadlineBreakCosts(texts_of_the_issue)
     return break_headline_into_lines(title, width, max_lines, break_costs, CharWidths())
 
 
 def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():
+    # A line holds three characters, so the title must break after the second or the third. A numeral such as 三
+    # should not end a line, so the break after the third costs as much as one inside a word.
     break_cost, lines = break_headline("敲门三声响", width=3000, max_lines=2)
 
     assert break_cost < INSIDE_WORD_COST
@@ -121,5 +126,6 @@ def test_a_headline_too_long_for_its_lines_does_not_fit():
 
 
 def test_digits_in_a_headline_take_a_quarter_of_an_em_on_each_side():
+    # 3 Chinese characters at 1000, 2 digits at 500, and 2 gaps at 250 make 4500.
     assert break_headline("来了18位", width=4499, max_lines=1) is None
     assert break_headline("来了18位", width=4500, max_lines=1) == (0, ("来了18位",))
