@@ -77,11 +77,14 @@ def speech_seconds(seconds, procedure):
 
 
 def speeches_each(count, procedure):
+    """Return whether one member may speak so many times on one item."""
     meeting_state = build_meeting_state(procedure=procedure, seats={"a": Seat("member", office="", came_at=START)})
+    # `speech` would be the speaker's request in the queue, and `gist` a summary of the words. There is neither.
     fact = {"item": 1, "seat": "a", "side": "for", "seconds": 60, "speech": "", "gist": None, "at": START.isoformat()}
     room = Room()
     try:
         for act in range(count):
+            # A speech without a request is stored under its `act`, so each needs its own to be counted.
             entry = EntryData("spoken", actor="", on_behalf_of="", at=START, payload=fact | {"act": str(act)})
             room = speaking_queue.apply_speech_given(room, meeting_state, entry)
     except Refusal:
@@ -91,9 +94,12 @@ def speeches_each(count, procedure):
 
 
 def least_age(age, procedure):
+    """Return whether somebody who reaches this age in the year of the meeting may vote."""
     voter = Person(pk=1, birth_year=DAY.year - age)
+    anywhere = ""  # every address lies within this path
     try:
-        require_eligible_voter(voter, path="", age=procedure.least_age, day=DAY, of_age=True)
+        # `of_age` only confirms that this year's birthday has passed. Somebody born a year too late is still refused.
+        require_eligible_voter(voter, path=anywhere, age=procedure.least_age, day=DAY, of_age=True)
     except NoVote:
         return False
     return True
@@ -174,7 +180,8 @@ def demand_representatives(signed, procedure):
 
 def every_months(day, procedure):
     """Return whether a meeting on that day is soon enough, if the last one was in November 2026."""
-    return date.fromisoformat(day) <= compute_next_meeting_deadline(DAY, procedure.every_months, DAY)
+    deadline = compute_next_meeting_deadline(last=DAY, months=procedure.every_months, today=DAY)
+    return date.fromisoformat(day) <= deadline
 
 
 def powers(changes, procedure):

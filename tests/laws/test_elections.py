@@ -2,6 +2,8 @@
 
 Each check takes a case and the `code` of the election's rules, and returns whether the product accepts the case.
 A `Rule` begins with its name, the figure as shown, its source and the check; `accepted` and `refused` are its cases.
+
+A state's `due_on` is the earliest of its open deadlines: a ruling on an objection, the election day, or the hand-over.
 """
 
 from __future__ import annotations
@@ -65,6 +67,7 @@ def allows_objection(days, code):
 def is_ruling_in_time(days, code):
     """Return whether a ruling `days` after an objection to the voter list meets the deadline."""
     posted_today = build_state_with_posted_list(days_ago=0, code=code)
+    # The election is put off, so that the ruling's deadline is the earliest.
     awaiting_ruling = replace(posted_today, starts_at=NOW + timedelta(days=20), objections=(Objection(TODAY),))
     return TODAY + timedelta(days=days) <= awaiting_ruling.due_on
 
@@ -197,5 +200,6 @@ def test_a_place_can_only_be_stricter(db):
     with pytest.raises(Refusal, match="不得放宽"):
         create_procedure_version(figures={"list_days": 19}, **arguments)  # the law asks for 20 days
 
+    # The law lets a voter hold 3 proxies, so a limit of 2 is stricter.
     version = create_procedure_version(figures={"proxies": 2}, **arguments)
     assert version.sources["proxies"] == "省选举办法"

@@ -37,7 +37,9 @@ def is_dismissed_after(times, town):
             start = later(days=index - 2)  # two days ago and then yesterday, so that both are over by `TODAY`
             sitting = Sitting(town.gh, "yearly_appraisal", "representative", listed=4, start=start).open(chair)
             member = sitting.row.roll.get(capacity="committee")
+            # Five vote: the four listed representatives, and the committee member, who is on the roll by office.
             votes = {member: (2, 0, 3)}  # fit, fair, unfit
+            # Ratings that end somebody's office are saved only if the worker has `confirmed` them.
             appraisals.record_committee_ratings(votes=votes, confirmed=True, **sitting.how)
         dismissed = not list_serving_members("committee", town.gh.path, TODAY)
         transaction.set_rollback(not dismissed)

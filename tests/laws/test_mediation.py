@@ -34,10 +34,10 @@ FACT = {
 }
 
 
-def accepts_entry(verb, payload_changes=None, **state_changes):
-    """Return whether the `DRAFTED` mediation accepts an entry whose payload is `FACT`, each with its changes."""
-    payload = FACT | (payload_changes or {})
-    entry = EntryData(verb, actor="", on_behalf_of="", at=NOW, payload=payload)
+def accepts_entry(verb, *, payload=None, state=None):
+    """Return whether a mediation accepts an entry. `payload` holds changes to `FACT`, and `state` to `DRAFTED`."""
+    entry = EntryData(verb, actor="", on_behalf_of="", at=NOW, payload=FACT | (payload or {}))
+    state_changes = state or {}
     try:
         apply_mediation_entry(replace(DRAFTED, **state_changes), entry)
     except Refusal:
@@ -47,7 +47,7 @@ def accepts_entry(verb, payload_changes=None, **state_changes):
 
 def build_signing_check(payload_key):
     """Build the check of whether the agreement can be signed with a given value under `payload_key`."""
-    return lambda value: accepts_entry("agreement_signed", {payload_key: value})
+    return lambda value: accepts_entry("agreement_signed", payload={payload_key: value})
 
 
 def cite_law(articles):
@@ -59,7 +59,7 @@ RULES = [
         "consent",
         "任何一方拒绝的，不得调解",
         cite_law("17、23"),
-        lambda parties: accepts_entry("session_noted", agreed=parties),
+        lambda parties: accepts_entry("session_noted", state={"agreed": parties}),
         accepted=BOTH,
         refused=ONE,
     ),
@@ -71,22 +71,24 @@ RULES = [
         accepted=BOTH,
         refused=ONE,
     ),
+    # The mediation must be on file, so no agreement can be drafted until a session has been recorded (`session_on`).
     Rule(
         "file",
         "立卷归档",
         cite_law(27),
-        lambda day: accepts_entry("agreement_drafted", session_on=day),
+        lambda day: accepts_entry("agreement_drafted", state={"session_on": day}),
         accepted=TODAY,
         refused=None,
     ),
     Rule("parties sign", "各方签名", cite_law(29), build_signing_check("parties"), accepted=[1, 2], refused=[1]),
     Rule("mediator signs", "调解员签名", cite_law(29), build_signing_check("mediator"), accepted=True, refused=False),
     Rule("seal", "调解委员会印章", cite_law(29), build_signing_check("stamped"), accepted=True, refused=False),
+    # Whether the agreement was kept ("agreement_followed") can be recorded only once every party has a copy of it.
     Rule(
         "copies",
         "各执一份",
         cite_law(29),
-        lambda parties: accepts_entry("agreement_followed", signed_on=TODAY, copy_holders=parties),
+        lambda parties: accepts_entry("agreement_followed", state={"signed_on": TODAY, "copy_holders": parties}),
         accepted=BOTH,
         refused=ONE,
     ),
@@ -94,7 +96,7 @@ RULES = [
         "court",
         "30 天内",
         cite_law(33),
-        lambda days: accepts_entry("court_asked", signed_on=TODAY - timedelta(days=days)),
+        lambda days: accepts_entry("court_asked", state={"signed_on": TODAY - timedelta(days=days)}),
         accepted=30,
         refused=31,
     ),
@@ -102,7 +104,7 @@ RULES = [
         "jointly",
         "共同",
         cite_law(33),
-        lambda parties: accepts_entry("court_asked", {"parties": parties}, signed_on=TODAY),
+        lambda parties: accepts_entry("court_asked", payload={"parties": parties}, state={"signed_on": TODAY}),
         accepted=[1, 2],
         refused=[2],
     ),

@@ -44,6 +44,13 @@ MEMBERS = "member_assembly member_delegates"
 PRESENT = "在场有表决权人员超过一半"
 ENTITLED = "应到人员超过一半"
 
+# Agenda items, as changes to the item of `meeting_cases.powers`. Only some meetings may decide an important question
+# for all residents. The party organisation must have discussed it, and representatives need the assembly's mandate.
+FOR_EVERYBODY = {}  # such a question, with the discussion and the mandate
+NOT_DISCUSSED_BY_PARTY = {"party_on": None}
+WITHOUT_MANDATE = {"mandate_until": None}
+EVERYDAY = {"subject": "everyday"}
+
 # By a procedure's field: the codes of procedures, the figure as shown, its source, a case that is accepted and one that
 # is refused. The function of the field's name in `meeting_cases` tries a case; the comments here say what a case is.
 TABLE = {
@@ -155,30 +162,26 @@ TABLE = {
         ("yearly_appraisal", "每 12 个月", CITY(37), "2027-12-31", "2028-01-01"),
         ("village_appraisal", "每 12 个月", VILLAGE(38), "2027-12-31", "2028-01-01"),
     ],
-    # Changes to an agenda item, so `{}` is the item unchanged. It is then an important question for all residents
-    # (subject "everybody"), which only some meetings may decide. It was discussed by the party organisation
-    # (`party_on`), and the assembly has given its representatives a mandate to decide it (`mandate_until`).
-    #
-    # The other subjects are "everyday" affairs, the ordinary and the major decisions of flat owners ("owners" and
+    # An agenda item. The further subjects are the ordinary and the major decisions of flat owners ("owners" and
     # "owners_major"), a rural collective's business ("collective"), and what only all its members may decide
     # ("members_only").
     "powers": [
-        ("member_assembly", "全部事务", COLLECTIVE(26), {"subject": "members_only"}, {}),
+        ("member_assembly", "全部事务", COLLECTIVE(26), {"subject": "members_only"}, FOR_EVERYBODY),
         ("member_delegates", "五项除外", COLLECTIVE(28), {"subject": "collective"}, {"subject": "members_only"}),
-        (f"{ASSEMBLY} delegates", "先经党组织", CITY(30), {}, {"party_on": None}),
-        (f"{VILLAGERS} village_delegates", "先经党组织", VILLAGE(28), {}, {"party_on": None}),
-        ("delegates", "授权的事", CITY(30), {}, {"mandate_until": None}),
-        ("village_delegates", "授权的事", VILLAGE(28), {}, {"mandate_until": None}),
-        ("council supervisors", "日常事务", CITY(30), {"subject": "everyday"}, {}),
-        (GROUP, "日常事务", VILLAGE(28), {"subject": "everyday"}, {}),
+        (f"{ASSEMBLY} delegates", "先经党组织", CITY(30), FOR_EVERYBODY, NOT_DISCUSSED_BY_PARTY),
+        (f"{VILLAGERS} village_delegates", "先经党组织", VILLAGE(28), FOR_EVERYBODY, NOT_DISCUSSED_BY_PARTY),
+        ("delegates", "授权的事", CITY(30), FOR_EVERYBODY, WITHOUT_MANDATE),
+        ("village_delegates", "授权的事", VILLAGE(28), FOR_EVERYBODY, WITHOUT_MANDATE),
+        ("council supervisors", "日常事务", CITY(30), EVERYDAY, FOR_EVERYBODY),
+        (GROUP, "日常事务", VILLAGE(28), EVERYDAY, FOR_EVERYBODY),
         ("owners", "使用维修资金", CODE(278), {"subject": "owners"}, {"subject": "owners_major"}),
-        ("owners_major", "筹集维修资金", CODE(278), {"subject": "owners_major"}, {}),
+        ("owners_major", "筹集维修资金", CODE(278), {"subject": "owners_major"}, FOR_EVERYBODY),
         (
             "party_council branch_proposes committees_discuss members_review",
             "只提出建议",
             LOCAL,
-            {"subject": "everyday"},
-            {},
+            EVERYDAY,
+            FOR_EVERYBODY,
         ),
     ],
     # Seconds of one speech.
@@ -224,6 +227,7 @@ def read_html_by_rule_name(client, procedure):
     return {rule.name: html_by_title[rule.title] for rule in list_procedure_rules_for_display(procedure)}
 
 
+# A procedure with `steps` is only a sequence of other procedures, and has no page of its own.
 @pytest.mark.django_db
 @pytest.mark.parametrize("code", [procedure.code for procedure in DEFAULT_PROCEDURES if not procedure.steps])
 def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):

@@ -50,6 +50,8 @@ def unpack_workbook(form_file: bytes) -> str:
 def test_a_list_grows_and_keeps_texts_as_texts() -> None:
     form_file = draw_workbook(*ALLOWANCE)
     blanks = {blank.heading: blank.key for blank in read_layout(form_file).blanks}
+    # The columns are 2 (B) the name, 3 (C) the identity number, 4 (D) the month of birth and 5 (E) the age.
+    # These four entries go into the rows 4 to 7, and the total moves down to row 8.
     rows = [
         {2: "=沈桂英", 3: "990101193503080124", 4: date(1935, 3, 8), 5: 91},
         {2: "周德明", 3: 990101194010120516, 4: date(1940, 10, 12), 5: 85},
@@ -74,10 +76,14 @@ def test_a_list_grows_and_keeps_texts_as_texts() -> None:
     ]
 
     sheet = open_sheet(filled.files[0], results=False)
-    assert {sheet[name].data_type for name in ("B4", "B6", "C5", "D5", "D6")} == {"s"}  # strings
+    names_like_formulas = ("B4", "B6")
+    texts_like_numbers = ("C5", "D5", "D6")  # an identity number and two months of birth
+    assert {sheet[name].data_type for name in names_like_formulas + texts_like_numbers} == {"s"}  # strings
     assert sheet["F7"].value == '=IF(E7="","",IF(E7>=90,200,100))'
     assert sheet["F8"].value == "=SUM(F4:F7)"
-    assert (filled.added_rows, filled.problems, filled.uncomputed) == (2, [], [])
+    assert filled.added_rows == 2  # the form had two free rows
+    assert filled.problems == []
+    assert filled.uncomputed == []
 
 
 def test_the_example_gives_way_and_no_row_stays_red() -> None:
@@ -172,11 +178,12 @@ def test_a_form_that_is_locked_all_over_takes_nobody_and_says_so() -> None:
 
 def test_existing_rows_are_kept_and_new_ones_follow() -> None:
     form_file = draw_workbook("#序号|姓名|电话|人数", "#7|陆 阿根|13900000000|", "#8|沈桂英||", "#合计|||")
+    # `cells` counts the rows of the form as it is given, before any row is inserted.
     cells = {
         (2, 2): "陆阿根",  # the same name but for a space
         (2, 3): "13800000002",  # the form has another number
         (3, 3): "13800000001",
-        (4, 4): 3,
+        (4, 4): 3,  # the row of the total, which the new name then pushes down to row 5
     }
     filled = fill_form(form_file, [{2: "周德明"}], cells=cells)
 
@@ -272,6 +279,8 @@ def test_a_hidden_row_is_skipped_and_a_merge_of_empty_rows_is_undone() -> None:
 
 
 def test_rows_that_cannot_be_copied_give_further_files() -> None:
+    # Every cell is merged over both rows, so they are one tall entry and not two entries of a household. A new row
+    # would be a copy of the last row, which is only half of that entry, so this list cannot grow.
     form_file = draw_workbook("#姓名|电话", "#|", "#^|^", "填表人：")
     filled = fill_form(form_file, build_name_rows(2, column=1))
 
@@ -301,7 +310,9 @@ def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
 
     assert sheet["B3"].value == "修" * 50
     assert sheet["B3"].alignment.wrap_text is True
-    assert sheet.row_dimensions[3].height == 79  # points, for five lines of ten characters
+    # Ten characters fit in a line, so there are five lines. A line takes 1.35 times the font's 11 points, and the row 4
+    # points of padding: 5 * 11 * 1.35 + 4 = 78.25, which is rounded up.
+    assert sheet.row_dimensions[3].height == 79
     assert sheet["C3"].value == datetime.fromisoformat("2026-06-30")
 
 

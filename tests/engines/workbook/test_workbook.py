@@ -355,17 +355,17 @@ def test_plain_formulas_get_results_and_others_none(formula: str, result: object
 @pytest.mark.parametrize(
     ("formula", "row", "moved"),
     [
-        # A formula in the copied row is usually about that row alone. Its range therefore grows only if the row
-        # number of its end is fixed with a dollar sign ($7).
+        # Below the list, a range that ends in row 7 grows to row 9, as a total must.
+        ("SUM(I7:I7)+I7", 8, "SUM(I7:I9)+I7"),
+        # In row 7 itself, such a range is about that one row. It stays, unless its end is fixed as $7.
         ("SUM(C7:H7)", 7, "SUM(C7:H7)"),  # the sum across the row stays
         ("SUM($I$4:I7)", 7, "SUM($I$4:I7)"),  # a running total stays: only its start is fixed
         ("RANK(I7,$I$4:$I$7)/I$8", 7, "RANK(I7,$I$4:$I$9)/I$10"),  # the whole list grows, and row 8 moves down to 10
-        # In other rows, a range that ends in the copied row grows, as a total must.
-        ("SUM(I7:I7)+I7", 8, "SUM(I7:I9)+I7"),
         # Whole columns stay whole.
         ("SUM(I:I)+SUM(4:8)+SUM(A1:A1048576)", 1, "SUM(I:I)+SUM(4:10)+SUM(A1:A1048576)"),
-        # Only the first term is a cell of this sheet.
-        ("'张''s 表'!A9+其他!A9+\"A9\"+T[A9]+Q1_A9+#REF!", 1, "'张''s 表'!A11+其他!A9+\"A9\"+T[A9]+Q1_A9+#REF!"),
+        # Only the first term is a cell of this sheet. The others are a cell of another sheet, a text, a table's column,
+        # a defined name and a broken reference.
+        ("""'张''s 表'!A9+其他!A9+"A9"+T[A9]+Q1_A9+#REF!""", 1, """'张''s 表'!A11+其他!A9+"A9"+T[A9]+Q1_A9+#REF!"""),
     ],
 )
 def test_references_move_as_the_form_meant_them(formula: str, row: int, moved: str) -> None:
