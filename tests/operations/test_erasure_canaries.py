@@ -226,7 +226,11 @@ def list_media_files() -> list[Path]:
 
 
 def spell_as_index_terms(canary: str) -> str:
-    """How the search index spells a canary (its last character apart, which other texts may end with too)."""
+    """Return the terms under which the search index stores a canary, without the last one.
+
+    `index_terms` gives an encoded term for each pair of neighbouring characters, and then one for the last character
+    alone: ABC is stored as "AB BC C". That last term is left out, because other texts may end with it too.
+    """
     terms_of_pairs, _space, _term_of_last_character = index_terms(canary).rpartition(" ")
     return terms_of_pairs
 
@@ -245,8 +249,9 @@ def find_canaries_in_search_index() -> set[str]:
 
     known_canaries = set()
     for canary in CANARIES:
-        telling_pair = canary[-3:-1]  # without the last character, which most canaries have in common
-        pair_terms = index_terms(telling_pair).split()
+        # The two characters before the last, such as 丙寅 in 补一句丙寅狗. Most canaries share their last one.
+        telling_pair = canary[-3:-1]
+        pair_terms = index_terms(telling_pair).split()  # the pair's own term comes first
         if pair_terms and pair_terms[0] in index_words:
             known_canaries.add(canary)
     return known_canaries
@@ -328,14 +333,15 @@ def test_one_person_is_forgotten_everywhere(
     assert not missing_canaries, "the copy does not hold everything"
     assert "a.csv" in data_copy
 
-    # Before the erasure each scan must find canaries, or its finding none afterwards would prove nothing. For that it
-    # need not find all: the telephone and the list's remark are optional, and so is the photo's caption in the bytes.
+    # Before the erasure each scan must find canaries, or its finding none afterwards would prove nothing. It need not
+    # find them all for that; the list's remark, for example, is stored only in an encrypted file.
     locations = find_canaries(caplog)
     seen_canaries = {canary for place in locations for canary in CANARIES if place.endswith(canary)}
     assert seen_canaries >= {NAME, *WORDS.values()}, "the scan sees"
     assert {WORDS["voice"], WORDS["correction"]} <= find_canaries_in_search_index(), "the scan of the index sees"
     if connection.vendor == "sqlite":
-        assert set(WORDS.values()) - find_canaries_in_database_file() <= {WORDS["file"]}, "the scan of the bytes sees"
+        words_without_caption = set(WORDS.values()) - {WORDS["file"]}
+        assert words_without_caption <= find_canaries_in_database_file(), "the scan of the bytes sees"
 
     # After it they find none, and the neighbour's data is as it was.
     clerk = Viewer(ref=town.clerk.ref, grants=(Grant("people.erase", "BG/"), Grant("people.edit", "BG/")))

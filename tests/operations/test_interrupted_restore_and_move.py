@@ -25,22 +25,23 @@ PRODUCTION = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULI
 KILLED_COMMAND_SCRIPT = """
 import os, signal, sys
 from importlib import import_module
-owner, name, after, *words = sys.argv[1:]
-if words[0] == "restore":
-    os.environ["MULIN_HOME"] = words[-1] + "/.restoring"
+module_name, function_name, moment, *arguments = sys.argv[1:]
+if arguments[0] == "restore":
+    # A restore sets Django up in the folder ".restoring" of the new home, which is its last argument here.
+    # This script sets Django up first, to patch the function, so it has to use the same folder.
+    os.environ["MULIN_HOME"] = arguments[-1] + "/.restoring"
     os.makedirs(os.environ["MULIN_HOME"], exist_ok=True)
 from mulin.operations.django_setup import prepare
 prepare()
-module = import_module(owner.partition(":")[0])
-thing = getattr(module, owner.partition(":")[2]) if ":" in owner else module
-plain = getattr(thing, name)
-def cut(*args, **more):
-    if after == "after":
-        plain(*args, **more)
+module = import_module(module_name)
+real_function = getattr(module, function_name)
+def kill_this_process(*args, **kwargs):
+    if moment == "after":
+        real_function(*args, **kwargs)
     os.kill(os.getpid(), signal.SIGKILL)
-setattr(thing, name, cut)
+setattr(module, function_name, kill_this_process)
 from mulin.project.cli import main
-sys.exit(main(words))
+sys.exit(main(arguments))
 """
 PRINT_CONTENTS_SCRIPT = """
 from mulin.core.records.models import Attachment, Entry, Sealed

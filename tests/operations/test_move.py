@@ -1,4 +1,10 @@
-"""Carrying an installation to PostgreSQL and back: every row, every sign, and nothing half."""
+"""Carrying an installation to PostgreSQL and back: every row, every sign, and nothing half.
+
+A `Home` is an installation, which is used from another process. Its `run` executes a `mulin` command and its `script`
+Python code, and both return the process. `succeeds` and `ask` do the same, but assert success and return the output.
+
+`populate_town` records, among other things, one resident's report with the words `SAID`.
+"""
 
 from __future__ import annotations
 
@@ -145,7 +151,10 @@ print_why_move_is_refused(TARGET, schema="street_w")
 
 
 def build_move_script(target: str, schema: str = "", killed_by: int = 0) -> str:
-    """Build a program that moves to `target`; the signal `killed_by`, if any, ends it once the target has tables."""
+    """Build a program that runs `mulin move` to `target`, but creates the target's tables from a dump to save time.
+
+    With the signal `killed_by`, the program kills itself once the target has its tables, before any row is copied.
+    """
     constants = f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n"
     return constants + READY_TABLES_SCRIPT + MOVE_SCRIPT
 
@@ -190,7 +199,9 @@ def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, d
     moved_digests, missing_triggers_and_next_pk, found_counts = output.splitlines()
     assert moved_digests == digests
     assert missing_triggers_and_next_pk == f"[] {2**31 + 8}"  # the highest key was 2**31 + 7
-    assert found_counts == "1 1"
+    reports_saying_said, people_with_rare_character = found_counts.split(" ")
+    assert reports_saying_said == "1"
+    assert people_with_rare_character == "1"  # `FILL_SCRIPT` puts 𪚥 into one name
 
     second_move = source.run("move", "--to", database, "--schema", "street_a")
     assert second_move.returncode == 2

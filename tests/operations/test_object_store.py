@@ -54,6 +54,7 @@ def town(store: dict[str, str]) -> Town:
 
 
 def list_names() -> list[str]:
+    """List the stored files, except those in "servers/", in which the running servers keep their own notes."""
     return [file.name for file in storage.list_files() if not file.name.startswith("servers/")]
 
 
@@ -259,7 +260,9 @@ def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dic
 
 
 def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
-    storage.save_file(peer_checks.OWNER, b"0" * 64)
+    # An installation claims its prefix by writing its own id into the file `OWNER`.
+    other_installations_id = b"0" * 64
+    storage.save_file(peer_checks.OWNER, other_installations_id)
     assert "files of another street" in peer_checks.check_storage_matches_database()
 
     with pytest.raises(NotMoved, match="files of another street"):

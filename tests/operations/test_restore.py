@@ -72,6 +72,13 @@ def run_restore(home: Home, *words: str) -> subprocess.CompletedProcess[str]:
 def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     town: Town, shelf: BackupFolder, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
+    """Each personal text in a backup is encrypted with a key of its own, and those keys are in a separate keys file.
+
+    That file (`new_backup.keys`) also lists the rows that exist. If an old backup is restored with a newer keys file,
+    a text whose key has gone stays unreadable, and a row that is no longer listed is erased again.
+
+    `identity` is another matter: it is the private key for `recipient`, to whom the backup as a whole is encrypted.
+    """
     identity = tmp_path / "identity"
     exit_code = create_backup_key(identity)
     assert exit_code == 0

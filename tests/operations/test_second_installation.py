@@ -158,12 +158,14 @@ def issue_card(worker: Client) -> Client:
 
 
 def submit_first_step(client: Client, path: str, **typed: object) -> str:
-    """Send the page's own form and confirm what it reads back. A choice is given by its label.
+    """Send the first form in the page's main part, and confirm what it reads back. A choice is given by its label.
 
-    Return the text of the refusal, or "" if the form was accepted.
+    Unlike `submit`, this follows no redirect and asserts nothing. It returns the text of the refusal, or "" if the form
+    was accepted.
     """
     page = open_page(client, path)
     for _press in range(2):  # the second press confirms
+        # A page about a resident may also have a button for ringing her, which is a form of its own.
         form = page.tree.xpath("//main//form[@method='post'][not(contains(@action, '/call/'))]")[0]
         fields: dict[str, object] = dict(form.form_values())
         for name, value in typed.items():
@@ -252,19 +254,22 @@ def begin_every_practice(office: Client) -> None:
 def crawl(client: Client) -> Iterator[tuple[str, Page]]:
     """Follow the links from the home page, and yield the path that offered each link with the page it leads to.
 
-    A view is visited at two addresses without a query, and once for each set of query parameters.
+    A kind of page is visited at two addresses without a query, and once for each set of query parameters.
     """
     queue = deque([("", "/")])
     seen_paths = {"/"}
     visits = Counter[object]()
     while queue:
         origin, path = queue.popleft()
-        view = identify_page(path)
+        # The kind is the view and its action, whatever record it shows. It is None for an address that no view serves,
+        # and such an address is always visited.
+        page_kind = identify_page(path)
         parameters = tuple(sorted(parse_qs(urlsplit(path).query)))
-        visits[view, parameters] += 1
+        visits[page_kind, parameters] += 1
         most_visits = 1 if parameters else 2
-        has_enough_of_view = bool(view) and visits[view, parameters] > most_visits
-        if has_enough_of_view or path.startswith(("/size/", "/language/")):
+        has_enough_of_kind = bool(page_kind) and visits[page_kind, parameters] > most_visits
+        switches_text_size_or_language = path.startswith(("/size/", "/language/"))
+        if has_enough_of_kind or switches_text_size_or_language:
             continue
 
         page = open_page(client, path)

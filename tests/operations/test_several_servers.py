@@ -87,7 +87,11 @@ def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> Non
 
 
 def join_as_another_server() -> str:
-    """Let a new worker join the servers; return its complaint, or an empty string."""
+    """Let a new worker join the servers; return its complaint, or an empty string.
+
+    A server counts as running while it holds a lock in the database. That lock belongs to Django's connection, so every
+    worker that has joined keeps running until the test closes the connection.
+    """
     return peer_checks.WorkerPresence().join_servers()
 
 
@@ -110,6 +114,7 @@ def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any
     complaint = join_as_another_server()
     assert f"does not share the files in {tmp_path}/own" in complaint
 
+    # With no other server running, one with a folder of its own may start, and it needs nothing from the old folder.
     shutil.rmtree(shared_folder)
     connection.close()  # the others stop
     complaint = join_as_another_server()
