@@ -3,6 +3,8 @@
 A `Rule` begins with its name, the figure as shown, its source and a function that tries a case. `check` asserts that
 the function returns true for the `accepted` case and false for the `refused` one. `check_shown` asserts that a page has
 the figure and the source.
+
+`world.clerk` is the login "office-1", the only one in the sub-district office, which handles formal complaints.
 """
 
 from __future__ import annotations
@@ -45,7 +47,10 @@ TEXT = "补偿款少算了两个月"
 
 
 class Complaint:
-    """Received at NOON; days are counted from then."""
+    """A formal complaint by the resident `world.wang`. It is received at NOON, and days are counted from then.
+
+    `aside` are the references of the staff who are recused from it.
+    """
 
     def __init__(self, world: World, *aside: str) -> None:
         self.by = world.clerk
@@ -188,6 +193,8 @@ def test_neither_the_speaker_nor_staff_with_an_interest_handle_it(world: World) 
 
 
 def test_somebody_must_be_left_to_handle_it(world: World) -> None:
+    # Only staff whose role is stored in the database count as handlers. `signed_in` stores the clerk's role, which
+    # makes the clerk the only handler.
     signed_in("office-1", "office", world.street)
     with pytest.raises(Refusal, match="无人办理"):
         Complaint(world, world.clerk.ref)
@@ -238,10 +245,12 @@ def test_a_step_that_is_not_open_keeps_the_typed_words(world: World) -> None:
     assert TEXT in response.text
 
 
-def test_the_speaker_reads_its_stage_and_that_no_unit_sees_it(world: World) -> None:
+def test_the_speaker_reads_its_stage_and_is_not_told_that_a_unit_can_see_it(world: World) -> None:
     number = Complaint(world).number
+    # The speaker, Wang, has no login in the test street, so a community worker's login is made hers.
     speaker = signed_in("gh-worker", "worker", world.gh)
     Login.objects.filter(username="gh-worker").update(person=world.wang)
+
     for page in ("/", f"/slip/{number}/"):
         text = speaker.get(page).text
         assert "待告知是否受理" in text

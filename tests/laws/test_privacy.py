@@ -4,8 +4,8 @@ A `Rule` begins with its name, the figure as shown, its source and a function th
 the function returns false for the `refused` case and then true for the `accepted` one. `check_shown` asserts that a
 page has the figure and the source.
 
-NOON is on 2 March 2026. `world.worker` works in the residents' community, `world.stranger` in another one, and
-`world.clerk` in the sub-district office.
+NOON is on 2 March 2026. `world.worker` ("gh-worker") works in the residents' community, `world.stranger` in another
+one, and `world.clerk` ("office-1") in the sub-district office.
 """
 
 from __future__ import annotations
@@ -79,12 +79,17 @@ def settles_audit_task(year: int, world: World) -> bool:
     return "privacy.audit" not in list_task_kinds(world.clerk)
 
 
-def passes_the_audit(approved_for: int, world: World) -> bool:
-    """Whether an audit leaves out a worker who read a child's data in 2026, approved only for `approved_for`."""
-    approve_sheet(create_sheet("access", world.clerk, approved_for, staff=[world.worker.ref]), world)
+def passes_the_audit(approval_year: int, world: World) -> bool:
+    """Approve the worker's access for one year, let her read a child's data in 2026, and audit 2026.
+
+    An audit's `facts` name everybody who read a child's data without an approval for the audited year, so the worker
+    passes if her name is absent.
+    """
+    approve_sheet(create_sheet("access", world.clerk, year=approval_year, staff=[world.worker.ref]), world)
     with log_access(subjects=[world.li.uuid], field="care", purpose="走访", by=world.worker, now=later(days=1)):
         pass
-    return "gh-worker" not in create_sheet("audit", world.clerk).facts
+    audit = create_sheet("audit", world.clerk, year=2026)
+    return "gh-worker" not in audit.facts
 
 
 RULES = [
@@ -157,13 +162,16 @@ def test_neither_its_author_nor_somebody_on_it_approves_a_sheet(world: World) ->
             approve_sheet(sheet, world, ref)
 
 
-def test_an_audit_is_owed_until_it_is_filed(world: World) -> None:
+def test_a_written_audit_is_a_task_to_approve_and_then_a_task_to_file(world: World) -> None:
+    """The task "privacy.sheet" stands for whichever step a sheet is waiting for."""
     sheet = create_sheet("audit", world.clerk)
     head = replace(world.clerk, ref="login:head")
 
+    # The audit waits for approval, which its author, the clerk, may not give.
     assert list_task_kinds(world.clerk) == []
     assert list_task_kinds(head) == ["privacy.sheet"]
 
+    # Once approved, it waits to be filed with the authority, which the clerk may do.
     approve_sheet(sheet, world)
     assert list_task_kinds(world.clerk) == ["privacy.sheet"]
 

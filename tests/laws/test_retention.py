@@ -166,18 +166,23 @@ def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_record
     names_category = retention.find_retention_category("meetings.names")
     ordinary_number = create_answered_voice(world, "灯坏了")
     in_eleven_years = NOON + timedelta(days=4000)
-    Complaint(world)  # records a formal complaint
-    Sitting(world.gh, "council", "member", listed=1, start=NOON)  # records a meeting with a list of names
+    # A formal complaint is referred to the office at once, at NOON, and its retention period runs from then.
+    Complaint(world)
+    # A meeting in the same community (`world.gh`), also at NOON, has one name on its roll.
+    Sitting(world.gh, procedure="council", capacity="member", listed=1, start=NOON)
 
     were_words_shortened = may_set("voice.words", days=3653)
     were_names_shortened = may_set("meetings.names", days=1)
 
     assert were_words_shortened
     assert were_names_shortened
+
+    # The shorter periods apply to the ordinary complaint and to the name. The formal complaint keeps its 30 years.
     expired_voices = retention.list_expired_rows(WORDS, now=in_eleven_years)
     assert [voice.thread.number for voice in expired_voices] == [ordinary_number]
     assert retention.list_expired_rows(names_category, now=in_eleven_years)
 
+    # In a village the shorter periods apply to nothing, and both complaints expire only after the full 30 years.
     Place.objects.filter(pk=world.gh.pk).update(kind="village")
     assert not retention.list_expired_rows(WORDS, now=in_eleven_years)
     assert not retention.list_expired_rows(names_category, now=in_eleven_years)

@@ -124,14 +124,18 @@ def _follow_checklist(site: Installation) -> None:
     for step, lines in steps.items():
         site.open("/desk/setup/", ADMIN).follow(step).press("检查", lines=lines).press("保存")
 
-    site.open("/desk/setup/", ADMIN).follow("查看默认分工").submit().submit()
+    routing_form = site.open("/desk/setup/", ADMIN).follow("查看默认分工")  # which unit handles which kind of report
+    routing_preview = routing_form.submit()
+    routing_preview.submit()
 
 
 @prebuilt
 def set_up_installation() -> None:
     """Set up a street with two communities, its staff, every practice, ten residents and a party branch."""
     create_or_reset_admin(name="周敏", username=ADMIN, street_name="百果街道", code="BG", now=timezone.now())
-    Login.objects.update(first_until=None)  # the link of `mulin init` lets her choose her own password
+    # `first_until` is the expiry of an initial password, which its owner must replace before she can work. Choosing
+    # her own password through the link of `mulin init` would clear it; that step is skipped here.
+    Login.objects.update(first_until=None)
     site = Installation()
     _follow_checklist(site)
 
@@ -149,4 +153,5 @@ def set_up_installation() -> None:
     site.import_list("people", SECRETARY, *roll)
 
     branch = site.open("/desk/groups/new/", SECRETARY).submit(name="桂花社区党支部", kind="branch", place="桂花社区")
-    branch.follow("添加成员").submit(file=build_csv(*roll)).submit()
+    members_preview = branch.follow("添加成员").submit(file=build_csv(*roll))
+    members_preview.submit()

@@ -1,4 +1,6 @@
-"""The mission's rows 2, 3, 4, 6, 10, 18b and 20, through the pages alone: meetings, an election and shared assets.
+"""Meetings, an election and shared assets, each from start to end through the pages alone.
+
+These are rows 2, 3, 4, 6, 10, 18b and 20 of the table of practices in the mission statement of the project.
 
 Each test begins on 1 December 2026. The branch has seven `PARTY_MEMBERS`: 高立群, 贺敏, 段建军, 程嘉敏, 陆文华, 许志远
 and 吕福生. On a page, `follow` opens a link, `submit` and `press` send a form, and `choose` gives the values that tick
@@ -60,7 +62,9 @@ def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
 def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_forms(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
-    site.add_map("120.002", "120.018")  # the longitudes of two points on a road
+    # Computing a site for the centre (form 6) needs a map with the street's two buildings on it. These longitudes
+    # put them near the two ends of the map's only road.
+    site.add_map("120.002", "120.018")
     site.sent_forms.clear()
     members = PARTY_MEMBERS[:6]
 

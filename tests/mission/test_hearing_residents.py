@@ -1,4 +1,6 @@
-"""The mission's rows 1, 5, 19 and 21, through the pages alone: from a resident's words to the judged result.
+"""From a resident's words to the judged result, through the pages alone.
+
+These are rows 1, 5, 19 and 21 of the table of practices in the mission statement of the project.
 
 Each test begins on 1 December 2026. The only residents are the ten `RESIDENTS`, each at a door of their own.
 """
@@ -65,6 +67,8 @@ def test_a_survey_on_paper_is_published(site: Installation, time_machine: TimeMa
 
     form = site.open(survey.url, WORKER).press("录入纸质问卷")
     printed_codes = [get_invitation_code(invitation) for invitation in Invitation.objects.all()]
+    # Answers on paper are typed as option numbers, counted from 1. Every household gives the third age group and, to
+    # the first question (`q1`), the first option, 食堂.
     for code in printed_codes:
         form = form.press("保存本份", code=code, age=3, q1=1)
     survey.open(survey.url).follow("结束回收").submit()

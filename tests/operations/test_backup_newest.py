@@ -49,7 +49,8 @@ def run_nightly_backup(shelf: BackupFolder, days: int) -> creation.BackupResult:
 def choose_set_to_restore(root: Path, keys: Path | None = None) -> tuple[str, int]:
     """Take the first steps of a restore from `root`; return the chosen set's name and its keys file's `sequence`.
 
-    `keys` is the folder of the keys files, if they do not lie beside the sets.
+    `root` is one set's folder, or a folder of backups, whose newest set is then chosen. `keys` is the folder of the
+    keys files, if they do not lie beside the sets.
     """
     # `opened` chooses the set and verifies it. These sets are not encrypted as a whole, so they need no identity.
     with opening.opened(root, identity=None, scratch=root) as opened_backup:
@@ -89,9 +90,14 @@ def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: BackupFo
 def test_a_damaged_newest_set_or_keys_file_stops_the_restore(town: Town, shelf: BackupFolder) -> None:
     first_backup = run_nightly_backup(shelf, days=0)
     second_backup = run_nightly_backup(shelf, days=1)
+
+    # Even an older set is restored with the newest keys file, so that texts erased since then stay erased. Here the
+    # first set is asked for by its own folder, and the second backup's keys file is damaged.
     second_backup.keys.write_bytes(b"cut")
     with pytest.raises(Unusable, match=second_backup.keys.name):
         choose_set_to_restore(first_backup.folder)
+
+    # Given the whole shelf, a restore takes the newest set. If that is damaged, it does not fall back on an older one.
     (second_backup.folder / "manifest.json").write_text("{")
     with pytest.raises(Unusable, match=second_backup.folder.name):
         choose_set_to_restore(shelf.root)
@@ -158,6 +164,7 @@ def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
 def test_the_copies_of_another_street_are_left_alone(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
     backup = run_nightly_backup(shelf, days=0)
     [foreign_set] = BackupFolder(tmp_path / "copy").list_complete_sets()
+    # `first` is the hash of the first entry in the register (the audit log), which identifies an installation.
     manifest.write_manifest(foreign_set, replace(backup.manifest, first="another"))
     with pytest.raises(Unusable, match="another installation"):
         run_nightly_backup(shelf, days=100)

@@ -108,7 +108,9 @@ def test_manifest_counts_what_was_there(town: Town, shelf: BackupFolder) -> None
     assert latest_backup.keys_at is not None
 
 
-def test_files_that_are_there_already_are_linked(town: Town, shelf: BackupFolder) -> None:
+def test_an_unchanged_file_is_linked_to_its_earlier_copy_unless_that_is_damaged(
+    town: Town, shelf: BackupFolder
+) -> None:
     now = timezone.now()
     first = creation.create_backup_set(shelf, RULE, now=now)
     second = creation.create_backup_set(shelf, RULE, now=now + timedelta(seconds=1))
@@ -116,6 +118,8 @@ def test_files_that_are_there_already_are_linked(town: Town, shelf: BackupFolder
 
     assert first_photo.stat().st_ino == second_photo.stat().st_ino
 
+    # With one earlier copy gone and the other cut short, nothing intact is left to link to. The third backup must
+    # copy the whole photo from the original again.
     first_photo.unlink()
     second_photo.write_bytes(b"cut")
     third = creation.create_backup_set(shelf, RULE, now=now + timedelta(seconds=2))

@@ -1,4 +1,9 @@
-"""The parts of tools/cluster that start nothing: a machine's files, choosing a street, and counting."""
+"""The parts of tools/cluster that start nothing: a machine's files, choosing a street, and counting.
+
+The example file, deploy/cluster/cluster.env.example, lists three machines. The first two, 10.0.0.1 and 10.0.0.2, are
+the `servers`, which run Mulin and PostgreSQL (managed by Patroni). The third, 10.0.0.3, runs only etcd, to give it a
+majority. `config.configure` writes one machine's configuration files and returns their paths.
+"""
 
 from __future__ import annotations
 
@@ -68,24 +73,33 @@ def test_the_third_machine_gets_etcd_and_needs_no_secret(cluster: Cluster, tmp_p
     _example, this_machine = read_example(tmp_path, THIS_MACHINE="10.0.0.3", CLUSTER_SECRET="")
     assert this_machine.name == "machine3"
 
-    settings, fence = config.configure(cluster, cluster.machines[2])
-    assert config.read_env(settings)["ETCD_INITIAL_CLUSTER"] == (
+    # etcd needs two files: its settings, and a systemd drop-in that lets it talk only to the cluster's machines.
+    etcd_settings, systemd_drop_in = config.configure(cluster, cluster.machines[2])
+    assert config.read_env(etcd_settings)["ETCD_INITIAL_CLUSTER"] == (
         "machine1=http://10.0.0.1:2380,machine2=http://10.0.0.2:2380,machine3=http://10.0.0.3:2380"
     )
-    assert "IPAddressAllow=localhost 10.0.0.1 10.0.0.2 10.0.0.3\n" in fence.read_text(encoding="utf-8")
+    assert "IPAddressAllow=localhost 10.0.0.1 10.0.0.2 10.0.0.3\n" in systemd_drop_in.read_text(encoding="utf-8")
 
 
 def test_a_server_gets_a_synchronous_node_and_only_that_file_holds_passwords(cluster: Cluster) -> None:
     files = {path.name: path for path in config.configure(cluster, cluster.servers[1])}
-    lines = {line.strip() for line in files["config.yml"].read_text(encoding="utf-8").splitlines()}
+    patroni_config = files["config.yml"]
+    lines = {line.strip() for line in patroni_config.read_text(encoding="utf-8").splitlines()}
 
-    assert {"synchronous_mode: true", "listen: 10.0.0.2:5432", 'mode: "off"'} <= lines
-    assert "hosts: 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379" in lines
+    assert "synchronous_mode: true" in lines
+    assert "listen: 10.0.0.2:5432" in lines
+    # Patroni's watchdog can reboot the computer, so it is off for a trial machine, whose files are in a folder.
+    assert 'mode: "off"' in lines
+    assert "hosts: 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379" in lines  # the three members of etcd
 
     password = cluster.derive("role postgres")
     assert [name for name, path in files.items() if password in path.read_text(encoding="utf-8")] == ["config.yml"]
-    assert files["config.yml"].stat().st_mode & 0o777 == 0o640
-    assert "--bind ${ADDRESS}:${PORT}\n" in files["cluster.conf"].read_text(encoding="utf-8")
+    assert patroni_config.stat().st_mode & 0o777 == 0o640
+
+    # The server also gets a systemd drop-in for Mulin's service. Its two variables must survive the filling in of the
+    # template, because systemd takes them from each street's own settings.
+    mulin_drop_in = files["cluster.conf"]
+    assert "--bind ${ADDRESS}:${PORT}\n" in mulin_drop_in.read_text(encoding="utf-8")
 
 
 def test_both_servers_get_settings_that_mulin_reads_and_another_street_shares_no_secret(cluster: Cluster) -> None:
